@@ -11,7 +11,10 @@ import Testing
     private static let count =
         ProcessInfo.processInfo.environment["HOLDFAST_LIVES"].flatMap(UInt64.init) ?? 6
 
-    @Test(arguments: 1...count)
+    /// These exchange seats that were priced by section, after a change to a single price.
+    private static let regressions: [UInt64] = [48, 77]
+
+    @Test(arguments: Array(1...count) + regressions.filter { $0 > count })
     func leaveNothingBehind(seed: UInt64) throws {
         var life = try RandomLife(seed: seed)
         for _ in 0..<20 { try life.goOn(steps: 12) }

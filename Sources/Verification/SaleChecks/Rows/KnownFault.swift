@@ -9,16 +9,19 @@ package struct KnownFault: Sendable {
     package var what: String
     /// The beginnings of the violations' texts; empty: wherever the rule is broken.
     package var places: [String]
+    /// How the violations' texts end, if another fault has the same rule and places.
+    package var ending: String
     /// From this level on the promise is kept; nil: it never is.
     package var mendedAt: FeatureLevel?
 
     init(
-        _ rule: Violation.Rule, _ what: String, at places: [String] = [],
+        _ rule: Violation.Rule, _ what: String, at places: [String] = [], ending: String = "",
         mendedAt level: FeatureLevel? = nil
     ) {
         self.rule = rule
         self.what = what
         self.places = places
+        self.ending = ending
         mendedAt = level
     }
 
@@ -39,8 +42,11 @@ package struct KnownFault: Sendable {
             .closedToAll, "A waiting room admits people to a sale that is closed.",
             mendedAt: .wholeLives),
         KnownFault(
-            .trueRefusal, "Presales and exchanges need a turn.", at: ["hold"], mendedAt: .wholeLives
-        ),
+            .trueRefusal, "Presales and exchanges need a turn.", at: ["hold"],
+            ending: "needs no turn", mendedAt: .wholeLives),
+        KnownFault(
+            .trueRefusal, "Seats that go back count against the limit of a new hold.", at: ["hold"],
+            ending: "seats", mendedAt: .wholeLives),
         KnownFault(
             .trueRefusal, "Seats that go back count against the limit of late money.",
             at: ["observePayment"], mendedAt: .wholeLives),
@@ -60,7 +66,7 @@ package struct KnownFault: Sendable {
 
     /// Whether it is what the violation tells of.
     package func explains(_ violation: Violation, at level: FeatureLevel) -> Bool {
-        rule == violation.rule && isPresent(at: level)
+        rule == violation.rule && isPresent(at: level) && violation.what.hasSuffix(ending)
             && (places.isEmpty || places.contains { violation.what.hasPrefix($0) })
     }
 }

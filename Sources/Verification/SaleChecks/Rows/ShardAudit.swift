@@ -233,8 +233,7 @@ package struct ShardAudit {
                 own.seats.count == own.amounts.count && row.seats.allSatisfy(own.seats.contains),
                 .pricedSeats, "\(row) costs \(own)")
         }
-        if let price = price(of: row) {
-            let exchanged = priceOfExchanged(by: row)
+        if let price = price(of: row), let exchanged = priceOfExchanged(by: row) {
             // From the moment at which it is paid it costs what its seats do.
             let isBought = row.orderNumber != nil && row.status != .paymentPending
             expect(
@@ -266,15 +265,16 @@ package struct ShardAudit {
             }
     }
 
-    /// What the seats are worth that the hold is to replace.
-    private func priceOfExchanged(by row: HoldRow) -> Int64 {
+    /// The price of the seats that the hold replaces. Nil if they were priced by section, because
+    /// the audit doesn't know the venue's sections.
+    private func priceOfExchanged(by row: HoldRow) -> Int64? {
         guard let terms = terms.holds[row.number], let order = orders[terms.exchangedOrder] else {
             return 0
         }
         return holdPrices[order.holdNumber]?.price(of: terms.exchangedSeats)
             ?? events[row.eventNumber]?.onlyPrice(ofHold: order.holdNumber).map {
                 Int64(terms.exchangedSeats.count) * $0.amount
-            } ?? 0
+            }
     }
 
     /// - Parameter isPaidFor: whether the entry brings a provider's word. A late payment may give a
