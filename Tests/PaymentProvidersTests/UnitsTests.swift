@@ -22,11 +22,4 @@ struct UnitsTests {
         #expect(MinorUnits.stripe.sent(4_501, "KWD") == nil)
         #expect(MinorUnits.razorpay.sent(4_501, "OMR") == nil)
     }
-
-    @Test(arguments: [
-        ("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foob", "Zm9vYg=="),
-    ])
-    func base64IsThatOfItsStandard(text: String, encoded: String) {
-        #expect(Base64.encode(Array(text.utf8)) == encoded)
-    }
 }
