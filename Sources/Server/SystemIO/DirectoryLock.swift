@@ -26,7 +26,11 @@ package struct DirectoryLock: ~Copyable, Sendable {
 
     /// Locks the directory, which must exist; does not wait.
     package init(directory: String) throws(DirectoryLockError) {
-        let path = "\(directory)/lock"
+        try self.init(file: "\(directory)/lock")
+    }
+
+    /// The same with a lock file of any name, for files that share their directory with others.
+    package init(file path: String) throws(DirectoryLockError) {
         let number = uninterrupted { open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644) }
         guard number >= 0 else {
             throw .disk(DiskError(operation: "open", path: path, errno: errno))

@@ -31,10 +31,12 @@ final class ClusterClient {
         var bodyBytesMax = 64 * 1_024
         /// Refusals that the caller deals with.
         var returned: Set<Int> = []
+        /// For one answer.
+        var timeout = Milliseconds.seconds(10)
     }
 
     /// Whether a request has the caller's key.
-    private enum Credentials {
+    enum Credentials {
         case key
         case none
     }
@@ -46,7 +48,6 @@ final class ClusterClient {
     /// The longest wait for a quota that the user knows of.
     private var quotaWaitTold = Milliseconds(0)
 
-    private static let timeout = Milliseconds.seconds(10)
     private static let redirectsMax = 5
     /// How long to wait for a leader, or for the end of another change.
     private static let leaderTimeout = Milliseconds.seconds(30)
@@ -107,7 +108,7 @@ final class ClusterClient {
     private func status(
         of url: String, with credentials: Credentials
     ) throws(CommandFailure) -> ClusterStatus {
-        let answer = try send(.get, "\(url)/cluster/status", with: credentials)
+        let answer = try send(Call(method: .get, url: "\(url)/cluster/status"), with: credentials)
         guard let status = ClusterStatus(answer.bytes) else {
             // A node that is ending because of its state says so.
             throw CommandFailure(
@@ -232,10 +233,9 @@ final class ClusterClient {
         return failure
     }
 
-    private func send(
-        _ method: HTTPMethod, _ url: String, with credentials: Credentials
-    ) throws(CommandFailure) -> Answer {
-        switch try exchange(Call(method: method, url: url), at: url, with: credentials) {
+    /// Sends a request once, and returns the answer whatever its status is.
+    func send(_ call: Call, with credentials: Credentials) throws(CommandFailure) -> Answer {
+        switch try exchange(call, at: call.url, with: credentials) {
         case .answer(let answer): return answer
         case .silence(let failure, _): throw failure
         }
@@ -253,7 +253,7 @@ final class ClusterClient {
     ) throws(CommandFailure) -> Outcome {
         let (client, request) = try prepare(call, at: url, with: credentials)
         var result: Result<ClientResponse, HTTPClientError>?
-        client.send(request, timeout: Self.timeout) { result = $0 }
+        client.send(request, timeout: call.timeout) { result = $0 }
         while true {
             if let result { return outcome(result, of: url) }
             loop.turn(waitingAtMost: Milliseconds(20))
@@ -319,8 +319,11 @@ final class ClusterClient {
         }
         let request = HTTPRequest(
             call.method, url.target, host: url.authority, headers: headers, body: call.body)
+        let addresses = try addresses(of: url)
+        // Timeouts count from the loop's last turn, which may be long ago.
+        loop.turn(waitingAtMost: .zero)
         let client = HTTPClient(
-            loop: loop, addresses: try addresses(of: url), connectionsMax: 1, waitingMax: 1,
+            loop: loop, addresses: addresses, connectionsMax: 1, waitingMax: 1,
             limits: HTTPLimits(bodyBytesMax: call.bodyBytesMax))
         return (client, request)
     }
