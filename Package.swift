@@ -415,6 +415,7 @@ let features: [(name: String, targets: [String])] = [
             "InventoryTests", "NodeCoreTests", "SeatStoreTests", "WholeLifeTests", "WireTests",
         ]
     ),
+    ("Webhooks", ["PaymentGateway", "holdfast", "HoldfastTests"]),
 ]
 
 /// What is below the folder, but not among the files or folders of `own`. SwiftPM warns about each

@@ -1,0 +1,48 @@
+import Glibc
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// `holdfast webhooks --to URL --secret-file FILE --key-file FILE`.
+enum WebhookCommand {
+    private static let help = """
+        USAGE: holdfast webhooks --to URL --secret-file FILE --key-file FILE [--url URL]...
+                                 [--cursor-file FILE] [--from oldest|latest]
+
+        Follows GET /changes and posts each change, signed as https://www.standardwebhooks.com
+        describes. It repeats a change until the receiver answers with 2xx, and only then sends the
+        next one. A change can arrive twice, always with the same webhook-id.
+
+        OPTIONS
+          --to URL            the receiver's address, http or https
+          --secret-file FILE  file with the signing secret, whsec_…. While you change the secret,
+                              put each one on its own line. You don't need to restart
+          --key-file FILE     file with a seller's key
+          --url URL           any node's address, http://127.0.0.1:8101 by default. If you repeat
+                              this option, the next node takes over when one fails
+          --cursor-file FILE  where to keep the position; by default, a file for this receiver in
+                              ~/.local/state/holdfast
+          --from WHERE        where to begin if there is no cursor file yet: `oldest`, the default,
+                              or `latest`
+
+        After SIGTERM or SIGINT, it finishes the current request to the receiver and exits with 0.
+
+        """
+
+    static var command: Command {
+        Command(
+            "webhooks", "post each change to your shop as a signed webhook", help: help,
+            CommandSyntax(
+                options: ["--to", "--secret-file", "--key-file", "--cursor-file", "--from"],
+                repeatable: ["--url"]), run)
+    }
+
+    private static func run(_ arguments: CommandWords) throws -> Int32 {
+        let sender = try WebhookSender(arguments)
+        // The sender blocks these signals from posting a change until it has saved the cursor.
+        for stop in StopSignal.allCases where stop != .hangUp {
+            signal(stop.number) { _ in exitAtOnce(ExitCode.success) }
+        }
+        try sender.run()
+    }
+}

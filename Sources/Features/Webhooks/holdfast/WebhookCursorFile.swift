@@ -1,0 +1,103 @@
+import Glibc
+import NodeDirectory
+import Primitives
+import SystemIO
+
+/// Where the next change to deliver is in the feed.
+enum WebhookCursor: Equatable {
+    case oldest
+    case latest
+    /// The feed began with the message of this id, which is not accepted yet. No cursor lies before
+    /// it, so only the id can show that the cluster has forgotten it since.
+    case first(String)
+    case after(String)
+
+    /// The file's contents. A cursor with a wrong digit could be valid and skip changes, so the
+    /// line ends with a checksum.
+    var line: String {
+        let words =
+            switch self {
+            case .oldest: "from oldest"
+            case .latest: "from latest"
+            case .first(let id): "first \(id)"
+            case .after(let cursor): "after \(cursor)"
+            }
+        return "\(words) \(Hex.encode(CRC32C.checksum(Array(words.utf8))))\n"
+    }
+
+    /// Nil if the line is damaged.
+    init?(line: String) {
+        guard let word = line.split(separator: " ").dropFirst().first.map(String.init),
+            let cursor = [Self.first(word), .after(word)].first(where: { $0.line == line })
+        else { return nil }
+        self = cursor
+    }
+}
+
+/// Keeps the cursor in a file that only this process uses.
+final class WebhookCursorFile {
+    let path: String
+    private(set) var cursor: WebhookCursor
+    /// On a file of its own, because saving replaces the cursor's file.
+    private let lock: DirectoryLock
+
+    /// What an operator can do when the cursor is of no use.
+    static func advice(_ path: String) -> String {
+        "Compare your shop with the cluster's orders, delete \(path), and start again. All changes "
+            + "that the cluster still has are then sent with the same webhook-id as before."
+    }
+
+    /// A file for each receiver, which doesn't depend on the working directory.
+    static func defaultPath(for receiver: String) throws -> String {
+        let variable = { (name: String) in
+            getenv(name).map { String(cString: $0) }.flatMap { $0.hasPrefix("/") ? $0 : nil }
+        }
+        guard
+            let state = variable("XDG_STATE_HOME") ?? variable("HOME").map({ "\($0)/.local/state" })
+        else { throw UsageError("--cursor-file: missing, and there is no home directory") }
+        var disk = PosixDisk()
+        try disk.makeDirectory("\(state)/holdfast")
+        let name = Hex.encode(Array(SHA256.digest(Array(receiver.utf8)).bytes.prefix(8)))
+        return "\(state)/holdfast/webhooks-\(name).cursor"
+    }
+
+    /// - Parameter start: the cursor if there is no file yet.
+    init(_ name: String, else start: WebhookCursor) throws {
+        // A link to the file must lead to the same lock.
+        let resolved = realpath(name, nil)
+        defer { free(resolved) }
+        let path = resolved.map { String(cString: $0) } ?? (name.contains("/") ? name : "./\(name)")
+        let lock = try Self.lock(path)
+        var cursor: WebhookCursor? = start
+        if FileSystem.exists(path) {
+            cursor = WebhookCursor(line: String(decoding: try readFile(path), as: UTF8.self))
+        }
+        guard let cursor else {
+            throw CommandFailure(
+                "\(path) is damaged, or is not a cursor file. \(Self.advice(path))")
+        }
+        self.path = path
+        self.cursor = cursor
+        self.lock = lock
+    }
+
+    private static func lock(_ path: String) throws(CommandFailure) -> DirectoryLock {
+        do throws(DirectoryLockError) {
+            return try DirectoryLock(file: "\(path).lock")
+        } catch {
+            guard case .held(_, let holder) = error else { throw CommandFailure("\(error)") }
+            let user = holder.map { "process \($0)" } ?? "another process"
+            throw CommandFailure(
+                "\(user) already uses \(path); each copy needs its own cursor file")
+        }
+    }
+
+    /// After a crash, the file has either the old cursor or the new one.
+    func save(_ new: WebhookCursor) throws(DiskError) {
+        guard new != cursor, let slash = path.lastIndex(of: "/") else { return }
+        var disk = PosixDisk()
+        try disk.writeFile(
+            String(path[slash...].dropFirst()), in: String(path[...slash]), Array(new.line.utf8))
+        cursor = new
+    }
+}
