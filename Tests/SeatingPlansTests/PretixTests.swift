@@ -81,6 +81,20 @@ struct PretixTests {
                 + #""seats":["1"]}]}]"#)
     }
 
+    @Test func seatsFarApartAreNoNeighbours() throws {
+        let sides = row(
+            "A", seat("1", "0", "One"), seat("2", "30"), seat("3", "60", "One"), seat("4", "90"))
+        let pair = row("B", seat("1", "0"), seat("9", "90"))
+        let wide = row("C", seat("1", "0"), seat("2", "70"), seat("3", "140"))
+        let near = row("D", seat("1", "0"), seat("2", "45"))
+        let text = try sections(plan(zone("Stalls", sides, pair, wide, near)))
+        #expect(text.contains(#"["1",null,"3"]"#) && text.contains(#"["2",null,"4"]"#))
+        #expect(text.contains(#"["1",null,"9"]"#))
+        #expect(text.contains(#"{"from":1,"to":3}"#) && text.contains(#"{"from":1,"to":2}"#))
+        let alone = plan(zone("Boxes", row("A", seat("1", "0"), seat("2", "900"))))
+        #expect(try sections(alone).contains(#"["1",null,"2"]"#))
+    }
+
     @Test func whatPretixAnswersHasThePlanInside() throws {
         let text = plan(zone("Stalls", row("A", seat("1", "0"))))
         #expect(try body(#"{"id": 7, "name": "x", "layout": \#(text)}"#) == body(text))

@@ -21,6 +21,10 @@ struct PretixReader {
         var seat: PlacedSeat
     }
 
+    /// The square of the distance between neighbours, for a plan with no row to measure it in. It
+    /// is generous, 100 units, so that only seats that are clearly apart get an aisle.
+    private static let assumedSpacing: Int128 = 100_000 * 100_000
+
     private var builder = PlanBuilder()
     private var seats: [Seat] = []
 
@@ -33,9 +37,11 @@ struct PretixReader {
                 ($0["name"]?.label ?? "", $0["color"]?.label)
             },
             uniquingKeysWith: { first, _ in first })
+        let spacing = lowerMedian(reader.seats.compactMap(\.seat.spacing)) ?? assumedSpacing
         for row in reader.rows(colors: colors.compactMapValues(\.self)) {
             reader.builder.add(
-                inOrder(row.seats), toRow: row.id, of: row.section, at: row.place)
+                inOrder(row.seats, spacing: spacing), toRow: row.id, of: row.section,
+                at: row.place)
         }
         return try reader.builder.plan(name: plan["name"]?.label)
     }
@@ -50,6 +56,7 @@ struct PretixReader {
                     "the row has no \"row_number\"; add one in pretix", at: row.place)
                 continue
             }
+            let first = seats.count
             for seat in builder.elements("seats", of: row) {
                 guard let label = seat["seat_number"]?.label, !label.isEmpty else {
                     builder.complain(
@@ -71,6 +78,8 @@ struct PretixReader {
                             label: label, isAccessible: AccessibleWords.areIn(category),
                             position: origin)))
             }
+            let drawn = spacing(of: seats[first...].map(\.seat))
+            for index in first..<seats.count { seats[index].seat.spacing = drawn }
         }
     }
 
