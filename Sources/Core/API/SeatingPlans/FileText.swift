@@ -17,8 +17,13 @@ struct FileText {
         if let text = file.decodedText {
             (bytes, note) = (text, nil)
         } else {
-            bytes = try Self.windows1252(file)
-            note = "read as Windows-1252 because the file is not UTF-8"
+            let text = try Self.windows1252(file)
+            let advice = try Self.uncertainWord(in: text).map {
+                "; if \"\($0)\" is misspelled, save the file as UTF-8"
+            }
+            bytes = Array(text.utf8)
+            note =
+                "read as Windows-1252 because the file is not UTF-8\(advice ?? "")".lineForTerminal
         }
         blankFences()
         guard bytes.contains(where: { $0 > 0x20 }) else { throw PlanFaults("the file is empty") }
@@ -61,14 +66,15 @@ struct FileText {
         0x2122, 0x0161, 0x203A, 0x0153, 0, 0x017E, 0x0178,
     ]
 
-    private static func windows1252(_ file: [UInt8]) throws(PlanFaults) -> [UInt8] {
+    /// A byte without a character becomes a control character.
+    private static func windows1252(_ file: [UInt8]) throws(PlanFaults) -> String {
         var text = String.UnicodeScalarView()
         for (offset, byte) in file.enumerated() {
-            let code = 0x80...0x9F ~= byte ? letters[Int(byte) - 0x80] : UInt16(byte)
+            let code = 0x80...0x9F ~= byte ? letters[Int(byte) - 0x80] : 0
             // "Ã¼" is an "ü" in UTF-8. A file with both was put together from two.
             let isUTF8 =
                 byte == 0xC3 && file.dropFirst(offset + 1).first.map { 0x80...0xBF ~= $0 } == true
-            guard !isUTF8, code != 0 || byte == 0, let scalar = Unicode.Scalar(code) else {
+            guard !isUTF8, let scalar = Unicode.Scalar(code == 0 ? UInt16(byte) : code) else {
                 let line = file[..<offset].count { $0 == UInt8(ascii: "\n") } + 1
                 throw PlanFaults(
                     "the file mixes encodings; save it as UTF-8",
@@ -76,6 +82,29 @@ struct FileText {
             }
             text.append(scalar)
         }
-        return Array(String(text).utf8)
+        return String(text)
+    }
+
+    /// The first word that would be another one in Central Europe. Throws if a word shows that the
+    /// text isn't Windows-1252.
+    private static func uncertainWord(in text: String) throws(PlanFaults) -> String? {
+        var uncertain: String?
+        var seen: Set<Substring> = []
+        let lines = text.split(omittingEmptySubsequences: false) { $0.isASCII && $0.isNewline }
+        for (index, line) in lines.enumerated() {
+            for word in line.split(whereSeparator: " \t,;|\"".contains)
+            where !word.allSatisfy(\.isASCII) && seen.insert(word).inserted {
+                guard WesternText.isPlausible(String(word)) else {
+                    throw PlanFaults(
+                        "the file seems to be neither UTF-8 nor Windows-1252, but in an encoding "
+                            + "such as Windows-1250 or ISO 8859-2; save it as UTF-8 (\"CSV UTF-8\" "
+                            + "in Excel)", value: String(word), at: .init(line: index + 1))
+                }
+                if uncertain == nil, WesternText.isUncertain(String(word)) {
+                    uncertain = String(word)
+                }
+            }
+        }
+        return uncertain
     }
 }
