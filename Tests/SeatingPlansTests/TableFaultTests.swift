@@ -26,8 +26,8 @@ struct TableFaultTests {
                 "line 8, Standing \"many\": must be a whole number, written as 1200",
                 "line 9, Row \"F\": must be empty for standing places, which have no rows or "
                     + "seats",
-                "line 10 \"7\": is past the last column; put a list of seats in quotes, such as "
-                    + "\"1,3,5\"",
+                "line 10 \"7\": is past the last column; name every column, and put a list of "
+                    + "seats in quotes, such as \"1,3,5\"",
             ])
     }
 
@@ -36,7 +36,7 @@ struct TableFaultTests {
             ("", "empty"), (" \n\n", "empty"), ("Hall of 20 seats", "no line names the columns"),
             ("Section,Row\nA,1", "no column is named Seat"),
             ("Seat,Block\n1,A", "no column is named Row"),
-            ("Row,Seat", "the file has no seats"), ("Row,Price/Seat\nA,45", "no line names"),
+            ("Row,Seat", "the file has no seats"), ("Row,Price/Seat\nA,45", "is named Seat"),
             ("Row,Seat\nA,\"1,2\nB,3", "is never closed"),
             ("Row,Seat,Platz\nA,1,1", "means the same as"),
             ("Sectoin,Row,Seat\nA,B,1", "\"section\"?"),

@@ -35,8 +35,15 @@ extension String {
         if DecimalNumber(self) != nil, contains("E+") || contains("E-") {
             return "is a number in scientific notation; write all its digits"
         }
-        return wordsForNothing.contains(lowercased()) ? "is a placeholder for a missing value" : nil
+        if contains("\u{FFFD}") { return "has lost a letter to a wrong encoding; type it again" }
+        if isOmission { return "stands for entries that are left out; write them all" }
+        let word = lowercased()
+        if dittos.contains(word) { return "refers to the line above; repeat that line's text" }
+        return wordsForNothing.contains(word) ? "is a placeholder for a missing value" : nil
     }
+
+    /// Whether the text means "and so on".
+    var isOmission: Bool { omissions.contains(lowercased()) }
 
     /// Whether the text begins a line of totals.
     var isSum: Bool {
@@ -49,21 +56,29 @@ extension String {
         if let days = Int(self), 36_526...54_789 ~= days { return true }
         let parts = lowercased().split { " .-/".contains($0) }
         let numbers = parts.filter(\.isDigits)
-        guard 1...3 ~= numbers.count, parts.count <= 3 else { return false }
+        guard 1...3 ~= numbers.count, parts.count <= 3, !contains("..") else { return false }
         let others = parts.filter { !$0.isDigits }
-        if others.count == 1 { return months.contains(others[0].prefix(3)) && isMonth(others[0]) }
+        if others.count == 1 {
+            return months.contains(others[0].prefix(3)) && isMonth(others[0])
+                || otherMonths.contains(others[0]) && !contains { $0 == " " || $0.isUppercase }
+        }
         return others.isEmpty && contains { "./-".contains($0) }
             && (numbers.count == 3 || numbers.count == 2 && hasSuffix("."))
     }
 }
 
 private let wordsForNothing: Set = [
-    "nan", "n/a", "null", "none", "nil", "inf", "infinity", "-inf",
+    "nan", "n/a", "null", "none", "nil", "inf", "infinity", "-inf", "n.a.", "k.a.", "tbd", "tba",
+    "?", "??", "???",
 ]
+
+private let omissions: Set = ["..", "...", "…", "⋮", "etc", "etc.", "usw", "usw.", "itd.", "atd."]
+
+private let dittos: Set = ["\"", "〃", "ditto", "dito", "dto.", "idem"]
 
 private let sums: Set = [
     "total", "totals", "sum", "subtotal", "grand total", "summe", "gesamt", "insgesamt",
-    "zwischensumme", "gesamtsumme",
+    "zwischensumme", "gesamtsumme", "totale", "totaal", "razem", "suma", "celkem", "összesen",
 ]
 
 /// In English and German, by their first three letters.
@@ -71,6 +86,12 @@ private let months: Set<Substring> = [
     "jan", "feb", "mar", "mär", "mrz", "apr", "may", "mai", "jun", "jul", "aug", "sep", "oct",
     "okt", "nov", "dec", "dez",
 ]
+
+/// As spreadsheets shorten them in French, Spanish, Italian, Dutch and Polish. They write these in
+/// lower case, which tells `set-12` from a seat called `Set 12`.
+private let otherMonths = Set(
+    ("janv févr mars avr juin juil août déc ene abr ago dic gen mag giu lug set ott mrt mei sty "
+        + "lut kwi maj cze lip sie wrz paź lis gru").split(separator: " "))
 
 private let monthNames: Set<Substring> = [
     "january", "januar", "february", "februar", "march", "märz", "april", "june", "juni", "july",

@@ -36,32 +36,69 @@ enum Column: CaseIterable {
         }
     }
 
-    /// Names that mean this column only if no column has one of the other names.
-    private var lesserNames: [StaticString] {
+    /// In French, Spanish, Italian, Dutch, Polish, Czech, Slovak and Hungarian.
+    private var translations: String {
         switch self {
-        case .section: ["category", "level", "tier", "kategorie", "ebene", "rang"]
-        case .seat: ["number", "numbers", "no", "nummer", "nummern", "nr"]
-        case .sectionName, .row, .accessible, .standing, .quantity, .color: []
+        case .section:
+            "secteur bloc seccion zona bloque sezione settore vak sekcja strefa sekce sekcia blok "
+                + "szektor"
+        case .row: "rangee fila mesa tavolo rij tafel rzad rada rad sor"
+        case .seat:
+            "siege sieges fauteuil fauteuils asiento asientos butaca butacas posto posti stoel "
+                + "stoelen plaats plaatsen miejsce miejsca sedadlo sedadla misto mista miesto szek"
+        case .sectionName, .accessible, .standing, .quantity, .color: ""
         }
     }
+
+    /// Names that may also mean something else.
+    private var lesserNames: String {
+        switch self {
+        case .section: "category level tier kategorie ebene rang categorie categoria kategoria"
+        case .seat: "number numbers no nummer nummern nr numero numer cislo"
+        case .sectionName, .row, .accessible, .standing, .quantity, .color: ""
+        }
+    }
+
+    /// Names made of two words: `seat_row`, `Row No.`. A `seat_id` may be a database key.
+    private var compounds: [String] {
+        guard [.section, .row, .seat].contains(self) else { return [] }
+        let endings = ["no", "nr", "num", "number", "nummer", "label", "name", "letter"]
+        return names.map { "\($0)" }.flatMap { name in
+            endings.map { name + $0 } + (self == .seat ? [] : ["seat" + name, "sitz" + name])
+        }
+    }
+
+    /// How certain a name is. If several cells name a column, the most certain one counts.
+    enum Rank: Comparable { case usual, other, lesser }
+
+    private static let byName: [String: (column: Column, rank: Rank)] = {
+        var all: [String: (column: Column, rank: Rank)] = [:]
+        for column in allCases {
+            for name in column.translations.split(separator: " ").map(String.init)
+                + column.compounds
+            {
+                all[name] = (column, .other)
+            }
+            for name in column.lesserNames.split(separator: " ") {
+                all[String(name)] = (column, .lesser)
+            }
+            for name in column.names { all["\(name)"] = (column, .usual) }
+        }
+        return all
+    }()
 
     /// The column that a header's cell names. The cell may use two languages (`Reihe / Row`) or
     /// have a note (`Row (A to Z)`).
-    init?(named text: String) {
-        let columns = text.prefix { $0 != "(" }.split { "/|".contains($0) }.map { name in
-            let word = Self.letters(of: String(name))
-            return Self.allCases.first { $0.has(word, in: $0.names) }
+    static func named(by text: String) -> (column: Column, rank: Rank)? {
+        let meanings = text.prefix { $0 != "(" }.split { "/|".contains($0) }.map {
+            byName[letters(of: String($0))]
         }
-        guard let column = columns.first, let column, columns.allSatisfy({ $0 == column }) else {
-            return nil
-        }
-        self = column
+        guard meanings.allSatisfy({ $0?.column == meanings[0]?.column }) else { return nil }
+        return meanings.compactMap(\.self).max { $0.rank < $1.rank }
     }
 
-    /// The columns that a cell may name if no other cell does.
-    static func lesser(named text: String) -> [Column] {
-        let word = letters(of: text)
-        return allCases.filter { $0.has(word, in: $0.lesserNames) }
+    static func isName(_ word: String, of column: Column) -> Bool {
+        byName[letters(of: word)]?.column == column
     }
 
     /// The known name of which the text is probably a misspelling.
@@ -69,11 +106,7 @@ enum Column: CaseIterable {
         similarName(to: Self.letters(of: text), among: names)
     }
 
-    private func has(_ word: String, in names: [StaticString]) -> Bool {
-        names.contains { "\($0)" == word }
-    }
-
-    private static func letters(of text: String) -> String {
+    static func letters(of text: String) -> String {
         String(
             String.UnicodeScalarView(
                 text.lowercased().decomposed.unicodeScalars.filter {

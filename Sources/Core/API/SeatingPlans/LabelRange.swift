@@ -1,82 +1,82 @@
 import Primitives
 
-/// Seats or rows that a file names by the first and the last: `1-24`, `A1..A12`, `1-23 odd`.
+/// Seats or rows that a file names by the first and the last: `1-24`, `A1..A12`, `1-23 odd`,
+/// `von 1 bis 12`.
 struct LabelRange {
     let labels: [String]
+    /// The prefix that only the first end has, such as `Box ` in `Box 1-4`. May be empty.
+    let lonePrefix: String
+
+    /// Many halls have no row I or O.
+    static let letters = SeatCell.Fault("may skip some letters; write A,B,C")
 
     /// Nil if the text is a label and not a range, such as `L-12`. Throws if the range's labels
     /// can't be determined.
     init?(_ text: String) throws(SeatCell.Fault) {
-        let dashed = String(text.map { "–—−…".contains($0) ? "-" : $0 })
-        var ends = dashed.split(separator: "..", omittingEmptySubsequences: false)
-        for separator in ["-", " to ", " bis "] where ends.count == 1 {
-            ends = dashed.split(separator: separator, omittingEmptySubsequences: false)
-        }
-        guard ends.count > 1, var last = ends.popLast() else { return nil }
-        let parity = Parity(endOf: &last)
-        let words = (ends + [last]).map { String($0).normalized }
-        guard !words.allSatisfy({ 1...2 ~= $0.utf8.count && $0.allSatisfy(\.isLetter) }) else {
-            throw SeatCell.Fault("may skip some letters; write A,B,C")
-        }
-        let bounds = words.map(SeatNumber.init)
-        guard bounds.count(where: { $0 != nil }) > 1 else { return nil }
-        guard bounds.count == 2, let first = bounds[0], let last = bounds[1],
-            let numbers = try first.numbers(to: last, parity)
+        let (ends, remainder) = Self.split(text)
+        guard !Self.isOfLetters(ends) else { throw Self.letters }
+        guard ends.count(where: { $0.contains(where: \.isNumber) }) > 1 else { return nil }
+        guard ends.count == 2, let first = SeatNumber(ends[0]), let last = SeatNumber(ends[1]),
+            first.word == last.word || last.word.isEmpty && first.word.first?.isNumber != true
         else {
-            throw SeatCell.Fault(
-                "is not a range of numbers such as 1-24; list the seats, such as 2a,2b,2c")
+            throw ends.dropFirst().contains(where: SeatLabel.hasRemark)
+                ? SeatLabel.remark : SeatLabel.unknownRange
         }
-        labels = numbers
-    }
-}
-
-/// Which numbers of a range are meant. In many halls, those on one side are odd.
-private enum Parity {
-    case odd
-    case even
-
-    /// Removes the word from the end of the text. Nil if there is none.
-    init?(endOf text: inout Substring) {
-        let words: [(String, Parity)] = [
-            ("odd", .odd), ("even", .even), ("ungerade", .odd), ("gerade", .even),
-        ]
-        let end = text.split(separator: " ").last?.lowercased()
-        guard let (word, parity) = words.first(where: { $0.0 == end }) else { return nil }
-        while text.last == " " { text.removeLast() }
-        text.removeLast(word.count)
-        self = parity
+        labels = try first.numbers(to: last).filter { $0 % 2 == remainder ?? $0 % 2 }
+            .map(first.label)
+        guard !labels.isEmpty else { throw SeatCell.Fault("has no seats; correct its ends") }
+        lonePrefix = last.word.isEmpty ? String(first.word) : ""
     }
 
-    func includes(_ number: Int) -> Bool { number.isMultiple(of: 2) == (self == .even) }
-}
+    /// Whether the text is a range such as `A to F`.
+    static func isOfLetters(_ text: String) -> Bool { isOfLetters(split(text).ends) }
 
-/// A number, with a prefix that a row's seats may share: `12`, `A12`, `07`.
-private struct SeatNumber {
-    let word: Substring
-    let digits: Substring
-
-    /// Nil if the text has no digit. If it doesn't end in digits, `digits` is empty.
-    init?(_ text: String) {
-        guard text.contains(where: \.isNumber) else { return nil }
-        let count = text.reversed().prefix { $0.isASCII && $0.isNumber }.count
-        word = text.dropLast(count)
-        digits = text.suffix(count)
+    private static func isOfLetters(_ ends: [String]) -> Bool {
+        ends.count > 1 && ends.allSatisfy { 1...2 ~= $0.utf8.count && $0.allSatisfy(\.isLetter) }
     }
 
-    /// The numbers from this one to another, up or down. Nil if they don't belong together.
-    func numbers(to last: SeatNumber, _ parity: Parity?) throws(SeatCell.Fault) -> [String]? {
-        guard word == last.word || last.word.isEmpty, let from = Int(digits),
-            let to = Int(last.digits)
-        else { return nil }
-        guard abs(to - from) < PlanLimits.seats else {
-            throw SeatCell.Fault(
-                "is a range of more than \(PlanLimits.seats) numbers; correct its ends")
+    /// The ends without the words around them. In many halls, the numbers on one side are odd, so
+    /// the text may also say which `remainder` its numbers leave when divided by 2.
+    private static func split(_ text: String) -> (ends: [String], remainder: Int?) {
+        var words = Self.words(of: text)
+        var remainder: Int?
+        for (parity, names) in [SeatWords.even, SeatWords.odd].enumerated() where remainder == nil {
+            guard let index = words.firstIndex(where: { names.contains(bare($0)) }) else {
+                continue
+            }
+            words.remove(at: index)
+            remainder = parity
         }
-        let width = digits.first == "0" ? digits.count : 0
-        let numbers = stride(from: from, through: to, by: to < from ? -1 : 1)
-        return numbers.filter { parity?.includes($0) ?? true }.map { number in
-            let text = String(number)
-            return word + String(repeating: "0", count: max(0, width - text.count)) + text
+        if words.count > 1 {
+            if SeatWords.from.contains(bare(words[0])) { words.removeFirst() }
+            words.removeAll { $0.allSatisfy { !$0.isNumber } && Column.isName($0, of: .seat) }
         }
+        // A capital letter alone is a prefix: `A 1 - A 12`.
+        let link = words.indices.dropFirst().dropLast().first {
+            SeatWords.to.contains(words[$0].count == 1 ? words[$0] : words[$0].lowercased())
+        }
+        if let link { words[link] = ".." }
+        let joined = String(words.joined(separator: " ").map { "–—−~〜→".contains($0) ? "-" : $0 })
+        // A prefix may contain a dash, so the dash comes last: `L-1..L-12`.
+        let mark = ["...", "…", "..", "->", "--", "-"].first { joined.contains($0) } ?? "-"
+        let ends = joined.split(separator: mark, omittingEmptySubsequences: false)
+        return (ends.map { String($0).normalized }, remainder)
+    }
+
+    private static func words(of text: String) -> [String] {
+        // `1bis12`. `1a12` may be a label.
+        let middle = text.drop(while: \.isNumber).prefix(while: \.isLetter)
+        if middle != "a", SeatWords.to.contains(String(middle)), text.first?.isNumber == true,
+            middle.endIndex < text.endIndex, text[middle.endIndex...].isDigits
+        {
+            return [text[..<middle.startIndex], middle, text[middle.endIndex...]].map(String.init)
+        }
+        guard text.contains(where: { " °".contains($0) }) else { return [text] }
+        return SeatWords.phrases.reduce(" " + text) { $0.replacing($1.0, with: $1.1) }
+            .split(separator: " ").map(String.init)
+    }
+
+    private static func bare(_ word: String) -> String {
+        word.lowercased().filter { !"():".contains($0) }
     }
 }

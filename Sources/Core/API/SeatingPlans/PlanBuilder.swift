@@ -17,6 +17,8 @@ struct PlanBuilder {
         var standing: Int?
     }
 
+    /// Added to the fault for a seat that appears twice.
+    var repetitionAdvice = ""
     private(set) var faults: [PlanFault] = []
     private var sections: [Section] = []
     private var sectionIndexes: [String: Int] = [:]
@@ -141,7 +143,7 @@ struct PlanBuilder {
         let others = count > 1 ? ", as do \(count - 1) more of these seats" : ""
         let earlier =
             repeated.place == place ? "appears twice" : "already appears in \(repeated.place)"
-        complain("the seat \(repeated.id) \(earlier)\(others)", at: place)
+        complain("the seat \(repeated.id) \(earlier)\(others)\(repetitionAdvice)", at: place)
         return false
     }
 

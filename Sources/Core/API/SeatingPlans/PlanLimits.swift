@@ -14,11 +14,14 @@ enum PlanLimits {
     /// Why a text can't be an id or a name. Nil if it can.
     static func fault(in text: String) -> String? {
         if text.isEmpty { return "is empty" }
-        if text.unicodeScalars.contains(where: { $0.value < 0x20 || 0x7F...0x9F ~= $0.value }) {
-            return "contains a control character; type it again"
-        }
+        if let fault = controlFault(in: text) { return fault }
         let count = text.utf8.count
         return count > textBytes ? "has \(count) bytes; the limit is \(textBytes)" : nil
+    }
+
+    static func controlFault(in text: String) -> String? {
+        text.unicodeScalars.contains { $0.value < 0x20 || 0x7F...0x9F ~= $0.value }
+            ? "contains a control character; type it again" : nil
     }
 
     /// Limits that the plan as a whole exceeds.

@@ -39,34 +39,41 @@ struct SeatCell {
         {
             throw Fault("may be one number; write two seats as \(first), \(second)")
         }
-        for part in parts { places += try Self.places(part) }
+        for part in try LabelList.continued(parts) where places.count <= PlanLimits.seats {
+            places += try Self.places(part)
+        }
         isLoneNumber = parts.count == 1 && parts[0].idText.isDigits
         guard places.count <= PlanLimits.seats else {
             throw Fault("has more than \(PlanLimits.seats) seats")
         }
+        // `left` is a seat in `left, right`, but not in `1-12, left`.
+        if parts.count > 1, cell.contains(where: \.isNumber),
+            labels.contains(where: { SeatWords.positions.contains($0.lowercased()) })
+        {
+            throw SeatLabel.remark
+        }
     }
 
     private static func places(_ part: String) throws(Fault) -> [RowPlace] {
-        if ["aisle", "gang"].contains(part.lowercased()) { return [.aisle] }
-        if let range = try LabelRange(part) {
-            return range.labels.map { .seat(label: $0, isAccessible: false) }
+        guard !part.isEmpty else { throw Fault("has an empty entry between two commas") }
+        if SeatWords.aisle.contains(part.lowercased().filter { !"()".contains($0) }) {
+            return [.aisle]
         }
-        let label = part.idText
-        guard !label.isEmpty else { throw Fault("has an empty entry between two commas") }
-        let words = label.split { " +&".contains($0) }.filter {
-            !["and", "und"].contains($0.lowercased())
+        if let damage = part.damage { throw Fault("has \(part), which \(damage)") }
+        guard !lacksCommas(part) else { throw Fault("needs commas between seats, such as 1,3,5") }
+        let labels = try LabelRange(part)?.labels ?? [part.idText]
+        // The labels of a range differ only in their numbers.
+        try SeatLabel.check(labels[0])
+        return labels.map { .seat(label: $0, isAccessible: false) }
+    }
+
+    /// `1 3 5`, `A1 A2`, `1-6 and 8-12`.
+    private static func lacksCommas(_ part: String) -> Bool {
+        let words = part.lowercased().split { " +&|".contains($0) }.map(String.init).filter {
+            !SeatWords.and.contains($0) && !SeatWords.aisle.contains($0)
         }
-        guard words.count < 2 || !words.allSatisfy(\.isDigits) else {
-            throw Fault("needs commas between seats, such as 1,3,5")
-        }
-        let hasPoint = label.indices.contains { index in
-            "./".contains(label[index]) && index > label.startIndex
-                && label[label.index(before: index)].isNumber
-        }
-        guard !hasPoint, DecimalNumber(label) == nil || label.isDigits else {
-            throw Fault("may be a number or several seats; write 12, 1..12 or 1,12")
-        }
-        return [.seat(label: label, isAccessible: false)]
+        return words.count > 1 && words.allSatisfy { $0.last?.isNumber == true }
+            && Set(words.map { $0.prefix { !$0.isNumber } }).count == 1
     }
 }
 

@@ -15,22 +15,34 @@ struct TableHeader {
     /// How many lines of notes may precede the header.
     private static let linesMax = 100
 
+    var hasSections: Bool { columns[.section] != nil || columns[.sectionName] != nil }
+
+    /// Whether the rows' column has its Czech or Slovak name.
+    var isCzech: Bool { cells.contains { ["rada", "rad"].contains(Column.letters(of: $0)) } }
+
     /// Finds the line that names the most columns, with any separator.
     static func find(in text: [UInt8]) throws(PlanFaults) -> TableHeader {
-        var best: (count: Int, record: DelimitedText.Record, separator: UInt8)?
+        var best: (score: (Int, Int), record: DelimitedText.Record, separator: UInt8)?
         for separator in separators {
             var records = DelimitedText(text, separator: separator)
             for _ in 0..<linesMax {
                 guard let record = records.next() else { break }
-                let count = Set(record.cells.compactMap { Column(named: $0.cellText) }).count
-                let lesser = record.cells.contains { !Column.lesser(named: $0.cellText).isEmpty }
-                let sum = count + (lesser ? 1 : 0)
-                if count > 0, sum > max(best?.count ?? 0, 1) { best = (sum, record, separator) }
+                // `Row 1,Seat 1` is a seat, not a header.
+                let names = record.cells.map(\.cellText)
+                    .filter { !$0.prefix { $0 != "(" }.contains(where: \.isNumber) }
+                    .compactMap(Column.named)
+                // A single name may be a title. The header is then the line with more cells.
+                let count = Set(names.map(\.column)).count
+                let score = (count, count == 1 ? record.cells.count : 0)
+                if names.contains(where: { $0.rank != .lesser }), score > best?.score ?? (0, 0) {
+                    best = (score, record, separator)
+                }
             }
         }
         guard let best else {
             throw PlanFaults(
-                "no line names the columns; add one above the seats, such as Section,Row,Seat")
+                "no line names the columns with known words and commas between them; begin the "
+                    + "table with a line such as Section,Row,Seat")
         }
         return try TableHeader(best.record, best.separator)
     }
@@ -39,26 +51,18 @@ struct TableHeader {
         self.separator = separator
         line = record.line
         cells = record.cells.map(\.cellText)
-        var faults: [PlanFault] = []
-        for (index, cell) in cells.enumerated() {
-            guard let column = Column(named: cell) else { continue }
-            if let other = columns[column] {
-                faults.append(
-                    fault(
-                        cell, "means the same as \"\(cells[other])\"; rename or remove one of them")
-                )
-            } else {
-                columns[column] = index
-            }
-        }
-        for (index, cell) in cells.enumerated() where Column(named: cell) == nil && !cell.isEmpty {
-            if let column = Column.lesser(named: cell).first(where: { columns[$0] == nil }) {
-                columns[column] = index
-            } else if let column = Column.allCases.first(where: {
-                columns[$0] == nil && $0.similar(to: cell) != nil
-            }) {
-                let name = column.similar(to: cell).map { "\($0)" } ?? ""
+        var faults = assignColumns()
+        for (index, cell) in cells.enumerated()
+        where !columns.values.contains(index) && !cell.isEmpty {
+            if Column.named(by: cell) == nil,
+                let name = Column.allCases.lazy.filter({ [columns] in columns[$0] == nil })
+                    .compactMap({ $0.similar(to: cell) }).first
+            {
                 faults.append(fault(cell, "is unknown; did you mean \"\(name)\"?"))
+            } else if columns[.seat] == index - 1, cell.count > 1,
+                SeatWords.to.contains(cell.lowercased())
+            {
+                faults.append(fault(cell, "ends a range; write it in one column, such as 1-24"))
             } else {
                 unread.append(cell)
             }
@@ -67,14 +71,47 @@ struct TableHeader {
         guard faults.isEmpty else { throw PlanFaults(faults) }
     }
 
+    /// Gives each column to the cell that names it best. Returns faults for cells that tie.
+    private mutating func assignColumns() -> [PlanFault] {
+        var faults: [PlanFault] = []
+        let names = cells.map(Column.named)
+        for column in Column.allCases {
+            guard let rank = names.compactMap({ $0?.column == column ? $0?.rank : nil }).min()
+            else { continue }
+            let indexes = names.indices.filter {
+                names[$0]?.column == column && names[$0]?.rank == rank
+            }
+            columns[column] = indexes[0]
+            for index in indexes.dropFirst() where rank != .lesser {
+                let advice =
+                    "means the same as \"\(cells[indexes[0]])\"; rename or remove one of them"
+                faults.append(fault(cells[index], advice))
+            }
+        }
+        // A Rang is a tier in German, but a row in French.
+        let words = cells.map(Column.letters)
+        if columns[.row] == nil, let rang = words.firstIndex(of: "rang"), let seat = columns[.seat],
+            ["place", "siege", "fauteuil", "numero"].contains(where: words[seat].hasPrefix)
+        {
+            columns[.row] = rang
+            if columns[.section] == rang {
+                columns[.section] = names.indices.first {
+                    $0 != rang && names[$0]?.column == .section
+                }
+            }
+        }
+        return faults
+    }
+
     /// A column that every plan needs and that is missing.
     private var missing: String? {
         let hasStanding = columns[.standing] != nil || columns[.quantity] != nil
         if columns[.seat] == nil, !(hasStanding && columns[.section] != nil) {
-            return "no column is named Seat"
+            return
+                "no column is named Seat; give this name to a column with seats such as 12 or 1-24"
         }
-        return columns[.seat] != nil && columns[.row] == nil
-            ? "no column is named Row" : nil
+        guard columns[.seat] != nil, columns[.row] == nil else { return nil }
+        return "no column is named Row; add one, and split a code such as 12A into its row and seat"
     }
 
     private func fault(_ cell: String?, _ message: String) -> PlanFault {

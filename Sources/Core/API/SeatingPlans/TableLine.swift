@@ -9,6 +9,10 @@ struct TableLine {
         let message: String
     }
 
+    /// For faults that a table has because its sections weren't recognised.
+    static let sectionAdvice = "if the hall has sections, put them in a column named Section"
+    private static let totalMessage = "is a total, not a part of the hall; remove this line"
+
     let number: Int
     let cells: [String]
     private let header: TableHeader
@@ -24,7 +28,7 @@ struct TableLine {
 
     /// Whether the line has no text, or only characters that draw a line.
     var isEmpty: Bool {
-        !cells.contains { $0.contains { $0.isLetter || $0.isNumber } }
+        !cells.contains { $0.contains { $0.isLetter || $0.isNumber } || $0.isOmission }
     }
 
     /// The text in a column. Empty if there is none.
@@ -49,17 +53,22 @@ struct TableLine {
         Fault(place: place(column), value: text(column), message: message)
     }
 
-    /// Refuses lines whose cells aren't aligned with their columns.
+    /// Refuses lines whose cells aren't aligned with their columns, and lines of totals.
     func requireShape() throws(Fault) {
         let place = PlanFault.Place(line: number)
         guard !isOpen else {
             throw Fault(
                 place: place, value: nil, message: "the quote that begins here is never closed")
         }
+        // The label of a line of totals is in the first column, even if that column is ignored.
+        if !header.columns.values.contains(0), cells[0].isSum {
+            throw Fault(place: place, value: cells[0], message: Self.totalMessage)
+        }
         if let extra = cells.dropFirst(header.cells.count).first(where: { !$0.isEmpty }) {
             throw Fault(
                 place: place, value: extra,
-                message: "is past the last column; put a list of seats in quotes, such as \"1,3,5\""
+                message: "is past the last column; name every column, and put a list of seats in "
+                    + "quotes, such as \"1,3,5\""
             )
         }
     }
@@ -70,17 +79,9 @@ struct TableLine {
     /// The rows that the line describes: `A`, `1-20` or `A,B,C`.
     func rows() throws(Fault) -> [String] {
         let cell = try word(.row)
-        let parts = cell.split { ",;".contains($0) }.map { String($0).normalized }
-        // Longer parts mean that it is a name with a comma.
-        guard parts.allSatisfy({ $0.count <= 3 || $0.allSatisfy { !$0.isLetter } }) else {
-            return [try checked(cell, .row)]
-        }
-        var rows: [String] = []
-        for part in parts {
-            do { rows += try LabelRange(part)?.labels ?? [part] } catch {
-                throw fault(.row, error.message)
-            }
-        }
+        let rows: [String]
+        do { rows = try RowCell(cell).ids } catch { throw fault(.row, error.message) }
+        if rows == [cell] { return [try checked(cell, .row)] }
         guard rows.count <= PlanLimits.rows else {
             throw fault(.row, "has more than \(PlanLimits.rows) rows")
         }
@@ -91,9 +92,7 @@ struct TableLine {
         let text = self[column].idText
         guard !text.isEmpty else { throw fault(column, "is empty; fill it in on each line") }
         if let damage = text.damage { throw fault(column, damage) }
-        guard !text.isSum else {
-            throw fault(column, "is a total, not a part of the hall; remove this line")
-        }
+        guard !text.isSum else { throw fault(column, Self.totalMessage) }
         if column == .row, text.looksLikeDate {
             throw fault(column, "may be a row name that a spreadsheet turned into a date")
         }
@@ -113,8 +112,17 @@ struct TableLine {
     /// The seats of each row, with the accessible ones marked.
     func seats(inEachOf rows: [String]) throws(Fault) -> SeatCell {
         guard let cell = text(.seat) else {
-            let count = text(.quantity).map { "; for \($0) seats, write 1-\($0)" } ?? ""
-            throw fault(.seat, "is empty\(count)")
+            let advice = text(.quantity).map { "; for \($0) seats, write 1-\($0)" }
+            guard header.columns[.seat] != nil else {
+                throw fault(.row, "has no seats, because no column is named Seat\(advice ?? "")")
+            }
+            if let advice { throw fault(.seat, "is empty\(advice)") }
+            let mayBeSection = !header.hasSections && self[.row].count > 3
+            throw fault(.seat, "is empty" + (mayBeSection ? "; \(Self.sectionAdvice)" : ""))
+        }
+        if let reason = PlanLimits.controlFault(in: cell) { throw fault(.seat, reason) }
+        if cell.contains(" a "), header.isCzech {
+            throw fault(.seat, "may mean \"and\" or \"to\"; write 1, 12 or 1-12")
         }
         var seats: SeatCell
         do { seats = try SeatCell(cell) } catch { throw fault(.seat, error.message) }

@@ -14,8 +14,8 @@ struct TableReader {
     private var heading: Heading?
     /// The first spelling of each id, by its `look`.
     private var spellings: [[String]: (text: String, line: Int)] = [:]
-    /// By section and row: the row's only line, if its cell is a single number.
-    private var rows: [[String]: TableLine?] = [:]
+    private var loneNumbers = LoneNumbers()
+    private var unnamed: UnnamedColumns
     /// Lines that belong to the section above them.
     private var linesBelow: [Int] = []
 
@@ -26,19 +26,27 @@ struct TableReader {
             guard record.line > reader.header.line else { continue }
             reader.read(TableLine(record, reader.header))
         }
+        try reader.unnamed.requireIgnorable()
         reader.endHeading()
-        reader.judgeLoneNumbers()
-        return (try reader.builder.plan(name: nil), reader.notes)
+        for fault in reader.loneNumbers.faults {
+            reader.builder.complain(fault.message, value: fault.value, at: fault.place)
+        }
+        let neighbours = Neighbours(in: try reader.builder.plan(name: nil))
+        return (neighbours.plan, reader.notes + neighbours.notes)
     }
 
-    private init(header: TableHeader) { self.header = header }
+    private init(header: TableHeader) {
+        self.header = header
+        unnamed = UnnamedColumns(of: header)
+        if !header.hasSections { builder.repetitionAdvice = "; \(TableLine.sectionAdvice)" }
+    }
 
     private var notes: [String] {
         var notes: [String] = []
         if header.line > 1 { notes.append("the column names are in line \(header.line)") }
-        if !header.unread.isEmpty {
-            notes.append("ignored columns: \(header.unread.joined(separator: ", "))")
-        }
+        let ignored = header.unread + unnamed.names
+        if !ignored.isEmpty { notes.append("ignored columns: \(ignored.joined(separator: ", "))") }
+        if let note = loneNumbers.note { notes.append(note) }
         if let first = linesBelow.first {
             notes.append(
                 "lines without a section belong to the one above: \(linesBelow.count), from line "
@@ -49,6 +57,7 @@ struct TableReader {
 
     private mutating func read(_ line: TableLine) {
         guard !line.isEmpty, line.cells != header.cells else { return }
+        unnamed.read(line)
         do throws(TableLine.Fault) {
             try line.requireShape()
             let section = try section(of: line)
@@ -70,17 +79,14 @@ struct TableReader {
         of line: TableLine, to section: PlanBuilder.SectionText
     ) throws(TableLine.Fault) {
         let names = try line.rows()
-        var newNames: [String] = []
-        for row in names {
-            try requireOneSpelling(of: row, in: [section.id], line, .row)
-            if rows.updateValue(nil, forKey: [section.id, row]) == nil { newNames.append(row) }
-        }
+        for row in names { try requireOneSpelling(of: row, in: [section.id], line, .row) }
+        // A line with a fault is still a line of its rows.
+        var found: SeatCell?
+        defer { loneNumbers.read(line, seats: found, rows: names.map { [section.id, $0] }) }
         let seats = try line.seats(inEachOf: names)
+        found = seats
         for row in names {
             builder.add(seats.places, toRow: row, of: section, at: line.place(.seat))
-        }
-        if seats.isLoneNumber, !["0", "1"].contains(seats.labels.first), let row = newNames.first {
-            rows[[section.id, row]] = line
         }
     }
 
@@ -112,7 +118,8 @@ struct TableReader {
     /// A line with only a section's name has a meaning only if lines without a section follow.
     private mutating func endHeading() {
         if let heading, !heading.isUsed {
-            let fault = heading.line.fault(.section, "has no seats; fill in its rows and seats")
+            let advice = header.hasSections ? "fill in its rows and seats" : TableLine.sectionAdvice
+            let fault = heading.line.fault(.section, "has no seats; \(advice)")
             builder.complain(fault.message, value: fault.value, at: fault.place)
         }
         heading = nil
@@ -130,17 +137,6 @@ struct TableReader {
         guard first.text == id else {
             throw line.fault(
                 column, "is spelled \"\(first.text)\" in line \(first.line); use one spelling")
-        }
-    }
-
-    /// `A;20` may mean seat 20 of row A, or its 20 seats.
-    private mutating func judgeLoneNumbers() {
-        for line in rows.values.compactMap(\.self) {
-            let number = line[.seat].idText
-            let fault = line.fault(
-                .seat,
-                "may be one seat or \(number) seats; write \(number)-\(number) or 1-\(number)")
-            builder.complain(fault.message, value: fault.value, at: fault.place)
         }
     }
 }

@@ -1,0 +1,73 @@
+import Primitives
+
+/// Lists of seats or rows in which dots stand for the numbers in between: `1, 3, 5, ..., 11`.
+enum LabelList {
+    private static let dots = "…"
+
+    /// The list's entries, with the dots replaced by what they stand for. Ranges stay as they are.
+    static func continued(_ entries: [String]) throws(SeatCell.Fault) -> [String] {
+        guard entries.count > 1 else { return entries }
+        let tokens = tokens(of: entries)
+        var labels: [String] = []
+        // The single numbers directly before the token.
+        var run: [SeatNumber] = []
+        var rest = tokens[...]
+        while labels.count <= PlanLimits.seats, let token = rest.popFirst() {
+            guard token == dots else {
+                guard !mayKeepStep(token, of: run) else {
+                    throw SeatCell.Fault("may count in ones or in twos; write 5-11 or 1-11 odd")
+                }
+                labels.append(token)
+                if let number = single(token) { run.append(number) } else { run = [] }
+                continue
+            }
+            guard let from = run.last, let last = rest.popFirst().flatMap(single) else {
+                throw SeatCell.Fault(
+                    "has entries that are left out; list them, or write the first numbers and the "
+                        + "last, such as 1, 3, ..., 11")
+            }
+            let steps = Set(zip(run, run.dropFirst()).map { $1.value - $0.value })
+            let distance = last.value - from.value
+            // `1, ..., 12` counts in ones. In a longer list, one number doesn't tell the step.
+            let step = tokens.count == 3 ? distance.signum() : steps.first ?? 0
+            guard steps.count <= 1, step != 0, distance.isMultiple(of: step), distance / step > 0,
+                run.allSatisfy({ $0.word == last.word })
+            else {
+                throw SeatCell.Fault(
+                    "doesn't reach its last number in equal steps; write 1-12 or 1-11 odd")
+            }
+            labels += try from.numbers(to: last, step: abs(step)).dropFirst().map(run[0].label)
+            run = []
+        }
+        return labels
+    }
+
+    /// Dots become a token of their own, unless they are in a range that follows no single number.
+    private static func tokens(of entries: [String]) -> [String] {
+        var tokens: [String] = []
+        for entry in entries {
+            let pieces = (entry == ".." ? dots : entry.replacing("...", with: dots))
+                .split(separator: "…", omittingEmptySubsequences: false)
+                .map { String($0).normalized }
+            if pieces.count == 2, pieces.contains("") || tokens.last.flatMap(single) != nil {
+                tokens += [pieces[0], dots, pieces[1]].filter { !$0.isEmpty }
+            } else {
+                tokens.append(entry)
+            }
+        }
+        return tokens
+    }
+
+    /// Whether the entry is like the last one of `1, 3, 5 to 11`.
+    private static func mayKeepStep(_ entry: String, of run: [SeatNumber]) -> Bool {
+        guard !entry.isDigits, !entry.contains(where: "-–".contains),
+            let start = Int(entry.prefix(while: \.isNumber))
+        else { return false }
+        return run.suffix(2).map(\.value) == [start - 4, start - 2] && entry.last?.isNumber == true
+    }
+
+    /// Nil for a range or a word.
+    private static func single(_ entry: String) -> SeatNumber? {
+        SeatNumber(entry).flatMap { $0.word.contains(where: \.isNumber) ? nil : $0 }
+    }
+}

@@ -1,0 +1,58 @@
+import Primitives
+
+/// The rows that a cell names: `A`, `1-20`, `A,B,C`, `Table 1-10`, `Box 1, left`.
+struct RowCell {
+    private(set) var ids: [String] = []
+
+    private static let plurals = ["rows", "reihen", "tables", "tische"]
+
+    init(_ cell: String) throws(SeatCell.Fault) {
+        let entries = cell.split { ",;".contains($0) }.map { String($0).normalized }
+        // Longer entries mean that it is a name, which may have a comma.
+        guard entries.allSatisfy({ $0.count <= 3 || $0.allSatisfy { !$0.isLetter } }) else {
+            ids = try Self.rows(inWords: cell)
+            return
+        }
+        for entry in try LabelList.continued(entries) where ids.count <= PlanLimits.rows {
+            if let damage = entry.damage { throw SeatCell.Fault(damage) }
+            ids += try LabelRange(entry)?.labels ?? [entry]
+        }
+    }
+
+    private static func rows(inWords cell: String) throws(SeatCell.Fault) -> [String] {
+        let ambiguous = SeatCell.Fault(
+            "may be one row or several; write a range such as 1-5, or give each row its own line")
+        let words = cell.split(separator: " ")
+        let rest = words.dropFirst().joined(separator: " ")
+        let lead = String(words.first ?? "")
+        guard !LabelRange.isOfLetters(Column.isName(lead, of: .row) ? rest : cell) else {
+            throw LabelRange.letters
+        }
+        if plurals.contains(lead.lowercased()), let range = try LabelRange(rest) {
+            return range.labels
+        }
+        if let range = try? LabelRange(cell) {
+            let prefix = range.lonePrefix
+            if prefix.isEmpty || Column.isName(prefix, of: .row) { return range.labels }
+            // `B1-2` is a usual name, but `Box 1-4` may be four boxes.
+            guard prefix.last != " ", !cell.contains(" ") else { throw ambiguous }
+        }
+        guard !mayBeSeveral(words) else { throw ambiguous }
+        return [cell]
+    }
+
+    /// `1-5 (front)`, `5 rows`, `A and B`, or a range in an unknown language.
+    private static func mayBeSeveral(_ words: [Substring]) -> Bool {
+        guard words.count > 1 else { return false }
+        if words.count == 3, words[0].count <= 2, words[2].count <= 2,
+            words[1] == "&" || SeatWords.and.contains(String(words[1]))
+        {
+            return true
+        }
+        let numbers = words[0].split { "-–.".contains($0) }
+        if numbers.count == 2, numbers.allSatisfy(\.isDigits) { return true }
+        return words[0].isDigits
+            && (plurals.contains(words[1].lowercased())
+                || words.count > 2 && words[2].isDigits && words[1].first?.isUppercase == false)
+    }
+}

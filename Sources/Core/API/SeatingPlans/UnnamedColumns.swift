@@ -1,0 +1,48 @@
+/// The columns of a table that have text but no name. Line numbers and remarks can be ignored, but
+/// sections and seats must not get lost.
+struct UnnamedColumns {
+    private let header: TableHeader
+    private let indexes: [Int]
+    /// By the column's index: its cells that aren't empty.
+    private var values: [Int: [String]] = [:]
+    private var lineCount = 0
+
+    init(of header: TableHeader) {
+        self.header = header
+        indexes = header.cells.indices.filter { header.cells[$0].isEmpty }
+    }
+
+    mutating func read(_ line: TableLine) {
+        lineCount += 1
+        for index in indexes.prefix(while: { $0 < line.cells.count })
+        where !line.cells[index].isEmpty {
+            values[index, default: []].append(line.cells[index])
+        }
+    }
+
+    var names: [String] { values.keys.sorted().map { "column \($0 + 1)" } }
+
+    /// Throws if a column may hold sections or seats.
+    func requireIgnorable() throws(PlanFaults) {
+        for (index, cells) in values.sorted(by: { $0.key < $1.key }) {
+            guard let advice = advice(for: cells, at: index) else { continue }
+            throw PlanFaults(
+                "column \(index + 1) has no name, but contains \"\(cells[0])\"; \(advice), or "
+                    + "name it Remark to have it ignored",
+                at: .init(line: header.line, field: "header"))
+        }
+    }
+
+    private func advice(for cells: [String], at index: Int) -> String? {
+        let hasNoWords = cells.allSatisfy { !$0.contains(where: \.isLetter) }
+        if header.columns[.seat] == index - 1, hasNoWords {
+            return "put a list of seats in quotes, such as \"1,3,5\""
+        }
+        guard !header.hasSections else { return nil }
+        let different = Set(cells).count
+        let mayBeSections =
+            index < header.columns[.seat] ?? 0
+            ? !(hasNoWords && different == lineCount) : !hasNoWords && cells.count == lineCount
+        return different > 1 && mayBeSections ? "name it Section" : nil
+    }
+}

@@ -1,0 +1,46 @@
+import API
+import Testing
+
+/// Files that aren't Unicode. Each text here shows a file's bytes as Latin-1.
+struct EncodingTests {
+    private func file(_ section: String) -> [UInt8] {
+        "Section;Row;Seat\n\(section);A;1-2".unicodeScalars.map { UInt8($0.value) }
+    }
+
+    @Test(
+        arguments: [
+            // Windows-1250: Přízemí, Boční, Střed, Piętro, Łódź, Środek, Loża, Első, Sală, Síť.
+            "Pøízemí", "Boèní", "Støed", "Piêtro", "£ód\u{9F}", "\u{8C}rodek", "Lo¿a", "Elsõ",
+            "Salã", "Sí\u{9D}",
+            // Both: Hlediště, Dům, Gdańsk, Mała, Ulička, Plzeň.
+            "Hledi\u{9A}tì", "Dùm", "Gdañsk", "Ma³a", "Ulièka", "Plzeò",
+            // ISO 8859-2: Środek, Lóže, Rząd, Široká, Žlutá.
+            "¦rodek", "Ló¾e", "Rz±d", "©iroká", "®lutá",
+            // Партер in Windows-1251, and Süd and Ränge in code page 850.
+            "Ïàðòåð", "S\u{81}d", "R\u{84}nge",
+        ])
+    func otherEncodingsAreRefused(_ section: String) throws {
+        let faults = faults(file(section))
+        try #require(faults.count == 1)
+        #expect(faults[0].hasPrefix("line 2 ") && faults[0].contains("Windows-1250"))
+        #expect(faults[0].contains("save it as UTF-8"))
+    }
+
+    @Test(
+        arguments: [
+            "Größe", "Première", "1ère catégorie", "Fenêtre", "Côté", "Niños", "Balcão", "Balcões",
+            "Første", "Højre", "Række", "Caffè", "Più", "Nº 1", "1ª Plateia", "«Loge»", "Club®",
+            "£25 seats", "Balkón", "Août", "Seção", "Scène",
+        ])
+    func westernWordsAreRead(_ section: String) throws {
+        #expect(try PlanFile(file(section)).plan.sections[0].id == section)
+    }
+
+    @Test func aWordThatDependsOnTheEncodingIsShown() throws {
+        #expect(try PlanFile(file("Première")).notes.first?.contains("\"Première\"") == true)
+    }
+
+    @Test func aLostLetterIsRefused() {
+        #expect(faults("Block,Row,Seat\nS\u{FFFD}d,A,1").first?.contains("encoding") == true)
+    }
+}
