@@ -23,13 +23,23 @@ function format(options) {
   return formats.get(key);
 }
 
-/** Prices are whole numbers in the currency's smallest unit: 4500 is €45, in yen ¥4,500. */
+// The API counts in the minor units of ISO 4217, which gives two decimals to all other currencies.
+// Browsers can't be asked, because they know the decimals in everyday use: none for the forint,
+// where ISO 4217 has two. scripts/pages-parts/try_money.py compares this table with Money.swift.
+const decimalsByCurrency = {
+  BIF: 0, CLP: 0, DJF: 0, GNF: 0, ISK: 0, JPY: 0, KMF: 0, KRW: 0, PYG: 0, RWF: 0, UGX: 0, UYI: 0,
+  VND: 0, VUV: 0, XAF: 0, XOF: 0, XPF: 0, BHD: 3, IQD: 3, JOD: 3, KWD: 3, LYD: 3, OMR: 3, TND: 3,
+  CLF: 4, UYW: 4,
+};
+
+/** Prices are whole numbers in the currency's minor unit: 4500 is €45, in yen ¥4,500. */
 export function money(amount, currency) {
-  const exact = format({ style: "currency", currency });
-  const value = amount / 10 ** exact.resolvedOptions().maximumFractionDigits;
-  const isWhole = Number.isInteger(value);
-  return (isWhole ? format({ style: "currency", currency, maximumFractionDigits: 0 }) : exact)
-    .format(value);
+  const decimals = decimalsByCurrency[currency] ?? 2;
+  const value = amount / 10 ** decimals;
+  const shown = Number.isInteger(value) ? 0 : decimals;
+  return format({
+    style: "currency", currency, minimumFractionDigits: shown, maximumFractionDigits: shown,
+  }).format(value);
 }
 
 const plain = format({});
