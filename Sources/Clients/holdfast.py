@@ -1,0 +1,344 @@
+"""A client for Holdfast, for Python 3.11 or later. Copy this file into your program.
+
+    client = Client(["http://127.0.0.1:8101", "http://127.0.0.1:8102"], api_key)
+    hold = client.hold(event_id, key=basket_id, user_id="u-1", pick={"quantity": 2})
+    order = client.buy(hold["hold_id"], key=f"pay-1-{basket_id}", payment_token="tok_visa")
+
+Each call repeats its request, unchanged, until a node answers or the time is up. Save `key` before
+you make the call, so that you can make it again after `OutcomeUnknown` or a crash.
+"""
+
+import contextlib
+import http.client
+import json
+import re
+import socket
+import threading
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Literal, NotRequired, TypedDict, Unpack, cast
+from urllib.parse import quote, urlsplit
+
+ANSWER_SECONDS_MAX = 10.0
+PAUSE_SECONDS_MIN, PAUSE_SECONDS_MAX = 0.1, 2.0
+
+
+class HoldFields(TypedDict, total=False):
+    seat_ids: list[str]
+    pick: dict[str, Any]
+    ttl_seconds: int
+    queue_ticket: str
+    allotment: str
+    code: str
+    reference: str
+    amounts: dict[str, int]
+    exchange: dict[str, Any]
+
+
+class ChangeFields(TypedDict, total=False):
+    extend_seconds: int
+    add_seat_ids: list[str]
+    release_seat_ids: list[str]
+
+
+class PaymentFields(TypedDict, total=False):
+    payment_token: str
+    payment_signature: str
+    paid: dict[str, Any]
+    paying: dict[str, Any]
+
+
+class Seats(TypedDict):
+    hold_id: str
+    event_id: str
+    user_id: str
+    seat_ids: list[str]
+    amount: int  # in the minor unit of `currency`
+    currency: str
+    reference: NotRequired[str]
+
+
+class Hold(Seats):
+    status: Literal["held", "payment_pending", "booked", "released", "expired"]
+    expires_at: str
+    order_id: NotRequired[str]
+
+
+class Order(Seats):
+    order_id: str
+    status: Literal["pending", "confirmed", "failed", "cancelled"]
+    refunded: int
+    payments: NotRequired[list[dict[str, Any]]]
+    action: NotRequired[dict[str, Any]]  # what the buyer must do first, such as 3-D Secure
+    payment_id: NotRequired[str]  # after `paying`
+
+
+class Change(TypedDict):
+    type: str
+    at: str
+    order: NotRequired[Order]
+    refund: NotRequired[dict[str, Any]]
+    event: NotRequired[dict[str, Any]]
+    payment_id: NotRequired[str]
+    outcome: NotRequired[str]
+
+
+class ChangePage(TypedDict):
+    data: list[Change]
+    next: str
+
+
+@dataclass(frozen=True)
+class Answer:
+    status: int
+    headers: Mapping[str, str]  # with names in lower case
+    content: bytes
+    json: Any  # None if the content isn't JSON
+
+    @property
+    def code(self) -> str:
+        """The problem's code. Empty for a success, or for an error page of a proxy."""
+        is_problem = self.status >= 400 and isinstance(self.json, dict)
+        return str(self.json.get("code", "")) if is_problem else ""
+
+    @property
+    def retry_after(self) -> float:
+        seconds = self.headers.get("retry-after", "")
+        return float(seconds) if seconds.isdecimal() else 0
+
+
+class HoldfastError(Exception):
+    code = ""
+
+
+class Problem(HoldfastError):
+    """The request was refused. Decide by `code`. `body` has the rest, such as `conflicts`."""
+
+    def __init__(self, answer: Answer, after_lost_answer: bool) -> None:
+        self.code, self.status = answer.code, answer.status
+        self.body: dict[str, Any] = answer.json if answer.code else {}
+        # An earlier attempt of this call got no answer, and may still take effect.
+        self.after_lost_answer = after_lost_answer
+        super().__init__(f"{self.status} {self.code}: {self.body.get('detail', 'no details')}")
+
+
+class Unavailable(HoldfastError):
+    """The time is up, and this call did nothing. `code` is the last reason that a node gave."""
+
+    def __init__(self, reason: str, refusal: Answer | None) -> None:
+        self.code = refusal.code if refusal else ""
+        self.retry_after = refusal.retry_after if refusal else 0
+        super().__init__(f"Nothing was done. Last attempt: {reason}")
+
+
+class OutcomeUnknown(HoldfastError):
+    """The time is up, and the request may take effect. Make the same call with the same key."""
+
+    code = "outcome_unknown"
+
+
+class Clock:
+    """Time in seconds. Tests replace it."""
+
+    def now(self) -> float:
+        return time.monotonic()
+
+    def sleep(self, seconds: float) -> None:
+        time.sleep(seconds)
+
+    def alarm(self, seconds: float, action: Callable[[], None]) -> Callable[[], None]:
+        """Returns a function that cancels the alarm."""
+        timer = threading.Timer(seconds, action)
+        timer.daemon = True
+        timer.start()
+        return timer.cancel
+
+
+class Client:
+    """Threads can share a client. `timeout` is the seconds for one call with all its retries."""
+
+    def __init__(self, nodes: Sequence[str], api_key: str | None = None, *,
+                 timeout: float = 30, clock: Clock | None = None) -> None:
+        self._nodes = [_origin(node) for node in nodes]
+        if not nodes or not all(self._nodes) or any(urlsplit(n).path.strip("/") for n in nodes):
+            raise ValueError("nodes must be a list of addresses such as http://127.0.0.1:8101")
+        if api_key is not None and not re.fullmatch("[!-~]+", api_key):
+            raise ValueError("api_key must be visible ASCII characters, without a line break")
+        self._api_key, self._timeout, self._clock = api_key, timeout, clock or Clock()
+        self._first = self._nodes[0]
+
+    def hold(self, event_id: str, *, key: str, user_id: str, **fields: Unpack[HoldFields]) -> Hold:
+        """Holds all the seats, or none. `key` must be as hard to guess as a UUID."""
+        body = {**fields, "user_id": user_id, "client_reservation_id": key}
+        return cast(Hold, self.call("POST", _path("events", event_id, "reservations"), body).json)
+
+    def change(self, hold_id: str, *, key: str, **fields: Unpack[ChangeFields]) -> Hold:
+        """Extends a hold, adds seats or releases some. Each change needs its own key."""
+        return cast(Hold, self.call("PATCH", _path("reservations", hold_id), fields, key=key).json)
+
+    def release(self, hold_id: str) -> None:
+        self.call("DELETE", _path("reservations", hold_id))
+
+    def buy(self, hold_id: str, *, key: str, **fields: Unpack[PaymentFields]) -> Order:
+        """Pays for a hold, and waits for the provider. Check the order's `status`.
+
+        It is `pending` if the buyer must follow an `action`, after `paying`, or if the time is up.
+        Then make the same call later. After a declined payment, take a new key.
+        """
+        path, body = _path("reservations", hold_id, "commit"), {**fields, "idempotency_key": key}
+        end = self._clock.now() + self._timeout
+        answer = self._repeat("POST", path, body, {}, end)
+        while answer.status == 202 and "action" not in answer.json and "paying" not in fields:
+            pause = answer.retry_after or 1
+            if self._clock.now() + pause >= end:
+                break
+            self._clock.sleep(pause)
+            try:
+                answer = self._repeat("POST", path, body, {}, end)
+            except (Unavailable, OutcomeUnknown):
+                break  # The payment has begun, so "nothing was done" would be wrong.
+        return cast(Order, answer.json)
+
+    def order(self, order_id: str) -> Order:
+        return cast(Order, self.call("GET", _path("orders", order_id)).json)
+
+    def cancel(self, order_id: str, seat_ids: list[str] | None = None) -> Order:
+        """Cancels and refunds an order, or only some of its seats. Needs an organizer's key."""
+        body = {} if seat_ids is None else {"seat_ids": seat_ids}
+        return cast(Order, self.call("POST", _path("orders", order_id, "cancel"), body).json)
+
+    def changes(self, after: str = "", wait_seconds: int = 20) -> Iterator[ChangePage]:
+        """Yields pages without end, also empty ones. Save `data` and `next` in one transaction."""
+        while True:
+            path = f"/changes?wait_seconds={wait_seconds}&after={quote(after, safe='')}"
+            end = self._clock.now() + self._timeout + wait_seconds
+            page: ChangePage = self._repeat("GET", path, None, {}, end, wait_seconds).json
+            after = page["next"]
+            yield page
+
+    def call(self, method: str, path: str, body: object = None, *, key: str | None = None,
+             headers: Mapping[str, str] | None = None) -> Answer:
+        """Makes any call. `key` is the `Idempotency-Key`. Set `Accept` if you expect no JSON."""
+        sent = {name.lower(): value for name, value in (headers or {}).items()}
+        if key is not None:
+            sent["idempotency-key"] = key
+        return self._repeat(method, path, body, sent, self._clock.now() + self._timeout)
+
+    def _repeat(self, method: str, path: str, body: object, headers: dict[str, str], end: float,
+                wait_seconds: float = 0) -> Answer:
+        """The rules of "Any node may be asked" in the API's reference."""
+        if not re.fullmatch("/[!-~]*", path):
+            raise ValueError("path must begin with / and be percent-encoded")
+        content = None if body is None else json.dumps(body).encode()
+        headers = {"accept": "application/json", "content-type": "application/json", **headers}
+        if self._api_key:
+            headers["authorization"] = f"Bearer {self._api_key}"
+        clock, node, pause = self._clock, self._first, PAUSE_SECONDS_MIN
+        turn = self._nodes.index(node)
+        not_before: dict[str, float] = {}
+        may_be_done, refusal, reason = False, None, "none"
+        while (left := end - clock.now()) > 0:
+            seconds = min(left, ANSWER_SECONDS_MAX + wait_seconds)
+            answer = self._send(node, method, path, content, headers, seconds)
+            leader, rest, is_only_this_node = "", pause, False
+            if isinstance(answer, _Failure):
+                may_be_done, reason = may_be_done or answer.was_sent, f"{node}: {answer.reason}"
+            elif answer.status == 307:
+                leader = self._redirect(node, answer.headers.get("location", ""))
+                reason = f"{node}: 307 to {leader or 'an address that is not among the nodes'}"
+                is_only_this_node = True
+            elif answer.status == 429 or answer.code == "idempotency_in_progress" or (
+                    answer.status == 503 and answer.code):  # A proxy's 503 promises nothing.
+                refusal, reason = answer, f"{node}: {answer.status} {answer.code}"
+                rest = max(pause, answer.retry_after)
+                is_only_this_node = answer.status == 503 and answer.code != "overloaded"
+            elif answer.status >= 500 and answer.status not in (501, 505):
+                may_be_done, reason = True, f"{node}: {answer.status} {answer.code}"
+                rest = max(pause, answer.retry_after)
+            else:
+                self._first = node if node in self._nodes else self._first
+                if answer.status < 300 or answer.status == 304:
+                    return answer
+                raise Problem(answer, may_be_done)
+            now = clock.now()
+            for resting in [node] if is_only_this_node else [node, *self._nodes]:
+                not_before[resting] = max(not_before.get(resting, now), now + rest)
+            # The leader, or else the node that can be asked soonest. Equals take turns.
+            turn = self._nodes.index(node) if node in self._nodes else turn
+            in_turn = self._nodes[turn + 1:] + self._nodes[:turn + 1]
+            self._first = min(in_turn, key=lambda other: max(now, not_before.get(other, now)))
+            node = leader or self._first
+            start = not_before.get(node, now)
+            if start >= end:
+                break
+            if start > now:
+                clock.sleep(start - now)
+                pause = min(2 * pause, PAUSE_SECONDS_MAX)
+        if may_be_done:
+            raise OutcomeUnknown(f"Repeat the call with the same key. Last attempt: {reason}")
+        raise Unavailable(reason, refusal)
+
+    def _redirect(self, node: str, location: str) -> str:
+        """The API key goes only to listed nodes, and no redirect leads from HTTPS to HTTP."""
+        target = _origin(location)
+        is_downgrade = node.startswith("https:") and target.startswith("http:")
+        return target if target in self._nodes or not (self._api_key or is_downgrade) else ""
+
+    def _send(self, node: str, method: str, path: str, content: bytes | None,
+              headers: dict[str, str], seconds: float) -> "Answer | _Failure":
+        """Sends a request once. Unlike urllib, http.client follows no redirects or proxies."""
+        scheme, host = node.split("://")
+        kind = http.client.HTTPSConnection if scheme == "https" else http.client.HTTPConnection
+        end, was_sent = self._clock.now() + seconds, False
+        try:
+            with contextlib.ExitStack() as stack:
+                connection = stack.enter_context(contextlib.closing(kind(host, timeout=seconds)))
+                connection.connect()
+                # A socket's timeout starts again with every byte, so it can't limit an answer.
+                link = connection.sock
+                link.settimeout(None)
+                stack.callback(self._clock.alarm(end - self._clock.now(), lambda: _cut(link)))
+                was_sent = True
+                connection.request(method, path, content, {
+                    name: value.encode() for name, value in headers.items()})
+                response = stack.enter_context(connection.getresponse())
+                has_length, received = response.length is not None, response.read()
+            fields = {name.lower(): value for name, value in response.getheaders()}
+            # http.client takes the end of the connection for the end of the headers.
+            if not (has_length or received or response.chunked):
+                return _Failure("the answer is incomplete", was_sent)
+            is_due = response.status in (200, 201, 202) and headers["accept"] == "application/json"
+            is_json = method != "HEAD" and (is_due or "json" in fields.get("content-type", ""))
+            document = json.loads(received) if is_json and (received or is_due) else None
+            return Answer(response.status, fields, received, document)
+        except (OSError, http.client.HTTPException, json.JSONDecodeError,
+                UnicodeDecodeError) as error:
+            return _Failure(repr(error), was_sent)
+
+
+@dataclass(frozen=True)
+class _Failure:
+    reason: str
+    was_sent: bool
+
+
+def _cut(link: socket.socket) -> None:
+    # Not `link.shutdown`, which would take TLS away under the thread that uses the socket.
+    with contextlib.suppress(OSError):
+        socket.socket.shutdown(link, socket.SHUT_RDWR)
+
+
+def _origin(address: str) -> str:
+    """Scheme, host and port. Empty if `address` is no absolute HTTP address."""
+    with contextlib.suppress(ValueError, KeyError):
+        url = urlsplit(address)
+        default_port, host = {"http": 80, "https": 443}[url.scheme], url.hostname
+        if host and "@" not in url.netloc:
+            host = f"[{host}]" if ":" in host else host
+            return f"{url.scheme}://{host}:{url.port or default_port}"
+    return ""
+
+
+def _path(*segments: str) -> str:
+    return "".join("/" + quote(segment, safe="") for segment in segments)
