@@ -1,0 +1,242 @@
+"""The rules for retries, against nodes that answer from a script. The clients' clocks stand still
+unless they wait, so the tests compare every pause exactly, and take no time themselves."""
+
+import contextlib
+import functools
+import json
+import socket
+
+from remote import Client, expect
+from wire import Server, answer
+
+API_KEY = "the-api-key"
+HOLD = {"hold_id": "hold_1", "status": "held"}
+PENDING, CONFIRMED = {"status": "pending"}, {"status": "confirmed"}
+HELD, BOOKED, DROP = answer(201, HOLD), answer(200, CONFIRMED), b""
+WAIT = answer(202, PENDING, Retry_After=1)
+HOLDING = ("hold", "evt_1", "key-1", {"user_id": "u-1", "seat_ids": ["A-1"]})
+BUYING = ("buy", "hold_1", "key-1", {"payment_token": "tok_visa"})
+
+
+class Hang(bytes):
+    """The beginning of an answer, after which the node says nothing."""
+
+
+def problem(status, code, fields=None, **headers):
+    body = {"code": code, "detail": "Words.", **(fields or {})}
+    return answer(status, body, "application/problem+json", **headers)
+
+
+NO_LEADER, UNKNOWN = problem(503, "no_leader", Retry_After=1), problem(504, "outcome_unknown")
+
+
+class Stage:
+    """Nodes A, B and C, node T with TLS, the dead node D, and the stranger S."""
+
+    def __init__(self, stack, driver, base_port, tls):
+        self.urls, self.driver, self.is_time_still = {}, driver, True
+        self.client, self.script, self.asked, self.requests = None, [], "", []
+        for port, name in enumerate("SABCT", base_port):
+            server = Server(port, functools.partial(self.serve, name), tls if name == "T" else None)
+            self.urls[name] = stack.enter_context(server).url
+        # Bound, so that nobody else can listen there.
+        stack.enter_context(socket.socket()).bind(("127.0.0.1", base_port + 5))
+        self.urls["D"] = f"http://127.0.0.1:{base_port + 5}"
+
+    def serve(self, name, request, connection):
+        self.asked += name
+        self.requests.append(request)
+        reply = self.script.pop(0) if len(self.script) > 1 else self.script[0]
+        connection.sendall(reply)
+        if isinstance(reply, Hang):
+            if self.is_time_still:
+                self.client.ring()
+            connection.recv(1)
+
+    def to(self, name, status=307):
+        return answer(status, Location=f"{self.urls[name]}/events/evt_1/reservations")
+
+    def play(self, *script, call=HOLDING, nodes="ABC", api_key=API_KEY, timeout=30,
+             is_time_still=True):
+        """Makes a call with a new client. The last answer of the script is repeated."""
+        self.is_time_still = is_time_still
+        urls = [self.urls[name] for name in nodes]
+        self.client = Client(self.driver, urls, api_key, timeout, is_time_still)
+        return self.again(*script, call=call)
+
+    def again(self, *script, call=HOLDING):
+        """Makes a call with the same client. `asked` in the reply names the nodes in order."""
+        self.script, self.asked, self.requests = list(script), "", []
+        reply = self.client.attempt(*call)
+        sent = {(one.method, one.path, one.body, one.headers.get("idempotency-key"),
+                 one.headers.get("authorization")) for one in self.requests}
+        assert len(sent) <= 1 or call[0] == "changes", f"the attempts differ: {sent}"
+        return reply | {"asked": self.asked, "waits": [round(wait, 3) for wait in reply["waits"]]}
+
+
+def each_call_sends_its_key_every_time(stage):
+    for call, method, path, body, header in [
+        (HOLDING, "POST", "/events/evt_1/reservations",
+         {"client_reservation_id": "key-1", "user_id": "u-1", "seat_ids": ["A-1"]}, None),
+        (("change", "hold_1", "schlüssel-€", {"extend_seconds": 60}), "PATCH",
+         "/reservations/hold_1", {"extend_seconds": 60}, "schlüssel-€".encode().decode("latin-1")),
+        (BUYING, "POST", "/reservations/hold_1/commit",
+         {"idempotency_key": "key-1", "payment_token": "tok_visa"}, None),
+        (("release", "a/b?c"), "DELETE", "/reservations/a%2Fb%3Fc", None, None),
+        (("order", "ord_1"), "GET", "/orders/ord_1", None, None),
+        (("cancel", "ord_1"), "POST", "/orders/ord_1/cancel", {}, None),
+        # An empty list must not turn into the whole order.
+        (("cancel", "ord_1", []), "POST", "/orders/ord_1/cancel", {"seat_ids": []}, None),
+        (("call", "POST", "/venues", {"body": {"name": "Café"}, "key": "v-1"}), "POST", "/venues",
+         {"name": "Café"}, "v-1"),
+    ]:
+        reply = stage.play(UNKNOWN, DROP, NO_LEADER, stage.to("C"), BOOKED, call=call)
+        expect(reply, error=None, asked="ABCAC")
+        last = stage.requests[-1]
+        assert (last.method, last.path, json.loads(last.body or "null")) == (method, path, body)
+        assert last.headers.get("idempotency-key") == header, last
+        assert last.headers["authorization"] == f"Bearer {API_KEY}", last
+
+
+def refusals_are_final(stage):
+    taken = problem(409, "seats_unavailable", {"conflicts": [{"seat_id": "A-1"}]})
+    reply = stage.play(taken)
+    expect(reply, error="Problem", code="seats_unavailable", status=409, asked="A",
+           after_lost_answer=False)
+    assert reply["body"]["conflicts"] == [{"seat_id": "A-1"}]
+    expect(stage.play(UNKNOWN, taken), error="Problem", asked="AB", after_lost_answer=True)
+    expect(stage.play(problem(501, "not_implemented")), error="Problem", asked="A")
+    expect(stage.play(answer(404, b"<h1>", "text/html")), error="Problem", code="", status=404)
+
+
+def pauses_double_up_to_two_seconds(stage):
+    expect(stage.play(*[UNKNOWN] * 7, HELD), result=HOLD, asked="ABCABCAB",
+           waits=[0.1, 0.2, 0.4, 0.8, 1.6, 2, 2])
+
+
+def after_503_another_node_is_asked_at_once(stage):
+    expect(stage.play(NO_LEADER, NO_LEADER, HELD), result=HOLD, asked="ABC", waits=[])
+    expect(stage.play(*[NO_LEADER] * 3, HELD), result=HOLD, asked="ABCA", waits=[1])
+    long = problem(503, "not_ready", Retry_After=5)
+    expect(stage.play(long, DROP, DROP, HELD, nodes="AB"), asked="ABBB", waits=[0.1, 0.2])
+
+
+def retry_after_is_obeyed(stage):
+    for status, code in [(429, "rate_limited"), (409, "idempotency_in_progress"),
+                         (503, "overloaded")]:
+        expect(stage.play(problem(status, code, Retry_After=3), HELD), result=HOLD, waits=[3])
+        expect(stage.play(problem(status, code, Retry_After="soon"), HELD), waits=[0.1])
+        expect(stage.play(problem(status, code, Retry_After=60)), error="Unavailable", code=code,
+               retry_after=60, asked="A", waits=[])
+    expect(stage.play(answer(429, b"<h1>", "text/html", Retry_After=2), HELD), waits=[2])
+
+
+def redirects_are_followed(stage):
+    expect(stage.play(stage.to("C"), HELD), result=HOLD, asked="AC", waits=[])
+    expect(stage.again(HELD), asked="C")
+    expect(stage.play(stage.to("D"), HELD, nodes="ADC"), result=HOLD, asked="AC", waits=[0.1])
+    expect(stage.play(*[stage.to("B"), stage.to("A")] * 2, HELD), asked="ABABA", waits=[0.1, 0.2])
+    expect(stage.play(stage.to("A"), timeout=1), error="Unavailable", waits=[0.1, 0.2, 0.4])
+    expect(stage.play(answer(307), HELD), result=HOLD, asked="AB")
+
+
+def the_api_key_stays_with_the_listed_nodes(stage):
+    """The drivers' environment also names the stranger as their proxy."""
+    expect(stage.play(stage.to("S"), HELD), result=HOLD, asked="AB")
+    reply = stage.play(stage.to("S"), nodes="A", timeout=0.5)
+    expect(reply, error="Unavailable", asked="AAA")
+    assert "not among the nodes" in reply["message"], reply
+    expect(stage.play(stage.to("S"), HELD, api_key=None), result=HOLD, asked="AS")
+    expect(stage.again(HELD), asked="B")
+    for status in (301, 302, 303, 308):
+        expect(stage.play(stage.to("S", status)), error="Problem", status=status, asked="A")
+    expect(stage.play(stage.to("S"), HELD, nodes="T", api_key=None), result=HOLD, asked="TT")
+    path = "@" + stage.urls["S"].removeprefix("http://")
+    expect(stage.play(HELD, call=("call", "GET", path, {})), error="Misuse", asked="")
+
+
+def mistakes_are_not_retried(stage):
+    for nodes, api_key in [([], None), (["127.0.0.1"], None), ([stage.urls["A"] + "/v1"], None),
+                           ([stage.urls["A"]], API_KEY + "\n")]:
+        made = Client(stage.driver, nodes, api_key).made
+        expect(made, error="Misuse")
+        assert API_KEY not in made["message"], made
+    expect(stage.play(HELD, call=("change", "hold_1", "a\nb", {})), error="Misuse", asked="")
+
+
+def dead_and_hanging_nodes_are_left(stage):
+    expect(stage.play(HELD, nodes="DB"), result=HOLD, asked="B", waits=[0.1])
+    for nodes in ("AB", "TB"):
+        for beginning in (b"", HELD[:20], HELD[:-5]):
+            expect(stage.play(Hang(beginning), HELD, nodes=nodes), result=HOLD, asked=nodes,
+                   waits=[10, 0.1])
+            expect(stage.again(HELD), asked="B")
+
+
+def half_an_answer_is_no_answer(stage):
+    for whole in (HELD, problem(409, "seats_unavailable")):
+        for length in range(len(whole)):
+            expect(stage.play(whole[:length], HELD), result=HOLD, asked="AB")
+    unframed = b'HTTP/1.1 201 Created\r\nContent-Type: application/json\r\n\r\n{"hold_id":'
+    for wrong in (unframed, answer(200, b"<h1>", "text/html"), answer(200), b"nonsense\r\n\r\n"):
+        expect(stage.play(wrong, HELD), result=HOLD, asked="AB")
+
+
+def the_deadline_tells_the_truth(stage):
+    expect(stage.play(NO_LEADER, timeout=4), error="Unavailable", code="no_leader", waits=[1] * 3)
+    expect(stage.play(HELD, nodes="D"), error="Unavailable", code="")
+    expect(stage.play(Hang(), timeout=25), error="OutcomeUnknown", waits=[10, 0.1, 10, 0.2, 4.7])
+    for lost in (UNKNOWN, DROP, HELD[:-1], *(answer(status, b"<h1>", "text/html")
+                                             for status in (500, 502, 503))):
+        for later in (NO_LEADER, problem(429, "rate_limited", Retry_After=60)):
+            expect(stage.play(lost, later, timeout=3), error="OutcomeUnknown",
+                   code="outcome_unknown")
+    first = stage.requests[0]
+    expect(stage.again(HELD), result=HOLD)
+    assert stage.requests[0].body == first.body
+
+
+def the_real_clock_ends_a_call(stage):
+    expect(stage.play(Hang(HELD[:-5]), nodes="A", timeout=1.5, is_time_still=False),
+           error="OutcomeUnknown")
+
+
+def a_pending_payment_is_awaited(stage):
+    def buy(*script, **options):
+        return stage.play(*script, **{"call": BUYING} | options)
+
+    expect(buy(WAIT, UNKNOWN, WAIT, BOOKED), result=CONFIRMED, waits=[1, 0.1, 1])
+    expect(buy(answer(202, PENDING, Retry_After=4), BOOKED), result=CONFIRMED, waits=[4])
+    expect(buy(WAIT, problem(402, "payment_declined")), error="Problem", code="payment_declined")
+    expect(buy(WAIT, timeout=3), result=PENDING, waits=[1, 1])
+    expect(buy(WAIT, NO_LEADER, timeout=3), result=PENDING)
+    expect(buy(WAIT, DROP, timeout=3), result=PENDING)
+    action = PENDING | {"action": {"type": "redirect"}}
+    expect(buy(answer(202, action)), result=action, asked="A")
+    expect(buy(WAIT, call=("buy", "hold_1", "key-1", {"paying": {}})), result=PENDING, asked="A")
+
+
+def changes_go_on_where_they_were(stage):
+    pages = [{"data": [{"type": "order.confirmed"}], "next": "c+1"}, {"data": [], "next": "c2"}]
+    first, second = (answer(200, page) for page in pages)
+    expect(stage.play(first, Hang(), second, call=("changes", 2, "c0", 25)), result=pages,
+           waits=[35, 0.1])
+    assert [one.path for one in stage.requests] == [
+        f"/changes?wait_seconds=25&after={after}" for after in ("c0", "c%2B1", "c%2B1")]
+    expect(stage.play(problem(410, "changes_gone"), call=("changes", 1)), code="changes_gone")
+
+
+RULES = [
+    each_call_sends_its_key_every_time, refusals_are_final, pauses_double_up_to_two_seconds,
+    after_503_another_node_is_asked_at_once, retry_after_is_obeyed, redirects_are_followed,
+    the_api_key_stays_with_the_listed_nodes, mistakes_are_not_retried,
+    dead_and_hanging_nodes_are_left, half_an_answer_is_no_answer, the_deadline_tells_the_truth,
+    a_pending_payment_is_awaited, changes_go_on_where_they_were, the_real_clock_ends_a_call]
+
+
+def run(driver, base_port, tls):
+    with contextlib.ExitStack() as stack:
+        stage = Stage(stack, driver, base_port, tls)
+        for rule in RULES:
+            print(rule.__name__.replace("_", " "), flush=True)
+            rule(stage)

@@ -1,0 +1,164 @@
+"""Sales on a real cluster, whose leader is killed before a buyer has heard its answer."""
+
+import collections
+import concurrent.futures
+import contextlib
+import functools
+import http.client
+import json
+import threading
+import time
+import uuid
+
+from remote import Client, expect
+from wire import Server, answer
+
+BUYERS, PRICE = 24, 4500
+HALL = [{"id": "S", "name": "Stalls",
+         "rows": [{"id": row, "seats": {"from": 1, "to": 20}} for row in "ABCDEF"]}]
+# Plain, with an answer that the provider loses, and slower than a node waits for it.
+TOKENS = ["tok_visa"] * 6 + ["tok_unknown", "tok_slow_2500"]
+# Long enough for any election on a busy machine.
+TIMEOUT_SECONDS = 120
+
+
+class Relays:
+    """One before each node. They lose the first successful answer to every write, so the client
+    has to repeat what was done. With the third one whose path has `fatal_end`, the leader dies."""
+
+    def __init__(self, stack, cluster, base_port, fatal_end=None):
+        self.cluster, self.fatal_end = cluster, fatal_end
+        self.lost, self.has_killed, self.lock = set(), False, threading.Lock()
+        self.urls = [stack.enter_context(Server(port, functools.partial(self.serve, node))).url
+                     for port, node in enumerate(cluster.nodes, base_port)]
+
+    def serve(self, node, request, connection):
+        with contextlib.closing(http.client.HTTPConnection(node.removeprefix("http://"))) as link:
+            try:
+                link.request(request.method, request.path, request.body or None, request.headers)
+                response = link.getresponse()
+                content = response.read()
+            except http.client.HTTPException:
+                return
+        if request.method == "GET" or response.status >= 300 or not self.loses(request):
+            headers = {name: value for name, value in response.getheaders()
+                       if name in ("Retry-After", "Location")}
+            kind = response.getheader("Content-Type", "")
+            connection.sendall(answer(response.status, content, kind, **headers))
+
+    def loses(self, request):
+        # Not by the key, because a client with a bug would send a new one.
+        write = (request.path, request.method, json.loads(request.body or "{}").get("user_id"))
+        with self.lock:
+            if write in self.lost:
+                return False
+            self.lost.add(write)
+            alike = [path for path, *_ in self.lost if path.split("/")[-1] == self.fatal_end]
+            if len(alike) == 3 and not self.has_killed:
+                kill_leader(self.cluster)
+                self.has_killed = True
+        return True
+
+
+def kill_leader(cluster):
+    """On a busy machine, the nodes may be electing one just now."""
+    for _ in range(100):
+        with contextlib.suppress(AssertionError):
+            return cluster.do("kill", "leader")
+        time.sleep(0.2)
+    raise AssertionError("there is no leader to kill")
+
+
+def charges(cluster):
+    link = http.client.HTTPConnection("127.0.0.1", cluster.base_port + 2000, timeout=60)
+    with contextlib.closing(link):
+        link.request("GET", "/charges")
+        return {charge["payment_id"]: charge for charge in json.load(link.getresponse())["data"]}
+
+
+def follow(client, after, count):
+    """The changes after a cursor, until there are so many."""
+    changes = []
+    for _ in range(count + 10):
+        (page,) = client.do("changes", 1, after, 5)
+        changes, after = changes + page["data"], page["next"]
+        if len(changes) >= count:
+            break
+    return changes
+
+
+def sell(driver, cluster, base_port, fatal_end):
+    """Half of the buyers go through the relays. The others have no API key, so they get 307."""
+    event = cluster.make_event("Concert", HALL, {"*": PRICE})
+    start = cluster.ask("GET", "/changes?after=latest&consistency=linearizable")["next"]
+    earlier = charges(cluster)
+    with contextlib.ExitStack() as stack:
+        relays = Relays(stack, cluster, base_port, fatal_end)
+        shop = Client(driver, relays.urls, cluster.key, TIMEOUT_SECONDS, is_time_still=False)
+        public = Client(driver, cluster.nodes, None, TIMEOUT_SECONDS, is_time_still=False)
+
+        def buy(number):
+            client, key = (shop, public)[number % 2], str(uuid.uuid4())
+            wish = {"user_id": f"u-{number}", "pick": {"quantity": 2}}
+            hold = client.do("hold", event, key, wish)
+            token = TOKENS[number // 2 % len(TOKENS)]
+            return client.do("buy", hold["hold_id"], f"pay-{key}", {"payment_token": token})
+
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            told = list(pool.map(buy, range(BUYERS)))
+        assert relays.has_killed
+        changes = follow(shop, start, BUYERS)
+
+    def summary(orders):
+        return sorted((one["user_id"], one["order_id"], one["status"], one["seat_ids"])
+                      for one in orders)
+
+    orders = cluster.ask("GET", f"/events/{event}/orders?consistency=linearizable")["data"]
+    assert summary(orders) == summary(told) == summary(change["order"] for change in changes)
+    assert collections.Counter((one["user_id"], one["status"]) for one in orders) == {
+        (f"u-{number}", "confirmed"): 1 for number in range(BUYERS)}, orders
+    charged = [(one["attempt_id"], one["amount"], one["amount_refunded"])
+               for name, one in charges(cluster).items() if name not in earlier]
+    assert sorted(charged) == sorted(
+        (one["payment"]["payment_id"], 2 * PRICE, 0) for one in orders), charged
+    seats = cluster.ask("GET", f"/events/{event}/seatmap?consistency=linearizable")
+    expect(seats["availability"]["counts"], held=0, booked=2 * BUYERS)
+    print(f"{BUYERS} buyers, {len(orders)} orders, {len(charged)} charges; the leader was killed "
+          f"at …/{fatal_end}, and {len(relays.lost)} answers were lost", flush=True)
+    cluster.do("up")
+
+
+def make_every_call(driver, cluster, base_port):
+    event = cluster.make_event("Play", HALL, {"*": PRICE})
+    with contextlib.ExitStack() as stack:
+        urls = Relays(stack, cluster, base_port).urls
+        shop = Client(driver, urls, cluster.key, TIMEOUT_SECONDS, is_time_still=False)
+
+        def hold(user, *seats):
+            return shop.attempt("hold", event, user, {"user_id": user, "seat_ids": seats})
+
+        first = hold("anna", "S-A-1", "S-A-2")["result"]["hold_id"]
+        expect(hold("ben", "S-A-2"), error="Problem", code="seats_unavailable")
+        # Without its key, the repetition of an extension would be refused.
+        shop.do("change", first, "länger", {"extend_seconds": 60})
+        expect(shop.do("change", first, "more", {"add_seat_ids": ["S-A-3"]}), amount=3 * PRICE)
+        expect(shop.attempt("buy", first, "pay-1", {"payment_token": "tok_declined"}),
+               error="Problem", code="payment_declined", status=402)
+        order = shop.do("buy", first, "pay-2", {"payment_token": "tok_visa"})["order_id"]
+        expect(shop.do("cancel", order, ["S-A-3"]), status="confirmed", refunded=PRICE)
+        expect(shop.do("cancel", order), status="cancelled", refunded=3 * PRICE)
+        expect(shop.do("order", order), status="cancelled", user_id="anna")
+        shop.do("release", hold("ben", "S-A-2")["result"]["hold_id"])
+        expect(hold("ben", "S-A-2"), error="Problem", code="hold_released")
+        third = hold("cleo", "S-A-2")["result"]["hold_id"]
+        assert "action" in shop.do("buy", third, "pay-1", {"payment_token": "tok_3ds"})
+        table = shop.do("call", "GET", f"/events/{event}/orders?consistency=linearizable",
+                        {"headers": {"Accept": "text/csv"}})
+        assert order in table["text"] and table["json"] is None, table
+    print("every call works although its first answer is lost", flush=True)
+
+
+def run(driver, cluster, base_port):
+    for fatal_end in ("reservations", "commit"):
+        sell(driver, cluster, base_port, fatal_end)
+    make_every_call(driver, cluster, base_port)
