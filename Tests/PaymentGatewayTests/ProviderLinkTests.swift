@@ -87,6 +87,17 @@ struct ProviderLinkTests {
     }
 
     @Test(arguments: Kind.allCases)
+    func aRequestForAPasswordIsAnAnswer(_ kind: Kind) throws {
+        let server = try StubServer(loop: loop) { _ in .challenge("{}") }
+        let link = try link(kind, to: "http://\(server.address)")
+        for count in 1...10 {
+            let response = try answer(to: WebRequest("GET", "/"), by: link).response
+            #expect(response?.status == 401 && response?.body == Array("{}".utf8))
+            #expect(server.requests.count == count)
+        }
+    }
+
+    @Test(arguments: Kind.allCases)
     func nobodyThereIsNoAnswer(_ kind: Kind) throws {
         let address: SocketAddress
         do { address = try ListeningSocket(at: .loopback).address }

@@ -14,6 +14,8 @@ package final class StubServer: HTTPService {
         case redirect(String)
         /// 429, with the seconds after which the caller may come again.
         case limited(Int)
+        /// 401 with this body, and a request for a password, as Stripe answers a wrong key.
+        case challenge(String)
         /// The connection is closed instead.
         case hangUp
     }
@@ -69,6 +71,13 @@ package final class StubServer: HTTPService {
             var headers = HeaderBlock()
             headers.add("Retry-After", HTTPHeaderValue(seconds))
             server?.respond(at: place, with: HTTPResponse(.tooManyRequests, headers: headers))
+            server?.flush()
+        case .challenge(let body):
+            var headers = HeaderBlock()
+            headers.add("WWW-Authenticate") { $0 += #"Basic realm="Stub""#.utf8 }
+            server?.respond(
+                at: place,
+                with: HTTPResponse(.unauthorized, headers: headers, body: Array(body.utf8)))
             server?.flush()
         case .hangUp: server?.abandon(place)
         }

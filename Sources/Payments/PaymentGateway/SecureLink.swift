@@ -91,7 +91,21 @@ private final class AnswerCollector: NSObject, URLSessionDataDelegate {
         completionHandler(nil)
     }
 
+    /// Stripe's 401 asks for a password. Foundation then waits for one instead of completing the
+    /// task, although the whole answer has arrived.
+    func urlSession(
+        _: URLSession, task: URLSessionTask, didReceive _: URLAuthenticationChallenge,
+        completionHandler: @escaping (URLSession.AuthChallengeDisposition, URLCredential?) -> Void
+    ) {
+        finish(task, nil)
+        completionHandler(.cancelAuthenticationChallenge, nil)
+    }
+
     func urlSession(_: URLSession, task: URLSessionTask, didCompleteWithError error: (any Error)?) {
+        finish(task, error)
+    }
+
+    private func finish(_ task: URLSessionTask, _ error: (any Error)?) {
         let part = parts.withLock { $0.removeValue(forKey: task.taskIdentifier) }
         guard let part else { return }
         var response: WebResponse?
