@@ -90,6 +90,15 @@ private let hold = #"""
     }
 }
 
+@Test(arguments: [(429, "rate_limited"), (409, "idempotency_in_progress")])
+func aRequestToWaitDoesNotSettleALostAnswer(_ status: Int, _ code: String) async throws {
+    let wait = answer(status, #"{"code": "\#(code)", "status": \#(status), "detail": "Later."}"#)
+    await #expect(throws: Problem.self) { try await Script([wait]).client().release("hold_1") }
+    let script = Script([nil, wait, answer(204)])
+    try await script.client().release("hold_1")
+    #expect(script.requests.count == 3)
+}
+
 @Test func pathsAndQueriesAreEscaped() async throws {
     let script = Script([answer(200, #"{"data": [], "next_cursor": null}"#), answer(204)])
     let page = try await script.client().events(named: "Café & Co")

@@ -66,7 +66,11 @@ extension HoldfastClient {
         var mayBeDone = false
         while true {
             let answer = try await transport(try call.request(to: node, key: key))
-            let outcome = answer?.outcome ?? .unknown
+            var outcome = answer?.outcome ?? .unknown
+            // "Not now" says nothing about an earlier attempt, so it can't be the last word.
+            if mayBeDone, let answer, answer.asksToWait {
+                outcome = .unavailable(retryAfter: answer.retryAfter)
+            }
             if outcome == .unknown { mayBeDone = true }
             guard let step = attempts.next(after: outcome) else {
                 guard let answer else { throw NoAnswer() }

@@ -25,6 +25,13 @@ struct WebAnswer: Sendable {
         }
     }
 
+    /// Whether the node refuses the request only for the moment.
+    var asksToWait: Bool {
+        guard status == 409 else { return status == 429 }
+        let problem = try? JSONDecoder().decode(Problem.self, from: body)
+        return problem?.code == "idempotency_in_progress"
+    }
+
     /// The body, or the problem that it is.
     var content: Data {
         get throws {
