@@ -27,6 +27,20 @@ private func createEvent(_ client: inout Client, _ body: String) throws -> Creat
     return event
 }
 
+@Test func onlyOtherTermsThanTheDefaultsMakeAnotherRequest() throws {
+    var client = Client()
+    let plain = try createEvent(&client, event())
+    let defaults = #","status":"on_sale","listed":true,"off_sale_at":null"#
+    #expect(try createEvent(&client, event(more: defaults)) == plain)
+    let others = try [
+        #","status":"paused""#, #","listed":false"#, #","off_sale_at":"2026-11-22T10:00:00Z""#,
+    ].map { try createEvent(&client, event(more: $0)) }
+    #expect(others.allSatisfy { $0.hasTerms })
+    #expect(Set((others + [plain]).map(\.bodyHash)).count == 4)
+    let ended = event(more: #","status":"ended""#)
+    #expect(try client.refusal("POST", "/events", headers: keyed, ended)?.blamed == ["status"])
+}
+
 @Test func anEventIsReadWithItsDefaults() throws {
     var client = Client()
     let new = try createEvent(&client, event())

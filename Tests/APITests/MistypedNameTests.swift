@@ -109,8 +109,8 @@ private func aFieldThatIsNearlyAKnownOneIsNamed(_ call: Call) throws {
         (
             0,
             [
-                "off_sale_at", "status", "listed", "refunds", "event_id", "revision", "pick",
-                "created_at", "amounts",
+                "refunds", "event_id", "revision", "pick", "created_at", "amounts", "waiting_room",
+                "user_id", "seats", "ends_at", "hold_id",
             ]
         ),
         (2, ["venue_id", "layout_hash", "standing"]), (3, ["price", "seats"]),

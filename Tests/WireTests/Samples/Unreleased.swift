@@ -9,6 +9,7 @@ extension CommandSamples {
         sellers,
         draws,
         payments,
+        drafts,
     ].joined().flatMap(\.self)
 
     private static func forms<Content>(
@@ -45,6 +46,22 @@ extension CommandSamples {
                 ($0.isBySeller, $0.addSeats, $0.seatsMax) = (true, seats, 10)
             },
         ]),
+    ]
+
+    private static let drafts: [[Sample]] = [
+        forms(
+            "createEvent",
+            CreateEvent(
+                event: id(1), owner: "o", bodyHash: 3, name: "n",
+                venue: VenueID(shard: .system, bits: 2),
+                startsAt: WallTime(9), onSaleAt: nil, currency: "EUR", prices: [],
+                ttl: HoldTTL(minSeconds: 1, defaultSeconds: 2, maxSeconds: 3),
+                maxSeatsPerUser: nil),
+            { .createEvent($0) }
+        ).only([
+            "paused": { $0.terms.isPaused = true }, "unlisted": { $0.terms.isListed = false },
+            "with an end": { $0.terms.offSaleAt = WallTime(8) },
+        ])
     ]
 
     private static let payments: [[Sample]] = [

@@ -44,6 +44,7 @@ struct BodyReader: FieldVisitor {
         defer { progress = outer }
         progress = Progress()
         var known: [StaticString] = []
+        var unknown: [String] = []
         try json.beginObject()
         while let key = try json.nextKey() {
             progress.key = key
@@ -58,6 +59,13 @@ struct BodyReader: FieldVisitor {
                 known = progress.names.take() ?? []
             }
             try body.readOther(key, from: &json, known: known)
+            if unknown.count < SlipSearch.namesMax { unknown.append(key.text) }
+        }
+        if !unknown.isEmpty,
+            let slip = SlipSearch(of: &body, required: progress.come)
+                .firstSlip(among: unknown, body.synonyms)
+        {
+            throw json.slip(slip.name, for: slip.field)
         }
         guard progress.key == nil || progress.come != 1 << progress.number - 1 else { return }
         (progress.isOpen, progress.number, progress.isIncomplete) = (false, 0, true)

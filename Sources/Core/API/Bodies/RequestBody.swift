@@ -13,6 +13,9 @@ protocol RequestBody {
         _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
     ) throws(JSONError)
 
+    /// Names that have other words than the fields they mean. Shortened names needn't be listed.
+    var synonyms: Synonyms { get }
+
     /// Checks rules that involve several fields.
     mutating func check() throws(Problem)
 }
@@ -23,6 +26,8 @@ extension RequestBody {
     ) throws(JSONError) {
         try reader.skipValue(of: name, besides: known)
     }
+
+    var synonyms: Synonyms { [] }
 
     func check() throws(Problem) {}
 

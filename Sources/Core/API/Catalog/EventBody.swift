@@ -15,6 +15,9 @@ struct EventBody: RequestBody {
     private var prices: [SectionPrice] = []
     private var ttl: TTLBody?
     private var maxSeatsPerUser: UInt32?
+    private var offSaleAt: WallTime?
+    private var isListed: Bool?
+    private var isPaused: Bool?
 
     init(bounds: HoldTTL) { self.bounds = bounds }
 
@@ -27,6 +30,36 @@ struct EventBody: RequestBody {
         fields.required("prices", &prices, .prices)
         fields.nullable("hold_ttl_seconds", &ttl, .object(TTLBody(bounds: bounds)))
         fields.nullable("max_seats_per_user", &maxSeatsPerUser, IntegerKind(1...UInt32.max))
+        fields.nullable("off_sale_at", &offSaleAt, .time)
+        fields.nullable("listed", &isListed, .flag)
+        fields.nullable(
+            "status", &isPaused,
+            .choice([("on_sale", false), ("paused", true)], "must be on_sale or paused"))
+    }
+
+    /// For new events and for changes.
+    static var synonyms: Synonyms {
+        [
+            ("on_sale_at", ["sale_starts", "sale_opens", "opens_at"]),
+            ("off_sale_at", ["sale_ends", "sale_closes", "closes_at"]),
+            ("hold_ttl_seconds", ["ttl"]),
+            (
+                "max_seats_per_user",
+                ["limit", "seats_per_user", "max_tickets", "max_tickets_per_user"]
+            ),
+            ("listed", ["unlisted", "hidden", "visible", "published"]),
+            ("status", ["paused", "draft"]),
+        ]
+    }
+
+    var synonyms: Synonyms { Self.synonyms }
+
+    private var terms: InitialTerms {
+        var terms = InitialTerms()
+        terms.isPaused = isPaused ?? terms.isPaused
+        terms.isListed = isListed ?? terms.isListed
+        terms.offSaleAt = offSaleAt
+        return terms
     }
 
     /// The same for two requests with the same values, in whatever order.
@@ -51,16 +84,23 @@ struct EventBody: RequestBody {
         for seconds in [ttl?.min, ttl?.default, ttl?.max, maxSeatsPerUser] {
             writer.i64(seconds.map { Int64($0) } ?? -1)
         }
+        // Requests without terms keep the hash that they had in releases.
+        if terms != InitialTerms() {
+            writer.u8((terms.isPaused ? 2 : 0) | (terms.isListed ? 1 : 0))
+            writer.i64(offSaleAt?.rawValue ?? -1)
+        }
         return SHA256.first128(writer.bytes)
     }
 
     /// - Parameter id: derived from the same owner and key.
     func command(_ id: EventID, of owner: String) throws(Problem) -> CreateEvent {
         guard let venue = VenueID(venue.normalized) else { throw Problem(.venue) }
-        return CreateEvent(
+        var command = CreateEvent(
             event: id, owner: owner, bodyHash: hash(at: venue), name: name.visible, venue: venue,
             startsAt: startsAt, onSaleAt: onSaleAt, currency: currency, prices: prices,
             ttl: ttl?.value ?? bounds, maxSeatsPerUser: maxSeatsPerUser)
+        command.terms = terms
+        return command
     }
 }
 

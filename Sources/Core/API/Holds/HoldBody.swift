@@ -36,6 +36,21 @@ struct HoldBody: RequestBody {
             "reference", &reference, .id.saying("Your own reference for the hold and its order."))
     }
 
+    var synonyms: Synonyms {
+        [
+            (
+                "ttl_seconds",
+                [
+                    "hold_ttl", "hold_seconds", "timeout", "duration", "lifetime", "expires_in",
+                    "expires_after",
+                ]
+            ),
+            ("queue_ticket", ["ticket_id", "queue_token"]),
+            ("code", ["access_code", "presale_code", "allotment_code"]),
+            ("allotment", ["presale"]),
+        ] + (pick == nil ? [] : PickBody.misplaced)
+    }
+
     /// `amount` is a hold's total, and some clients send back everything they received. But an
     /// object was meant to be `amounts`. A shop's own field, such as `preference`, is not a
     /// misspelt `reference`.

@@ -70,6 +70,14 @@ private struct HoldChangeBody: RequestBody {
         fields.optional("add_seat_ids", &addSeats, .seats(max: seatsMax))
     }
 
+    var synonyms: Synonyms {
+        [
+            ("extend_seconds", ["ttl", "extend_by", "extension"]),
+            ("release_seat_ids", ["remove", "remove_seat_ids"]),
+            ("add_seat_ids", ["more_seat_ids", "new_seat_ids"]),
+        ]
+    }
+
     func check() throws(Problem) {
         guard extendSeconds != nil || releaseSeats != nil || addSeats != nil else {
             throw .invalid(

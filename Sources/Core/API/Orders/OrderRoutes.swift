@@ -81,6 +81,10 @@ private struct CancellationBody: RequestBody {
     private(set) var seats: [String]?
     /// Any other list was probably meant as seats. Ignoring it would cancel all of them.
     private var otherList: String?
+    /// A field that asks for a different refund. Ignoring it would refund the full price.
+    private var otherRefund: String?
+
+    private static let refundNames = ["refund", "refund_amount", "amount"]
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
 
@@ -88,16 +92,29 @@ private struct CancellationBody: RequestBody {
         fields.optional("seat_ids", &seats, .seats(max: seatsMax))
     }
 
+    var synonyms: Synonyms {
+        [
+            ("seat_ids", ["ticket_id", "only", "cancel_seat_id"])
+        ]
+    }
+
     mutating func readOther(
         _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
     ) throws(JSONError) {
         var ahead = reader
         try reader.skipValue(of: name, besides: known)
-        if case .array = try ahead.value() { otherList = name.text }
+        switch try ahead.value() {
+        case .array: otherList = name.text
+        case .null, .boolean(true): break
+        case _: if Self.refundNames.contains(name.text) { otherRefund = name.text }
+        }
     }
 
     func check() throws(Problem) {
         if let otherList { throw .invalid(otherList, "is unknown; use seat_ids") }
+        if let otherRefund {
+            throw .invalid(otherRefund, "is unknown; cancelling refunds the seats' full price")
+        }
     }
 }
 

@@ -23,6 +23,13 @@ struct PurchaseBody: RequestBody {
         fields.optional("paying", &paying, .object(PayingBody(), .moneyExpected))
     }
 
+    var synonyms: Synonyms {
+        [
+            ("payment_token", ["token"]),
+            ("payment_signature", ["signature"]),
+        ]
+    }
+
     func check() throws(Problem) {
         guard [token != nil, paid != nil, paying != nil].count(where: \.self) <= 1 else {
             throw Problem(

@@ -44,7 +44,7 @@ struct JSONPath {
     }
 
     /// The path of a field of the object at this path.
-    func appending(_ name: StaticString) -> String {
+    func appending(_ name: some CustomStringConvertible) -> String {
         let object = text
         return object.isEmpty ? "\(name)" : "\(object).\(name)"
     }

@@ -58,6 +58,8 @@ package enum CommandKind: UInt8, Sendable {
     case observeDispute = 56
     /// A hold of any kind with a shop's reference.
     case referencedHold = 57
+    /// `createEvent` for an event that is paused or unlisted, or whose sale has an end.
+    case createEventWithTerms = 58
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 

@@ -74,7 +74,7 @@ extension ShardCommand {
         _ kind: CommandKind, from reader: inout Reader
     ) throws(Reader.Fault) {
         switch kind {
-        case .createEvent: self = .createEvent(try reader.read(kind))
+        case .createEvent, .createEventWithTerms: self = .createEvent(try reader.read(kind))
         case .amendEvent: self = .amendEvent(try reader.read(kind))
         case .setBlocked, .allotSeats: self = .setBlocked(try reader.read(kind))
         case .setAllotment: self = .feature(.allotments(try reader.read(kind)))

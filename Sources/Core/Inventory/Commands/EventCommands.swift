@@ -64,6 +64,7 @@ package struct CreateEvent: Hashable, Sendable {
     package var prices: [SectionPrice]
     package var ttl: HoldTTL
     package var maxSeatsPerUser: UInt32?
+    package var terms = InitialTerms()
     package init(
         event: EventID, owner: String, bodyHash: UInt128, name: String, venue: VenueID,
         startsAt: WallTime, onSaleAt: WallTime?, currency: String, prices: [SectionPrice],
@@ -84,14 +85,14 @@ package struct CreateEvent: Hashable, Sendable {
 }
 
 extension CreateEvent: CommandRecord {
-    package var kind: CommandKind { .createEvent }
+    package var kind: CommandKind { hasTerms ? .createEventWithTerms : .createEvent }
     package static var blank: Self {
         CreateEvent(
             event: .blank, owner: "", bodyHash: 0, name: "", venue: .blank, startsAt: .zero,
             onSaleAt: nil, currency: "", prices: [], ttl: .blank, maxSeatsPerUser: nil)
     }
     package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
+        of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("event_id", &event)
         try visitor.field("owner", &owner)
@@ -104,6 +105,7 @@ extension CreateEvent: CommandRecord {
         try visitor.field("prices", &prices)
         try visitor.field("", &ttl)
         try visitor.field("max_seats_per_user", &maxSeatsPerUser)
+        if kind == .createEventWithTerms { try terms.visitFields(&visitor) }
     }
 }
 

@@ -14,6 +14,7 @@ extension EventShard {
         if let fault = command.prices.fault(in: venue.layout, by: scope.level) {
             return .refuse(.pricesInvalid(fault))
         }
+        if let fault = command.timeFault { return .refuse(.eventInvalid(fault)) }
         return .perform(venue.layout)
     }
 
@@ -24,6 +25,7 @@ extension EventShard {
             number: UInt32(events.count + 1), content: command,
             seatCount: UInt32(layout.seatCount), createdAt: now, revision: .zero)
         if command.prices.haveRows(of: layout) { row.terms = EventTerms(revision: .zero) }
+        row.takeInitialTerms()
         let index = events.count
         eventsByID.insert(command.event.bits, at: index)
         let event = EventState(row: row, layout: layout)

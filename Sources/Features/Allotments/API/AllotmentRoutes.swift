@@ -51,6 +51,14 @@ extension SetAllotment: RequestBody {
         fields.settable("opens_at", &opensAt, .time)
         fields.settable("closes_at", &closesAt, .time)
     }
+
+    var synonyms: Synonyms {
+        [
+            ("code", ["access_code", "presale_code", "password"]),
+            ("opens_at", ["starts_at", "on_sale_at", "from"]),
+            ("closes_at", ["ends_at", "off_sale_at", "expires_at", "until"]),
+        ]
+    }
 }
 
 extension WishFault {

@@ -20,6 +20,23 @@ struct PickBody: RequestBody {
             isAccessible: isAccessible ?? false)
     }
 
+    /// Wishes that a caller has put beside `pick` instead of inside it.
+    static var misplaced: Synonyms {
+        [
+            ("pick.sections", ["sections"]), ("pick.price_max", ["price_max"]),
+            ("pick.together", ["together"]), ("pick.accessible", ["accessible"]),
+        ]
+    }
+
+    var synonyms: Synonyms {
+        [
+            ("quantity", ["count", "qty", "seats"]),
+            ("price_max", ["price_limit", "maximum_price", "budget"]),
+            ("together", ["adjacent", "contiguous"]),
+            ("accessible", ["wheelchair"]),
+        ]
+    }
+
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         fields.required("quantity", &quantity, IntegerKind(1...UInt32(seatsMax)))
         fields.optional("sections", &sections, SectionsKind())

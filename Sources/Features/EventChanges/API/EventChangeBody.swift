@@ -27,6 +27,8 @@ struct EventChangeBody: RequestBody {
         fields.optional("status", &change.status, .status)
     }
 
+    var synonyms: Synonyms { EventBody.synonyms }
+
     /// The command for the state of the event that the client has seen.
     func command(seen revision: Revision?) -> AmendEvent {
         var command = change

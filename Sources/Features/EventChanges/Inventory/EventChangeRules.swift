@@ -114,9 +114,14 @@ extension AmendEvent {
     /// times that break these rules.
     fileprivate func timeFault(in row: EventRow) -> EventFault? {
         guard startsAt != nil || onSaleAt != nil || offSaleAt != nil else { return nil }
-        let (begin, end) = (row.content.onSaleAt, row.terms?.offSaleAt)
-        if let begin, let end, begin >= end { return .saleWithoutTime }
-        let isLate = [begin, end].contains { $0.map { $0 > row.content.startsAt } ?? false }
+        return row.content.timeFault(endingAt: row.terms?.offSaleAt)
+    }
+}
+
+extension CreateEvent {
+    func timeFault(endingAt end: WallTime?) -> EventFault? {
+        if let onSaleAt, let end, onSaleAt >= end { return .saleWithoutTime }
+        let isLate = [onSaleAt, end].contains { $0.map { $0 > startsAt } ?? false }
         return isLate ? .saleAfterStart : nil
     }
 }

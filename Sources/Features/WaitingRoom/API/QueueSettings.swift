@@ -28,6 +28,18 @@ struct QueueSettings: RequestBody {
             BeaconValueKind().saying("The beacon's value, once the lobby is closed."))
     }
 
+    var synonyms: Synonyms {
+        [
+            ("state", ["status"]),
+            (
+                "active_max",
+                ["limit", "capacity", "max_users", "max_active_users", "max_concurrent"]
+            ),
+            ("session_seconds", ["ttl", "session_ttl", "turn"]),
+            ("draw", ["lottery", "shuffle"]),
+        ]
+    }
+
     func check() throws(Problem) {
         guard state == nil, ratePerSecond == nil, activeMax == nil, sessionSeconds == nil,
             hasDraw == nil, beacon == nil, value == nil

@@ -25,6 +25,20 @@ extension ClusterTests {
             }
         }
 
+        @Test func staysADraftThroughARestartUntilItIsPublished() throws {
+            try withCluster(.three) { cluster in
+                let sale = try Sale(in: cluster, terms: #","status":"paused","listed":false"#)
+                try cluster.kill([1, 2, 3])
+                for node in 1...3 { try cluster.start(node) }
+                let list = Call.get("/events?consistency=linearizable").asAdmin
+                #expect(try cluster.persist(list)["data"] == .array([]))
+                #expect(try cluster.persist(sale.hold(["S-A-1"], key: "a")).code == "not_on_sale")
+                _ = try cluster.persist(sale.change(#"{"status": "on_sale", "listed": true}"#))
+                #expect(try cluster.persist(list)["data"]?[0]?["event_id"]?.text == sale.event)
+                #expect(try cluster.persist(sale.hold(["S-A-1"], key: "b")).status == 201)
+            }
+        }
+
         @Test func isCancelledThroughALeadersDeathAndGivesAllMoneyBack() throws {
             try withCluster(.three, .late) { cluster in
                 try cluster.startProvider()

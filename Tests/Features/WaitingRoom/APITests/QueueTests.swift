@@ -60,6 +60,8 @@ private func settings(_ body: String) throws -> SetQueue? {
     (#"{"state":"open","beacon":{"round":1}}"#, 400, "beacon.chain"),
     (#"{"state":"open","beacon":{"chain":"c","round":0}}"#, 422, "beacon.round"),
     (#"{"beacon":{"value":"9f02"}}"#, 400, "beacon.value"),
+    (#"{"state":"open","max_active":5}"#, 400, "max_active"),
+    (#"{"state":"open","rate":5}"#, 400, "rate"),
 ])
 func otherSettingsAreRefused(_ body: String, _ status: Int, _ field: String) throws {
     var client = Client()

@@ -1,0 +1,40 @@
+import Inventory
+import Primitives
+import Testing
+
+@Suite struct AnEventCreatedWithTerms {
+    private var world = World()
+    private var creation: CreateEvent
+
+    init() {
+        world.makeVenue()
+        creation = world.newEvent("draft", onSaleAt: WallTime(1))
+    }
+
+    @Test mutating func isNotSoldUntilItIsPublished() throws {
+        (creation.terms.isPaused, creation.terms.isListed) = (true, false)
+        #expect(world.apply(creation).tag == "event")
+        let draft = try #require(world.content(creation.event))
+        #expect(draft.status == .paused && !draft.isListed)
+        #expect(!world.hold(creation.event, [0]).isEffect)
+
+        world.change(creation.event) { ($0.status, $0.isListed) = (.onSale, true) }
+        // A late repetition of the first request must not pause the sale again.
+        #expect(!world.apply(creation).isEffect)
+        #expect(world.hold(creation.event, [0]).isEffect)
+    }
+
+    @Test mutating func endsItsSaleOnTime() {
+        creation.terms.offSaleAt = world.now + .seconds(60)
+        _ = world.apply(creation)
+        #expect(world.hold(creation.event, [0]).isEffect)
+        world.now = world.now + .seconds(60)
+        #expect(!world.hold(creation.event, [1]).isEffect)
+    }
+
+    @Test mutating func isNotCreatedIfItsSaleEndsBeforeItBegins() {
+        creation.terms.offSaleAt = creation.onSaleAt
+        #expect(!world.apply(creation).isEffect)
+        #expect(world.content(creation.event) == nil)
+    }
+}
