@@ -36,7 +36,7 @@ private func createEvent(_ client: inout Client, _ body: String) throws -> Creat
         #","status":"paused""#, #","listed":false"#, #","off_sale_at":"2026-11-22T10:00:00Z""#,
     ].map { try createEvent(&client, event(more: $0)) }
     #expect(others.allSatisfy { $0.hasTerms })
-    #expect(Set((others + [plain]).map(\.bodyHash)).count == 4)
+    #expect(Set(others.map(\.terms)).count == 3)
     let ended = event(more: #","status":"ended""#)
     #expect(try client.refusal("POST", "/events", headers: keyed, ended)?.blamed == ["status"])
 }

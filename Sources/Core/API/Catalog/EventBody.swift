@@ -40,15 +40,21 @@ struct EventBody: RequestBody {
     /// For new events and for changes.
     static var synonyms: Synonyms {
         [
-            ("on_sale_at", ["sale_starts", "sale_opens", "opens_at"]),
-            ("off_sale_at", ["sale_ends", "sale_closes", "closes_at"]),
+            ("on_sale_at", ["sale_starts", "sale_opens", "opens_at", "on_sale_from"]),
+            ("off_sale_at", ["sale_ends", "sale_closes", "closes_at", "on_sale_until"]),
             ("hold_ttl_seconds", ["ttl"]),
             (
                 "max_seats_per_user",
-                ["limit", "seats_per_user", "max_tickets", "max_tickets_per_user"]
+                [
+                    "limit", "seats_per_user", "max_tickets", "max_tickets_per_user",
+                    "ticket_limit", "limit_per_user", "max_seats_per_customer",
+                ]
             ),
-            ("listed", ["unlisted", "hidden", "visible", "published"]),
-            ("status", ["paused", "draft"]),
+            (
+                "listed",
+                ["unlisted", "hidden", "visible", "published", "public", "private", "visibility"]
+            ),
+            ("status", ["state", "paused", "draft", "cancelled"]),
         ]
     }
 
@@ -62,7 +68,8 @@ struct EventBody: RequestBody {
         return terms
     }
 
-    /// The same for two requests with the same values, in whatever order.
+    /// The same for two requests with the same values, in whatever order. The terms are left out:
+    /// see `storedHash`.
     private func hash(at venue: VenueID) -> UInt128 {
         var writer = ByteWriter(capacity: 256)
         writer.string(name)
@@ -83,11 +90,6 @@ struct EventBody: RequestBody {
         }
         for seconds in [ttl?.min, ttl?.default, ttl?.max, maxSeatsPerUser] {
             writer.i64(seconds.map { Int64($0) } ?? -1)
-        }
-        // Requests without terms keep the hash that they had in releases.
-        if terms != InitialTerms() {
-            writer.u8((terms.isPaused ? 2 : 0) | (terms.isListed ? 1 : 0))
-            writer.i64(offSaleAt?.rawValue ?? -1)
         }
         return SHA256.first128(writer.bytes)
     }

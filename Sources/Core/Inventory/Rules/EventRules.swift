@@ -4,7 +4,8 @@ import Primitives
 extension EventShard {
     func decideCreation(_ command: CreateEvent, _ scope: EntryScope) -> Decision<Layout> {
         if let index = place(of: command.event) {
-            guard events[index].row.content.bodyHash == command.bodyHash else {
+            let hash = events[index].row.content.bodyHash
+            guard hash == command.bodyHash || hash == command.storedHash else {
                 return .refuse(.idempotencyKeyReused)
             }
             guard let view = view(ofEvent: index) else { return .refuse(.notFound(.venue)) }

@@ -20,6 +20,15 @@ extension CreateEvent {
     /// Whether the command has terms that earlier levels can't read.
     package var hasTerms: Bool { terms != InitialTerms() }
 
+    /// The body's hash with the terms added. An event that has only `bodyHash` may have been made
+    /// from the same request by a release that ignored the terms, so it counts as a match, too.
+    var storedHash: UInt128 {
+        guard hasTerms else { return bodyHash }
+        let end = UInt64(bitPattern: terms.offSaleAt?.rawValue ?? -1)
+        return bodyHash
+            ^ (UInt128(end) << 8 | 4 | (terms.isPaused ? 2 : 0) | (terms.isListed ? 1 : 0))
+    }
+
     /// The same rule as for a change, if the sale has an end.
     var timeFault: EventFault? { terms.offSaleAt.flatMap { timeFault(endingAt: $0) } }
 }
@@ -32,6 +41,7 @@ extension EventRow {
         first.status = content.terms.isPaused ? .paused : .onSale
         first.isListed = content.terms.isListed
         first.offSaleAt = content.terms.offSaleAt
+        content.bodyHash = content.storedHash
         (terms, content.terms) = (first, InitialTerms())
     }
 }

@@ -39,12 +39,12 @@ struct EventEdit {
         fields.append(.init("venue_id", .string(arguments.value("--venue") ?? "")))
         fields.append(.init("currency", .string(currency.code)))
         fields.append(.init("prices", .object(prices)))
+        // A second request sets `off_sale_at`. The idempotency key comes from the first one's body,
+        // so it stays the same as in releases, and repeating the command finds the same event.
+        let end = fields.firstIndex { $0.key == "off_sale_at" }.map { fields.remove(at: $0) }
         let client = try OrganizerClient(arguments)
         var answer = try client.create("/events", jsonBody(fields), key: arguments.value("--key"))
-        // A node of an earlier version ignores `off_sale_at` in a new event.
-        if let end = fields.first(where: { $0.key == "off_sale_at" && $0.value != .null }),
-            answer.document?["off_sale_at"] == .null, let id = answer.document?["event_id"]?.text
-        {
+        if let end, let id = answer.document?["event_id"]?.text {
             answer = try client.sendWrite(.patch, path("/events", id), jsonBody([end]))
         }
         EventCommand.printEvent(answer, arguments)

@@ -24,6 +24,22 @@ import Testing
         #expect(world.hold(creation.event, [0]).isEffect)
     }
 
+    @Test mutating func isFoundAgainOnlyWithTheSameTerms() {
+        var other = creation
+        creation.terms.isPaused = true
+        _ = world.apply(creation)
+        #expect(world.apply(creation).tag == "event again")
+        #expect(world.apply(other).tag == "key reused")
+        other.terms.isListed = false
+        #expect(world.apply(other).tag == "key reused")
+    }
+
+    @Test mutating func isFoundAgainIfAReleaseHasIgnoredItsTerms() {
+        _ = world.apply(creation)
+        creation.terms.isPaused = true
+        #expect(world.apply(creation).tag == "event again")
+    }
+
     @Test mutating func endsItsSaleOnTime() {
         creation.terms.offSaleAt = world.now + .seconds(60)
         _ = world.apply(creation)
