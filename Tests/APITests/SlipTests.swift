@@ -23,6 +23,7 @@ import Testing
         fields: #""add_seat_ids":["P-A-1"],"#)
     private static let commit = Call(
         method: "POST", path: holdChange.path + "/commit", fields: #""payment_token":"t","#)
+    private static let paying = Call(method: "POST", path: commit.path, fields: #""paying":{},"#)
     private static let cancel = Call(method: "POST", path: "/orders/\(Sample.orderText)/cancel")
     private static let eventChange = Call(method: "PATCH", path: event, fields: #""name":"N","#)
 
@@ -43,7 +44,8 @@ import Testing
             hold, "ttl_seconds",
             ["ttl", "TTL", "ttlMs", "ttl_minutes", "hold_seconds", "expires_in"]
         ),
-        (hold, "queue_ticket", ["ticket", "ticket_id", "queue"]),
+        (hold, "queue_ticket", ["queue"]),
+        (paying, "paying.seconds", ["seconds"]),
         (hold, "code", ["access_code", "presaleCode"]),
         (pick, "pick.price_max", ["price_max", "max_price"]),
         (pick, "pick.together", ["together"]),
@@ -64,6 +66,12 @@ import Testing
         }
     }
 
+    @Test(arguments: ["ttl", "ttl_seconds", "timeout", "minutes"])
+    func doNotLockSeatsWithoutADeadline(_ name: String) throws {
+        let call = Call(method: "POST", path: Self.commit.path)
+        #expect(try refusal(call, #""paying":{"\#(name)":2}"#)?.blamed == ["paying.\(name)"])
+    }
+
     @Test func areFoundInNestedObjects() throws {
         let refusal = try refusal(Self.noSeats, #""pick":{"quantity":2,"max_price":900}"#)
         #expect(refusal?.blamed == ["pick.max_price"])
@@ -74,6 +82,14 @@ import Testing
         // The field itself is there, too.
         (hold, #""seats":[{"seat_id":"P-A-1"}],"user":{"name":"A"}"#),
         (hold, #""ttl":5,"ttl_seconds":60"#), (commit, #""payment":{},"token":"t""#),
+        // The field can't be combined with the others.
+        (pick, #""seats":2"#), (paying, #""payment":{},"token":"t","signature":"s""#),
+        (commit, #""is_paid":false"#),
+        // The value has another type, or there is none.
+        (commit, #""paid_at":"x","payment_date":"x""#),
+        (eventChange, #""published_at":"x","status_id":1"#),
+        (hold, #""reference_id":"r","queue_time":3,"tickets":2,"ttl":null"#),
+        (cancel, #""refund":"full","refund_reason":"ill""#),
         // A document that was sent back.
         (holdChange, #""ttl_seconds":600,"seat_ids":["P-A-2"],"revision":3"#),
         // A shop's own fields.
@@ -88,7 +104,10 @@ import Testing
         #expect(try refusal(call, fields) == nil)
     }
 
-    @Test(arguments: [#""refund":0"#, #""refund":false"#, #""amount":1500"#])
+    @Test(arguments: [
+        #""refund":0"#, #""refund":false"#, #""amount":1500"#, #""refundAmount":"15.00""#,
+        #""no_refund":true"#, #""refund":"none""#,
+    ])
     func anotherRefundIsNotTakenForAFullOne(_ field: String) throws {
         #expect(
             try refusal(Self.cancel, field)?.advice

@@ -58,8 +58,11 @@ struct BodyReader: FieldVisitor {
                 body.visitFields(&self)
                 known = progress.names.take() ?? []
             }
+            if unknown.count < SlipSearch.namesMax {
+                var ahead = json
+                if (try? ahead.takeNull()) == false { unknown.append(key.text) }
+            }
             try body.readOther(key, from: &json, known: known)
-            if unknown.count < SlipSearch.namesMax { unknown.append(key.text) }
         }
         if !unknown.isEmpty,
             let slip = SlipSearch(of: &body, required: progress.come)

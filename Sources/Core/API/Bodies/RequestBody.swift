@@ -16,6 +16,9 @@ protocol RequestBody {
     /// Names that have other words than the fields they mean. Shortened names needn't be listed.
     var synonyms: Synonyms { get }
 
+    /// Fields that can't be combined with those that were sent, so no unknown name means them.
+    var excludedFields: [StaticString] { get }
+
     /// Checks rules that involve several fields.
     mutating func check() throws(Problem)
 }
@@ -28,6 +31,7 @@ extension RequestBody {
     }
 
     var synonyms: Synonyms { [] }
+    var excludedFields: [StaticString] { [] }
 
     func check() throws(Problem) {}
 

@@ -19,6 +19,10 @@ struct SlipSearch: FieldVisitor {
     init(of body: inout some RequestBody, required: UInt64) {
         self.required = required
         body.visitFields(&self)
+        for name in body.excludedFields {
+            let place = fields.firstIndex { $0.name.description == name.description }
+            if let place { fields[place].isGiven = true }
+        }
     }
 
     /// The first name that can only mean a field which the caller has left out.
@@ -36,7 +40,7 @@ struct SlipSearch: FieldVisitor {
             let meant = zip(fields, meanings).filter { sent.abbreviates($1) }.map(\.0)
             guard !meant.contains(where: \.isGiven) else { continue }
             let synonym = synonyms.first { field, others in
-                others.contains { sent.means(Meaning(of: $0)) } && !isGiven(field)
+                others.contains { sent.means(Meaning(of: $0), for: field) } && !isGiven(field)
             }
             // The body itself has decided about names that are spelt almost like a field.
             if let field = meant.first?.name ?? synonym?.field,
@@ -73,13 +77,14 @@ private struct Meaning {
     /// The first eight letters of each word. Unused places are 0.
     private var words = SIMD8<UInt64>()
     private var count = 0
-    /// Whether the name says that its value identifies something.
-    private var isID = false
+    /// Nil if the name doesn't say.
+    private var type: ValueType?
 
-    private static let idTypes = ["id", "name", "number"].map(word)
-    private static let types =
-        idTypes
-        + ["at", "date", "is", "list", "minute", "ms", "per", "sec", "second", "time"].map(word)
+    private enum ValueType { case id, time }
+
+    private static let idWords = ["id", "name", "number"].map(word)
+    private static let timeWords = ["at", "date", "minute", "ms", "sec", "second", "time"].map(word)
+    private static let fillers = ["is", "list", "per"].map(word)
 
     private static func word(_ text: String) -> UInt64 { word(text.utf8) }
 
@@ -113,10 +118,14 @@ private struct Meaning {
     }
 
     private mutating func add(_ word: UInt64) {
-        isID = isID || Self.idTypes.contains(word)
-        guard word != 0, count < words.scalarCount, !Self.types.contains(word) else { return }
-        words[count] = word
-        count += 1
+        if Self.idWords.contains(word) {
+            type = .id
+        } else if Self.timeWords.contains(word) {
+            type = .time
+        } else if word != 0, count < words.scalarCount, !Self.fillers.contains(word) {
+            words[count] = word
+            count += 1
+        }
     }
 
     private func isPart(of other: Meaning) -> Bool {
@@ -124,14 +133,19 @@ private struct Meaning {
     }
 
     /// Whether both have the same words, in any order.
-    private func equals(_ other: Meaning) -> Bool { count == other.count && isPart(of: other) }
+    private func equals(_ other: Meaning) -> Bool {
+        count == other.count && (isPart(of: other) || count == 0 && type == .time)
+    }
 
-    /// `hold_time` means `hold_seconds`, but `hold_id` doesn't.
-    func means(_ synonym: Meaning) -> Bool { equals(synonym) && (synonym.isID || !isID) }
+    /// `paid_at` is not `paid`, and `hold_id` is not `hold_seconds`.
+    private func hasType(of other: Meaning) -> Bool { type == nil || type == other.type }
+
+    func means(_ synonym: Meaning, for field: StaticString) -> Bool {
+        equals(synonym) && (hasType(of: synonym) || hasType(of: Meaning(of: field)))
+    }
 
     /// Whether this has all of the field's words, or its first word and only some of the others.
-    /// `payment_id` is not short for `payment_token`, because an id names something else.
     func abbreviates(_ field: Meaning) -> Bool {
-        equals(field) || !isID && isPart(of: field) && any(words .== field.words[0])
+        hasType(of: field) && (equals(field) || isPart(of: field) && any(words .== field.words[0]))
     }
 }

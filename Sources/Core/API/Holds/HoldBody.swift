@@ -45,11 +45,12 @@ struct HoldBody: RequestBody {
                     "expires_after",
                 ]
             ),
-            ("queue_ticket", ["ticket_id", "queue_token"]),
             ("code", ["access_code", "presale_code", "allotment_code"]),
-            ("allotment", ["presale"]),
+            ("allotment", ["allotment_name"]),
         ] + (pick == nil ? [] : PickBody.misplaced)
     }
+
+    var excludedFields: [StaticString] { pick != nil ? ["seat_ids"] : seats != nil ? ["pick"] : [] }
 
     /// `amount` is a hold's total, and some clients send back everything they received. But an
     /// object was meant to be `amounts`. A shop's own field, such as `preference`, is not a

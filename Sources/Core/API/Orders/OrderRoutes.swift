@@ -84,8 +84,6 @@ private struct CancellationBody: RequestBody {
     /// A field that asks for a different refund. Ignoring it would refund the full price.
     private var otherRefund: String?
 
-    private static let refundNames = ["refund", "refund_amount", "amount"]
-
     init(seatsMax: Int) { self.seatsMax = seatsMax }
 
     mutating func visitFields(_ fields: inout some FieldVisitor) {
@@ -94,7 +92,10 @@ private struct CancellationBody: RequestBody {
 
     var synonyms: Synonyms {
         [
-            ("seat_ids", ["ticket_id", "only", "cancel_seat_id"])
+            (
+                "seat_ids",
+                ["ticket_id", "only", "cancel_seat_id", "seat_label", "seat_code", "quantity"]
+            )
         ]
     }
 
@@ -105,8 +106,13 @@ private struct CancellationBody: RequestBody {
         try reader.skipValue(of: name, besides: known)
         switch try ahead.value() {
         case .array: otherList = name.text
-        case .null, .boolean(true): break
-        case _: if Self.refundNames.contains(name.text) { otherRefund = name.text }
+        case .null: break
+        case .boolean(true) where "refund" ~= name, .string("full"): break
+        // Such as a `refund_reason`.
+        case .string(let text) where !("refund" ~= name) && text.first?.isNumber != true: break
+        case _:
+            let text = name.text.lowercased()
+            if text.contains("refund") || text.contains("amount") { otherRefund = name.text }
         }
     }
 

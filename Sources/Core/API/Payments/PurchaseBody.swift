@@ -24,10 +24,14 @@ struct PurchaseBody: RequestBody {
     }
 
     var synonyms: Synonyms {
-        [
-            ("payment_token", ["token"]),
-            ("payment_signature", ["signature"]),
-        ]
+        if let paying { return paying.seconds == nil ? [("paying.seconds", ["seconds"])] : [] }
+        return [("payment_token", ["token"]), ("payment_signature", ["signature"])]
+    }
+
+    var excludedFields: [StaticString] {
+        if token != nil { return ["paid", "paying"] }
+        guard paid != nil || paying != nil else { return [] }
+        return ["payment_token", "payment_signature", "paid", "paying"]
     }
 
     func check() throws(Problem) {
@@ -91,6 +95,8 @@ private struct PayingBody: RequestBody {
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         fields.nullable("seconds", &seconds, IntegerKind(Self.secondsRange))
     }
+
+    var synonyms: Synonyms { [("seconds", ["ttl", "timeout", "expires_in", "pay_by"])] }
 }
 
 extension Request {

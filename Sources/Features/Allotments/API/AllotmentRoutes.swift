@@ -54,9 +54,9 @@ extension SetAllotment: RequestBody {
 
     var synonyms: Synonyms {
         [
-            ("code", ["access_code", "presale_code", "password"]),
-            ("opens_at", ["starts_at", "on_sale_at", "from"]),
-            ("closes_at", ["ends_at", "off_sale_at", "expires_at", "until"]),
+            ("code", ["access_code", "presale_code", "promo_code", "passcode", "password"]),
+            ("opens_at", ["starts_at", "on_sale_at", "from", "valid_from"]),
+            ("closes_at", ["ends_at", "off_sale_at", "expires_at", "until", "valid_until"]),
         ]
     }
 }

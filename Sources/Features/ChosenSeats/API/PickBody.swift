@@ -23,8 +23,8 @@ struct PickBody: RequestBody {
     /// Wishes that a caller has put beside `pick` instead of inside it.
     static var misplaced: Synonyms {
         [
-            ("pick.sections", ["sections"]), ("pick.price_max", ["price_max"]),
-            ("pick.together", ["together"]), ("pick.accessible", ["accessible"]),
+            ("pick.sections", ["section_ids"]), ("pick.price_max", ["price_max"]),
+            ("pick.together", ["together"]), ("pick.accessible", ["accessible", "wheelchair"]),
         ]
     }
 
@@ -33,7 +33,8 @@ struct PickBody: RequestBody {
             ("quantity", ["count", "qty", "seats"]),
             ("price_max", ["price_limit", "maximum_price", "budget"]),
             ("together", ["adjacent", "contiguous"]),
-            ("accessible", ["wheelchair"]),
+            ("sections", ["section_ids"]),
+            ("accessible", ["wheelchair", "wheelchair_accessible"]),
         ]
     }
 
