@@ -9,11 +9,10 @@ struct EncodingTests {
 
     @Test(
         arguments: [
-            // Windows-1250: Přízemí, Boční, Střed, Piętro, Łódź, Środek, Loża, Első, Sală, Síť.
-            "Pøízemí", "Boèní", "Støed", "Piêtro", "£ód\u{9F}", "\u{8C}rodek", "Lo¿a", "Elsõ",
-            "Salã", "Sí\u{9D}",
-            // Both: Hlediště, Dům, Gdańsk, Mała, Ulička, Plzeň.
-            "Hledi\u{9A}tì", "Dùm", "Gdañsk", "Ma³a", "Ulièka", "Plzeò",
+            // Windows-1250: Přízemí, Boční, Střed, Piętro, Łódź, Środek, Loża, Síť.
+            "Pøízemí", "Boèní", "Støed", "Piêtro", "£ód\u{9F}", "\u{8C}rodek", "Lo¿a", "Sí\u{9D}",
+            // Both: Hlediště, Gdańsk, Mała, Ulička.
+            "Hledi\u{9A}tì", "Gdañsk", "Ma³a", "Ulièka",
             // ISO 8859-2: Środek, Lóže, Rząd, Široká, Žlutá.
             "¦rodek", "Ló¾e", "Rz±d", "©iroká", "®lutá",
             // Партер in Windows-1251, and Süd and Ränge in code page 850.
@@ -36,8 +35,15 @@ struct EncodingTests {
         #expect(try PlanFile(file(section)).plan.sections[0].id == section)
     }
 
-    @Test func aWordThatDependsOnTheEncodingIsShown() throws {
-        #expect(try PlanFile(file("Première")).notes.first?.contains("\"Première\"") == true)
+    @Test(
+        arguments: [
+            "Première", "Ñ", "Mª", "Dª", "1.ºBalcão", "Maracanã", "Poète", "Ève", "Menù", "Søen",
+            "Sjøen", "Røa", "¡Hola!", "¿qué?", "Rõdu", "Þjóðleikhúsið", "Experiência", "Viêt",
+            // In Windows-1250, these are Első, Sală, Dům, Plzeň and Dół.
+            "Elsõ", "Salã", "Dùm", "Plzeò", "Dó³",
+        ])
+    func aWordThatDependsOnTheEncodingIsShown(_ word: String) throws {
+        #expect(try PlanFile(file(word)).notes.first?.contains("\"\(word)\"") == true)
     }
 
     @Test func aLostLetterIsRefused() {
