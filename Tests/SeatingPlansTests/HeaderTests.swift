@@ -55,4 +55,34 @@ struct HeaderTests {
         #expect(faults("Row,Seats\nA,20\nB,22").count == 2)
         #expect(faults("Row,Seats\nA,10\nA,12\nB,22").count == 1)
     }
+
+    @Test(
+        arguments: [
+            "A,18 A,2 B,22 C,24", "A,6 A,12 A,7 B,22 C,24", "A,10 A,11 B,22", "A,6 A,7 A,8 B,22",
+            "A,10 A,11 B,10 B,11 C,22", "A,1 A,2 B,22", "A,1 A,2 A,3 A,4 B,22 C,24",
+        ])
+    func countsAreNotSeatNumbers(_ lines: String) {
+        let text = "Row,Seats\n" + lines.replacing(" ", with: "\n")
+        #expect(faults(text).first?.contains("may be one seat or 22") == true)
+    }
+
+    @Test(arguments: ["A,1 A,3 B,2 B,4 B,6 B,8 C,22", "A,1 A,2 B,3 B,4 C,5"])
+    func mostRowsShowThatNumbersAreSeats(_ lines: String) {
+        #expect(faults("Row,Seat\n" + lines.replacing(" ", with: "\n")).isEmpty)
+    }
+
+    @Test func rowsOfSeveralPossibleCountsGetANote() throws {
+        let notes = try PlanFile(Array("Row,Seats\nA,10\nA,11\nB,11\nB,12".utf8)).notes
+        #expect(notes.first?.contains("not as a count") == true)
+    }
+
+    @Test(
+        arguments: [
+            "A", "Last", "Last seat", "seat_end", "To seat", "Letzter Platz", "Hasta", "Ultimo",
+        ])
+    func aColumnThatEndsARangeIsRefused(_ name: String) {
+        let header = "Settore;Fila;Posto;\(name)\n"
+        #expect(faults(header + "S;A;1;20\nS;B;1;22").first?.contains("in one column") == true)
+        #expect(faults(header + "S;A;1-20;20\nS;B;1;yes\nS;C;1;").isEmpty)
+    }
 }

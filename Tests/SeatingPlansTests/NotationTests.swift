@@ -24,7 +24,7 @@ struct NotationTests {
             "von 1 bis 4", "Von 1 Bis 4", "1bis4", "from 1 to 4", "1 through 4", "1...4", "1 … 4",
             "1~4", "1 -> 4", "1--4", "Plätze 1-4", "Nr. 1-4", "1-4 seats", "1, ..., 4",
             "von Platz 1 bis Platz 4", "1, 2, …, 4", "1…2, 3…4", "de la 1 a la 4",
-            "dall'1 al 4", "n°1 à n°4",
+            "dall'1 al 4", "OD 1 DO 4", "n°1 à n°4",
         ])
     func aRangeHasManyNotations(_ cell: String) throws {
         #expect(try seats(cell) == "1,2,3,4")
@@ -38,6 +38,10 @@ struct NotationTests {
             ("Odd 1-5", "1,3,5"), ("1 à 5 impairs", "1,3,5"), ("2-6 parzyste", "2,4,6"),
             ("1, przejście, 2", "1,|,2"), ("L-1..L-2", "L-1,L-2"), ("A 1 - A 2", "A 1,A 2"),
             ("Box 1-2", "Box 1,Box 2"), ("left, right", "left,right"), ("A, B", "A,B"),
+            ("Seat 1-Seat 2", "Seat 1,Seat 2"), ("Platz 1 - Platz 2", "Platz 1,Platz 2"),
+            ("Seat 1 to Seat 2", "Seat 1,Seat 2"), ("Platz 1-2", "Platz 1,Platz 2"),
+            ("Nr. 1..Nr. 2", "Nr. 1,Nr. 2"), ("DA 1-2", "DA 1,DA 2"), ("AB 1-2", "AB 1,AB 2"),
+            ("AL 1 - AL 2", "AL 1,AL 2"), ("sofa 1-2", "sofa 1,sofa 2"),
         ])
     func listsAreContinued(_ cell: String, _ labels: String) throws {
         #expect(try seats(cell) == labels)
@@ -47,8 +51,17 @@ struct NotationTests {
         arguments: [
             "12a", "12 A", "12 bis", "12 links", "12WC", "AA", "VIII", "VIP1", "Box 1", "Seat 12",
             "Nr. 12", "#12", "R1S2", "S-A-12", "Box 1 left", "Wheelchair space 1", "Б12",
+            "Stehplatz 1", "Stage 2", "AB 1", "AL 1", "DA 1", "1 dx", "1 izq", "2 dcha.",
+            "4 sinistra",
         ])
     func aNameStaysAName(_ cell: String) throws { #expect(try seats(cell) == cell) }
+
+    @Test(arguments: ["3 PMR", "Strapontin", "strapontin", "Notsitz", "Jump seat", "sofa 2"])
+    func aDoubtfulNameGetsANote(_ cell: String) throws {
+        #expect(try seats("1-2, \(cell)") == "1,2,\(cell)")
+        let notes = try PlanFile(Array("Row;Seat\nA;\(cell)".utf8)).notes
+        #expect(notes.first?.contains("\"\(cell)\" in line 2") == true)
+    }
 
     @Test(
         arguments: [
@@ -63,7 +76,11 @@ struct NotationTests {
             ("1 3 5 ... 11", "range"), ("1 kuni 12", "range"), ("2x6", "range"), ("1:12", "range"),
             ("1-", "range"), ("1-6 et 8-12", "commas"), ("A1 A2", "commas"),
             ("12-sty", "date"), ("janv-24", "date"), ("2-2 odd", "no seats"),
-            ("1, 3, 5 bis 11", "twos"), ("12 A-F", "range"),
+            ("1, 3, 5 bis 11", "twos"), ("12 A-F", "range"), ("1 Platz", "remark"),
+            ("12 PAX", "write 1-12"), ("Total", "remark"), ("Summe 12", "remark"),
+            ("ab 12", "remark"), ("Sold out", "remark"), ("Gesperrt", "remark"), ("GA", "remark"),
+            ("DA 1 A 4", "remark"), ("Seats", "remark"), ("Odd", "remark"),
+            ("Platz von 1 bis 4", "remark"),
         ])
     func wordsAreNotSeats(_ cell: String, _ reason: String) throws {
         let faults = faults("Row;Seat\nA;1-9\nB;\(cell)")

@@ -47,13 +47,14 @@ struct LabelRange {
             words.remove(at: index)
             remainder = parity
         }
-        if words.count > 1 {
+        if words.count > 1, !beginsWithPrefix(words) {
             if SeatWords.from.contains(bare(words[0])) { words.removeFirst() }
             words.removeAll { $0.allSatisfy { !$0.isNumber } && Column.isName($0, of: .seat) }
         }
         // A capital letter alone is a prefix: `A 1 - A 12`.
         let link = words.indices.dropFirst().dropLast().first {
-            SeatWords.to.contains(words[$0].count == 1 ? words[$0] : words[$0].lowercased())
+            words[$0] != words[0]
+                && SeatWords.to.contains(words[$0].count == 1 ? words[$0] : words[$0].lowercased())
         }
         if let link { words[link] = ".." }
         let joined = String(words.joined(separator: " ").map { "–—−~〜→".contains($0) ? "-" : $0 })
@@ -61,6 +62,18 @@ struct LabelRange {
         let mark = ["...", "…", "..", "->", "--", "-"].first { joined.contains($0) } ?? "-"
         let ends = joined.split(separator: mark, omittingEmptySubsequences: false)
         return (ends.map { String($0).normalized }, remainder)
+    }
+
+    /// Whether the first word is part of each label: `Seat 1-5`, `DA 1-5`, `Nr. 1-Nr. 5`.
+    private static func beginsWithPrefix(_ words: [String]) -> Bool {
+        let lead = words[0]
+        guard !lead.contains(where: \.isNumber), words[words.count - 1].last?.isNumber == true
+        else { return false }
+        let isRepeated = words.count > 2 && words[words.count - 2].hasSuffix(lead)
+        let hasLink = words.contains { SeatWords.to.contains($0.lowercased()) }
+        let isCode = lead.count == 2 && lead.allSatisfy(\.isUppercase) && !hasLink
+        let isKind = SeatWords.kinds.contains(lead.lowercased())
+        return isRepeated || isCode || isKind && !SeatWords.from.contains(words[1])
     }
 
     private static func words(of text: String) -> [String] {

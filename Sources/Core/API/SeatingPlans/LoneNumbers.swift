@@ -3,15 +3,23 @@ struct LoneNumbers {
     private struct Row {
         /// The row's only line, if its cell may be a count.
         var doubtful: TableLine?
-        var lineCount = 1
-        let first: Int?
+        /// The lone numbers of its lines.
+        var numbers: [Int] = []
+
+        /// 1 if the row is evidently written seat by seat, -1 if its numbers look like counts, and
+        /// 0 if they don't tell. `10` and `11` may be two seats, or the lengths of two halves.
+        var vote: Int {
+            let sorted = numbers.sorted()
+            guard sorted.last ?? 0 > 1 else { return 0 }
+            let closeCount = zip(sorted, sorted.dropFirst()).count { $1 - $0 <= 2 }
+            guard closeCount * 2 >= sorted.count else { return -1 }
+            return sorted[0] <= 1 || sorted.count > 3 ? 1 : 0
+        }
     }
 
     /// By section and row.
     private var rows: [[String]: Row] = [:]
     private var hasLineOfSeveralSeats = false
-    /// Whether some row is evidently written seat by seat.
-    private var listsSeats = false
 
     /// - Parameter seats: nil if the line has a fault.
     mutating func read(_ line: TableLine, seats: SeatCell?, rows keys: [[String]]) {
@@ -21,29 +29,30 @@ struct LoneNumbers {
         let number = seats?.isLoneNumber == true ? Int(line[.seat].idText) : nil
         var mayBeCount = number ?? 0 > 1
         for key in keys {
-            guard var row = rows[key] else {
-                rows[key] = Row(doubtful: mayBeCount ? line : nil, first: number)
-                // One fault is enough for a line.
-                mayBeCount = false
-                continue
-            }
-            row.doubtful = nil
-            row.lineCount += 1
-            rows[key] = row
-            // Two larger numbers may be the lengths of a row's two halves.
-            guard let number, let first = row.first else { continue }
-            if row.lineCount > 2 || min(number, first) <= 2 || abs(number - first) == 1 {
-                listsSeats = true
-            }
+            let isDoubtful = mayBeCount && rows[key] == nil
+            rows[key, default: Row()].doubtful = isDoubtful ? line : nil
+            if let number { rows[key]?.numbers.append(number) }
+            // One fault is enough for a line.
+            if isDoubtful { mayBeCount = false }
         }
     }
 
-    /// In a table with a line for each seat, a lone number is a seat, too.
-    private var areSeats: Bool { listsSeats && !hasLineOfSeveralSeats }
+    /// In a table with a line for each seat, a lone number is a seat, too. If the rows' votes tie,
+    /// no number may be higher than the count of all numbers, as in `A,1`, `A,2`, `B,3`.
+    private var areSeats: Bool {
+        guard !hasLineOfSeveralSeats else { return false }
+        let balance = rows.values.map(\.vote).reduce(0, +)
+        let numbers = rows.values.flatMap(\.numbers)
+        return balance > 0 || balance == 0 && numbers.allSatisfy { $0 <= numbers.count }
+    }
 
     var note: String? {
         let lines = rows.values.compactMap(\.doubtful?.number)
-        return lines.min().map { "rows with a single seat: \(lines.count), from line \($0) on" }
+        if let first = lines.min() {
+            return "rows with a single seat: \(lines.count), from line \(first) on"
+        }
+        guard !hasLineOfSeveralSeats, !areSeats else { return nil }
+        return "each number was read as one seat, not as a count; for 12 seats, write 1-12"
     }
 
     var faults: [TableLine.Fault] {

@@ -9,6 +9,8 @@ struct SeatCell {
     }
 
     fileprivate(set) var places: [RowPlace] = []
+    /// The first label that may also be a remark.
+    private(set) var doubtful: String?
 
     var labels: [String] { places.compactMap(\.label) }
 
@@ -39,10 +41,10 @@ struct SeatCell {
         {
             throw Fault("may be one number; write two seats as \(first), \(second)")
         }
-        for part in try LabelList.continued(parts) where places.count <= PlanLimits.seats {
-            places += try Self.places(part)
-        }
         isLoneNumber = parts.count == 1 && parts[0].idText.isDigits
+        for part in try LabelList.continued(parts) where places.count <= PlanLimits.seats {
+            try append(part)
+        }
         guard places.count <= PlanLimits.seats else {
             throw Fault("has more than \(PlanLimits.seats) seats")
         }
@@ -54,17 +56,19 @@ struct SeatCell {
         }
     }
 
-    private static func places(_ part: String) throws(Fault) -> [RowPlace] {
+    private mutating func append(_ part: String) throws(Fault) {
         guard !part.isEmpty else { throw Fault("has an empty entry between two commas") }
         if SeatWords.aisle.contains(part.lowercased().filter { !"()".contains($0) }) {
-            return [.aisle]
+            return places.append(.aisle)
         }
         if let damage = part.damage { throw Fault("has \(part), which \(damage)") }
-        guard !lacksCommas(part) else { throw Fault("needs commas between seats, such as 1,3,5") }
+        guard !Self.lacksCommas(part) else {
+            throw Fault("needs commas between seats, such as 1,3,5")
+        }
         let labels = try LabelRange(part)?.labels ?? [part.idText]
         // The labels of a range differ only in their numbers.
-        try SeatLabel.check(labels[0])
-        return labels.map { .seat(label: $0, isAccessible: false) }
+        if try SeatLabel.check(labels[0]) == .doubtful { doubtful = doubtful ?? labels[0] }
+        places += labels.map { .seat(label: $0, isAccessible: false) }
     }
 
     /// `1 3 5`, `A1 A2`, `1-6 and 8-12`.

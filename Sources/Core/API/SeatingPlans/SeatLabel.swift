@@ -1,14 +1,16 @@
-/// Tells a seat's label from other things that people write in its place. It accepts the shapes
-/// that labels have, because no list of remarks is complete: `12`, `12a`, `12 left`, `K`, `VIP1`,
-/// `Box 1`.
+/// Tells a seat's label from other things that people write in its place. Labels have shapes such
+/// as `12`, `12a`, `12 left`, `K`, `VIP1` and `Box 1`. Other words are doubtful, because no list of
+/// remarks is complete.
 enum SeatLabel {
     static let remark = SeatCell.Fault(
         "has a remark; write only the seats, such as 1-12, 14, and put remarks in another column")
     static let unknownRange = SeatCell.Fault(
         "is not a range of numbers such as 1-24; list the seats, such as 2a,2b,2c")
 
-    static func check(_ label: String) throws(SeatCell.Fault) {
-        if label.isDigits { return }
+    enum Verdict { case usual, doubtful }
+
+    static func check(_ label: String) throws(SeatCell.Fault) -> Verdict {
+        if label.isDigits { return .usual }
         guard label.contains(where: { $0.isLetter || $0.isNumber }) else {
             throw SeatCell.Fault("is a placeholder; write the seats, or remove it")
         }
@@ -19,7 +21,10 @@ enum SeatLabel {
         guard label.last != "-", !label.hasSuffix("…") else { throw unknownRange }
         let number = label.prefix(while: \.isNumber)
         guard number.isEmpty else { return try check(label[number.endIndex...], after: number) }
-        guard !label.contains(where: isStray), isName(label) else { throw remark }
+        guard !label.contains(where: isStray), let verdict = judge(name: label) else {
+            throw remark
+        }
+        return verdict
     }
 
     /// Whether a text that should end in a number has words or signs.
@@ -28,7 +33,9 @@ enum SeatLabel {
             || text.split { !$0.isLetter }.contains { $0.count > 2 }
     }
 
-    private static func check(_ rest: Substring, after number: Substring) throws(SeatCell.Fault) {
+    private static func check(_ rest: Substring, after number: Substring) throws(SeatCell.Fault)
+        -> Verdict
+    {
         let suffix = rest.drop { " -_".contains($0) }
         let isAttached = !rest.contains(" ")
         // `2x6`, `1:12` and `1 kuni 12`, but not `1A2`.
@@ -36,32 +43,49 @@ enum SeatLabel {
             guard isAttached, !suffix.contains(where: { $0.isLowercase || isStray($0) }) else {
                 throw unknownRange
             }
-            return
+            return .usual
         }
         guard !suffix.contains(where: isStray) else { throw remark }
         guard !suffix.contains("-") else { throw unknownRange }
-        let isShort = suffix.count <= 2 || suffix.count == 3 && suffix.allSatisfy(\.isUppercase)
-        guard isCode(suffix) || isAttached && isShort, !["x", "pl", "席"].contains(suffix) else {
-            throw SeatCell.Fault(
-                "may be a number of seats, or a seat with a remark; write 1-\(number) or "
-                    + "\(number)-\(number), and put remarks in another column")
+        let isCapitals = suffix.allSatisfy(\.isUppercase)
+        let isShort = suffix.count <= 2 || suffix.count == 3 && isCapitals
+        let word = suffix.dropLast(suffix.count > 3 && suffix.last == "." ? 1 : 0)
+        if !SeatWords.units.contains(suffix.lowercased()) || suffix.count <= 2 && isCapitals {
+            if isCode(word) || isAttached && isShort { return .usual }
+            if isShort, isCapitals { return .doubtful }
         }
+        guard number != "1" else { throw remark }
+        throw SeatCell.Fault(
+            "may be a number of seats, or a seat with a remark; write 1-\(number) or "
+                + "\(number)-\(number), and put remarks in another column")
     }
 
-    /// For labels that don't begin with a number.
-    private static func isName(_ label: String) -> Bool {
+    /// For labels that don't begin with a number. Nil if the text is no name.
+    private static func judge(name label: String) -> Verdict? {
         let words = label.split(separator: " ")
         let first = label.prefix(while: \.isLetter)
-        let last = words.last ?? ""
-        guard last.contains(where: \.isNumber) || isCode(last) else { return false }
         let lead = first.lowercased()
-        guard !SeatWords.remarks.contains(lead) else { return false }
-        guard words.count > 1 else { return true }
-        let afterNumber = words.drop { !$0.contains(where: \.isNumber) }.dropFirst()
+        let last = words.last ?? ""
+        let hasNumber = label.contains(where: \.isNumber)
+        // `AB 1` is a seat, but `ab 1` means "from 1".
+        if hasNumber, words.count <= 2, first.count == 2, first.allSatisfy(\.isUppercase) {
+            return .usual
+        }
+        guard !lead.isSum, !SeatWords.remarks.contains(lead) else { return nil }
         let isLink = SeatWords.from.contains(lead) || SeatWords.to.contains(lead)
-        let isNoun = first.first?.isLowercase != true || Column.isName(lead, of: .seat)
-        return (first.count == 1 || isNoun && !isLink)
-            && afterNumber.allSatisfy { $0.first?.isLowercase != true || isCode($0) }
+        let isNoun =
+            first.first?.isLowercase != true || SeatWords.kinds.contains(lead)
+            || Column.isName(lead, of: .seat)
+        guard last.contains(where: \.isNumber) || isCode(last) else {
+            let isRemark = words.contains { SeatWords.placeholders.contains($0.lowercased()) }
+            return isNoun && !isLink && !isRemark && !hasNumber ? .doubtful : nil
+        }
+        guard words.count > 1 else { return .usual }
+        let afterNumber = words.drop { !$0.contains(where: \.isNumber) }.dropFirst()
+        guard first.count == 1 || !isLink,
+            afterNumber.allSatisfy({ $0.first?.isLowercase != true || isCode($0) })
+        else { return nil }
+        return first.count == 1 || first.first?.isLowercase != true ? .usual : .doubtful
     }
 
     /// Letters that count seats or tell them apart: `b`, `AB`, `AAA`, `VIII`, `left`.

@@ -5,6 +5,10 @@ enum SeatWords {
     static let from = words("from von vom de du des del desde da dal dalla od van vanaf")
     /// Between the ends of a range.
     static let to = words("to through thru till bis à au a al hasta alla do až az po tot t/m tm")
+    /// In the name of a column with the last number of a range, without accents.
+    static let last = words(
+        "last end until final ende letzter letzte dernier derniere fin ultimo ultima fine laatste "
+            + "ostatni ostatnie posledni utolso")
     /// Longer ways to write a range, and what they come down to.
     static let phrases = [
         (" tot en met ", " to "), (" fino a ", " to "), (" jusqu'à ", " to "), (" a la ", " to "),
@@ -20,12 +24,25 @@ enum SeatWords {
         "aisle gang mittelgang allée couloir pasillo corridoio gangpad przejście ulička folyosó")
     /// Part of a seat's name, alone or after its number. In French, `12 bis` follows seat 12.
     static let positions = words(
-        "left right centre center middle links rechts mitte li re gauche droite bis ter")
+        "left right centre center middle links rechts mitte li re gauche droite bis ter dx sx "
+            + "destra sinistra centro izq izda izquierda der dcha derecha lewy prawy vlevo vpravo "
+            + "bal jobb")
+    /// Kinds of seats. They are part of a label, even in lower case or before a range.
+    static let kinds = words("seat chair place platz sitz strapontin notsitz klappsitz sofa")
+    /// Short words after a number that make it a count.
+    static let units = words("x pl pax ppl pcs stk szt 席")
     /// Before a number, these make it a count, a limit or a remark.
     static let remarks = words(
-        "ca circa approx about max min ab up je total gesamt anzahl seats places plätze sitze "
-            + "miejsca except without not ohne außer nur only sauf bez around etwa "
-            + "reserved reserviert restricted")
+        "ca cca circa approx about max min ab up je anzahl seats places plätze sitze miejsca "
+            + "except without not ohne außer nur only sauf bez around etwa environ unos reserved "
+            + "reserviert restricted")
+    /// In a text without a number, these show that it names no seat.
+    static let placeholders = words(
+        "réservé reservado riservato blocked gesperrt sold closed free frei libre libero empty "
+            + "leer unknown unbekannt unavailable available missing same all alle tous todos tutti "
+            + "keine nicht entfällt standing stehplatz stehplätze unreserved unnumbered stage "
+            + "bühne pillar säule na ga xx xxx"
+    ).union(remarks).union(odd).union(even)
 
     private static func words(_ text: String) -> Set<String> {
         Set(text.split(separator: " ").map(String.init))

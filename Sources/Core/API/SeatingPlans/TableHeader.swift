@@ -10,6 +10,8 @@ struct TableHeader {
     private(set) var columns: [Column: Int] = [:]
     /// Cells that name no column, or a column that another cell names better.
     private(set) var unread: [String] = []
+    /// The places of unread columns whose names say that they have the last seat of a range.
+    private(set) var rangeEnds: [Int] = []
 
     private static let separators = [",", ";", "\t", "|"].map { UInt8(ascii: $0) }
     /// How many lines of notes may precede the header.
@@ -59,16 +61,25 @@ struct TableHeader {
                     .compactMap({ $0.similar(to: cell) }).first
             {
                 faults.append(fault(cell, "is unknown; did you mean \"\(name)\"?"))
-            } else if columns[.seat] == index - 1, cell.count > 1,
-                SeatWords.to.contains(cell.lowercased())
-            {
-                faults.append(fault(cell, "ends a range; write it in one column, such as 1-24"))
             } else {
                 unread.append(cell)
+                if endsRange(cell, followsSeats: columns[.seat] == index - 1) {
+                    rangeEnds.append(index)
+                }
             }
         }
         if faults.isEmpty, let missing { faults = [fault(nil, missing)] }
         guard faults.isEmpty else { throw PlanFaults(faults) }
+    }
+
+    /// `Last`, `Last seat`, `seat_to`. A word such as `To` or `A` counts only beside the seats.
+    private func endsRange(_ cell: String, followsSeats: Bool) -> Bool {
+        let name = Column.letters(of: cell)
+        return SeatWords.to.union(SeatWords.last).map(Column.letters).contains { word in
+            guard name != word else { return followsSeats || SeatWords.last.contains(word) }
+            return name.hasPrefix(word) && Column.isName("\(name.dropFirst(word.count))", of: .seat)
+                || name.hasSuffix(word) && Column.isName("\(name.dropLast(word.count))", of: .seat)
+        }
     }
 
     /// Gives each column to the cell that names it best. Returns faults for cells that tie.

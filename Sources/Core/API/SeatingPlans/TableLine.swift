@@ -126,6 +126,7 @@ struct TableLine {
         }
         var seats: SeatCell
         do { seats = try SeatCell(cell) } catch { throw fault(.seat, error.message) }
+        try requireNoRangeEnd(after: seats.labels.last ?? "")
         do { try seats.mark(by: self[.accessible]) } catch {
             throw fault(.accessible, error.message)
         }
@@ -137,6 +138,20 @@ struct TableLine {
             throw fault(.quantity, "doesn't match this line's number of seats, \(seatCount)")
         }
         return seats
+    }
+
+    /// Refuses a line whose seats continue in another column, because they would get lost.
+    private func requireNoRangeEnd(after last: String) throws(Fault) {
+        for index in header.rangeEnds where index < cells.count {
+            let end = cells[index].idText
+            guard end != last, (try? SeatCell(end)) != nil,
+                end.contains(where: \.isNumber) == last.contains(where: \.isNumber)
+            else { continue }
+            throw Fault(
+                place: .init(line: number, field: header.cells[index]), value: end,
+                message: "may end a range; write it in one column, such as 1-24, or name this "
+                    + "column Remark to have it ignored")
+        }
     }
 
     /// How many standing places the line adds to its section. Nil if the line has seats.

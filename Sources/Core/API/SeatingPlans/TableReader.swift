@@ -18,6 +18,8 @@ struct TableReader {
     private var unnamed: UnnamedColumns
     /// Lines that belong to the section above them.
     private var linesBelow: [Int] = []
+    /// Labels that may also be remarks, with their lines.
+    private var doubtfulLabels: [String] = []
 
     static func read(_ text: [UInt8]) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
         var reader = TableReader(header: try TableHeader.find(in: text))
@@ -47,6 +49,11 @@ struct TableReader {
         let ignored = header.unread + unnamed.names
         if !ignored.isEmpty { notes.append("ignored columns: \(ignored.joined(separator: ", "))") }
         if let note = loneNumbers.note { notes.append(note) }
+        if !doubtfulLabels.isEmpty {
+            let shown = doubtfulLabels.prefix(5).joined(separator: ", ")
+            let rest = doubtfulLabels.count > 5 ? ", and \(doubtfulLabels.count - 5) more" : ""
+            notes.append("read as the name of one seat, not as a remark: \(shown)\(rest)")
+        }
         if let first = linesBelow.first {
             notes.append(
                 "lines without a section belong to the one above: \(linesBelow.count), from line "
@@ -85,6 +92,9 @@ struct TableReader {
         defer { loneNumbers.read(line, seats: found, rows: names.map { [section.id, $0] }) }
         let seats = try line.seats(inEachOf: names)
         found = seats
+        if let label = seats.doubtful {
+            doubtfulLabels.append("\"\(label)\" in line \(line.number)")
+        }
         for row in names {
             builder.add(seats.places, toRow: row, of: section, at: line.place(.seat))
         }
