@@ -29,9 +29,9 @@ import Testing
         creation.terms.isPaused = true
         _ = world.apply(creation)
         #expect(world.apply(creation).tag == "event again")
-        #expect(world.apply(other).tag == "key reused")
+        #expect(world.apply(other).tag == "refused key reused")
         other.terms.isListed = false
-        #expect(world.apply(other).tag == "key reused")
+        #expect(world.apply(other).tag == "refused key reused")
     }
 
     @Test mutating func isFoundAgainIfAReleaseHasIgnoredItsTerms() {
