@@ -60,6 +60,8 @@ package enum CommandKind: UInt8, Sendable {
     case referencedHold = 57
     /// `createEvent` for an event that is paused or unlisted, or whose sale has an end.
     case createEventWithTerms = 58
+    /// `amendEvent` that also changes when the show ends, or its ticket types.
+    case amendShow = 59
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 

@@ -75,7 +75,7 @@ extension ShardCommand {
     ) throws(Reader.Fault) {
         switch kind {
         case .createEvent, .createEventWithTerms: self = .createEvent(try reader.read(kind))
-        case .amendEvent: self = .amendEvent(try reader.read(kind))
+        case .amendEvent, .amendShow: self = .amendEvent(try reader.read(kind))
         case .setBlocked, .allotSeats: self = .setBlocked(try reader.read(kind))
         case .setAllotment: self = .feature(.allotments(try reader.read(kind)))
         case .setQueue, .setDraw, .joinQueue, .admitNext:
