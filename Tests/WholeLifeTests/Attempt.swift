@@ -103,6 +103,14 @@ extension Attempt {
         // Equal to what it was, but not in its bytes.
         change("spelling") { change, _ in change.name = "Caf\u{E9}" },
         change("start") { change, sale in change.startsAt = sale.now + .seconds(90_000) },
+        change("end") { change, sale in change.endsAt = .some(sale.now + .seconds(100_000)) },
+        change("ticket types") { change, _ in
+            let prices = [SectionPrice(section: "*", amount: 400)]
+            change.ticketTypes = [
+                TicketType(id: "adult", name: "Adult"),
+                TicketType(id: "child", name: "Child", prices: prices),
+            ]
+        },
         change("opening") { change, sale in change.onSaleAt = .some(sale.now + .seconds(60)) },
         change("closing") { change, sale in change.offSaleAt = .some(sale.now + .seconds(60)) },
         change("prices") { change, _ in change.prices = [SectionPrice(section: "*", amount: 900)] },

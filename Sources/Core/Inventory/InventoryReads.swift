@@ -166,7 +166,7 @@ extension Inventory {
         eventShards.indices.reduce(0) { $0 + eventShards[$1].dueRefunds.numbers.count }
     }
 
-    /// Events by (`starts_at`, id) that start within `from`…`to`, and whose name has a word
+    /// Events by (`starts_at`, id) that run within `from`…`to`, and whose name has a word
     /// beginning with each of `words` (in lower case): at most `limit`, after `after`.
     /// - Parameters:
     ///   - countMax: how many events to look at.

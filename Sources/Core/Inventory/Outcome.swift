@@ -190,6 +190,8 @@ package final class EventContent: Sendable {
     /// The event's revision when this part was last changed.
     package let changedAt: Revision
     let prices: SeatPrices
+    /// Each ticket type's own prices. Nil for a type that has none.
+    let typePrices: [SeatPrices?]
     /// Former prices, which apply to holds up to a number. Oldest first.
     private let formerPrices: [(lastHold: UInt64, prices: SeatPrices)]
     /// - Parameter before: the event until now. Parts that have not changed are reused.
@@ -208,6 +210,9 @@ package final class EventContent: Sendable {
         prices =
             isSame
             ? before?.prices ?? SeatPrices([], in: layout) : SeatPrices(event.prices, in: layout)
+        typePrices = event.ticketTypes.map {
+            $0.prices.isEmpty ? nil : SeatPrices($0.prices, in: layout, isPartial: true)
+        }
         // Former prices are only ever added.
         var former = before?.formerPrices ?? []
         for row in (terms?.formerPrices ?? []).dropFirst(former.count) {
@@ -227,7 +232,7 @@ package final class EventContent: Sendable {
         return former.prices.sum(of: seats, in: layout)
     }
 
-    /// Whether the organizer has paused or ended the sale by then.
+    /// Whether the organizer has paused or ended the public sale by then.
     func isClosed(at now: WallTime) -> Bool {
         status != .onSale || offSaleAt.map { $0 <= now } ?? false
     }

@@ -43,6 +43,8 @@ extension NamedSchema {
             .always("status", .oneOf(EventStatus.allCases.map(\.word))),
             .always("listed", .flag), .maybe("refunds", .named(.refundCounts)),
             .always("revision", .count), .always("waiting_room", .flag),
+            .always("ends_at", .time.orNull),
+            .always("ticket_types", .list(of: .named(.ticketType))),
         ])
 
     static let refundCounts = NamedSchema(
@@ -103,6 +105,21 @@ extension EventView {
         }
         object.field("revision", revision.rawValue)
         object.field("waiting_room", needsTicket)
+        object.field("ends_at", event.endsAt.map(Timestamp.init))
+        object.array("ticket_types") { types in
+            for type in event.ticketTypes { types.object { type.writeType(to: &$0) } }
+        }
+    }
+}
+
+extension TicketType {
+    fileprivate func writeType(to object: inout JSONObjectWriter) {
+        object.field("id", id)
+        object.field("name", name)
+        guard !prices.isEmpty else { return }
+        object.object("prices") { object in
+            for price in prices { object.field(key: price.section, price.amount) }
+        }
     }
 }
 

@@ -72,6 +72,7 @@ extension RouteGroup {
         documents: [
             .newVenue, .newSection, .newRow, .seatRange, .namedSeat, .newEvent, .eventChange,
             .venue, .section, .row, .layout, .event, .refundCounts, .holdSeconds, .eventPage,
+            .ticketType,
         ])
 }
 

@@ -18,6 +18,8 @@ struct EventBody: RequestBody {
     private var offSaleAt: WallTime?
     private var isListed: Bool?
     private var isPaused: Bool?
+    private var endsAt: WallTime?
+    private var ticketTypes: [TicketType]?
 
     init(bounds: HoldTTL) { self.bounds = bounds }
 
@@ -31,6 +33,8 @@ struct EventBody: RequestBody {
         fields.nullable("hold_ttl_seconds", &ttl, .object(TTLBody(bounds: bounds)))
         fields.nullable("max_seats_per_user", &maxSeatsPerUser, IntegerKind(1...UInt32.max))
         fields.nullable("off_sale_at", &offSaleAt, .time)
+        fields.nullable("ends_at", &endsAt, .time)
+        fields.nullable("ticket_types", &ticketTypes, TicketTypesKind())
         fields.nullable("listed", &isListed, .flag)
         fields.nullable(
             "status", &isPaused,
@@ -42,6 +46,7 @@ struct EventBody: RequestBody {
         [
             ("on_sale_at", ["sale_starts", "sale_opens", "opens_at", "on_sale_from"]),
             ("off_sale_at", ["sale_ends", "sale_closes", "closes_at", "on_sale_until"]),
+            ("ticket_types", ["ticket_categories", "price_types"]),
             ("hold_ttl_seconds", ["ttl"]),
             (
                 "max_seats_per_user",
@@ -102,6 +107,8 @@ struct EventBody: RequestBody {
             startsAt: startsAt, onSaleAt: onSaleAt, currency: currency, prices: prices,
             ttl: ttl?.value ?? bounds, maxSeatsPerUser: maxSeatsPerUser)
         command.terms = terms
+        command.endsAt = endsAt
+        command.ticketTypes = ticketTypes ?? []
         return command
     }
 }
@@ -196,9 +203,10 @@ extension FieldKind where Self == NameKind {
 
 /// Prices by section or row.
 struct PricesKind: FieldKind {
+    var mayBeEmpty = false
     var remark: StaticString?
     var schema: Schema {
-        .map(to: .price).with("minProperties", .integer(1))
+        .map(to: .price).with("minProperties", .integer(mayBeEmpty ? 0 : 1))
             .saying("By section, or by row as `S-A`; `*` covers all other sections.")
     }
 
@@ -209,7 +217,7 @@ struct PricesKind: FieldKind {
             let amount = try body.json.integer(in: 0...SectionPrice.amountMax)
             prices.append(SectionPrice(section: section.text, amount: amount))
         }
-        if prices.isEmpty {
+        if prices.isEmpty, !mayBeEmpty {
             body.note(.invalid(body.json.path, "must have a price for at least one section"))
         }
         return prices

@@ -41,7 +41,7 @@ extension Exchange {
                 "must be from \(bounds.minSeconds) to \(bounds.maxSeconds)")
         case .paymentDeclined(let payment): payment.cause.problem
         case .unknownSeat: unknownSeats([])
-        case .pricesInvalid(let fault): fault.problem
+        case .pricesInvalid(let fault): fault.problem(in: "prices")
         case .amountMismatch(let amount, let currency):
             Problem(.amountMismatch, "The hold costs \(amount) \(currency) (in minor units).")
         case .eventInvalid(let fault): fault.problem
@@ -173,7 +173,15 @@ extension EventFault {
             Problem(.notOnSale, "The sale has ended permanently. It can only be cancelled.")
         case .saleWithoutTime: .unprocessable("off_sale_at", "must be after on_sale_at")
         case .saleAfterStart:
-            .unprocessable("starts_at", "must not be before on_sale_at or off_sale_at")
+            .unprocessable("starts_at", "must not be before on_sale_at, unless ends_at is later")
+        case .offSaleAfterStart:
+            .unprocessable(
+                "starts_at", "must not be before off_sale_at until all nodes are upgraded")
+        case .endBeforeStart: .unprocessable("ends_at", "must be after starts_at")
+        case .startAfterEnd:
+            .unprocessable("starts_at", "must be before ends_at; to move the event, send both")
+        case .pricesOfType(let place, let fault):
+            fault.problem(in: "ticket_types[\(place)].prices")
         }
     }
 }
@@ -195,16 +203,16 @@ extension Limit {
 }
 
 extension PriceFault {
-    fileprivate var problem: Problem {
+    fileprivate func problem(in field: String) -> Problem {
         switch self {
         case .missing(let section):
-            .unprocessable("prices", "has no price for section \(section)")
+            .unprocessable(field, "has no price for section \(section)")
         case .unknownSection(let section):
-            .unprocessable("prices.\(section)", "is not a section or row of the venue")
+            .unprocessable("\(field).\(section)", "is not a section or row of the venue")
         case .repeated(let section):
-            .invalid("prices.\(section)", "is given twice")
+            .invalid("\(field).\(section)", "is given twice")
         case .outOfRange(let section):
-            .unprocessable("prices.\(section)", "must be from 0 to \(SectionPrice.amountMax)")
+            .unprocessable("\(field).\(section)", "must be from 0 to \(SectionPrice.amountMax)")
         }
     }
 }

@@ -64,6 +64,9 @@ package struct CreateEvent: Hashable, Sendable {
     package var prices: [SectionPrice]
     package var ttl: HoldTTL
     package var maxSeatsPerUser: UInt32?
+    /// Until then the show counts as running.
+    package var endsAt: WallTime?
+    package var ticketTypes: [TicketType] = []
     package var terms = InitialTerms()
     package init(
         event: EventID, owner: String, bodyHash: UInt128, name: String, venue: VenueID,
@@ -105,7 +108,10 @@ extension CreateEvent: CommandRecord {
         try visitor.field("prices", &prices)
         try visitor.field("", &ttl)
         try visitor.field("max_seats_per_user", &maxSeatsPerUser)
-        if kind == .createEventWithTerms { try terms.visitFields(&visitor) }
+        guard kind == .createEventWithTerms else { return }
+        try terms.visitFields(&visitor)
+        try visitor.field("ends_at", &endsAt)
+        try visitor.field("ticket_types", &ticketTypes)
     }
 }
 

@@ -116,6 +116,7 @@ extension CreateEvent {
     package func spelled(as layout: Layout) -> CreateEvent {
         var event = self
         event.prices = prices.spelled(as: layout)
+        event.ticketTypes = ticketTypes.map { $0.spelled(as: layout) }
         return event
     }
 }
@@ -125,7 +126,14 @@ extension AmendEvent {
     package func spelled(as layout: Layout) -> AmendEvent {
         var change = self
         change.prices = prices?.spelled(as: layout)
+        change.ticketTypes = ticketTypes?.map { $0.spelled(as: layout) }
         return change
+    }
+}
+
+extension TicketType {
+    fileprivate func spelled(as layout: Layout) -> TicketType {
+        TicketType(id: id, name: name, prices: prices.spelled(as: layout))
     }
 }
 

@@ -58,7 +58,7 @@ enum RowHash {
         hash.combine(UInt64(content.ttl.maxSeconds) << 32 | UInt64(row.seatCount))
         hash.combine(content.maxSeatsPerUser.map { UInt64($0) + 1 } ?? 0)
         hash.combine(row.createdAt)
-        return hash.value
+        return hash.value &+ row.addedFieldsHash
     }
 
     /// The event's revision. It is separate from the content, because it changes with every

@@ -15,7 +15,9 @@ extension EventShard {
         if let fault = command.prices.fault(in: venue.layout, by: scope.level) {
             return .refuse(.pricesInvalid(fault))
         }
-        if let fault = command.timeFault { return .refuse(.eventInvalid(fault)) }
+        if let fault = command.termsFault(in: venue.layout, scope.level) {
+            return .refuse(.eventInvalid(fault))
+        }
         return .perform(venue.layout)
     }
 

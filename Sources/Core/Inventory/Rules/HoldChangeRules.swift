@@ -112,7 +112,9 @@ extension EventShard {
         let row = holds.row(at: plan.slot)
         let index = Int(row.eventNumber) - 1
         guard let content = events[index].content else { throw .notFound(.event) }
-        if content.isClosed(at: now) { throw .saleClosed(content.status) }
+        if content.isClosed(at: now), !content.isOpenAtTill(isBySeller: command.isBySeller, level) {
+            throw .saleClosed(content.status)
+        }
         try checkTurn(
             toAdd: seats, to: row, having: plan.seats, isBySeller: command.isBySeller, at: now,
             level)

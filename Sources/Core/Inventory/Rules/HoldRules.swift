@@ -52,7 +52,9 @@ extension EventShard {
         try checkAllotment(of: command, &plan)
         try checkOpening(of: command.seats, for: plan.group, ofEvent: plan.eventIndex, at: now)
         try checkExchange(of: command, &plan, level)
-        if content.isClosed(at: now), !Mutant.closedEventSold.isPlanted {
+        if content.isClosed(at: now), !content.isOpenAtTill(isBySeller: command.isBySeller, level),
+            !Mutant.closedEventSold.isPlanted
+        {
             throw .saleClosed(content.status)
         }
         try checkTurn(of: command, plan, at: now, level)

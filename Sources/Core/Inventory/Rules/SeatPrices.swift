@@ -1,12 +1,15 @@
 import Primitives
 
-/// The price of each seat of an event.
+/// The price of each seat of an event, or the prices that a ticket type has of its own.
 struct SeatPrices: Sendable {
+    /// Stands for a price that a ticket type leaves to the event.
+    private static let absent: Int64 = -1
+
     private let sections: [Int64]
     /// Empty if no row has a price of its own.
     private let rows: [Int64]
 
-    init(_ prices: [SectionPrice], in layout: Layout) {
+    init(_ prices: [SectionPrice], in layout: Layout, isPartial: Bool = false) {
         var list = PriceList(capacity: 0)
         var ofRows: [(id: [UInt8], amount: Int64)] = []
         for price in prices {
@@ -17,7 +20,7 @@ struct SeatPrices: Sendable {
                 ofRows.append((id, price.amount))
             }
         }
-        sections = layout.sections.map { list[$0.id] ?? 0 }
+        sections = layout.sections.map { list[$0.id] ?? (isPartial ? Self.absent : 0) }
         guard !ofRows.isEmpty else {
             rows = []
             return
@@ -33,11 +36,27 @@ struct SeatPrices: Sendable {
     }
 
     /// The rows of a section whose seats cost at most this much.
-    func rows(ofSection section: Int, upTo amount: Int64, in layout: Layout) -> [Range<Int>] {
-        guard !rows.isEmpty else {
-            return sections[section] <= amount ? [layout.rows(ofSection: section)] : []
+    /// - Parameter own: a ticket type's prices, which win over these.
+    func rows(
+        ofSection section: Int, upTo amount: Int64, under own: SeatPrices?, in layout: Layout
+    ) -> [Range<Int>] {
+        func isCheap(_ row: Int) -> Bool {
+            own?.price(ofRow: row, in: section) ?? price(ofRow: row, in: section) ?? 0 <= amount
         }
-        return layout.rows(ofSection: section).filter { rows[$0] <= amount }.map { $0..<$0 + 1 }
+        let all = layout.rows(ofSection: section)
+        if rows.isEmpty, own?.rows.isEmpty ?? true { return isCheap(all.lowerBound) ? [all] : [] }
+        return all.filter(isCheap).map { $0..<$0 + 1 }
+    }
+
+    /// Nil if the prices are partial, and have none for this seat.
+    func price(of seat: SeatIndex, in layout: Layout) -> Int64? {
+        let price = rows.isEmpty ? sections[layout.section(of: seat)] : rows[layout.row(of: seat)]
+        return price == Self.absent ? nil : price
+    }
+
+    private func price(ofRow row: Int, in section: Int) -> Int64? {
+        let price = rows.isEmpty ? sections[section] : rows[row]
+        return price == Self.absent ? nil : price
     }
 
     /// The seats' total price. Each must be one of the layout's.
@@ -61,8 +80,10 @@ extension [SectionPrice] {
         contains { !layout.isPriced(asSection: [UInt8]($0.section.utf8)) }
     }
 
-    /// Every seat needs a price, and every price must apply to a seat.
-    func fault(in layout: Layout, by level: FeatureLevel) -> PriceFault? {
+    /// Every price must apply to a seat. Every seat needs a price, unless the list may be partial.
+    func fault(
+        in layout: Layout, by level: FeatureLevel, mayBePartial: Bool = false
+    ) -> PriceFault? {
         var list = PriceList(capacity: count)
         for price in self {
             guard 0...SectionPrice.amountMax ~= price.amount else {
@@ -75,6 +96,7 @@ extension [SectionPrice] {
                 || level.pricesRows && !layout.rows(withPrefix: id).isEmpty
             guard isKnown else { return .unknownSection(price.section) }
         }
+        if mayBePartial { return nil }
         for (place, section) in layout.sections.enumerated() where list[section.id] == nil {
             let hasPrices = layout.rows(ofSection: place).allSatisfy { row in
                 let id = layout.rows[row].prefix

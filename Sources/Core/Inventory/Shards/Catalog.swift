@@ -4,11 +4,13 @@ import Primitives
 struct Catalog: Sendable {
     struct Entry: Sendable {
         var startsAt: WallTime
+        var lastsUntil: WallTime
         var event: EventID
         var name: SearchableName
 
         init(_ event: CreateEvent) {
             startsAt = event.startsAt
+            lastsUntil = event.lastsUntil
             self.event = event.event
             name = SearchableName(ofEvent: event.name)
         }
@@ -18,10 +20,13 @@ struct Catalog: Sendable {
         }
     }
     private var entries: [Entry] = []
+    /// No show lasts longer, so one that is running at some time began at most this much earlier.
+    private var durationMax = Milliseconds.zero
 
     mutating func insert(_ event: CreateEvent) {
         let place = entries.partitionIndex { !$0.isBefore(event.startsAt, event.event) }
         entries.insert(Entry(event), at: place)
+        durationMax = max(durationMax, event.lastsUntil - event.startsAt)
     }
 
     /// Replaces all events of a shard at once, because adding them one by one would move all later
@@ -30,6 +35,7 @@ struct Catalog: Sendable {
         entries.removeAll { $0.event.shard == shard }
         entries += events.map { Entry($0) }
         entries.sort { $0.isBefore($1.startsAt, $1.event) }
+        durationMax = entries.lazy.map { $0.lastsUntil - $0.startsAt }.max() ?? .zero
     }
 
     /// Searches from the oldest event on, because old events are purged.
@@ -45,14 +51,15 @@ struct Catalog: Sendable {
     }
 
     /// Calls `body` with the ids of matching events, in order, until it stops or `countMax` events
-    /// were looked at.
+    /// were looked at. An event that began before `from` matches if it is still running then.
     /// - Returns: the last event that was looked at, if there are more.
     func forEach(
         from: WallTime?, to: WallTime?, words: [String],
         after: (startsAt: WallTime, event: EventID)?, lookingAt countMax: Int,
         _ body: (EventID) -> Walk
     ) -> (startsAt: WallTime, event: EventID)? {
-        var place = from.map { from in entries.partitionIndex { $0.startsAt >= from } } ?? 0
+        var place =
+            from.map { from in entries.partitionIndex { $0.startsAt + durationMax >= from } } ?? 0
         if let after {
             let beyond = entries.partitionIndex {
                 !$0.isBefore(after.startsAt, after.event) && $0.event != after.event
@@ -63,7 +70,9 @@ struct Catalog: Sendable {
         let end = countMax < entries.count - place ? place + countMax : entries.count
         while place < entries.count, to.map({ entries[place].startsAt <= $0 }) ?? true {
             if place == end { return (entries[place - 1].startsAt, entries[place - 1].event) }
-            let matches = queries.allSatisfy { entries[place].name.hasWord(beginningWith: $0) }
+            let matches =
+                from.map { entries[place].lastsUntil >= $0 } ?? true
+                && queries.allSatisfy { entries[place].name.hasWord(beginningWith: $0) }
             if matches, body(entries[place].event) == .stop { return nil }
             place += 1
         }

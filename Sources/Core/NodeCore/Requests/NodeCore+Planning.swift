@@ -30,11 +30,7 @@ extension NodeCore {
         case .amendEvent(_, let seen) where !isOurs(seen):
             .refuse(.eventInvalid(.otherHistory))
         case .amendEvent(let change, _):
-            proposal(
-                .amendEvent(
-                    inventory.event(change.event).map { change.spelled(as: $0.content.layout) }
-                        ?? change),
-                of: change.event, .event)
+            proposal(.amendEvent(resolve(change)), of: change.event, .event)
         case .setBlocked(let event, let seats, let target, let allotment):
             plan(event, seats) {
                 .setBlocked(

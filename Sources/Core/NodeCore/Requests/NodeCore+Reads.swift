@@ -157,7 +157,11 @@ extension NodeCore {
             query.after = rest
             return .unfinished(.events(query))
         }
-        let events = firstPage(of: query.found, query.limit) { $0.content.event.prices.count }
+        let events = firstPage(of: query.found, query.limit) {
+            $0.content.ticketTypes.reduce($0.content.event.prices.count) {
+                $0 + 1 + $1.prices.count
+            }
+        }
         guard events.count < query.found.count else {
             return .events(EventPage(events: events, next: nil))
         }

@@ -44,6 +44,13 @@ extension NodeCore {
         return resolved
     }
 
+    /// The change in the venue's spelling, and in a form that older members can read if it has one.
+    func resolve(_ change: AmendEvent) -> AmendEvent {
+        let hasOlderMembers = members.featureLevel < .wholeLives && knowsAllCommitted
+        let change = hasOlderMembers ? change.withoutIdleRemovals : change
+        return inventory.event(change.event).map { change.spelled(as: $0.content.layout) } ?? change
+    }
+
     /// The seller's prices, and the event's prices for other seats. If the request is repeated,
     /// these are the event's prices when the hold was made. Nil if the seller gave no prices, and
     /// if the seats are still to be chosen.

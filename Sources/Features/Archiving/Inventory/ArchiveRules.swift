@@ -11,7 +11,7 @@ extension EventShard {
 
     private func isDue(_ step: RetireEvent, _ index: Int, at now: WallTime) -> Bool {
         let row = events[index].row
-        return max(row.content.startsAt, row.createdAt)
+        return max(row.content.lastsUntil, row.createdAt)
             <= WallTime(now.rawValue - Int64(step.ageMinSeconds) * 1_000)
     }
 

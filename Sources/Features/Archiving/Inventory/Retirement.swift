@@ -4,8 +4,8 @@ package import Primitives
 /// the event's minimum age, so that nodes with different settings decide the same.
 package struct RetireEvent: Hashable, Sendable {
     package var event: EventID
-    /// The minimum time from the event's start, or from its creation if that was later, to the
-    /// entry's stamp.
+    /// The minimum time from the event's end, or from its creation if that was later, to the
+    /// entry's stamp. An event without an end ends at its start.
     package var ageMinSeconds: UInt32
     /// The most orders in this step.
     package var limit: UInt32
@@ -31,7 +31,7 @@ extension RetireEvent: CommandRecord {
 
 /// How old events must be to be archived and purged.
 package struct Retirement: Hashable, Sendable {
-    /// The time from an event's start until it is archived, and until it is purged.
+    /// The time from an event's end until it is archived, and until it is purged.
     package var archiveAge: Milliseconds
     package var purgeAge: Milliseconds
     /// The most orders in one step.

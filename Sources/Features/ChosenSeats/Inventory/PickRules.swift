@@ -113,9 +113,12 @@ extension EventContent {
             pick.sections.isEmpty
             ? layout.seatedSections
             : Set(pick.sections.map { Int($0) }).sorted().filter(layout.sections.indices.contains)
+        let defaultType = ownPrices(ofType: 0)
         var ranges: [Range<Int>] = []
         for section in sections {
-            for range in prices.rows(ofSection: section, upTo: pick.priceMax ?? .max, in: layout) {
+            let affordable = prices.rows(
+                ofSection: section, upTo: pick.priceMax ?? .max, under: defaultType, in: layout)
+            for range in affordable {
                 if let last = ranges.last, last.upperBound == range.lowerBound {
                     ranges[ranges.count - 1] = last.lowerBound..<range.upperBound
                 } else {

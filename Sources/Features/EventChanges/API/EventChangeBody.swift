@@ -9,6 +9,7 @@ struct EventChangeBody: RequestBody {
     let bounds: HoldTTL
     var change: AmendEvent
     private var ttl: TTLBody?
+    private var ticketTypes: [TicketType]??
 
     init(of event: EventID, bounds: HoldTTL) {
         self.bounds = bounds
@@ -18,9 +19,11 @@ struct EventChangeBody: RequestBody {
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         fields.optional("name", &change.name, .name)
         fields.optional("starts_at", &change.startsAt, .time)
+        fields.settable("ends_at", &change.endsAt, .time)
         fields.settable("on_sale_at", &change.onSaleAt, .time)
         fields.settable("off_sale_at", &change.offSaleAt, .time)
         fields.optional("prices", &change.prices, .prices)
+        fields.settable("ticket_types", &ticketTypes, TicketTypesKind())
         fields.nullable("hold_ttl_seconds", &ttl, .object(TTLBody(bounds: bounds)))
         fields.settable("max_seats_per_user", &change.maxSeatsPerUser, IntegerKind(1...UInt32.max))
         fields.optional("listed", &change.isListed, .flag)
@@ -34,6 +37,7 @@ struct EventChangeBody: RequestBody {
         var command = change
         command.name = change.name?.visible
         command.ttl = ttl?.value
+        command.ticketTypes = ticketTypes.map { $0 ?? [] }
         command.seen = revision
         return command
     }

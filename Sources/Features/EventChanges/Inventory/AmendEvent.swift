@@ -17,7 +17,7 @@ package enum EventStatus: UInt8, CaseIterable, Sendable {
 /// The fields of a changed event that it was not created with.
 package struct EventTerms: Hashable, Sendable {
     package var status = EventStatus.onSale
-    /// After this time, nobody may hold seats.
+    /// From this time on, only sellers may hold seats.
     package var offSaleAt: WallTime?
     /// Whether the event is shown in lists.
     package var isListed = true
@@ -56,11 +56,23 @@ package struct AmendEvent: Hashable, Sendable {
     package var maxSeatsPerUser: UInt32??
     package var isListed: Bool?
     package var status: EventStatus?
+    package var endsAt: WallTime??
+    /// Replaces all types.
+    package var ticketTypes: [TicketType]?
     package init(event: EventID) { self.event = event }
+
+    /// The same change for an event that has neither an end nor ticket types. A client that sends
+    /// back the whole event asks to remove both, and older members couldn't read that.
+    package var withoutIdleRemovals: AmendEvent {
+        var change = self
+        if endsAt == .some(nil) { change.endsAt = nil }
+        if ticketTypes == [] { change.ticketTypes = nil }
+        return change
+    }
 }
 
 extension AmendEvent: CommandRecord {
-    package var kind: CommandKind { .amendEvent }
+    package var kind: CommandKind { endsAt == nil && ticketTypes == nil ? .amendEvent : .amendShow }
     package static var blank: Self { AmendEvent(event: .blank) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
@@ -69,6 +81,7 @@ extension AmendEvent: CommandRecord {
         var changes = NumberedFields([
             seen != nil, name != nil, startsAt != nil, onSaleAt != nil, offSaleAt != nil,
             prices != nil, ttl != nil, maxSeatsPerUser != nil, isListed != nil, status != nil,
+            endsAt != nil, ticketTypes != nil,
         ])
         try changes.visitNext(&visitor)
         try changes.visit(1, "seen_revision", &seen, &visitor)
@@ -81,6 +94,8 @@ extension AmendEvent: CommandRecord {
         try changes.visit(8, "max_seats_per_user", &maxSeatsPerUser, &visitor)
         try changes.visit(9, "listed", &isListed, &visitor)
         try changes.visit(10, "status", &status, &visitor)
+        try changes.visit(11, "ends_at", &endsAt, &visitor)
+        try changes.visit(12, "ticket_types", &ticketTypes, &visitor)
         try visitor.require(changes.next == 0)
     }
 }
@@ -121,6 +136,14 @@ package enum EventFault: Hashable, Sendable {
     case final(EventStatus)
     /// The sale would end before it begins.
     case saleWithoutTime
-    /// The sale would begin or end after the show has begun.
+    /// The sale would begin after the show's end, or after its start if it has no end.
     case saleAfterStart
+    /// The sale would end after the show has begun, which older members refuse.
+    case offSaleAfterStart
+    /// The new end isn't after the show's start.
+    case endBeforeStart
+    /// The new start isn't before the end, which the change leaves as it is.
+    case startAfterEnd
+    /// An error in the prices of the ticket type at this place.
+    case pricesOfType(UInt8, PriceFault)
 }

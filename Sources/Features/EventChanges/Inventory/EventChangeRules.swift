@@ -34,7 +34,11 @@ extension EventShard {
         if let status = terms?.status, status == .cancelled {
             return .refuse(.eventInvalid(.final(status)))
         }
-        if let fault = command.timeFault(in: row) { return .refuse(.eventInvalid(fault)) }
+        if let fault = command.timeFault(in: row, level)
+            ?? command.ticketTypes?.fault(in: view.content.layout)
+        {
+            return .refuse(.eventInvalid(fault))
+        }
         if command.prices != nil,
             let fault = row.content.prices.fault(in: view.content.layout, by: .eventChanges)
         {
@@ -105,6 +109,8 @@ extension AmendEvent {
         row.terms = terms
         row.content.name = name ?? row.content.name
         row.content.startsAt = startsAt ?? row.content.startsAt
+        row.content.endsAt = endsAt ?? row.content.endsAt
+        row.content.ticketTypes = ticketTypes ?? row.content.ticketTypes
         row.content.onSaleAt = onSaleAt ?? row.content.onSaleAt
         row.content.ttl = ttl ?? row.content.ttl
         row.content.maxSeatsPerUser = maxSeatsPerUser ?? row.content.maxSeatsPerUser
@@ -112,16 +118,33 @@ extension AmendEvent {
 
     /// Checks the times only if one of them changes, because an event may have been created with
     /// times that break these rules.
-    fileprivate func timeFault(in row: EventRow) -> EventFault? {
+    fileprivate func timeFault(in row: EventRow, _ level: FeatureLevel) -> EventFault? {
+        if row.content.endsTooEarly { return endsAt == nil ? .startAfterEnd : .endBeforeStart }
         guard startsAt != nil || onSaleAt != nil || offSaleAt != nil else { return nil }
-        return row.content.timeFault(endingAt: row.terms?.offSaleAt)
+        return row.content.timeFault(endingAt: row.terms?.offSaleAt, level)
     }
 }
 
 extension CreateEvent {
-    func timeFault(endingAt end: WallTime?) -> EventFault? {
+    var endsTooEarly: Bool { endsAt.map { $0 <= startsAt } ?? false }
+
+    func timeFault(endingAt end: WallTime?, _ level: FeatureLevel) -> EventFault? {
         if let onSaleAt, let end, onSaleAt >= end { return .saleWithoutTime }
-        let isLate = [onSaleAt, end].contains { $0.map { $0 > startsAt } ?? false }
-        return isLate ? .saleAfterStart : nil
+        if let onSaleAt, onSaleAt > lastsUntil { return .saleAfterStart }
+        if let end, end > startsAt, !level.keepsTillsOpen { return .offSaleAfterStart }
+        return nil
+    }
+}
+
+extension FeatureLevel {
+    /// Whether `offSaleAt` only ends the sale to the public, and may be after the show's start.
+    var keepsTillsOpen: Bool { self >= .wholeLives }
+}
+
+extension EventContent {
+    /// Whether the request may take seats although the sale is closed. A pause stops sellers, too,
+    /// because a restore pauses events so that no seat is sold twice.
+    func isOpenAtTill(isBySeller: Bool, _ level: FeatureLevel) -> Bool {
+        isBySeller && status == .onSale && level.keepsTillsOpen
     }
 }

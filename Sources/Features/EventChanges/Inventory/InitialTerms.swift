@@ -18,19 +18,43 @@ package struct InitialTerms: Hashable, Sendable {
 
 extension CreateEvent {
     /// Whether the command has terms that earlier levels can't read.
-    package var hasTerms: Bool { terms != InitialTerms() }
+    package var hasTerms: Bool { terms != InitialTerms() || endsAt != nil || !ticketTypes.isEmpty }
+
+    /// The show's last moment, as far as it is known.
+    var lastsUntil: WallTime { endsAt ?? startsAt }
 
     /// The body's hash with the terms added. An event that has only `bodyHash` may have been made
     /// from the same request by a release that ignored the terms, so it counts as a match, too.
     var storedHash: UInt128 {
         guard hasTerms else { return bodyHash }
         let end = UInt64(bitPattern: terms.offSaleAt?.rawValue ?? -1)
-        return bodyHash
+        return bodyHash ^ UInt128(showHash) << 64
             ^ (UInt128(end) << 8 | 4 | (terms.isPaused ? 2 : 0) | (terms.isListed ? 1 : 0))
     }
 
-    /// The same rule as for a change, if the sale has an end.
-    var timeFault: EventFault? { terms.offSaleAt.flatMap { timeFault(endingAt: $0) } }
+    /// The same for the same prices in any order.
+    private var showHash: UInt64 {
+        var hash = StableHash()
+        hash.combine(endsAt)
+        for type in ticketTypes {
+            hash.combine(type.id)
+            hash.combine(type.name)
+            hash.combine(
+                type.prices.reduce(0 as UInt64) { sum, price in
+                    var hash = StableHash(seed: UInt64(bitPattern: price.amount))
+                    hash.combine(price.section)
+                    return sum &+ hash.value
+                })
+        }
+        return hash.value
+    }
+
+    /// The same rules as for a change. The sale's times are only checked if the sale has an end.
+    func termsFault(in layout: Layout, _ level: FeatureLevel) -> EventFault? {
+        if endsTooEarly { return .endBeforeStart }
+        return terms.offSaleAt.flatMap { timeFault(endingAt: $0, level) }
+            ?? ticketTypes.fault(in: layout)
+    }
 }
 
 extension EventRow {

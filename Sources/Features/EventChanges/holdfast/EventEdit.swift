@@ -83,7 +83,10 @@ struct EventEdit {
         if let text = arguments.value("--starts") {
             fields.append(.init("starts_at", .string(try moment(text, "--starts"))))
         }
-        for (option, field) in [("--on-sale", "on_sale_at"), ("--off-sale", "off_sale_at")] {
+        let times = [
+            ("--ends", "ends_at"), ("--on-sale", "on_sale_at"), ("--off-sale", "off_sale_at"),
+        ]
+        for (option, field) in times {
             guard let text = arguments.value(option) else { continue }
             let time = try momentOrNone(text, option)
             fields.append(.init(field, time.map { .string($0) } ?? .null))

@@ -24,13 +24,15 @@ struct RowFormatter {
 
     func item(_ row: EventRow) -> Item {
         let content = row.content
+        let types = content.ticketTypes.map(\.id).joined(separator: ",")
         return Item("event").with("event_id", content.event.text).with("name", content.name)
             .with("venue_id", content.venue.text).with("owner", content.owner)
             .with("starts_at", content.startsAt).with("on_sale_at", content.onSaleAt)
             .with("currency", content.currency).with("seats", row.seatCount)
             .with("created_at", row.createdAt).with("revision", row.revision.rawValue)
             .with("status", row.terms?.status.text)
-            .with("off_sale_at", row.terms?.offSaleAt)
+            .with("off_sale_at", row.terms?.offSaleAt).with("ends_at", content.endsAt)
+            .with("ticket_types", types.isEmpty ? nil : types)
             .with("listed", row.terms.map { $0.isListed ? "yes" : "no" })
             .with("forgotten", row.isForgotten ? "yes" : nil)
     }

@@ -27,8 +27,9 @@ enum EventCommand {
           --venue ID              `add`: the event's venue
           --name NAME             the name that buyers see
           --starts TIME           start of the event, such as 2027-01-16T19:30+01:00
+          --ends TIME             end of the event, until which it counts as running; none: unknown
           --on-sale TIME          start of the sale; none: immediately
-          --off-sale TIME         end of the sale; none: no end
+          --off-sale TIME         end of the sale to the public; none: no end
           --currency CODE         `add`: the currency, such as EUR
           --price SECTION=AMOUNT  a section's price, such as STALLS=45.00; STALLS-A=60 for a row,
                                   '*=30' for the rest. Repeat for each. `set` keeps prices that you
@@ -44,7 +45,7 @@ enum EventCommand {
         """ + Command.clientOptions
 
     private static let shared: Set = [
-        "--name", "--starts", "--on-sale", "--off-sale", "--max-seats", "--hold-seconds",
+        "--name", "--starts", "--ends", "--on-sale", "--off-sale", "--max-seats", "--hold-seconds",
     ]
 
     static var command: Command {

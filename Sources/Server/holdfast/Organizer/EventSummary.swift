@@ -14,10 +14,20 @@ struct EventSummary {
             ("starts", word("starts_at", "")), ("on sale", word("on_sale_at", "immediately")),
             ("off sale", word("off_sale_at", "no end")),
         ]
-        for price in event["prices"]?.members ?? [] {
-            let amount = price.value.integer.map(currency.text) ?? ""
-            let section = price.key == "*" ? "all else" : price.key.isEmpty ? "-" : price.key
-            lines.append(("price", "\(amount) \(currency.code)  \(section)"))
+        if let end = event["ends_at"]?.text { lines.insert(("ends", end), at: 5) }
+        func addPrices(of owner: JSONValue) {
+            for price in owner["prices"]?.members ?? [] {
+                let amount = price.value.integer.map(currency.text) ?? ""
+                let section = price.key == "*" ? "all else" : price.key.isEmpty ? "-" : price.key
+                lines.append(("price", "\(amount) \(currency.code)  \(section)"))
+            }
+        }
+        addPrices(of: event)
+        if case .array(let types)? = event["ticket_types"] {
+            for type in types {
+                lines.append(("type", "\(type["id"]?.text ?? "")  \(type["name"]?.text ?? "")"))
+                addPrices(of: type)
+            }
         }
         if let number = event["max_seats_per_user"]?.integer {
             lines.append(("each user", "at most \(number) seats"))

@@ -4,10 +4,10 @@ import Primitives
 // What the audit reads off rows, by the words of the rules and not by the inventory's code.
 
 extension EventRow {
-    /// Whether the organizer lets nobody hold seats then.
-    func isClosed(at time: WallTime) -> Bool {
+    /// Whether the organizer lets nobody hold seats then. The sale's end doesn't stop sellers.
+    func isClosed(at time: WallTime, toSellers: Bool = false) -> Bool {
         guard let terms else { return false }
-        return terms.status != .onSale || terms.offSaleAt.map { $0 <= time } ?? false
+        return terms.status != .onSale || !toSellers && terms.offSaleAt.map { $0 <= time } ?? false
     }
 
     /// What every seat of the hold costs, where sections don't differ.

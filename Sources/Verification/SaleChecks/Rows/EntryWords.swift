@@ -19,6 +19,8 @@ struct EntryWords {
     var keepsHolders = false
     /// Holds that sellers ask for, or for more of.
     var bySellers: Set<HoldID> = []
+    /// New holds that sellers ask for, even with a buyer's ticket.
+    var atTills: Set<HoldID> = []
     /// Whether seats that are added to a hold need a turn, and a presale's don't.
     var keepsTurns = false
 

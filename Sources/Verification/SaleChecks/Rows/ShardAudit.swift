@@ -79,7 +79,7 @@ package struct ShardAudit {
         let new = rows.filter { holds[$0.number] == nil }
         let holdChanges = rows.map { HoldChange(row: $0, former: holds[$0.number]) }
         for row in rows { note(row, at: delta.clock, words) }
-        for row in new { checkSale(row, at: delta.clock, isPaidFor: words.speaksOfPayments) }
+        for row in new { checkSale(row, at: delta.clock, words) }
         violations += features.take(delta, events, changedEvents, holdChanges, words, terms)
         for row in new { violations += terms.check(row, words) }
         violations += feed.take(changes, orders, words)
@@ -277,15 +277,18 @@ package struct ShardAudit {
             }
     }
 
-    /// - Parameter isPaidFor: whether the entry brings a provider's word. A late payment may give a
-    ///   user more seats than the event allows.
-    private mutating func checkSale(_ new: HoldRow, at clock: WallTime, isPaidFor: Bool) {
+    /// If the entry brings a provider's word, a late payment may give a user more seats than the
+    /// event allows.
+    private mutating func checkSale(_ new: HoldRow, at clock: WallTime, _ words: EntryWords) {
+        let (isPaidFor, isAtTill) = (words.speaksOfPayments, words.atTills.contains(new.id))
         guard let event = events[new.eventNumber]?.content else { return }
         let change = changedEvents[new.eventNumber]
         // An entry may have both the hold and what the organizer has changed then.
-        let isClosed = events[new.eventNumber]?.isClosed(at: new.createdAt) ?? false
+        let isClosed =
+            events[new.eventNumber]?.isClosed(at: new.createdAt, toSellers: isAtTill) ?? false
         expect(
-            !isClosed || change?.at == clock && change?.wasClosed == false || isPaidFor,
+            !isClosed || change?.at == clock && (change?.wasClosed == false || isAtTill)
+                || isPaidFor,
             .termsOfSale, "\(new) of an event that isn't sold")
         guard change?.at != clock else { return }
         let opensAt = terms.opening(for: new, at: event)

@@ -70,3 +70,48 @@ func otherChangesAreRefused(_ body: String, _ status: Int, _ field: String) thro
     #expect(refused?.status == status, "\(body)")
     #expect(refused?.blamed == [field], "\(body)")
 }
+
+@Test func anEndAndTicketTypesAreSetAndRemoved() throws {
+    let set = try change(
+        #"{"ends_at":"1970-01-01T00:00:01Z","ticket_types":[{"id":"adult","name":"Adult"},"#
+            + #"{"id":"child","name":"Under 14","prices":{"P":2000}}]}"#)
+    let child = TicketType(
+        id: "child", name: "Under 14", prices: [SectionPrice(section: "P", amount: 2_000)])
+    #expect(set?.endsAt == WallTime(1_000))
+    #expect(set?.ticketTypes == [TicketType(id: "adult", name: "Adult"), child])
+    for none in ["null", "[]"] {
+        let removal = try change(#"{"ends_at":null,"ticket_types":\#(none)}"#)
+        #expect(removal?.endsAt == .some(nil) && removal?.ticketTypes == [])
+        #expect(removal?.withoutIdleRemovals == AmendEvent(event: Sample.event))
+    }
+}
+
+@Test func anEventShowsItsEndAndTicketTypes() throws {
+    var content = Sample.eventContent()
+    content.endsAt = Sample.now
+    content.ticketTypes = [
+        TicketType(id: "a", name: "A"),
+        TicketType(id: "c", name: "C", prices: [SectionPrice(section: "P", amount: 2)]),
+    ]
+    let tail =
+        #""ends_at":"\#(Sample.nowText)","ticket_types":[{"id":"a","name":"A"},"#
+        + #"{"id":"c","name":"C","prices":{"P":2}}]}"#
+    var bytes: [UInt8] = []
+    bytes.appendJSONObject { Sample.eventView(content).writeEvent(to: &$0) }
+    #expect(String(decoding: bytes, as: UTF8.self).hasSuffix(tail))
+}
+
+@Test(arguments: [
+    (#"{"id":"a"}"#, 400, "[0].name"), (#"{"id":"","name":"A"}"#, 400, "[0].id"),
+    (#"{"id":"a b","name":"A"}"#, 400, "[0].id"), (#"{"id":"é","name":"A"}"#, 400, "[0].id"),
+    (#"{"id":"a","name":"A"},{"id":"a","name":"B"}"#, 422, "[1].id"),
+    (#"{"id":"a","name":"A","price":5}"#, 400, "[0].price"),
+    (#"{"id":"a","name":"A","prices":{"P":-1}}"#, 422, "[0].prices.P"),
+    ((0...20).map { #"{"id":"t\#($0)","name":"T"}"# }.joined(separator: ","), 422, ""),
+])
+func otherTicketTypesAreRefused(_ types: String, _ status: Int, _ field: String) throws {
+    var client = Client()
+    let refused = try client.refusal("PATCH", path, #"{"ticket_types":[\#(types)]}"#)
+    #expect(refused?.status == status)
+    #expect(refused?.blamed == ["ticket_types" + field])
+}

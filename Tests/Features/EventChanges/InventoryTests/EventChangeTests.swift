@@ -118,7 +118,7 @@ extension World {
             $0.offSaleAt = .some(time)
         }
         #expect(backwards.tag == "refused event saleWithoutTime")
-        let late = world.change(event) { $0.offSaleAt = .some(WallTime(9_000_001)) }
+        let late = world.change(event) { $0.onSaleAt = .some(WallTime(9_000_001)) }
         #expect(late.tag == "refused event saleAfterStart")
         #expect(world.change(event) { $0.prices = [] }.tag.hasPrefix("refused prices"))
         #expect(world.inventory.event(event)?.revision == .zero)

@@ -26,6 +26,26 @@ import Testing
         return row
     }
 
+    @Test func keepTheirEndAndTicketTypes() throws {
+        let directory = try TemporaryDirectory()
+        let store = try openShard(directory)
+        var row = Self.changed(1, revision: 5)
+        row.content.endsAt = WallTime(99)
+        row.content.ticketTypes = [
+            TicketType(id: "adult", name: "Adult"),
+            TicketType(id: "child", name: "Élève \"1\"", prices: row.content.prices),
+        ]
+        let plain = Self.changed(1, revision: 6)
+        for (index, row) in [(1 as UInt64, row), (2, plain), (3, row)] {
+            try store.write([delta(index) { $0.events = [row] }])
+            #expect(store.format == 13)
+            let content = try openShard(directory, mode: .existing).load().events[0].content
+            #expect(content == row.content)
+        }
+        try store.write([delta(4) { $0.forgottenEvents = [1] }])
+        #expect(try openShard(directory, mode: .existing).load().events == [])
+    }
+
     @Test func areReadAsTheyWereWritten() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)

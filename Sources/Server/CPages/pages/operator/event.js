@@ -40,7 +40,7 @@ export async function showEvents({ changed, queueIs }) {
     ({ event_id: value }) => make("option", { value }),
     (option, { name, starts_at: at }) => write(option, at ? `${name}, ${day(at)}` : name));
   // The list begins with events that are over.
-  const next = events.find((event) => Date.parse(event.starts_at) > Date.now());
+  const next = events.find((event) => Date.parse(event.ends_at ?? event.starts_at) > Date.now());
   if (!followed) select.value = named || next?.event_id;
   if (!select.value) select.selectedIndex = 0;
   select.hidden = !select.value;

@@ -14,7 +14,8 @@ struct AddedFieldsTable {
         """
 
     static func isNeeded(for changes: RowChanges) -> Bool {
-        changes.payments.contains(where: \.hasAddedFields)
+        changes.events.contains(where: \.hasAddedFields)
+            || changes.payments.contains(where: \.hasAddedFields)
             || changes.orders.contains(where: \.hasAddedFields)
             || changes.terms.holds.contains(where: \.hasAddedFields)
             || isNeeded(for: changes.features)
@@ -50,6 +51,7 @@ struct AddedFieldsTable {
 
     /// Forgets what belongs to rows that are deleted.
     func forget(_ changes: RowChanges) throws(StoreError) {
+        for number in changes.forgottenEvents { try forget(UInt64(number), of: EventRow.self) }
         for number in changes.forgottenPayments { try forget(number, of: PaymentRow.self) }
         for number in changes.forgottenOrders { try forget(number, of: OrderRow.self) }
         for number in changes.terms.forgottenHolds { try forget(number, of: HoldTermsRow.self) }
@@ -65,6 +67,7 @@ struct AddedFieldsTable {
 
     /// Adds to the rows what the table says of them.
     static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        try load(into: &image.events, connection)
         try load(into: &image.payments, connection)
         try load(into: &image.orders, connection)
         try load(into: &image.terms.holds, connection)

@@ -51,6 +51,7 @@ struct EventShardTables {
         for row in changedEvents {
             try eventChanges?.saveEventTerms(row)
             try forgottenEvents?.saveForgottenEvent(row)
+            try addedFields?.saveAddedFields(row)
         }
         try seats.saveSeats(try joinSeatChains(deltas, transaction), transaction)
         let changedHolds = lastRows(deltas, { $0.holds }, number: { $0.number })

@@ -1,0 +1,56 @@
+import HTTPProtocol
+import Inventory
+import Primitives
+
+/// `{"id", "name", "prices"?}`
+private struct TicketTypeBody: RequestBody {
+    static let idBytesMax = 32
+
+    var id = ""
+    var name = ""
+    var prices: [SectionPrice]?
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        fields.required("id", &id, .text(.text(bytesMax: Self.idBytesMax)))
+        fields.required("name", &name, .name)
+        fields.nullable("prices", &prices, PricesKind(mayBeEmpty: true))
+    }
+
+    var synonyms: Synonyms { [("prices", ["amounts", "cost"])] }
+
+    /// Ids are ASCII, so two ids that look the same are the same.
+    var hasValidID: Bool {
+        1...Self.idBytesMax ~= id.utf8.count && id.utf8.allSatisfy { $0 < 0x80 }
+            && id.allSatisfy { $0.isLetter || $0.isNumber || "_-.".contains($0) }
+    }
+}
+
+/// An event's `ticket_types`.
+struct TicketTypesKind: FieldKind {
+    var remark: StaticString? = "The first type is the default."
+    var schema: Schema { .list(of: .named(.ticketType), 0...TicketType.countMax) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> [TicketType] {
+        let field = body.json.path
+        let sent = try ObjectsKind(
+            empty: TicketTypeBody(), name: .ticketType, counts: 0...TicketType.countMax
+        ).read(&body)
+        guard sent.count <= TicketType.countMax else {
+            body.note(.unprocessable(field, "must have at most \(TicketType.countMax) types"))
+            return []
+        }
+        for (place, type) in sent.enumerated() {
+            if !type.hasValidID {
+                let rule = "must be 1 to \(TicketTypeBody.idBytesMax) of A-Z, a-z, 0-9, _, - and ."
+                body.note(.invalid("\(field)[\(place)].id", rule))
+            } else if sent[..<place].contains(where: { $0.id == type.id }) {
+                body.note(.unprocessable("\(field)[\(place)].id", "repeats an earlier id"))
+            }
+        }
+        return sent.map { TicketType(id: $0.id, name: $0.name.visible, prices: $0.prices ?? []) }
+    }
+}
+
+extension NamedSchema {
+    static let ticketType = NamedSchema("TicketType") { _ in TicketTypeBody().schema }
+}
