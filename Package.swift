@@ -379,6 +379,7 @@ let features: [(name: String, targets: [String])] = [
             "NodeCoreTests", "SeatStoreTests", "WholeLifeTests", "WireTests",
         ]
     ),
+    ("Annotations", ["API", "Inventory", "NodeCore"]),
     (
         "Archiving",
         [
@@ -395,7 +396,7 @@ let features: [(name: String, targets: [String])] = [
             "InventoryTests", "SeatStoreTests",
         ]
     ),
-    ("Exchanges", ["API", "Inventory", "InventoryTests"]),
+    ("Exchanges", ["API", "Inventory", "NodeCore", "InventoryTests"]),
     ("Feed", ["API", "Inventory", "NodeCore", "SaleChecks", "InventoryTests"]),
     ("Presales", ["IntegrationTests", "InventoryTests"]),
     ("SeatHistory", ["API", "Inventory", "NodeCore", "InventoryTests"]),
@@ -406,6 +407,8 @@ let features: [(name: String, targets: [String])] = [
             "NodeCoreTests",
         ]
     ),
+    ("TicketTypes", ["API", "Inventory", "NodeCore"]),
+    ("VenueChanges", ["API", "Inventory", "NodeCore", "Storage"]),
     (
         "WaitingRoom",
         [

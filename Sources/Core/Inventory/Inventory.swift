@@ -82,6 +82,9 @@ package struct Inventory: Sendable {
                 if case .amendEvent(let change) = command { catalog.remove(change.event) }
                 catalog.insert(event.content.event)
             }
+            if case .event(let event, let replay) = outcome {
+                return .event(withTimeZone(event), replay)
+            }
             if case .purgeEvent(let step) = command,
                 eventShards[index].place(of: step.event) == nil
             {
@@ -142,8 +145,10 @@ package struct Inventory: Sendable {
             let index = shardIndex(shard)
             let scope = EntryScope(
                 index: lastIndex.next, level: level, venues: system.venues)
-            return eventShards[index].judge(
+            let outcome = eventShards[index].judge(
                 command, at: max(eventShards[index].clock, now), scope)
+            guard case .event(let event, let replay)? = outcome else { return outcome }
+            return .event(withTimeZone(event), replay)
         }
     }
 

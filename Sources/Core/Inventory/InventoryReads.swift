@@ -14,7 +14,7 @@ extension Inventory {
         // An array's subscript would copy the shard again.
         return eventShards.withUnsafeBufferPointer { shards in
             shards[place].eventIndex(id).flatMap { shards[place].view(ofEvent: $0) }
-        }
+        }.map(withTimeZone)
     }
 
     /// The event's layout, once it is known here. Every hold needs it. Only `mutating` because
@@ -201,7 +201,7 @@ extension Inventory {
             let view = eventShards[place].view(ofEvent: index)
         else { return nil }
         var map = SeatMapView(
-            event: view, asOf: eventShards[place].clock,
+            event: withTimeZone(view), asOf: eventShards[place].clock,
             states: eventShards[place].events[index].states)
         eventShards[place].describe(event: index, in: &map.features)
         return map

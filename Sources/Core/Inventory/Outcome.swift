@@ -59,6 +59,9 @@ package enum Refusal: Error, Hashable, Sendable {
     /// Only this many seats could be chosen in the requested way.
     case tooFewSeats(available: Int)
     case wishRefused(WishFault)
+    case fareInvalid(FareFault)
+    /// At most this much can be refunded for the seats, in minor units.
+    case refundTooHigh(max: Int64)
 }
 
 /// An error in an event's prices. Each case names the section or row.
@@ -149,6 +152,8 @@ package struct HoldView: Sendable {
     package var createdAt: WallTime { row.createdAt }
     package var expiresAt: WallTime { row.expiresAt }
     package var amount: Int64 { row.amount }
+    /// Decides which of the event's prices apply.
+    package var number: UInt64 { row.number }
 }
 
 /// An event with the layout that names its seats. `content` is immutable and shared.
@@ -161,6 +166,8 @@ package struct EventView: Sendable {
     package var refunds: RefundCounts
     /// Whether only users who were admitted from its waiting room may hold seats.
     package var needsTicket = false
+    /// Its venue's. Left out in the views of holds and orders.
+    @Rare package var timeZone: String?
     package init(
         content: EventContent, revision: Revision, refunds: RefundCounts = RefundCounts()
     ) {
@@ -232,6 +239,14 @@ package final class EventContent: Sendable {
         return former.prices.sum(of: seats, in: layout)
     }
 
+    /// The same for one seat, without a list.
+    func price(ofOne seat: SeatIndex, atHold number: UInt64) -> Int64 {
+        for former in formerPrices where number <= former.lastHold {
+            return former.prices.price(ofOne: seat, in: layout)
+        }
+        return prices.price(ofOne: seat, in: layout)
+    }
+
     /// Whether the organizer has paused or ended the public sale by then.
     func isClosed(at now: WallTime) -> Bool {
         status != .onSale || offSaleAt.map { $0 <= now } ?? false
@@ -240,6 +255,7 @@ package final class EventContent: Sendable {
 
 /// A venue as clients see it.
 package struct VenueView: Sendable {
+    /// With the current name and time zone.
     package var content: PublishVenue
     package var layout: Layout
     package init(content: PublishVenue, layout: Layout) {
@@ -301,6 +317,12 @@ package struct OrderView: Sendable {
     /// Money for this order that payments of other orders hold, minus money for other orders that
     /// its own payments hold.
     package var paidElsewhere: Int64 = 0
+    /// The user who bought it, even if they have handed it over since.
+    package var buyer: String
+    /// Decides which of the event's prices apply. Nil if a seller had set the prices, and an
+    /// earlier version has forgotten them.
+    package var holdNumber: UInt64? = .max
+    package var successor: Successor?
     package init(
         id: OrderID, hold: HoldID, event: EventView, user: String, seats: [SeatIndex],
         status: OrderStatus, amount: Int64, createdAt: WallTime, confirmedAt: WallTime?,
@@ -311,6 +333,7 @@ package struct OrderView: Sendable {
         self.hold = hold
         self.event = event
         self.user = user
+        buyer = user
         self.seats = seats
         self.status = status
         self.amount = amount

@@ -6,6 +6,8 @@ package import Inventory
 package enum FeatureRead: Sendable {
     case allotments(EventID)
     case seatHistory(seat: String, of: EventID)
+    /// A page of the venues, after the first `skipped`.
+    case venues(skipped: Int, limit: Int)
     case waitingRoom(WaitingRoomRead)
 
     /// Whether this read is for buyers, not for organizers.
@@ -13,6 +15,7 @@ package enum FeatureRead: Sendable {
         switch self {
         case .allotments: false
         case .seatHistory: false
+        case .venues: false
         case .waitingRoom(let operation): operation.isForBuyers
         }
     }
@@ -22,6 +25,8 @@ package enum FeatureRead: Sendable {
 package enum FeatureAnswer: Sendable {
     case allotments([AllotmentView])
     case seatHistory(SeatHistoryView)
+    /// `next` is the number that the next page skips. Nil at the end.
+    case venues([VenueView], next: Int?)
     case drawEntries(DrawEntries)
 }
 
@@ -30,6 +35,7 @@ extension NodeCore {
         switch operation {
         case .allotments(let event): read(allotmentsOf: event)
         case .seatHistory(let name, let event): read(historyOfSeat: name, at: event)
+        case .venues(let skipped, let limit): read(venuesAfter: skipped, limit: limit)
         case .waitingRoom(let operation): read(operation)
         }
     }
@@ -55,12 +61,14 @@ extension NodeCore {
     /// Called on a leader with each tick.
     mutating func proposeWorkOfFeatures(_ effects: inout Effects) {
         proposeAdmissions(&effects)
+        proposeMoveSteps(&effects)
     }
 }
 
 /// When a leader checks for work of features.
 struct FeatureSchedules: Sendable {
     var admission = AdmissionSchedule()
+    var moves = MoveSchedule()
 }
 
 extension NodeCore {

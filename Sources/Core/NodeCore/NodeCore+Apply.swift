@@ -127,9 +127,11 @@ extension NodeCore {
                 return answer(request, .outcomeUnknown, &effects)
             }
             answer(request, .outcome(.done), &effects)
+        case .step(let request):
+            continueSteps(of: request, &effects)
         case .client(let request):
             guard case .payment(let payment, let replay) = outcome, payment.status.isOpen else {
-                return answer(request, .outcome(outcome), &effects)
+                return conclude(request, outcome, &effects)
             }
             let purchase = (request, replay)
             // Sellers are told immediately what to do.

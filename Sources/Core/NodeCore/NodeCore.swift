@@ -42,6 +42,8 @@ package struct NodeCore: Sendable {
     var expiry = ExpirySchedule()
     var retirement = RetirementSchedule()
     var features = FeatureSchedules()
+    /// For each `Waiter.step`.
+    var continuations: [RequestID: Continuation] = [:]
 
     /// The time of the current input.
     private(set) var now: Instant

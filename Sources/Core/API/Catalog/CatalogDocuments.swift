@@ -10,7 +10,8 @@ extension NamedSchema {
         "Venue",
         [
             .always("venue_id", .id(VenueID.self)), .always("name", .word),
-            .always("layout_hash", .word), .always("sections", .list(of: .named(.section))),
+            .always("time_zone", .word.orNull), .always("layout_hash", .word),
+            .always("sections", .list(of: .named(.section))),
         ])
 
     static let section = NamedSchema(
@@ -35,7 +36,8 @@ extension NamedSchema {
         "Event",
         [
             .always("event_id", .id(EventID.self)), .always("name", .word),
-            .always("venue_id", .id(VenueID.self)), .always("starts_at", .time),
+            .always("venue_id", .id(VenueID.self)), .always("time_zone", .word.orNull),
+            .always("starts_at", .time),
             .always("on_sale_at", .time.orNull), .always("currency", .currency),
             .always("prices", .map(to: .price)),
             .always("hold_ttl_seconds", .named(.holdSeconds)),
@@ -71,6 +73,7 @@ extension VenueView {
         venue.field("venue_id", content.venue)
         // An earlier version stored names without normalising them.
         venue.field("name", content.name.visible)
+        venue.field("time_zone", content.timeZone)
         venue.field("layout_hash", layout.hashText)
         venue.field("sections", Sections(layout: layout))
     }
@@ -82,6 +85,7 @@ extension EventView {
         object.field("event_id", event.event)
         object.field("name", event.name.visible)
         object.field("venue_id", event.venue)
+        object.field("time_zone", timeZone)
         object.field("starts_at", Timestamp(event.startsAt))
         object.field("on_sale_at", event.onSaleAt.map(Timestamp.init))
         object.field("currency", event.currency)

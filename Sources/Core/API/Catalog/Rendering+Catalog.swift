@@ -6,16 +6,24 @@ import Primitives
 // Answers about venues, events and layouts, which caches may keep.
 
 extension Rendering {
-    func newVenue(
+    /// The answer to a write.
+    func writtenVenue(
         _ venue: VenueView, _ replay: Replay, _ document: () -> [UInt8]
     ) -> HTTPResponse {
-        created("/venues/" + venue.content.venue.text, replay, document())
+        guard exchange.endpoint == .amendVenue else {
+            return created("/venues/" + venue.content.venue.text, replay, document())
+        }
+        return exchange.response(.ok, document()) { headers in
+            headers.add("Content-Type", "application/json")
+            headers.add("Cache-Control", "no-store")
+        }
     }
 
     /// - Parameter document: called only if the client doesn't have the current bytes.
     func venue(_ venue: VenueView, _ document: () -> [UInt8]) -> HTTPResponse {
         let tag = EntityTag(
-            "\(Layout.text(ofHash: venue.content.bodyHash))-\(DocumentForm.text)")
+            "\(Layout.text(ofHash: venue.content.bodyHash ^ UInt128(venue.detailsDigest)))-"
+                + DocumentForm.text)
         return conditional(
             tag, revision: nil, cacheControl: configuration.cacheControl("max-age=30"),
             document)

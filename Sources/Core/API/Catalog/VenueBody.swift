@@ -9,6 +9,7 @@ struct VenueBody {
     let name: String
     /// Every id and label has only one spelling, so two different ones never look the same.
     let sections: [LayoutSection]
+    let timeZone: String?
     /// `sections`, encoded for storage.
     let layout: [UInt8]
     /// The same for two requests whose names and sections are spelled the same.
@@ -20,6 +21,7 @@ struct VenueBody {
         let sections = try VenueBody.sections(sent.sections)
         self.sections = sections.map(\.normalized)
         name = sent.name.visible
+        timeZone = sent.timeZone
         try VenueBody.requireRowsNamed(self.sections, sent.sections)
         do { try Layout.validate(self.sections) } catch { throw Problem(error) }
         try VenueBody.requireRowsDiffer(self.sections)
@@ -98,13 +100,17 @@ struct VenueBody {
 private struct VenueFields: RequestBody {
     var name = ""
     var sections: [SectionFields] = []
+    var timeZone: String?
 
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         fields.required("name", &name, .name)
         fields.required(
             "sections", &sections,
             .objects(SectionFields(), .newSection, 1...Layout.sectionCountMax))
+        fields.nullable("time_zone", &timeZone, TimeZoneKind())
     }
+
+    var synonyms: Synonyms { TimeZoneKind.synonyms }
 }
 
 private struct SectionFields: RequestBody {
@@ -190,11 +196,12 @@ extension Request {
         let venue = try VenueBody(bytes)
         let layoutHash = LayoutCodec.hash(ofEncoded: venue.layout)
         return try key.operation { key in
-            .createVenue(
-                NewVenue(
-                    venue: VenueID.derived(owner: exchange.owner, key: key), owner: exchange.owner,
-                    name: venue.name, layout: venue.layout, layoutHash: layoutHash,
-                    bodyHash: venue.hash))
+            var new = NewVenue(
+                venue: VenueID.derived(owner: exchange.owner, key: key), owner: exchange.owner,
+                name: venue.name, layout: venue.layout, layoutHash: layoutHash,
+                bodyHash: venue.hash)
+            new.timeZone = venue.timeZone
+            return .createVenue(new)
         }
     }
 }

@@ -17,7 +17,8 @@ struct HoldBody: RequestBody {
     private(set) var amounts: [String: Int64]?
     private(set) var allotment = AllotmentFields()
     private(set) var ticket: String?
-    private(set) var reference: String?
+    private(set) var tickets: [String: String]?
+    private(set) var annotations = AnnotationFields()
     private var hasAmount = false
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
@@ -32,8 +33,8 @@ struct HoldBody: RequestBody {
         fields.nullable("amounts", &amounts, AmountsKind())
         allotment.visit(&fields)
         fields.nullable("queue_ticket", &ticket, .word)
-        fields.nullable(
-            "reference", &reference, .id.saying("Your own reference for the hold and its order."))
+        fields.nullable("tickets", &tickets, TicketsKind())
+        annotations.visit(&fields)
     }
 
     var synonyms: Synonyms {
@@ -47,19 +48,19 @@ struct HoldBody: RequestBody {
             ),
             ("code", ["access_code", "presale_code", "allotment_code"]),
             ("allotment", ["allotment_name"]),
-        ] + (pick == nil ? [] : PickBody.misplaced)
+        ] + TicketsKind.synonyms + AnnotationFields.synonyms
+            + (pick == nil ? [] : PickBody.misplaced)
     }
 
     var excludedFields: [StaticString] { pick != nil ? ["seat_ids"] : seats != nil ? ["pick"] : [] }
 
     /// `amount` is a hold's total, and some clients send back everything they received. But an
-    /// object was meant to be `amounts`. A shop's own field, such as `preference`, is not a
-    /// misspelt `reference`.
+    /// object was meant to be `amounts`.
     mutating func readOther(
         _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
     ) throws(JSONError) {
         guard "amount" ~= name else {
-            return try reader.skipValue(of: name, besides: known.filter { "\($0)" != "reference" })
+            return try reader.skipValue(of: name, besides: known.withoutAnnotations)
         }
         if case .object = try reader.value() { hasAmount = true }
     }
@@ -70,8 +71,15 @@ struct HoldBody: RequestBody {
         guard seats == nil || pick == nil else {
             throw .invalid("pick", "can't be combined with seat_ids")
         }
-        guard let amounts else { return }
         let seats = seats ?? []
+        if let seat = tickets?.keys.filter({ !seats.contains($0) }).min() {
+            let rule =
+                pick == nil
+                ? "is not one of the requested seats"
+                : "can't be combined with pick; send it in a PATCH"
+            throw .unprocessable("tickets.\(seat)", rule)
+        }
+        guard let amounts else { return }
         // There may be thousands of amounts, but few seats.
         let others = amounts.count > seats.count || !seats.allSatisfy { amounts[$0] != nil }
         guard others, let seat = amounts.keys.filter({ !seats.contains($0) }).min() else { return }
@@ -81,7 +89,10 @@ struct HoldBody: RequestBody {
     /// Nil for most holds, which only ask for seats by name.
     /// - Parameter mayChangeHands: whether one user's seats may be exchanged for another's.
     func wishes(mayChangeHands: Bool) -> NewWishes? {
-        guard pick != nil || exchange != nil || allotment.name != nil || reference != nil else {
+        guard
+            pick != nil || exchange != nil || allotment.name != nil || tickets != nil
+                || annotations.areGiven
+        else {
             return nil
         }
         var wishes = NewWishes()
@@ -92,12 +103,13 @@ struct HoldBody: RequestBody {
             OrderID(exchange.order).map { ($0, exchange.seats) }
         }
         wishes.mayChangeHands = mayChangeHands
-        wishes.reference = reference
+        wishes.tickets = tickets ?? [:]
+        wishes.annotations = annotations.additions
         return wishes
     }
 }
 
-private struct AmountsKind: FieldKind {
+struct AmountsKind: FieldKind {
     var remark: StaticString? = "Price per seat. Requires a seller's key."
     var schema: Schema { .map(to: .price) }
 

@@ -11,7 +11,7 @@ extension NamedSchema {
         [
             .always("hold_id", .id(HoldID.self)), .always("event_id", .id(EventID.self)),
             .always("user_id", .word), .always("client_reservation_id", .word),
-            .always("seat_ids", .list(of: .word)),
+            .always("seat_ids", .list(of: .word)), .always("seats", .list(of: .named(.pricedSeat))),
             .always(
                 "status",
                 .oneOf(
@@ -20,8 +20,8 @@ extension NamedSchema {
             .always("ttl_seconds", .count), .always("amount", .integer()),
             .always("currency", .currency), .always("revision", .count),
             .maybe("order_id", .id(OrderID.self)), .maybe("allotment", .word),
-            .maybe("exchange", .named(.exchangedSeats)), .maybe("reference", .word),
-        ])
+            .maybe("exchange", .named(.exchangedSeats)),
+        ] + annotationFields)
 
     static let holdList = NamedSchema("HoldList", listOf: .hold)
 
@@ -38,7 +38,11 @@ extension HoldView {
         hold.field("event_id", content.event.event)
         hold.field("user_id", user)
         hold.field("client_reservation_id", key)
+        let (seats, terms) = (seats, terms)
         hold.field("seat_ids", SeatNames(seats: seats, layout: content.layout))
+        hold.field(
+            "seats",
+            PricedSeats(seats: seats, event: content, hold: number, own: terms?.fares ?? []))
         hold.field("status", status.word)
         hold.field("created_at", Timestamp(createdAt))
         hold.field("expires_at", Timestamp(expiresAt))
@@ -48,23 +52,24 @@ extension HoldView {
         hold.field("revision", event.revision.rawValue)
         if status == .booked, let order { hold.field("order_id", order) }
         if let allotment = terms?.allotment { hold.field("allotment", allotment) }
-        if let exchange = terms?.exchange {
-            hold.field("exchange", exchange, content.layout, isForSeller: isForSeller)
-        }
-        if let reference = terms?.reference { hold.field("reference", reference) }
+        terms?.writeTerms(to: &hold, content.layout, isForSeller: isForSeller)
     }
 }
 
-extension JSONObjectWriter {
-    /// The order, and the seats that it returns. Anyone who knows an order's id can read it, so
-    /// buyers don't see the id of somebody else's order.
-    mutating func field(
-        _ name: StaticString, _ exchange: SeatExchange, _ layout: Layout, isForSeller: Bool
-    ) {
-        object(name) { object in
-            if isForSeller || !exchange.changesHands { object.field("order_id", exchange.order) }
-            object.field("seat_ids", SeatNames(seats: exchange.seats, layout: layout))
+extension HoldTermsView {
+    /// Writes the terms that a hold and its order share. Anyone who knows an order's id can read
+    /// it, so buyers don't see the id of somebody else's order.
+    func writeTerms(to document: inout JSONObjectWriter, _ layout: Layout, isForSeller: Bool) {
+        let returned =
+            exchange.map { ($0.order, $0.seats.map { layout.seatName($0) }, $0.changesHands) }
+            ?? move.map { ($0.order, $0.seats, $0.changesHands) }
+        if let (order, seats, changesHands) = returned {
+            document.object("exchange") { object in
+                if isForSeller || !changesHands { object.field("order_id", order) }
+                object.array("seat_ids") { list in for seat in seats { list.element(seat) } }
+            }
         }
+        annotations.writeAnnotations(to: &document, isForSeller: isForSeller)
     }
 }
 

@@ -13,7 +13,7 @@ extension RouteGroup {
                 refusals: [
                     .forbidden, .admissionRequired, .seatsUnavailable, .notOnSale, .holdExpired,
                     .holdReleased, .eventArchived, .idempotencyKeyReused, .limitExceeded,
-                    .unknownSeat, .ttlOutOfRange,
+                    .unknownSeat, .ttlOutOfRange, .paymentPending,
                 ]
             ) { request, draw throws(Problem) in .write(try request.newHold(draw)) },
             Route(
@@ -38,12 +38,12 @@ extension RouteGroup {
             },
             Route(
                 .amendHold, .patch, "/reservations/{id}", [.id(HoldID.self)], for: .buyer,
-                limit: .holds, "Extend a hold, add seats, or release some",
+                limit: .holds, "Extend or change a hold",
                 headers: [.idempotencyKey], body: .json(.holdChange), answers: [.json(.ok, .hold)],
                 refusals: [
                     .paymentPending, .holdCommitted, .holdExpired, .holdReleased, .eventArchived,
                     .idempotencyKeyReused, .limitExceeded, .unknownSeat, .ttlOutOfRange,
-                    .seatsUnavailable, .notOnSale, .admissionRequired,
+                    .seatsUnavailable, .notOnSale, .admissionRequired, .forbidden,
                 ]
             ) { request, _ throws(Problem) in .write(try request.holdChange()) },
             Route(
@@ -54,6 +54,7 @@ extension RouteGroup {
         ],
         documents: [
             .newHold, .pick, .exchange, .holdChange, .hold, .exchangedSeats, .holdList,
+            .pricedSeat, .holder,
         ])
 }
 
@@ -63,11 +64,24 @@ private struct HoldChangeBody: RequestBody {
     var extendSeconds: UInt32?
     var releaseSeats: [String]?
     var addSeats: [String]?
+    var tickets: [String: String]?
+    var amounts: [String: Int64]?
+    var annotations = AnnotationFields()
 
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         fields.nullable("extend_seconds", &extendSeconds, IntegerKind(1...UInt32.max))
         fields.optional("release_seat_ids", &releaseSeats, .seats(max: seatsMax))
         fields.optional("add_seat_ids", &addSeats, .seats(max: seatsMax))
+        fields.nullable("tickets", &tickets, TicketsKind())
+        fields.nullable("amounts", &amounts, AmountsKind())
+        annotations.visit(&fields)
+    }
+
+    /// `amount` is a hold's total, and some clients send back everything they received.
+    func readOther(
+        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
+    ) throws(JSONError) {
+        try reader.skipValue(of: name, besides: "amount" ~= name ? [] : known.withoutAnnotations)
     }
 
     var synonyms: Synonyms {
@@ -75,13 +89,15 @@ private struct HoldChangeBody: RequestBody {
             ("extend_seconds", ["ttl", "extend_by", "extension"]),
             ("release_seat_ids", ["remove", "remove_seat_ids"]),
             ("add_seat_ids", ["more_seat_ids", "new_seat_ids"]),
-        ]
+        ] + TicketsKind.synonyms + AnnotationFields.synonyms
     }
 
     func check() throws(Problem) {
-        guard extendSeconds != nil || releaseSeats != nil || addSeats != nil else {
-            throw .invalid(
-                "extend_seconds", "is required without release_seat_ids or add_seat_ids")
+        guard
+            extendSeconds != nil || releaseSeats != nil || addSeats != nil || tickets != nil
+                || amounts != nil || annotations.areGiven
+        else {
+            throw .invalid("extend_seconds", "is required if nothing else is changed")
         }
         for (index, seat) in (addSeats ?? []).enumerated()
         where releaseSeats?.contains(seat) == true {
@@ -96,11 +112,15 @@ extension Request {
         let key = try exchange.idempotencyKey()
         let seatsMax = configuration.seatsPerRequestMax
         let change = try body(HoldChangeBody(seatsMax: seatsMax))
+        if change.amounts != nil { try exchange.requireSeller("amounts") }
         func operation(_ key: String?) -> WriteOperation {
             var amendment = HoldAmendment(
                 hold: hold, extendSeconds: change.extendSeconds,
                 releaseSeats: change.releaseSeats ?? [], addSeats: change.addSeats ?? [],
                 seatsMax: UInt32(seatsMax), key: key)
+            amendment.tickets = change.tickets ?? [:]
+            amendment.amounts = change.amounts ?? [:]
+            amendment.annotations = change.annotations.change
             amendment.isBySeller = exchange.isBySeller
             return .amendHold(amendment)
         }
@@ -114,6 +134,7 @@ extension NamedSchema {
         examples: [
             ("longer", #"{"extend_seconds": 120}"#),
             ("fewer_seats", #"{"release_seat_ids": ["STALLS-A-2"]}"#),
+            ("named", #"{"holder": {"name": "A. Buyer", "email": "buyer@example.com"}}"#),
         ]
     ) {
         HoldChangeBody(seatsMax: $0.seatsPerRequestMax).schema.with("minProperties", .integer(1))

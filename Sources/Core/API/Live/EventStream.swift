@@ -81,7 +81,9 @@ package struct EventStream: Sendable {
         let before = bodies.view
         bodies = SeatMapBodies(of: view)
         var news: [UInt8] = []
-        if before.event.content.changedAt != view.event.content.changedAt {
+        if before.event.content.changedAt != view.event.content.changedAt
+            || before.event.timeZone != view.event.timeZone
+        {
             var data: [UInt8] = []
             data.appendJSONObject { view.event.writeEvent(to: &$0) }
             news = Array("event: event\ndata: ".utf8) + data + [0x0A, 0x0A]

@@ -66,7 +66,7 @@ struct LedgerRow {
     func writeLedgerRow(to row: inout JSONObjectWriter) {
         row.field("type", refund == nil ? "payment" : "refund")
         row.field("order_id", order.id)
-        row.field("user_id", order.user)
+        row.field("user_id", order.buyer)
         if let refund {
             refund.writeRefund(to: &row)
         } else {
@@ -87,7 +87,7 @@ struct LedgerRow {
     var cells: [String] {
         let settledAt = refund == nil ? payment.settledAt : refund?.settledAt
         return [
-            refund == nil ? "payment" : "refund", order.id.text, order.user, payment.id.text,
+            refund == nil ? "payment" : "refund", order.id.text, order.buyer, payment.id.text,
             refund?.id.text ?? "", payment.provider, payment.method,
             refund?.word ?? payment.status.word, refund?.reason ?? payment.remark,
             "\(refund?.amount ?? payment.amount)", order.event.content.event.currency,

@@ -9,17 +9,18 @@ import PaymentProtocol
 extension NamedSchema {
     static let order = NamedSchema("Order", orderFields)
 
-    static let orderFields: [Schema.Field] = [
-        .always("order_id", .id(OrderID.self)), .always("hold_id", .id(HoldID.self)),
-        .always("event_id", .id(EventID.self)), .always("user_id", .word),
-        .always("seat_ids", .list(of: .word)),
-        .always("status", .oneOf(OrderStatus.all.map(\.word))),
-        .always("amount", .count), .always("currency", .currency), .always("refunded", .count),
-        .always("confirmed_at", .time.orNull), .maybe("disputed", .flag),
-        .maybe("exchange", .named(.exchangedSeats)), .maybe("reference", .word),
-        .maybe("payment", .named(.payment).orNull),
-        .maybe("payments", .list(of: .named(.payment))),
-    ]
+    static let orderFields: [Schema.Field] =
+        [
+            .always("order_id", .id(OrderID.self)), .always("hold_id", .id(HoldID.self)),
+            .always("event_id", .id(EventID.self)), .always("user_id", .word),
+            .always("seat_ids", .list(of: .word)), .always("seats", .list(of: .named(.pricedSeat))),
+            .always("status", .oneOf(OrderStatus.all.map(\.word))),
+            .always("amount", .count), .always("currency", .currency), .always("refunded", .count),
+            .always("confirmed_at", .time.orNull), .maybe("disputed", .flag),
+            .maybe("exchange", .named(.exchangedSeats)), .maybe("moved_to", .id(OrderID.self)),
+            .maybe("reason", .oneOf(["exchanged"])), .maybe("payment", .named(.payment).orNull),
+            .maybe("payments", .list(of: .named(.payment))),
+        ] + annotationFields
 
     static let payment = NamedSchema(
         "Payment",
@@ -55,16 +56,20 @@ extension OrderView {
         order.field("event_id", content.event.event)
         order.field("user_id", user)
         order.field("seat_ids", SeatNames(seats: seats, layout: content.layout))
+        order.field(
+            "seats",
+            PricedSeats(seats: seats, event: content, hold: holdNumber, own: terms?.fares ?? []))
         order.field("status", status.word)
         order.field("amount", amount)
         order.field("currency", content.event.currency)
         order.field("refunded", refunded)
         order.field("confirmed_at", confirmedAt.map(Timestamp.init))
         if payments.contains(where: \.isDisputed) { order.field("disputed", true) }
-        if let exchange = terms?.exchange {
-            order.field("exchange", exchange, content.layout, isForSeller: isForSeller)
+        terms?.writeTerms(to: &order, content.layout, isForSeller: isForSeller)
+        if let successor {
+            if isForSeller || !successor.changesHands { order.field("moved_to", successor.order) }
+            if status == .cancelled, seats.isEmpty { order.field("reason", "exchanged") }
         }
-        if let reference = terms?.reference { order.field("reference", reference) }
         if let payment = decidingPayment {
             // Orders that cost nothing have no payment.
             if payment.isMoney {

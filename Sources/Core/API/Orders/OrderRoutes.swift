@@ -14,13 +14,17 @@ extension RouteGroup {
             },
             Route(
                 .amendOrder, .patch, "/orders/{id}", [.id(OrderID.self)], for: .organizer,
-                "Transfer an order to another user", body: .json(.newHolder),
+                "Hand an order over, or change its annotations", body: .json(.newHolder),
                 answers: [.json(.ok, .order)],
                 refusals: [.paymentPending, .holdReleased]
             ) { request, _ throws(Problem) in
                 let order: OrderID = try request.id(.order)
-                let user = try request.body(UserBody()).user
-                return .write(.giveOrder(GiveOrder(order: order, user: user)))
+                let change = try request.body(OrderChangeBody())
+                return .write(
+                    .giveOrder(
+                        GiveOrder(
+                            order: order, user: change.user, annotations: change.annotations.change)
+                    ))
             },
             Route(
                 .cancelOrder, .post, "/orders/{id}/cancel", [.id(OrderID.self)], for: .organizer,
@@ -34,7 +38,9 @@ extension RouteGroup {
                 let all = CancellationBody(seatsMax: request.configuration.seatsPerRequestMax)
                 let wanted = request.bytes.isEmpty ? all : try request.body(all)
                 return .write(
-                    .cancelOrder(order, seats: wanted.seats, refundBits: draw()))
+                    .cancelOrder(
+                        order, seats: wanted.seats, refund: wanted.refund ?? nil, refundBits: draw()
+                    ))
             },
             Route(
                 .listUserOrders, .get, "/users/{id}/orders", [.text()], for: .admin,
@@ -74,11 +80,52 @@ extension RouteGroup {
     ]
 }
 
+/// `PATCH /orders/{id}`
+private struct OrderChangeBody: RequestBody {
+    var user: String?
+    var annotations = AnnotationFields()
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        fields.optional("user_id", &user, .id)
+        annotations.visit(&fields)
+    }
+
+    var synonyms: Synonyms { AnnotationFields.synonyms }
+
+    func readOther(
+        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
+    ) throws(JSONError) {
+        try reader.skipValue(of: name, besides: known.withoutAnnotations)
+    }
+
+    func check() throws(Problem) {
+        guard user != nil || annotations.areGiven else { throw .invalid("user_id", "is missing") }
+    }
+}
+
+/// The size of a refund. Nil for the full price, which programs have always been able to ask for in
+/// words.
+private struct RefundKind: FieldKind {
+    var remark: StaticString? = "In minor units. By default, the seats' full price."
+    var schema: Schema { .count }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> Int64? {
+        var ahead = body.json
+        switch try ahead.value() {
+        case .boolean(true), .string("full"):
+            try body.json.skipValue()
+            return nil
+        case _: return try body.json.integer(in: 0...Int64.max)
+        }
+    }
+}
+
 /// `POST /orders/{id}/cancel`
 private struct CancellationBody: RequestBody {
     let seatsMax: Int
     /// Nil for all seats.
     private(set) var seats: [String]?
+    private(set) var refund: Int64??
     /// Any other list was probably meant as seats. Ignoring it would cancel all of them.
     private var otherList: String?
     /// A field that asks for a different refund. Ignoring it would refund the full price.
@@ -88,6 +135,7 @@ private struct CancellationBody: RequestBody {
 
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         fields.optional("seat_ids", &seats, .seats(max: seatsMax))
+        fields.nullable("refund", &refund, RefundKind())
     }
 
     var synonyms: Synonyms {
@@ -107,9 +155,9 @@ private struct CancellationBody: RequestBody {
         switch try ahead.value() {
         case .array: otherList = name.text
         case .null: break
-        case .boolean(true) where "refund" ~= name, .string("full"): break
+        case .string("full"): break
         // Such as a `refund_reason`.
-        case .string(let text) where !("refund" ~= name) && text.first?.isNumber != true: break
+        case .string(let text) where text.first?.isNumber != true: break
         case _:
             let text = name.text.lowercased()
             if text.contains("refund") || text.contains("amount") { otherRefund = name.text }
@@ -118,9 +166,7 @@ private struct CancellationBody: RequestBody {
 
     func check() throws(Problem) {
         if let otherList { throw .invalid(otherList, "is unknown; use seat_ids") }
-        if let otherRefund {
-            throw .invalid(otherRefund, "is unknown; cancelling refunds the seats' full price")
-        }
+        if let otherRefund, refund == nil { throw .invalid(otherRefund, "is unknown; use refund") }
     }
 }
 
@@ -161,11 +207,14 @@ extension QueryParameters {
 extension NamedSchema {
     fileprivate static let newHolder = NamedSchema(
         "OrderChange", examples: [("friend", #"{"user_id": "u-2"}"#)]
-    ) { _ in UserBody().schema }
+    ) { _ in OrderChangeBody().schema.with("minProperties", .integer(1)) }
 
     fileprivate static let cancellation = NamedSchema(
         "Cancellation",
-        examples: [("all", "{}"), ("one_seat", #"{"seat_ids": ["STALLS-A-2"]}"#)]
+        examples: [
+            ("all", "{}"), ("one_seat", #"{"seat_ids": ["STALLS-A-2"]}"#),
+            ("no_refund", #"{"refund": 0}"#),
+        ]
     ) { CancellationBody(seatsMax: $0.seatsPerRequestMax).schema }
 
     fileprivate static let orderPage = NamedSchema("OrderPage", pageOf: .order)

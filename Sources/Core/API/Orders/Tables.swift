@@ -54,7 +54,8 @@ extension Exchange {
 extension OrderMoney {
     fileprivate static let seatColumns = [
         "order_id", "status", "user_id", "seat_id", "section", "row", "seat", "price", "currency",
-        "confirmed_at", "refunded", "reference",
+        "confirmed_at", "refunded", "reference", "ticket_type", "holder_name", "holder_email",
+        "metadata",
     ]
 
     /// The seating list, with a row for each seat, in the order of `seatColumns`.
@@ -64,6 +65,16 @@ extension OrderMoney {
         let wanted = seats.filter { seat in
             status.map { $0 == (seat.isCancelled ? .cancelled : order.status) } ?? true
         }
+        let annotations = order.terms?.annotations ?? Annotations()
+        let holder = [annotations.holder?.name ?? "", annotations.holder?.email ?? ""]
+        let metadata = annotations.metadataText
+        // The seller may have refunded only a part, which the first cancelled seats then get.
+        var refunds: [SeatIndex: Int64] = [:]
+        var rest = order.refunded
+        for seat in seats where seat.isCancelled {
+            refunds[seat.index] = min(rest, seat.price ?? 0)
+            rest -= refunds[seat.index] ?? 0
+        }
         return wanted.map { seat in
             let place = event.layout.place(of: seat.index)
             let price = seat.price.map { "\($0)" } ?? ""
@@ -71,8 +82,10 @@ extension OrderMoney {
                 order.id.text, (seat.isCancelled ? .cancelled : order.status).word, order.user,
                 event.layout.seatName(seat.index), place.section.id, place.row.id, place.label,
                 price, event.event.currency, order.confirmedAt.map { Timestamp($0).text } ?? "",
-                seat.isCancelled ? price : "0", order.terms?.reference ?? "",
-            ]
+                seat.isCancelled && price.isEmpty ? "" : "\(refunds[seat.index] ?? 0)",
+                annotations.reference ?? "",
+                order.terms?.fares.first { $0.seat == seat.index }?.type ?? "",
+            ] + holder + [metadata]
         }
     }
 }

@@ -11,6 +11,7 @@ struct PurchaseBody: RequestBody {
     private(set) var key: String?
     private var paid: PaidBody?
     private var paying: PayingBody?
+    private(set) var annotations = AnnotationFields()
 
     init() {}
 
@@ -21,6 +22,13 @@ struct PurchaseBody: RequestBody {
             "idempotency_key", &key, .id.saying("Required here or in the Idempotency-Key header."))
         fields.optional("paid", &paid, .object(PaidBody(), .moneyTaken))
         fields.optional("paying", &paying, .object(PayingBody(), .moneyExpected))
+        annotations.visit(&fields)
+    }
+
+    func readOther(
+        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
+    ) throws(JSONError) {
+        try reader.skipValue(of: name, besides: known.withoutAnnotations)
     }
 
     var synonyms: Synonyms {
@@ -107,10 +115,11 @@ extension Request {
         let form = try purchase.form(of: exchange)
         let (paymentBits, orderBits) = (draw(), draw())
         func operation(_ key: String) -> WriteOperation {
-            .purchase(
-                NewPayment(
-                    hold: hold, key: key, form, proof: purchase.proof, paymentBits: paymentBits,
-                    orderBits: orderBits))
+            var payment = NewPayment(
+                hold: hold, key: key, form, proof: purchase.proof, paymentBits: paymentBits,
+                orderBits: orderBits)
+            payment.annotations = purchase.annotations.additions
+            return .purchase(payment)
         }
         if let key = purchase.key {
             guard header?.names(key) != false else {

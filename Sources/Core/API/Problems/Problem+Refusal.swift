@@ -53,6 +53,9 @@ extension Exchange {
                     : "Too few matching seats are available, or they aren't next to each other.",
                 available: available)
         case .wishRefused(let fault): fault.problem ?? ofGroup(refusal)
+        case .fareInvalid(let fault): fault.problem
+        case .refundTooHigh(let max):
+            .unprocessable("refund", "must be at most \(max), which was paid for these seats")
         case .feature: ofGroup(refusal)
         }
     }
@@ -72,11 +75,17 @@ extension Exchange {
         }
         var problem = Problem(
             .unknownSeat, "Some of the requested seats don't exist here. See errors.")
+        if case .key(let field) = list {
+            problem.errors = [
+                Problem.FieldError(field: field, message: "is not a seat of this event")
+            ]
+            return problem
+        }
         let seatsField =
             switch list {
             case .main: endpoint == .amendHold ? "release_seat_ids" : "seat_ids"
             case .added: "add_seat_ids"
-            case .exchanged, .path: "exchange.seat_ids"
+            case .exchanged, .path, .key: "exchange.seat_ids"
             }
         problem.errors = positions.map {
             Problem.FieldError(
@@ -142,7 +151,16 @@ extension WishFault {
         case .unknownSection(let position):
             .unprocessable("pick.sections[\(position)]", "is not a section of this event")
         case .orderNotExchangeable:
-            .unprocessable("exchange.order_id", "is not a confirmed order of this event")
+            .unprocessable(
+                "exchange.order_id",
+                "is not a confirmed order, or its event is cancelled or archived")
+        case .otherCurrency:
+            .unprocessable("exchange.order_id", "was paid in another currency")
+        case .seatsPledged:
+            Problem(
+                .paymentPending,
+                "An exchange of this order's seats is being paid for. Wait for it, or release its "
+                    + "hold.")
         case .seatsNotInOrder:
             .unprocessable("exchange.seat_ids", "must be seats of the order, without repetition")
         case .seatsOfAnother:

@@ -2,11 +2,16 @@ package import Inventory
 
 /// Identifies a document's content in the cache.
 package enum DocumentKey: Hashable, Sendable {
-    case venue(VenueID)
+    /// With the digest of its name and time zone.
+    case venue(VenueID, UInt64)
     /// By the layout's hash.
     case layout(UInt128)
     /// By the page's tag, which changes with its content.
     case events(UInt128)
+}
+
+extension VenueView {
+    var documentKey: DocumentKey { .venue(content.venue, detailsDigest) }
 }
 
 /// Rendered documents that many clients request when a sale opens. Each is rendered once, and all

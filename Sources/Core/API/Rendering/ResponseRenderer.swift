@@ -79,11 +79,11 @@ package struct ResponseRenderer: Sendable {
                 }
         case .outcome(.venue(let venue, let replay)):
             func document() -> [UInt8] {
-                documents.bytes(of: .venue(venue.content.venue)) { venue.document }
+                documents.bytes(of: venue.documentKey) { venue.document }
             }
             return rendering.exchange.endpoint == .readVenue
                 ? rendering.staleResponse ?? rendering.venue(venue, document)
-                : rendering.newVenue(venue, replay, document)
+                : rendering.writtenVenue(venue, replay, document)
         case _: return nil
         }
     }
@@ -140,7 +140,7 @@ extension ResponseRenderer {
         case .seatMap(let view): largeDocument(of: view, exchange)
         case .outcome(.venue(let venue, _)):
             missing(
-                LargeDocument(.venue(venue.content.venue), of: venue.layout) {
+                LargeDocument(venue.documentKey, of: venue.layout) {
                     venue.document
                 })
         case _: nil

@@ -4,6 +4,7 @@ package import HTTPProtocol
 /// route's index in metrics.
 package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case createVenue, readVenue, readLayout, createEvent, listEvents, readEvent, amendEvent
+    case listVenues, amendVenue
     case setBlocked, readSeatHistory, readSeatMap, followEvent
     case setAllotment, listAllotments
     case setQueue, readQueue, joinQueue, readTicket, listDrawEntries
@@ -12,6 +13,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case settlePayment, payOutRefund
     case webhook
     case readOrder, amendOrder, cancelOrder, listUserOrders, listEventOrders, listEventPayments
+    case erasePersonalData
     case listChanges
     case health, readiness, leadership, metrics, readDescription
     case clusterStatus, addMember, removeMember, transferLeadership, flush, beginSnapshot, backup

@@ -18,12 +18,14 @@ struct RouteGroup: Sendable {
 
     static let all: [RouteGroup] = [
         .catalog, .seatMaps,
+        .venueChanges,
         .allotments,
         .seatHistory,
         .waitingRoom,
         .holds, .payments,
         .sellerPayments,
         .orders,
+        .personalData,
         .changes,
         .probes, .cluster, .pages,
     ]

@@ -14,6 +14,7 @@ package enum Command: Hashable, Sendable {
 package indirect enum SystemCommand: Hashable, Sendable {
     case importVenuePart(ImportVenuePart)
     case publishVenue(PublishVenue)
+    case amendVenue(AmendVenue)
     /// A provider's message that matches no payment. It is kept for 30 days, and operators are
     /// alerted.
     case keepWebhook(KeepWebhook)
@@ -39,6 +40,8 @@ package indirect enum ShardCommand: Hashable, Sendable {
     case cancelOrder(CancelOrder)
     case cancelSeats(CancelSeats)
     case giveOrder(GiveOrder)
+    case moveStep(MoveStep)
+    case erasePersonalData(ErasePersonalData)
     case observeRefund(ObserveRefund)
     case expireDue(ExpireDue)
     /// Ends an event's sale for good. None of its seats can be sold or changed any more, and its

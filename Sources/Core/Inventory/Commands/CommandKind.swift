@@ -6,6 +6,9 @@ package enum CommandKind: UInt8, Sendable {
     case publishVenue = 2
     case keepWebhook = 3
     case expireSystem = 4
+    case amendVenue = 7
+    /// `publishVenue` with a time zone.
+    case publishZonedVenue = 8
     // Commands of event shards.
     case createEvent = 16
     case setBlocked = 17
@@ -56,12 +59,27 @@ package enum CommandKind: UInt8, Sendable {
     /// `observePayment` that includes why the payment was declined.
     case declinePayment = 55
     case observeDispute = 56
-    /// A hold of any kind with a shop's reference.
-    case referencedHold = 57
     /// `createEvent` for an event that is paused or unlisted, or whose sale has an end.
     case createEventWithTerms = 58
     /// `amendEvent` that also changes when the show ends, or its ticket types.
     case amendShow = 59
+    /// A hold of any kind with annotations, ticket types, or seats from another event.
+    case detailedHold = 60
+    /// `growHold` that changes annotations or fares. It needn't add seats.
+    case detailHold = 61
+    /// `beginCheckout` and `bookPaid` with annotations.
+    case annotatedPayment = 62
+    case annotatedBooking = 63
+    /// `giveOrder` that changes annotations. It needn't name a user.
+    case annotateOrder = 64
+    case erasePersonalData = 65
+    /// `cancelOrder` and `cancelSeats` that say how much is refunded.
+    case cancelOrderFor = 66
+    case cancelSeatsFor = 67
+    case pledgeSeats = 80
+    case releasePledge = 81
+    case finishMove = 82
+    case refundMove = 83
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 
@@ -69,6 +87,7 @@ package enum CommandKind: UInt8, Sendable {
     /// of versions.
     package var level: FeatureLevel {
         switch rawValue {
+        case 5...15: .wholeLives
         case ...25: .first
         case ...27: .retirement
         case 28: .replayWindow

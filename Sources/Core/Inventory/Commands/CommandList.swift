@@ -24,6 +24,7 @@ extension Command {
         switch self {
         case .system(.importVenuePart(let part)): visitor.visit(part, .system)
         case .system(.publishVenue(let venue)): visitor.visit(venue, .system)
+        case .system(.amendVenue(let change)): visitor.visit(change, .system)
         case .system(.keepWebhook(let webhook)): visitor.visit(webhook, .system)
         case .system(.expireDue(let step)): visitor.visit(step, as: .expireSystem, .system)
         case .shard(let shard, .createEvent(let event)): visitor.visit(event, shard)
@@ -46,6 +47,8 @@ extension Command {
         case .shard(let shard, .cancelOrder(let order)): visitor.visit(order, shard)
         case .shard(let shard, .cancelSeats(let seats)): visitor.visit(seats, shard)
         case .shard(let shard, .giveOrder(let order)): visitor.visit(order, shard)
+        case .shard(let shard, .moveStep(let step)): visitor.visit(step, shard)
+        case .shard(let shard, .erasePersonalData(let step)): visitor.visit(step, shard)
         case .shard(let shard, .observeRefund(let refund)): visitor.visit(refund, shard)
         case .shard(let shard, .expireDue(let step)): visitor.visit(step, shard)
         case .shard(let shard, .archiveEvent(let step)): visitor.visit(step, shard)
@@ -61,7 +64,8 @@ extension SystemCommand {
     ) throws(Reader.Fault) {
         switch kind {
         case .importVenuePart: self = .importVenuePart(try reader.read(kind))
-        case .publishVenue: self = .publishVenue(try reader.read(kind))
+        case .publishVenue, .publishZonedVenue: self = .publishVenue(try reader.read(kind))
+        case .amendVenue: self = .amendVenue(try reader.read(kind))
         case .keepWebhook: self = .keepWebhook(try reader.read(kind))
         case _: self = .expireDue(try reader.read(kind, isOwnKind: false))
         }
@@ -80,25 +84,30 @@ extension ShardCommand {
         case .setAllotment: self = .feature(.allotments(try reader.read(kind)))
         case .setQueue, .setDraw, .joinQueue, .admitNext:
             self = .feature(.waitingRoom(try WaitingRoomCommand(kind, from: &reader)))
-        case .hold, .pricedHold, .admittedHold, .wishedHold, .handoverHold, .referencedHold:
+        case .hold, .pricedHold, .admittedHold, .wishedHold, .handoverHold, .detailedHold:
             self = .hold(try reader.read(kind))
-        case .amendHold, .growHold: self = .amendHold(try reader.read(kind))
+        case .amendHold, .growHold, .detailHold: self = .amendHold(try reader.read(kind))
         case .releaseHold: self = .releaseHold(try reader.read(kind))
-        case .beginPayment, .beginCheckout: self = .beginPayment(try reader.read(kind))
-        case .bookPaid: self = .bookPaid(try reader.read(kind))
+        case .beginPayment, .beginCheckout, .annotatedPayment:
+            self = .beginPayment(try reader.read(kind))
+        case .bookPaid, .annotatedBooking: self = .bookPaid(try reader.read(kind))
         case .trackPayment: self = .trackPayment(try reader.read(kind))
         case .observePayment, .declinePayment: self = .observePayment(try reader.read(kind))
         case .observeDispute: self = .observeDispute(try reader.read(kind))
         case .settlePayment: self = .settlePayment(try reader.read(kind))
-        case .cancelOrder: self = .cancelOrder(try reader.read(kind))
-        case .cancelSeats: self = .cancelSeats(try reader.read(kind))
-        case .giveOrder: self = .giveOrder(try reader.read(kind))
+        case .cancelOrder, .cancelOrderFor: self = .cancelOrder(try reader.read(kind))
+        case .cancelSeats, .cancelSeatsFor: self = .cancelSeats(try reader.read(kind))
+        case .giveOrder, .annotateOrder: self = .giveOrder(try reader.read(kind))
+        case .pledgeSeats, .releasePledge, .finishMove, .refundMove:
+            self = .moveStep(try reader.read(kind))
+        case .erasePersonalData: self = .erasePersonalData(try reader.read(kind))
         case .observeRefund, .settleRefund: self = .observeRefund(try reader.read(kind))
         case .expireShard: self = .expireDue(try reader.read(kind, isOwnKind: false))
         case .expireHolds, .expireAll: self = .expireDue(try reader.read(kind))
         case .archiveEvent: self = .archiveEvent(try reader.read(kind))
         case .purgeEvent: self = .purgeEvent(try reader.read(kind, isOwnKind: false))
-        case .bySeller, .importVenuePart, .publishVenue, .keepWebhook, .expireSystem:
+        case .bySeller, .importVenuePart, .publishVenue, .keepWebhook, .expireSystem, .amendVenue,
+            .publishZonedVenue:
             invariantFailure("\(kind) is not a command of an event shard")
         }
     }

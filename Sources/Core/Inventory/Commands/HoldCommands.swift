@@ -68,7 +68,7 @@ extension HoldSeats: CommandRecord {
     }
 }
 
-/// Extends a hold once, releases some of its seats, or adds others: all of it or nothing.
+/// Extends a hold once, or changes its seats, fares or annotations: all of it or nothing.
 package struct AmendHold: Hashable, Sendable {
     package var hold: HoldID
     package var extendSeconds: UInt32?
@@ -77,6 +77,9 @@ package struct AmendHold: Hashable, Sendable {
     /// The most seats that the hold may have after seats are added.
     package var seatsMax: UInt32
     package var key: String?
+    /// By rising seat.
+    package var fares: [FareChoice] = []
+    package var annotations: Annotations?
     /// Whether a seller makes the request. Sellers don't have to wait in line.
     package var isBySeller = false
     package init(
@@ -93,7 +96,10 @@ package struct AmendHold: Hashable, Sendable {
 }
 
 extension AmendHold: CommandRecord {
-    package var kind: CommandKind { addSeats.isEmpty ? .amendHold : .growHold }
+    package var kind: CommandKind {
+        if !fares.isEmpty || annotations != nil { return .detailHold }
+        return addSeats.isEmpty ? .amendHold : .growHold
+    }
     package static var blank: Self {
         AmendHold(hold: .blank, extendSeconds: nil, releaseSeats: [], key: nil)
     }
@@ -104,9 +110,12 @@ extension AmendHold: CommandRecord {
         try visitor.field("extend_seconds", &extendSeconds)
         try visitor.seats("release_seat_ids", &releaseSeats)
         try visitor.field("idempotency_key", &key)
-        guard kind == .growHold else { return }
+        guard kind != .amendHold else { return }
         try visitor.seats("add_seat_ids", &addSeats)
         try visitor.field("", &seatsMax)
+        guard kind == .detailHold else { return }
+        try visitor.field("fares", &fares)
+        try visitor.field("", &annotations)
     }
 }
 

@@ -27,8 +27,13 @@ package struct HoldWishes: Hashable, Sendable {
     package var pick: SeatPick?
     package var allotment: AllotmentKey?
     package var exchange: SeatExchange?
-    /// A shop's reference, which links the hold and its order to the shop's own record.
-    package var reference: String?
+    /// Instead of `exchange`, if the seats belong to another event.
+    package var move: MoveSource?
+    /// By rising seat.
+    package var fares: [FareChoice] = []
+    package var annotations: Annotations?
+    /// Those of the order that `move` names. The request's own replace them.
+    package var inherited: Annotations?
     package init(
         pick: SeatPick? = nil, allotment: AllotmentKey? = nil, exchange: SeatExchange? = nil
     ) {
@@ -39,19 +44,20 @@ package struct HoldWishes: Hashable, Sendable {
 
     /// The kind of a hold with these wishes.
     package var kind: CommandKind {
-        if reference != nil { return .referencedHold }
+        if annotations != nil || move != nil || !fares.isEmpty { return .detailedHold }
         return exchange?.changesHands == true ? .handoverHold : .wishedHold
     }
 
     static func areIn(_ kind: CommandKind) -> Bool {
-        kind == .wishedHold || kind == .handoverHold || kind == .referencedHold
+        kind == .wishedHold || kind == .handoverHold || kind == .detailedHold
     }
 
     /// Two requests are equal if their digests are. A short hash is enough, because only the buyer
-    /// could profit from two requests with one digest. The reference is left out: if members were
-    /// older when the hold was created, it has none, and a retry must still find that hold.
+    /// could profit from two requests with one digest. Annotations and a seller's prices are
+    /// compared separately. Nil if there is nothing else.
     var digest: UInt128? {
-        if reference != nil, pick == nil, allotment == nil, exchange == nil { return nil }
+        let hasTypes = fares.contains { $0.type != nil }
+        if pick == nil, allotment == nil, exchange == nil, move == nil, !hasTypes { return nil }
         return UInt128(hash(seed: 1)) << 64 | UInt128(hash(seed: 2))
     }
 
@@ -71,6 +77,15 @@ package struct HoldWishes: Hashable, Sendable {
             hash.combine(exchange.order.bits)
             for seat in exchange.seats { hash.combine(UInt64(seat.rawValue)) }
         }
+        if let move {
+            hash.combine(move.order.id.bits)
+            for seat in move.seats { hash.combine(UInt64(seat.rawValue)) }
+        }
+        for fare in fares {
+            guard let type = fare.type else { continue }
+            hash.combine(UInt64(fare.seat.rawValue))
+            hash.combine(type)
+        }
         return hash.value
     }
 }
@@ -87,8 +102,12 @@ package enum WishFault: Hashable, Sendable {
     case allotmentWithoutTime
     /// The event has too many allotments.
     case tooManyAllotments
-    /// The order to exchange belongs to another event, or isn't confirmed.
+    /// The order to exchange isn't confirmed, or its event is cancelled or archived.
     case orderNotExchangeable
+    /// The order to exchange was paid in another currency.
+    case otherCurrency
+    /// A hold of another event that is being paid for will replace the seats.
+    case seatsPledged
     /// The order doesn't have these seats.
     case seatsNotInOrder
     /// The seats belong to another user, and only an organizer can give them to somebody else.
@@ -140,9 +159,14 @@ extension HoldSeats {
         if parts.contains(.allotment) { try visitor.present("", &wishes.allotment) }
         if parts.contains(.exchange) { try visitor.present("", &wishes.exchange) }
         var changesHands = wishes.exchange?.changesHands ?? false
-        if kind == .referencedHold {
+        if kind == .detailedHold {
             try visitor.field("", &changesHands)
-            try visitor.present("reference", &wishes.reference)
+            try visitor.field("", &wishes.move)
+            try visitor.field("", &wishes.inherited)
+            try visitor.field("fares", &wishes.fares)
+            try visitor.field("", &wishes.annotations)
+            try visitor.require(
+                wishes.move == nil ? wishes.inherited == nil : wishes.exchange == nil)
         } else {
             changesHands = kind == .handoverHold
         }

@@ -16,6 +16,7 @@ package struct BeginPayment: Hashable, Sendable {
     /// The time from the payment's start until `deadlineRule` applies.
     package var deadline: Milliseconds
     package var deadlineRule: DeadlineRule
+    @Rare package var annotations: Annotations?
     package init(
         hold: HoldID, key: String, token: String, provider: String, payment: PaymentID,
         order: OrderID, deadline: Milliseconds, deadlineRule: DeadlineRule = .cancel
@@ -32,7 +33,10 @@ package struct BeginPayment: Hashable, Sendable {
 }
 
 extension BeginPayment: CommandRecord {
-    package var kind: CommandKind { deadlineRule == .cancel ? .beginPayment : .beginCheckout }
+    package var kind: CommandKind {
+        if annotations != nil { return .annotatedPayment }
+        return deadlineRule == .cancel ? .beginPayment : .beginCheckout
+    }
     package static var blank: Self {
         BeginPayment(
             hold: .blank, key: "", token: "", provider: "", payment: .blank, order: .blank,
@@ -49,8 +53,9 @@ extension BeginPayment: CommandRecord {
         try visitor.field("payment_id", &payment)
         try visitor.field("order_id", &order)
         try visitor.field("", &deadline.rawValue)
-        guard kind == .beginCheckout else { return }
+        guard kind != .beginPayment else { return }
         try visitor.field("", &deadlineRule)
+        if kind == .annotatedPayment { try visitor.present("", &annotations) }
     }
 }
 
@@ -143,20 +148,24 @@ package struct CancelOrder: Hashable, Sendable {
     package var order: OrderID
     /// Used if the cancellation makes a refund due.
     package var refund: RefundID
-    package init(order: OrderID, refund: RefundID) {
+    /// How much is refunded, in minor units. Nil for the seats' full price.
+    package var amount: Int64?
+    package init(order: OrderID, refund: RefundID, amount: Int64? = nil) {
+        self.amount = amount
         self.order = order
         self.refund = refund
     }
 }
 
 extension CancelOrder: CommandRecord {
-    package var kind: CommandKind { .cancelOrder }
+    package var kind: CommandKind { amount == nil ? .cancelOrder : .cancelOrderFor }
     package static var blank: Self { CancelOrder(order: .blank, refund: .blank) }
     package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
+        of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("order_id", &order)
         try visitor.field("", &refund)
+        if kind == .cancelOrderFor { try visitor.present("refund", &amount) }
     }
 }
 
@@ -167,7 +176,10 @@ package struct CancelSeats: Hashable, Sendable {
     package var seats: [SeatIndex]
     /// Used if the cancellation makes a refund due.
     package var refund: RefundID
-    package init(order: OrderID, seats: [SeatIndex], refund: RefundID) {
+    /// How much is refunded, in minor units. Nil for the seats' full price.
+    package var amount: Int64?
+    package init(order: OrderID, seats: [SeatIndex], refund: RefundID, amount: Int64? = nil) {
+        self.amount = amount
         self.order = order
         self.seats = seats
         self.refund = refund
@@ -175,14 +187,15 @@ package struct CancelSeats: Hashable, Sendable {
 }
 
 extension CancelSeats: CommandRecord {
-    package var kind: CommandKind { .cancelSeats }
+    package var kind: CommandKind { amount == nil ? .cancelSeats : .cancelSeatsFor }
     package static var blank: Self { CancelSeats(order: .blank, seats: [], refund: .blank) }
     package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
+        of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("order_id", &order)
         try visitor.seats("seat_ids", &seats)
         try visitor.field("", &refund)
+        if kind == .cancelSeatsFor { try visitor.present("refund", &amount) }
     }
 }
 

@@ -49,6 +49,8 @@ package struct PublishVenue: Hashable, Sendable {
     /// The first 128 bits of the SHA-256 hash of the request's content. Requests with the same hash
     /// are equal.
     package var bodyHash: UInt128
+    /// A name from the IANA database, such as `Europe/Berlin`.
+    package var timeZone: String?
     package init(
         venue: VenueID, owner: String, name: String, partCount: UInt32, layoutHash: UInt128,
         bodyHash: UInt128
@@ -63,13 +65,13 @@ package struct PublishVenue: Hashable, Sendable {
 }
 
 extension PublishVenue: CommandRecord {
-    package var kind: CommandKind { .publishVenue }
+    package var kind: CommandKind { timeZone == nil ? .publishVenue : .publishZonedVenue }
     package static var blank: Self {
         PublishVenue(
             venue: .blank, owner: "", name: "", partCount: 0, layoutHash: 0, bodyHash: 0)
     }
     package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
+        of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("venue_id", &venue)
         try visitor.field("owner", &owner)
@@ -77,6 +79,7 @@ extension PublishVenue: CommandRecord {
         try visitor.field("parts", &partCount)
         try visitor.field("layout_hash", &layoutHash)
         try visitor.field("", &bodyHash)
+        if kind == .publishZonedVenue { try visitor.present("time_zone", &timeZone) }
     }
 }
 

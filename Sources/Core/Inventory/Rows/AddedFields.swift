@@ -44,6 +44,15 @@ extension ExtensibleRow {
     }
 }
 
+extension FieldValue {
+    /// Values have the same digest if their fields have the same bytes.
+    var fieldsDigest: UInt64 {
+        var (value, hash) = (self, FieldHash(StableHash(seed: 61)))
+        value.visit("", &hash)
+        return hash.state.value
+    }
+}
+
 private struct AddedFieldsSearch: AddedFieldVisitor {
     var hasFound = false
 

@@ -129,6 +129,11 @@ extension OrderRow {
     /// The user who has the order now.
     package var holder: String { terms?.holder ?? user }
 
+    /// Whether the list has seats of the order, at least one and none twice.
+    func has(_ list: [SeatIndex]) -> Bool {
+        !list.isEmpty && Set(list).count == list.count && list.allSatisfy(seats.contains)
+    }
+
     mutating func changeTerms(_ change: (inout OrderTerms) -> Void) {
         var changed = terms ?? OrderTerms()
         change(&changed)
@@ -145,6 +150,12 @@ extension OrderRow: ExtensibleRow {
         var past = terms?.past ?? []
         try visitor.added("past", &past)
         if !past.isEmpty { terms?.past = past }
+        var retained = terms?.retained == 0 ? nil : terms?.retained
+        try visitor.added("retained", &retained)
+        if let retained { terms?.retained = retained }
+        var moves = moves
+        try visitor.added("moves", &moves)
+        if !moves.isEmpty { terms?.moves = moves }
     }
 }
 

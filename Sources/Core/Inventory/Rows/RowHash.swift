@@ -213,6 +213,7 @@ enum RowHash {
         hash.combine(row.content.layoutHash)
         hash.combine(row.content.bodyHash)
         hash.combine(row.createdAt)
+        if let zone = row.content.timeZone { hash.combine(zone) }
         return hash.value
     }
 

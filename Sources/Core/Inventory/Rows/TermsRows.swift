@@ -2,8 +2,8 @@ package import Primitives
 
 // Rows for what holds and orders have besides their seats and prices.
 
-/// The allotment that a hold was made from, the seats that it replaces, and the shop's reference.
-/// The row stays as long as the hold or its order is remembered.
+/// The allotment that a hold was made from, the seats that it replaces, its fares and its
+/// annotations. The row stays as long as the hold or its order is remembered.
 package struct HoldTermsRow: Hashable, Sendable {
     package var holdNumber: UInt64
     /// 0 for none.
@@ -11,8 +11,12 @@ package struct HoldTermsRow: Hashable, Sendable {
     /// 0 for none.
     package var exchangedOrder: UInt64
     package var exchangedSeats: [SeatIndex]
-    /// The shop's reference.
-    package var reference: String?
+    package var moveSource: MoveSource?
+    package var fares: [Fare] = []
+    package var annotations = Annotations()
+    /// The digest of the annotations in the request that created the hold.
+    var firstAnnotations: UInt64?
+    var subjects: DataSubjects?
     package init(
         holdNumber: UInt64, allotment: UInt8, exchangedOrder: UInt64, exchangedSeats: [SeatIndex]
     ) {
@@ -29,7 +33,13 @@ extension HoldTermsRow: ExtensibleRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added("reference", &reference)
+        try visitor.added("reference", &annotations.reference)
+        try visitor.added("metadata", &annotations.metadata)
+        try visitor.added("holder", &annotations.holder)
+        try visitor.added("request_digest", &firstAnnotations)
+        try visitor.added("subjects", &subjects)
+        try visitor.added("fares", &fares)
+        try visitor.added("moved_from", &moveSource)
     }
 }
 
@@ -88,6 +98,10 @@ package struct OrderTerms: Hashable, Sendable {
     package var lent: Int64 = 0
     /// Oldest first. Exchanged seats are in the terms of the holds that replaced them.
     package var past: [PastMoment] = []
+    /// Money that its own payments hold for cancelled seats, and that isn't refunded.
+    package var retained: Int64 = 0
+    /// Finished moves, oldest first, and then pledges.
+    package var moves: [Move] = []
     package init() {}
 }
 
@@ -109,8 +123,11 @@ package struct TermsImage: Sendable {
 
     /// Applies the changes, for files that only exist as values.
     package mutating func applyTermsChanges(_ changes: RowChanges) {
-        holds += changes.terms.holds
+        for row in changes.terms.holds {
+            let place = holds.partitionIndex { $0.holdNumber >= row.holdNumber }
+            let isKnown = place < holds.count && holds[place].holdNumber == row.holdNumber
+            holds.replaceSubrange(place..<place + (isKnown ? 1 : 0), with: [row])
+        }
         holds.removeAll { changes.terms.forgottenHolds.contains($0.holdNumber) }
-        holds.sort { $0.holdNumber < $1.holdNumber }
     }
 }

@@ -6,32 +6,94 @@ struct Fund {
     var amount: Int64
 }
 
+extension [OrderCredit] {
+    var total: Int64 { reduce(0) { $0 + $1.amount } }
+
+    /// Takes money from the latest credits first.
+    mutating func take(_ amount: Int64) -> [Fund] {
+        var funds: [Fund] = []
+        var rest = amount
+        while rest > 0, let credit = popLast() {
+            let part = Swift.min(rest, credit.amount)
+            funds.append(Fund(payment: Int(credit.paymentNumber) - 1, amount: part))
+            rest -= part
+            guard part < credit.amount else { continue }
+            append(OrderCredit(paymentNumber: credit.paymentNumber, amount: credit.amount - part))
+        }
+        return funds
+    }
+}
+
 extension EventShard {
+    /// Whether one of the order's own payments holds the money.
+    func isOwn(_ credit: OrderCredit, ofOrder index: Int) -> Bool {
+        orders[index].payments.contains(credit.paymentNumber)
+    }
+
     /// Takes money from an order: first from its own payment, then from the payments of other
     /// orders that hold money for it, the latest first.
     mutating func takeFunds(_ amount: Int64, ofOrder index: Int) -> [Fund] {
         let row = orders[index].row
         var credits = row.terms?.credits ?? []
-        let own = row.amount - credits.reduce(0) { $0 + $1.amount }
+        let own = row.amount - credits.total
         var funds: [Fund] = []
         var rest = amount
         if let paid = payingPayment(ofOrder: index), min(own, rest) > 0 {
             funds.append(Fund(payment: paid, amount: min(own, rest)))
             rest -= min(own, rest)
         }
-        while rest > 0, let credit = credits.popLast() {
-            let part = min(rest, credit.amount)
-            funds.append(Fund(payment: Int(credit.paymentNumber) - 1, amount: part))
-            rest -= part
-            guard part < credit.amount else { continue }
-            credits.append(
-                OrderCredit(
-                    paymentNumber: credit.paymentNumber, amount: credit.amount - part))
-        }
+        funds += credits.take(rest)
         if credits != row.terms?.credits ?? [] {
             updateOrder(index) { $0.changeTerms { $0.credits = credits } }
         }
         return funds
+    }
+
+    /// Takes the money of seats that are exchanged, and refunds what the new seats don't need.
+    /// - Returns: the money that pays for the new seats.
+    mutating func takeFunds(
+        ofOrder index: Int, for seats: ReturnedSeats, keeping price: Int64, at now: WallTime
+    ) -> [OrderCredit] {
+        var surplus = max(0, seats.worth - price)
+        var credits: [OrderCredit] = []
+        for fund in takeFunds(seats.worth, ofOrder: index) {
+            let excess = min(surplus, fund.amount)
+            surplus -= excess
+            if !Mutant.differenceKept.isPlanted {
+                giveBack(
+                    Fund(payment: fund.payment, amount: excess), ofOrder: index, for: seats, at: now
+                )
+            }
+            guard fund.amount > excess else { continue }
+            credits.append(
+                OrderCredit(
+                    paymentNumber: payments[fund.payment].row.number, amount: fund.amount - excess))
+        }
+        return credits
+    }
+
+    /// Refunds the money of cancelled seats.
+    /// - Parameters:
+    ///   - amount: how much to refund. The seller retains the rest. Nil for all of it.
+    ///   - id: the id of the first refund.
+    mutating func giveBack(
+        _ funds: [Fund], upTo amount: Int64?, ofOrder index: Int, for seats: ReturnedSeats,
+        as id: RefundID, at now: WallTime
+    ) {
+        var rest = amount ?? .max
+        for (place, fund) in funds.enumerated() {
+            let part = Fund(payment: fund.payment, amount: min(rest, fund.amount))
+            rest -= part.amount
+            giveBack(part, ofOrder: index, for: seats, as: place == 0 ? id : nil, at: now)
+            guard part.amount < fund.amount else { continue }
+            let payer = orderIndex(ofPayment: fund.payment)
+            updateOrder(payer) { row in
+                row.changeTerms { terms in
+                    terms.retained += fund.amount - part.amount
+                    if payer != index { terms.lent -= fund.amount - part.amount }
+                }
+            }
+        }
     }
 
     /// Makes part of a payment due back for seats of an order, which may not be the order that was

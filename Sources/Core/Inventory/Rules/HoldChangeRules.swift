@@ -42,6 +42,9 @@ extension EventShard {
         var addedSeatsLeft: [SeatIndex] = []
         /// Remembered if the request had a key.
         var record: AmendmentRecord?
+        /// Nil if they stay as they are.
+        var fares: [Fare]?
+        var annotations: Annotations?
     }
 
     func decideHoldChange(
@@ -84,14 +87,14 @@ extension EventShard {
             }
         }
         let added = command.addSeats.filter { !plan.seats.contains($0) }
-        if !added.isEmpty {
-            plan.seats += added
-            do throws(Refusal) {
-                try check(adding: added, plan, command, at: now, level)
-            } catch {
-                return .refuse(error)
-            }
+        plan.seats += added
+        do throws(Refusal) {
+            if !added.isEmpty { try check(adding: added, plan, command, at: now, level) }
+            plan.fares = try fares(of: row, having: plan.seats, command.fares)
+        } catch {
+            return .refuse(error)
         }
+        if alters(command.annotations, hold: row.number) { plan.annotations = command.annotations }
         if level.remembersSeats {
             plan.furtherSeats = (row.seats + added).filter { !row.requestedSeats.contains($0) }
             let left = row.seats.filter { !plan.seats.contains($0) }
@@ -99,7 +102,7 @@ extension EventShard {
         }
         let changesNothing =
             plan.extensions == row.extensions && plan.seats == row.seats
-            && record == nil
+            && record == nil && plan.fares == nil && plan.annotations == nil
         return changesNothing
             ? .answer(.hold(view(ofHold: place, at: now), .first)) : .perform(plan)
     }
@@ -152,6 +155,10 @@ extension EventShard {
         changePrices(
             ofHold: holds[slot].row.number, adding: added, dropping: plan.addedSeatsLeft,
             event: index)
+        if let fares = plan.fares {
+            updateTerms(ofHold: holds[slot].row.number) { $0.fares = fares }
+        }
+        annotate(holds[slot].row, with: plan.annotations)
         let amount = amount(ofSeats: plan.seats, ofHold: holds[slot].row.number, event: index)
         let isExtended = plan.expiresAt != holds[slot].row.expiresAt
         updateHold(slot) { row in

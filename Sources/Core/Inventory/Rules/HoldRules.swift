@@ -62,6 +62,9 @@ extension EventShard {
             try checkSeats(of: plan, in: content.layout, at: now)
         }
         try checkSeatLimit(of: command.user, plan, content, at: now, level)
+        if plan.terms != nil || !content.ticketTypes.isEmpty {
+            try addFares(of: command, to: &plan, content)
+        }
     }
 
     @inline(__always)
@@ -90,7 +93,7 @@ extension EventShard {
         let index = plan.eventIndex
         for seat in plan.seats { freeLapsed(seat, ofEvent: index, at: now) }
         let amount =
-            command.amounts?.reduce(0, +)
+            plan.terms?.amount ?? command.amounts?.reduce(0, +)
             ?? events[index].content?.price(of: plan.seats) ?? 0
         let row = HoldRow(
             number: holds.lastNumber + 1, id: command.hold, eventNumber: events[index].row.number,
@@ -101,7 +104,7 @@ extension EventShard {
             amendments: plan.terms?.notes ?? [])
         if let amounts = command.amounts { setPrices(amounts, of: row) }
         let slot = holds.insert(HoldRecord(row: row), key: plan.keyHash)
-        if let terms = plan.terms { setTerms(terms, ofHold: row.number, in: slot) }
+        if let terms = plan.terms { setTerms(terms, of: row, in: slot) }
         holds.openCount += 1
         noteHold(slot)
         noteClaims(of: slot)
@@ -120,7 +123,7 @@ extension EventShard {
         guard command.wishes?.pick != nil || row.firstSeats == command.seats,
             row.requestedTTLSeconds == command.ttlSeconds,
             row.wishesDigest == command.wishes?.digest,
-            isPriced(row, as: command, level)
+            isPriced(row, as: command, level), isAnnotated(row, as: command)
         else { return .refused(.idempotencyKeyReused) }
         switch row.status(at: now) {
         case .held, .paymentPending, .booked: return .hold(view(ofHold: place, at: now), .replayed)

@@ -141,6 +141,7 @@ extension EventShard {
         let slot = holdSlot(ofOrder: order)
         let event = Int(holds[slot].row.eventNumber) - 1
         carryOutExchange(for: order, at: now)
+        receiveMove(for: order, at: now)
         for seat in holds[slot].row.seats where events[event].claim(of: seat) != slot {
             freeLapsed(seat, ofEvent: event, at: now)
         }
@@ -157,6 +158,7 @@ extension EventShard {
             row.amount = amount
         }
         if let former = formerOrder(ofHold: holds[slot].row.number) {
+            noteSuccessor(order)
             endVainExchanges(ofOrder: former, at: now)
         }
         for number in orders[order].payments

@@ -16,11 +16,28 @@ extension EventShard {
         switch orders[index].row.status {
         case .pending: return .refuse(.paymentPending)
         case .cancelled: return .answer(.order(view(ofOrder: index), .replayed))
-        case .failed: return .perform(index)
-        case .confirmed:
-            return level.derivesRefundIDs || refundIndex(command.refund) == nil
-                ? .perform(index) : .refuse(.idempotencyKeyReused)
+        case .failed, .confirmed: break
         }
+        let row = orders[index].row
+        if let refusal = refusal(toCancel: row.seats, of: row, for: command.amount) {
+            return .refuse(refusal)
+        }
+        return row.status == .failed || level.derivesRefundIDs || refundIndex(command.refund) == nil
+            ? .perform(index) : .refuse(.idempotencyKeyReused)
+    }
+
+    private func refusal(toCancel seats: [SeatIndex], of row: OrderRow, for amount: Int64?)
+        -> Refusal?
+    {
+        if row.hasPledged(anyOf: seats) { return .wishRefused(.seatsPledged) }
+        guard let amount else { return nil }
+        let paid =
+            row.status != .confirmed
+            ? 0
+            : seats.count == row.seats.count
+                ? row.amount
+                : price(of: seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+        return 0...max(0, paid) ~= amount ? nil : .refundTooHigh(max: paid)
     }
 
     mutating func performCancellation(_ command: CancelOrder, _ index: Int, at now: WallTime)
@@ -34,29 +51,22 @@ extension EventShard {
         }
         endVainExchanges(ofOrder: index, at: now)
         if !Mutant.cancelledOrderNotOwed.isPlanted {
-            giveBack(orders[index].row.amount, ofOrder: index, as: command.refund, at: now)
+            let seats = ReturnedSeats(
+                seats: orders[index].row.seats, worth: orders[index].row.amount)
+            giveBack(
+                takeFunds(seats.worth, ofOrder: index), upTo: command.amount, ofOrder: index,
+                for: seats, as: command.refund, at: now)
         }
         note(.orderCancelled, ofOrder: index, at: now)
         advanceRevisions()
         return .order(view(ofOrder: index), .first)
     }
 
-    /// Makes some or all of an order's money due back, whichever payments hold it.
-    /// - Parameter id: the id of the first refund.
-    private mutating func giveBack(
-        _ amount: Int64, ofOrder index: Int, as id: RefundID, at now: WallTime
-    ) {
-        let seats = ReturnedSeats(seats: orders[index].row.seats, worth: amount)
-        for (place, fund) in takeFunds(amount, ofOrder: index).enumerated() {
-            giveBack(fund, ofOrder: index, for: seats, as: place == 0 ? id : nil, at: now)
-        }
-    }
-
     /// The payment that paid for the order. Nil if none has.
     func payingPayment(ofOrder index: Int) -> Int? {
         orders[index].payments.last { number in
             payments[Int(number) - 1].row.status == .succeeded
-                && !isSurplus(payment: Int(number) - 1)
+                && !isSurplus(payment: Int(number) - 1) && !payments[Int(number) - 1].row.isMoved
         }.map { Int($0) - 1 }
     }
 
@@ -93,6 +103,7 @@ extension EventShard {
             shard.payments[payment].refunds.append(number)
         }
         updateRefund(index) { _ in }
+        if isToPassOn(refunds[index].row) { return }
         note(.refundDue, ofOrder: order, subject: number, at: now)
     }
 
@@ -121,6 +132,9 @@ extension EventShard {
         }
         let seats = row.seats.filter { command.seats.contains($0) }
         guard !seats.isEmpty else { return .answer(.order(view(ofOrder: index), .replayed)) }
+        if let refusal = refusal(toCancel: seats, of: row, for: command.amount) {
+            return .refuse(refusal)
+        }
         // A failed order has no money to refund, so it needs no refund id.
         return row.status == .failed || level.derivesRefundIDs
             || refundIndex(command.refund) == nil
@@ -135,7 +149,8 @@ extension EventShard {
         let row = orders[index].row
         guard row.status == .confirmed, plan.seats.count < row.seats.count else {
             return performCancellation(
-                CancelOrder(order: row.id, refund: command.refund), index, at: now)
+                CancelOrder(order: row.id, refund: command.refund, amount: command.amount), index,
+                at: now)
         }
         let event = Int(row.eventNumber) - 1
         let share = price(of: plan.seats, ofHold: row.holdNumber, event: event)
@@ -156,11 +171,9 @@ extension EventShard {
             row.amount -= share
         }
         endVainExchanges(ofOrder: index, at: now)
-        for (place, fund) in funds.enumerated() {
-            giveBack(
-                fund, ofOrder: index, for: ReturnedSeats(seats: plan.seats, worth: share),
-                as: place == 0 ? command.refund : nil, at: now)
-        }
+        giveBack(
+            funds, upTo: command.amount, ofOrder: index,
+            for: ReturnedSeats(seats: plan.seats, worth: share), as: command.refund, at: now)
         note(.orderChanged, ofOrder: index, at: now)
         advanceRevisions()
         return .order(view(ofOrder: index), .first)
@@ -193,6 +206,7 @@ extension EventShard {
             row.reference = command.reference
         }
         let row = refunds[index].row
+        if isToPassOn(row) { return .done }
         note(
             hasFailed ? .refundFailed : .refundSucceeded,
             ofOrder: orderIndex(ofPayment: Int(row.paymentNumber) - 1), subject: row.number, at: now

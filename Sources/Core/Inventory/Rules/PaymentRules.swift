@@ -101,6 +101,7 @@ extension EventShard {
     mutating func performPayment(
         _ command: BeginPayment, _ plan: PaymentPlan, at now: WallTime, _ level: FeatureLevel
     ) -> Outcome {
+        if command.annotations != nil { annotate(holds[plan.slot].row, with: command.annotations) }
         let order = openOrder(command.order, ofHold: plan.slot, at: now)
         let isFree = orders[order].row.amount == 0 && level.booksFreeOrders
         let index = addPayment(

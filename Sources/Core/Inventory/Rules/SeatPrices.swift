@@ -59,6 +59,10 @@ struct SeatPrices: Sendable {
         return price == Self.absent ? nil : price
     }
 
+    func price(ofOne seat: SeatIndex, in layout: Layout) -> Int64 {
+        rows.isEmpty ? sections[layout.section(of: seat)] : rows[layout.row(of: seat)]
+    }
+
     /// The seats' total price. Each must be one of the layout's.
     func sum(of seats: [SeatIndex], in layout: Layout) -> Int64 {
         rows.isEmpty

@@ -1,7 +1,7 @@
 package import Primitives
 
 /// The money of an event, or of one of its orders, in minor units. At all times, money that was
-/// captured and not refunded is either the price of sold seats, or due back.
+/// captured and not refunded is the price of sold seats, due back, or retained.
 package struct EventMoney: Hashable, Sendable {
     /// Money taken from buyers.
     package var captured: Int64 = 0
@@ -15,11 +15,16 @@ package struct EventMoney: Hashable, Sendable {
     /// money for other orders that their own payments hold. The sum for all orders of an event is
     /// zero.
     package var carried: Int64 = 0
+    /// After exchanges between events: money for these orders that other events' payments hold,
+    /// minus money that is held here for other events' orders.
+    package var moved: Int64 = 0
+    /// Money for cancelled seats that the seller has not refunded.
+    package var retained: Int64 = 0
     package var refunds = RefundCounts()
     package init() {}
 
-    /// Money that was taken and is kept.
-    package var kept: Int64 { captured + carried - refunded - due }
+    /// Money that was taken and is kept for seats.
+    package var kept: Int64 { captured + carried + moved - refunded - due - retained }
     /// Whether the kept money is exactly the price of the orders.
     package var isBalanced: Bool { kept == sold }
 
@@ -29,6 +34,8 @@ package struct EventMoney: Hashable, Sendable {
         a.due += b.due
         a.sold += b.sold
         a.carried += b.carried
+        a.moved += b.moved
+        a.retained += b.retained
         a.refunds.expected += b.refunds.expected
         a.refunds.due += b.refunds.due
         a.refunds.done += b.refunds.done
@@ -40,6 +47,8 @@ package struct EventMoney: Hashable, Sendable {
         a.due -= b.due
         a.sold -= b.sold
         a.carried -= b.carried
+        a.moved -= b.moved
+        a.retained -= b.retained
         a.refunds.expected -= b.refunds.expected
         a.refunds.due -= b.refunds.due
         a.refunds.done -= b.refunds.done
@@ -67,7 +76,11 @@ extension EventShard {
             money.refunds.expected = credits.count + (own > 0 ? 1 : 0)
         }
         if let terms = order.terms {
-            money.carried = credits.reduce(-terms.lent) { $0 + $1.amount }
+            let moved = terms.moves.flatMap(\.funds)
+            money.carried =
+                (credits + moved).filter { !isOwn($0, ofOrder: index) }.total - terms.lent
+            money.moved = -moved.total
+            money.retained = terms.retained
         }
         for number in orders[index].payments {
             let payment = payments[Int(number) - 1]
@@ -76,14 +89,20 @@ extension EventShard {
             for number in payment.refunds {
                 let refund = refunds[Int(number) - 1].row
                 if refund.reason != RefundReason.orderCancelled.rawValue { surplus = refund.amount }
+                let amount = isToPassOn(refund) ? 0 : refund.amount
+                money.moved -= refund.amount - amount
                 switch refund.status {
                 case .due:
-                    money.due += refund.amount
+                    money.due += amount
                     money.refunds.due += 1
                 case .confirmed:
-                    money.refunded += refund.amount
+                    money.refunded += amount
                     money.refunds.done += 1
                 }
+            }
+            if payment.row.isMoved {
+                money.moved += payment.row.amount
+                continue
             }
             let isPaid = payment.row.status == .succeeded
             money.captured += surplus ?? (isPaid ? payment.row.amount : 0)

@@ -39,6 +39,12 @@ struct EventShard: Sendable {
     /// Holds that should replace an order's seats: for each order number, the holds' numbers and
     /// slots. A slot may belong to another hold by now.
     var exchangesByOrder: [UInt64: [UInt64: Int]] = [:]
+    /// The numbers of holds with personal data, by the digest of its users.
+    var personalHolds: [UInt128: SortedNumbers] = [:]
+    /// Numbers of orders with seats that are pledged to a move, and of refunds that a payment of
+    /// another event has to make.
+    var pledgedOrders = SortedNumbers()
+    var refundsToPassOn = SortedNumbers()
     var feed = ChangeFeed()
     /// Numbers of events that only the feed still mentions.
     var forgottenEvents = SortedNumbers()
@@ -87,6 +93,8 @@ struct EventShard: Sendable {
         case .cancelOrder(let command): decideCancellation(command, scope.level).answer
         case .cancelSeats(let command): decideSeatCancellation(command, scope.level).answer
         case .giveOrder(let command): decideHandover(command).answer
+        case .moveStep(let step): decideMoveStep(step).answer
+        case .erasePersonalData(let step): decideErasure(step).answer
         case .observeRefund(let command): decideRefundWord(command).answer
         case .expireDue(let step):
             nextDue(for: step, by: scope.level).map { $0 <= now } == true ? nil : .done
@@ -153,6 +161,10 @@ struct EventShard: Sendable {
             }
         case .giveOrder(let command):
             perform(decideHandover(command)) { $0.performHandover(command, $1, at: now) }
+        case .moveStep(let step):
+            perform(decideMoveStep(step)) { $0.performMoveStep(step, $1, at: now) }
+        case .erasePersonalData(let step):
+            perform(decideErasure(step)) { $0.performErasure(step, $1) }
         case .observeRefund(let command):
             perform(decideRefundWord(command)) { $0.performRefundWord(command, $1, at: now) }
         case .expireDue(let step): expireDue(step, at: now, scope.level)

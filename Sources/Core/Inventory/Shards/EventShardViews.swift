@@ -138,12 +138,24 @@ extension EventShard {
             createdAt: row.createdAt,
             confirmedAt: row.confirmedAt,
             // Not `map(view(ofPaymentNumber:))`, which would copy the whole shard.
-            payments: orders[index].payments.map { self.view(ofPaymentNumber: $0) },
+            payments: orders[index].payments.compactMap {
+                self.isShown(payment: Int($0) - 1) ? self.view(ofPaymentNumber: $0) : nil
+            },
             refunded: refunded(ofOrder: index),
             terms: terms(
                 ofHold: row.holdNumber, of: row.holder, event: Int(row.eventNumber) - 1))
         if let terms = row.terms {
-            view.paidElsewhere = terms.credits.reduce(-terms.lent) { $0 + $1.amount }
+            let moved = terms.moves.flatMap(\.funds).filter { isOwn($0, ofOrder: index) }
+            view.paidElsewhere = terms.credits.total - terms.lent - terms.retained - moved.total
+        }
+        view.buyer = row.user
+        let isSettled = row.confirmedAt != nil && view.terms == nil
+        let event = Int(row.eventNumber) - 1
+        let isForgotten =
+            isSettled && price(of: row.seats, ofHold: row.holdNumber, event: event) != row.amount
+        view.holdNumber = isForgotten ? nil : row.holdNumber
+        if row.terms != nil || orders[index].successor > 0 {
+            view.successor = successor(ofOrder: index)
         }
         return view
     }
@@ -158,6 +170,12 @@ extension EventShard {
         let before = price(
             of: row.cancelledSeats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
         return ((row.cancelledSeats + row.seats).sorted(), row.amount + before)
+    }
+
+    /// Money from another event is only shown if a person has to refund it.
+    private func isShown(payment index: Int) -> Bool {
+        !payments[index].row.isMoved
+            || payments[index].refunds.contains { !isToPassOn(refunds[Int($0) - 1].row) }
     }
 
     private func view(ofPaymentNumber number: UInt64) -> PaymentView {

@@ -15,11 +15,19 @@ struct WishedTerms {
     var seatsGivenBack = 0
     /// The digest of the user who has them.
     var formerHolder: UInt128?
+    var moveSource: MoveSource?
+    var fares: [Fare] = []
+    /// Those of the request, and those of the order whose seats are given back.
+    let annotations: Annotations?
+    var inherited: Annotations?
 
-    /// The shop's reference.
-    let reference: String?
+    init(_ wishes: HoldWishes) {
+        (digest, annotations, inherited) = (wishes.digest, wishes.annotations, wishes.inherited)
+        (moveSource, amountGivenBack) = (wishes.move, wishes.move?.worth ?? 0)
+    }
 
-    init(_ wishes: HoldWishes) { (digest, reference) = (wishes.digest, wishes.reference) }
+    /// The price of the hold's seats. Nil if it has no fares.
+    var amount: Int64? { fares.isEmpty ? nil : fares.reduce(0) { $0 + $1.amount } }
 
     /// The parts that the hold's own row remembers.
     var notes: [AmendmentRecord] {
@@ -34,32 +42,63 @@ struct WishedTerms {
 package struct HoldTermsView: Hashable, Sendable {
     package var allotment: String?
     package var exchange: SeatExchange?
-    package var reference: String?
-    package init(allotment: String?, exchange: SeatExchange?, reference: String? = nil) {
+    package var move: MoveView?
+    /// Empty if the seats cost what the event said when the hold was created.
+    package var fares: [Fare] = []
+    package var annotations = Annotations()
+    package init(allotment: String?, exchange: SeatExchange?) {
         self.allotment = allotment
         self.exchange = exchange
-        self.reference = reference
     }
+}
+
+/// Seats of another event that a hold replaces.
+package struct MoveView: Hashable, Sendable {
+    package var order: OrderID
+    package var seats: [String]
+    /// Whether they belonged to someone other than the user who has the new seats.
+    package var changesHands: Bool
 }
 
 extension EventShard {
     /// Stores nothing for most holds, because they have no terms.
-    mutating func setTerms(_ terms: WishedTerms, ofHold number: UInt64, in slot: Int) {
-        guard terms.allotment > 0 || terms.exchangedOrder > 0 || terms.reference != nil else {
-            return
-        }
+    mutating func setTerms(_ terms: WishedTerms, of hold: HoldRow, in slot: Int) {
+        guard
+            terms.allotment > 0 || terms.exchangedOrder > 0 || terms.moveSource != nil
+                || terms.annotations != nil || !terms.fares.isEmpty
+        else { return }
         var row = HoldTermsRow(
-            holdNumber: number, allotment: terms.allotment, exchangedOrder: terms.exchangedOrder,
-            exchangedSeats: terms.exchangedSeats)
-        row.reference = terms.reference
+            holdNumber: hold.number, allotment: terms.allotment,
+            exchangedOrder: terms.exchangedOrder, exchangedSeats: terms.exchangedSeats)
+        (row.moveSource, row.fares) = (terms.moveSource, terms.fares)
+        row.annotations = (terms.inherited ?? Annotations()).changed(by: terms.annotations)
+        row.firstAnnotations = terms.annotations?.fieldsDigest
+        if row.annotations.arePersonal {
+            row.subjects = DataSubjects(
+                eventNumber: hold.eventNumber, users: [KeyDigest.of(.holder, hold.user)])
+        }
         noteTerms(row, slot)
         digest &+= RowHash.holdTerms(row)
+        journal.changes.terms.holds.append(row)
+    }
+
+    /// Changes a hold's fares or annotations. The hold gets a row if it has none.
+    mutating func updateTerms(ofHold number: UInt64, _ change: (inout HoldTermsRow) -> Void) {
+        let before = holdTerms[number]
+        var row =
+            before
+            ?? HoldTermsRow(holdNumber: number, allotment: 0, exchangedOrder: 0, exchangedSeats: [])
+        change(&row)
+        holdTerms[number] = row
+        indexSubjects(ofHold: number, from: before?.subjects, to: row.subjects)
+        digest &+= RowHash.holdTerms(row) &- (before.map(RowHash.holdTerms) ?? 0)
         journal.changes.terms.holds.append(row)
     }
 
     /// - Parameter slot: the hold's slot. Nil if the hold has ended.
     mutating func noteTerms(_ row: HoldTermsRow, _ slot: Int?) {
         holdTerms[row.holdNumber] = row
+        indexSubjects(ofHold: row.holdNumber, from: nil, to: row.subjects)
         guard row.exchangedOrder > 0 else { return }
         exchangesByOrder[row.exchangedOrder, default: [:]][row.holdNumber] = slot ?? .max
     }
@@ -70,6 +109,7 @@ extension EventShard {
         guard !holdTerms.isEmpty, let row = holdTerms.removeValue(forKey: number) else { return }
         digest &-= RowHash.holdTerms(row)
         journal.changes.terms.forgottenHolds.append(number)
+        indexSubjects(ofHold: number, from: row.subjects, to: nil)
         guard row.exchangedOrder > 0 else { return }
         exchangesByOrder[row.exchangedOrder]?[number] = nil
         if exchangesByOrder[row.exchangedOrder]?.isEmpty == true {
@@ -81,14 +121,26 @@ extension EventShard {
     func terms(
         ofHold number: UInt64, of holder: @autoclosure () -> String, event index: Int
     ) -> HoldTermsView? {
-        guard !holdTerms.isEmpty, let row = holdTerms[number] else { return nil }
+        if holdTerms.isEmpty, holdPrices.isEmpty { return nil }
+        guard let row = holdTerms[number] else {
+            var view = HoldTermsView(allotment: nil, exchange: nil)
+            view.fares = ownFares(ofHold: number)
+            return view.fares.isEmpty ? nil : view
+        }
         let order = Int(row.exchangedOrder) - 1
-        return HoldTermsView(
+        var view = HoldTermsView(
             allotment: name(ofGroup: row.allotment, ofEvent: index),
             exchange: orders.contains(order)
                 ? SeatExchange(
                     order: orders[order].row.id, seats: row.exchangedSeats,
-                    changesHands: !orders[order].row.holder.hasSameUTF8(as: holder())) : nil,
-            reference: row.reference)
+                    changesHands: !orders[order].row.holder.hasSameUTF8(as: holder())) : nil)
+        view.move = row.moveSource.map {
+            MoveView(
+                order: $0.order.id, seats: $0.names,
+                changesHands: $0.holder != KeyDigest.of(.holder, holder()))
+        }
+        view.fares = ownFares(ofHold: number)
+        view.annotations = row.annotations
+        return view
     }
 }

@@ -200,6 +200,16 @@ extension EventShard {
         events[Int(order.eventNumber) - 1].awaitedCount += change
     }
 
+    /// A due refund waits for its provider or a person, or else for the event that has the money.
+    mutating func noteDue(_ row: RefundRow) {
+        let (isDue, isToPassOn) = (row.status == .due, isToPassOn(row))
+        let number = row.number
+        var change = isDue && !isToPassOn ? dueRefunds.insert(number) : dueRefunds.remove(number)
+        change +=
+            isDue && isToPassOn ? refundsToPassOn.insert(number) : refundsToPassOn.remove(number)
+        noteAwaited(change, payment: Int(row.paymentNumber) - 1)
+    }
+
     mutating func updateRefund(_ index: Int, _ change: (inout RefundRow) -> Void) {
         let payment = Int(refunds[index].row.paymentNumber) - 1
         changeMoney(ofOrder: orderIndex(ofPayment: payment)) { change(&$0.refunds[index].row) }
@@ -207,9 +217,7 @@ extension EventShard {
         let hash = RowHash.refund(row)
         digest = digest &- refunds[index].hash &+ hash
         refunds[index].hash = hash
-        noteAwaited(
-            row.status == .due ? dueRefunds.insert(row.number) : dueRefunds.remove(row.number),
-            payment: Int(row.paymentNumber) - 1)
+        noteDue(row)
         guard !refunds[index].isDirty else { return }
         refunds[index].isDirty = true
         journal.refunds.append(index)

@@ -14,6 +14,8 @@ struct OrderRecord: Sendable {
     var holdSlot: Int?
     /// Payment numbers, rising.
     var payments: [UInt64] = []
+    /// The number of the event's order that last replaced some of its seats; 0 for none.
+    var successor: UInt64 = 0
     /// The number of changes in the feed that mention the order.
     var toldCount = 0
     var hash: UInt64 = 0

@@ -24,6 +24,8 @@ extension EventShard {
         try loadFeatures(image)
         for index in orders.places {
             events[Int(orders[index].row.eventNumber) - 1].money += money(ofOrder: index)
+            if !holdTerms.isEmpty { noteSuccessor(index) }
+            if orders[index].row.hasPledge { notePledges(ofOrder: index) }
         }
         noteCancellations()
         events.skip(to: Int(retired.event))
@@ -224,9 +226,7 @@ extension EventShard {
             refundsByID.insert(row.id.bits, at: refunds.count)
             payments[Int(row.paymentNumber) - 1].refunds.append(row.number)
             refunds.append(RefundRecord(row: row, hash: hash))
-            if row.status == .due {
-                noteAwaited(dueRefunds.insert(row.number), payment: place - 1)
-            }
+            if row.status == .due { noteDue(row) }
         }
     }
 

@@ -17,6 +17,8 @@ struct SystemShard: Sendable {
     /// indexes at which venues were published, webhooks, and former histories.
     private(set) var excludedDigest: UInt64 = 0
     private(set) var venues: [VenueID: PublishedVenue] = [:]
+    /// By the entry that published them, then by id.
+    private(set) var venueOrder: [VenueID] = []
     private(set) var layouts: [UInt128: Layout] = [:]
     /// Venues that are not published yet, by rising id. There are few.
     private var imports: [VenueImport] = []
@@ -91,6 +93,7 @@ struct SystemShard: Sendable {
         switch command {
         case .importVenuePart(let part): decidePart(part).answer
         case .publishVenue(let command): venues[command.venue].map { replay(command, $0) }
+        case .amendVenue(let command): decideVenueChange(command).answer
         case .keepWebhook(let command): decideWebhook(command).answer
         case .expireDue: nextDue().map { $0 <= now } == true ? nil : .done
         }
@@ -103,6 +106,11 @@ struct SystemShard: Sendable {
             keep(part, at: now)
             return .done
         case .publishVenue(let command): return publish(command, at: now, index: index)
+        case .amendVenue(let command):
+            switch decideVenueChange(command) {
+            case .answer(let outcome): return outcome
+            case .perform(let venue): return .venue(replace(venue).view, .first)
+            }
         case .keepWebhook(let command):
             if let answer = decideWebhook(command).answer { return answer }
             keep(WebhookRow(content: command, receivedAt: now))
@@ -167,6 +175,17 @@ struct SystemShard: Sendable {
         layouts[layout.hash] = shared
         let venue = PublishedVenue(row: row, layout: shared)
         venues[row.content.venue] = venue
+        let place = venueOrder.partitionIndex { id in
+            (venues[id]?.row.publishedIndex ?? .zero, id) > (row.publishedIndex, row.content.venue)
+        }
+        venueOrder.insert(row.content.venue, at: place)
+        return venue
+    }
+
+    private mutating func replace(_ venue: PublishedVenue) -> PublishedVenue {
+        let before = venues.updateValue(venue, forKey: venue.row.content.venue)
+        digest &+= RowHash.venue(venue.row) &- (before.map { RowHash.venue($0.row) } ?? 0)
+        changes.venues.append(venue.row)
         return venue
     }
 
@@ -182,7 +201,7 @@ struct SystemShard: Sendable {
         guard areOwn else { throw .inconsistent("an id of another shard") }
         // There may be tens of thousands of parts, so no venue may look at or move those of others.
         let parts = Dictionary(grouping: image.venueParts, by: \.venue)
-        for row in image.venues {
+        for row in image.venues.sorted(by: { $0.publishedIndex < $1.publishedIndex }) {
             guard let layout = layout(of: row.content, parts[row.content.venue] ?? []) else {
                 throw .inconsistent("venue \(row.content.venue.text) has no such layout")
             }

@@ -67,6 +67,7 @@ enum KeyDigest {
         case event = 6
         case queueUser = 7
         case holder = 50
+        case move = 51
     }
 
     static func of(_ domain: Domain, _ first: String, _ second: String = "") -> UInt128 {
@@ -85,6 +86,15 @@ enum KeyDigest {
         if !amendment.addSeats.isEmpty {
             writer.u32(.max)
             for seat in amendment.addSeats { writer.u32(seat.rawValue) }
+        }
+        if !amendment.fares.isEmpty { writer.u64(amendment.fares.fieldsDigest) }
+        // Older members ignore annotations beside other changes, and a retry may follow an upgrade.
+        // Only the reference counts, because this digest outlives an erasure.
+        let isAnnotation =
+            amendment.extendSeconds == nil && amendment.releaseSeats.isEmpty
+            && amendment.addSeats.isEmpty
+        if isAnnotation, let reference = amendment.annotations?.reference {
+            writer.string(reference)
         }
         return SHA256.first128(writer.bytes)
     }

@@ -147,7 +147,8 @@ extension Command {
             .shard(_, .trackPayment), .shard(_, .observePayment), .shard(_, .observeDispute),
             .shard(_, .settlePayment), .shard(_, .cancelOrder), .shard(_, .cancelSeats),
             .shard(_, .observeRefund), .shard(_, .expireDue), .shard(_, .archiveEvent),
-            .shard(_, .purgeEvent):
+            .shard(_, .purgeEvent), .shard(_, .moveStep), .shard(_, .erasePersonalData),
+            .system(.amendVenue):
             false
         }
     }

@@ -63,6 +63,8 @@ package enum SeatList: Sendable {
     case main
     case added
     case exchanged
+    /// A key of one of the request's objects, such as `tickets.STALLS-A-1`.
+    case key(String)
     /// A seat in the URL's path.
     case path
 }

@@ -40,6 +40,7 @@ package enum Consistency: Sendable {
 /// has no randomness of its own.
 package indirect enum WriteOperation: Sendable {
     case createVenue(NewVenue)
+    case amendVenue(AmendVenue)
     case createEvent(CreateEvent)
     case amendEvent(AmendEvent, seenIn: SeenHistory = .any)
     case setBlocked(
@@ -49,9 +50,10 @@ package indirect enum WriteOperation: Sendable {
     case amendHold(HoldAmendment)
     case releaseHold(HoldID)
     case purchase(NewPayment)
-    /// Cancels the whole order, or only these seats.
-    case cancelOrder(OrderID, seats: [String]? = nil, refundBits: UInt128)
+    /// Cancels the whole order, or only these seats. Without `refund`, their full price is refunded.
+    case cancelOrder(OrderID, seats: [String]? = nil, refund: Int64? = nil, refundBits: UInt128)
     case giveOrder(GiveOrder)
+    case erasePersonalData(ErasePersonalData)
     case settlePayment(SettlePayment)
     case payOutRefund(RefundID, reference: String)
     case webhook(ProviderNotice)
@@ -72,6 +74,7 @@ package struct NewVenue: Sendable {
     package let hasMarks: Bool
     package var layoutHash: UInt128
     package var bodyHash: UInt128
+    package var timeZone: String?
     package init(
         venue: VenueID, owner: String, name: String, layout: [UInt8], layoutHash: UInt128,
         bodyHash: UInt128
@@ -118,7 +121,7 @@ package struct NewHold: Sendable {
     }
 }
 
-/// A request to extend a hold, release some of its seats, add others, or several of these.
+/// A request to extend a hold, or to change its seats, fares or annotations.
 package struct HoldAmendment: Sendable {
     package var hold: HoldID
     package var extendSeconds: UInt32?
@@ -127,6 +130,10 @@ package struct HoldAmendment: Sendable {
     /// The most seats that the hold may have after seats are added.
     package var seatsMax: UInt32
     package var key: String?
+    /// Ticket types and a seller's prices, by seat.
+    package var tickets: [String: String] = [:]
+    package var amounts: [String: Int64] = [:]
+    package var annotations: Annotations?
     package var isBySeller = false
     package init(
         hold: HoldID, extendSeconds: UInt32?, releaseSeats: [String], addSeats: [String] = [],
@@ -163,6 +170,7 @@ package struct NewPayment: Sendable {
     package var proof: PaymentProof?
     package var paymentBits: UInt128
     package var orderBits: UInt128
+    @Rare package var annotations: Annotations?
     package init(
         hold: HoldID, key: String, _ form: PurchaseForm, proof: PaymentProof? = nil,
         paymentBits: UInt128, orderBits: UInt128

@@ -15,8 +15,12 @@ extension NodeCore {
         case .shard(_, .hold), .shard(_, .createEvent), .shard(_, .amendEvent),
             .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),
             .shard(_, .releaseHold), .system(.importVenuePart), .system(.publishVenue),
-            .shard(_, .observeDispute), .shard(_, .feature):
+            .shard(_, .observeDispute), .shard(_, .feature), .shard(_, .erasePersonalData),
+            .system(.amendVenue):
             break
+        case .shard(let shard, .moveStep):
+            features.moves.stepped()
+            noteFurtherRefunds(of: shard, &effects)
         case .shard(let shard, .beginPayment):
             if case .payment(let payment, .first) = outcome { drive(payment, isNew: isOwn) }
             noteFurtherRefunds(of: shard, &effects)
@@ -37,6 +41,10 @@ extension NodeCore {
             if case .order(_, .first) = outcome { noteRefund(cancellation.refund, &effects) }
             noteFurtherRefunds(of: shard, &effects)
         case .shard(_, .observeRefund(let observation)):
+            if inventory.refund(observation.refund)?.isPassedOn == true {
+                features.moves.stepped()
+                break
+            }
             if isLeading, observation.word != .paidOut {
                 payments.settled(.refund(observation.refund))
             }
@@ -112,7 +120,7 @@ extension NodeCore {
                 purchase.request,
                 step.map { .paymentAwaits(order, $0) } ?? .paymentUnderWay(order), &effects)
         } else {
-            answer(purchase.request, .outcome(outcome), &effects)
+            conclude(purchase.request, outcome, &effects)
         }
     }
 
@@ -127,7 +135,9 @@ extension NodeCore {
 
     /// Called when a command may have made this refund due.
     private mutating func noteRefund(_ id: RefundID, _ effects: inout Effects) {
-        guard let refund = inventory.refund(id), refund.status == .due else { return }
+        guard let refund = inventory.refund(id), refund.status == .due, !refund.isPassedOn else {
+            return
+        }
         effects.events.append(.refundDue(id))
         drive(refund)
     }
@@ -158,7 +168,8 @@ extension NodeCore {
             }
             payments.wake(id, proof: purchase.proof, at: now.monotonic)
         case .createVenue, .createEvent, .amendEvent, .setBlocked, .hold, .amendHold, .giveOrder,
-            .releaseHold, .cancelOrder, .settlePayment, .payOutRefund, .remembered, .feature:
+            .releaseHold, .cancelOrder, .settlePayment, .payOutRefund, .remembered, .feature,
+            .amendVenue, .erasePersonalData:
             break
         }
     }

@@ -13,6 +13,8 @@ enum Plan {
     case answer(Answer)
     /// Applied state doesn't have the subject of a provider's notice, so the notice is kept.
     case keep(Command)
+    /// Apply this command first, and then plan the write again.
+    case step(Command)
 }
 
 extension NodeCore {
@@ -22,6 +24,8 @@ extension NodeCore {
     mutating func plan(_ operation: WriteOperation) -> Plan {
         switch operation {
         case .createVenue(let venue): plan(venue)
+        case .amendVenue(let change):
+            ifAllKnow(.propose(.system(.amendVenue(change))), .wholeLives)
         case .createEvent(let event):
             proposal(
                 .createEvent(
@@ -42,18 +46,23 @@ extension NodeCore {
         case .amendHold(let amendment): plan(amendment)
         case .releaseHold(let hold): proposal(.releaseHold(hold), of: hold, .hold)
         case .purchase(let payment): plan(payment)
-        case .giveOrder(let command): proposal(.giveOrder(command), of: command.order, .order)
+        case .giveOrder(let command): settlement(of: command.order) ?? plan(command)
+        case .erasePersonalData(let erasure):
+            inventory.nextStep(of: erasure).map { .step($0) } ?? .answer(.outcome(.done))
         case .settlePayment(let settlement):
             proposal(.settlePayment(settlement), of: settlement.payment, .payment)
         case .payOutRefund(let refund, let reference): planPayout(of: refund, reference)
-        case .cancelOrder(let order, let seats?, _): planPart(of: order, seats)
-        case .cancelOrder(let order, nil, let bits):
-            proposal(
-                .cancelOrder(
-                    CancelOrder(
-                        order: order,
-                        refund: refund(of: order) ?? RefundID(shard: order.shard, bits: bits))),
-                of: order, .order)
+        case .cancelOrder(let order, let seats?, let amount, _):
+            settlement(of: order) ?? planPart(of: order, seats, for: amount)
+        case .cancelOrder(let order, nil, let amount, let bits):
+            settlement(of: order)
+                ?? proposal(
+                    .cancelOrder(
+                        CancelOrder(
+                            order: order,
+                            refund: refund(of: order) ?? RefundID(shard: order.shard, bits: bits),
+                            amount: amount)),
+                    of: order, .order)
         case .webhook(let notice): plan(notice)
         case .remembered(let former, let present):
             plan(remembers(former) ? former : present)
@@ -67,9 +76,9 @@ extension NodeCore {
             return .refuse(.notFound(.event))
         }
         var wishes: HoldWishes?
-        if let wanted = hold.wishes {
+        if let wanted = hold.wishes ?? (hold.amounts == nil ? nil : NewWishes()) {
             do throws(Unresolved) {
-                let found = try resolve(wanted, of: hold.event, in: layout)
+                let found = try resolve(wanted, of: hold, in: layout)
                 wishes = found == HoldWishes() ? nil : found
             } catch {
                 return .answer(error.answer)
@@ -95,7 +104,7 @@ extension NodeCore {
         switch plan(operation) {
         case .propose(let command): judge(command)?.recallsKey == true
         case .answer(.outcome(let outcome)): outcome.recallsKey
-        case .importVenue, .answer, .keep: false
+        case .importVenue, .answer, .keep, .step: false
         }
     }
 
@@ -136,7 +145,7 @@ extension NodeCore {
         return ifAllKnow(.propose(command), command.featureLevel)
     }
 
-    private mutating func judge(_ command: Command, at time: WallTime = .zero) -> Outcome? {
+    mutating func judge(_ command: Command, at time: WallTime = .zero) -> Outcome? {
         inventory.judge(command, at: time, by: members.featureLevel)
     }
 
@@ -179,6 +188,11 @@ extension NodeCore {
                 releaseSeats: dropped, addSeats: added, seatsMax: amendment.seatsMax,
                 key: amendment.key)
             command.isBySeller = !added.isEmpty && isExempt(seller: amendment.isBySeller)
+            do throws(Unresolved) {
+                try resolveDetails(of: amendment, in: layout, for: &command)
+            } catch {
+                return .answer(error.answer)
+            }
             return proposal(.amendHold(command), of: amendment.hold, .hold)
         case (.failure(let unknown), _): return .answer(.unknownSeats(unknown.positions))
         case (_, .failure(let unknown)): return .answer(.unknownSeats(unknown.positions, .added))
@@ -194,7 +208,9 @@ extension NodeCore {
         {
             return .refuse(.limitExceeded(.payments(max: UInt32(Self.paymentsMax))))
         }
-        let plan = proposal(command, of: payment.hold, .hold)
+        let plan =
+            pledge(before: .shard(shard, command), of: payment.hold)
+            ?? proposal(command, of: payment.hold, .hold)
         switch payment.form {
         case .token(let token) where !token.isEmpty: return plan
         case .token where configuration.paysInWindow: return ifAllKnow(plan)
@@ -216,15 +232,17 @@ extension NodeCore {
             payment: PaymentID(shard: shard, bits: payment.paymentBits),
             order: OrderID(shard: shard, bits: payment.orderBits),
             deadline: configuration.paymentDeadline)
+        command.annotations = readable(payment.annotations)
         switch payment.form {
         case .token(let token):
             command.token = token
         case .paid(let method, let reference, let amount, let currency):
-            return .bookPaid(
-                BookPaid(
-                    hold: command.hold, key: command.key, payment: command.payment,
-                    order: command.order, method: method, reference: reference, amount: amount,
-                    currency: currency))
+            var booking = BookPaid(
+                hold: command.hold, key: command.key, payment: command.payment,
+                order: command.order, method: method, reference: reference, amount: amount,
+                currency: currency)
+            booking.annotations = command.annotations
+            return .bookPaid(booking)
         case .paying(let seconds):
             command.provider = PaymentRow.external
             command.deadline =
@@ -239,15 +257,16 @@ extension NodeCore {
     private static let paymentsMax = 50
 
     private mutating func plan(_ venue: NewVenue) -> Plan {
-        if venue.hasMarks, members.featureLevel < .chosenSeats {
-            return .answer(.unavailable(.membersAreOlder))
-        }
-        let publish = SystemCommand.publishVenue(
-            PublishVenue(
-                venue: venue.venue, owner: venue.owner, name: venue.name,
-                partCount: UInt32(venue.layout.count), layoutHash: venue.layoutHash,
-                bodyHash: venue.bodyHash))
+        var content = PublishVenue(
+            venue: venue.venue, owner: venue.owner, name: venue.name,
+            partCount: UInt32(venue.layout.count), layoutHash: venue.layoutHash,
+            bodyHash: venue.bodyHash)
+        content.timeZone = venue.timeZone
+        let publish = SystemCommand.publishVenue(content)
         if let outcome = judge(.system(publish)) { return .answer(.outcome(outcome)) }
+        guard
+            members.featureLevel >= max(content.kind.level, venue.hasMarks ? .chosenSeats : .first)
+        else { return .answer(.unavailable(.membersAreOlder)) }
         let commands = ImportVenuePart.parts(venue.layout, of: venue.venue).map {
             SystemCommand.importVenuePart($0)
         }
@@ -337,7 +356,13 @@ extension NodeCore {
         return .answer(.unavailable(.membersAreOlder))
     }
 
-    private mutating func planPart(of id: OrderID, _ names: [String]) -> Plan {
+    private mutating func plan(_ change: GiveOrder) -> Plan {
+        var change = change
+        if change.user != nil { change.annotations = readable(change.annotations) }
+        return proposal(.giveOrder(change), of: change.order, .order)
+    }
+
+    private mutating func planPart(of id: OrderID, _ names: [String], for amount: Int64?) -> Plan {
         guard isOurs(id), let order = inventory.order(id) else { return .refuse(.notFound(.order)) }
         switch seats(names, in: order.event.content.layout) {
         case .success(let seats):
@@ -345,7 +370,8 @@ extension NodeCore {
             let leaving = order.seats.filter { seats.contains($0) }
             let refund = paid.map { $0.id.refund(of: leaving) }
             let command = CancelSeats(
-                order: id, seats: seats, refund: refund ?? RefundID(shard: id.shard, bits: id.bits))
+                order: id, seats: seats, refund: refund ?? RefundID(shard: id.shard, bits: id.bits),
+                amount: amount)
             return proposal(.cancelSeats(command), of: id, .order)
         case .failure(let unknown): return .answer(.unknownSeats(unknown.positions))
         }

@@ -67,7 +67,7 @@ extension NodeCore {
             }
         case .importVenue(let commands):
             importVenue(commands, for: request, &effects)
-        case .answer, .keep:
+        case .answer, .keep, .step:
             reads.append(.plan(request, operation))
         }
     }
@@ -91,6 +91,8 @@ extension NodeCore {
             } else {
                 enqueue(command, waiter, &effects)
             }
+        case .step(let command):
+            enqueue(command, for: request, then: .plan(operation), &effects)
         case .keep(let command):
             enqueue(command, waiter, &effects)
         case .importVenue(let commands):
@@ -107,6 +109,7 @@ extension NodeCore {
         switch waiter {
         case .nobody: break
         case .client(let request), .provider(let request): answer(request, reply, &effects)
+        case .step(let request): giveUpSteps(of: request, reply, &effects)
         }
     }
 
@@ -131,7 +134,7 @@ extension NodeCore {
         if isLeading { enqueue(command, .nobody, &effects) }
     }
 
-    private mutating func enqueue(
+    mutating func enqueue(
         _ command: Command, _ waiter: Waiter, _ effects: inout Effects
     ) {
         let bytes = CommandBatch.encodedBytesMax(of: command)

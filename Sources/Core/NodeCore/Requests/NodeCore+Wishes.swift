@@ -8,7 +8,9 @@ package struct NewWishes: Sendable {
     package var sections: [String] = []
     package var allotment: AllotmentKey?
     package var exchange: (order: OrderID, seats: [String])?
-    package var reference: String?
+    /// Ticket types by seat.
+    package var tickets: [String: String] = [:]
+    package var annotations: Annotations?
     /// Whether the requester may exchange one user's seats for another user's.
     package var mayChangeHands = false
     package init() {}
@@ -17,11 +19,18 @@ package struct NewWishes: Sendable {
 extension NodeCore {
     /// Looks up everything that a hold's wishes name.
     func resolve(
-        _ wishes: NewWishes, of event: EventID, in layout: Layout
+        _ wishes: NewWishes, of hold: NewHold, in layout: Layout
     ) throws(Unresolved) -> HoldWishes {
         var resolved = HoldWishes(pick: wishes.pick, allotment: wishes.allotment)
-        // Older members would halt at the reference. Earlier versions have always ignored it.
-        if members.featureLevel >= .wholeLives { resolved.reference = wishes.reference }
+        resolved.annotations = readable(wishes.annotations)
+        // The rules need to know which prices are the seller's own, because the others depend on
+        // ticket types.
+        let hasTypes =
+            hold.amounts != nil && inventory.event(hold.event)?.content.ticketTypes.isEmpty == false
+        if members.featureLevel >= .wholeLives {
+            resolved.fares = try fares(
+                wishes.tickets, hasTypes ? hold.amounts ?? [:] : [:], in: layout)
+        }
         for (position, name) in wishes.sections.enumerated() {
             guard let section = layout.section(lookingLike: name) else {
                 throw Unresolved(.wishRefused(.unknownSection(position)))
@@ -29,10 +38,21 @@ extension NodeCore {
             resolved.pick?.sections.append(UInt32(section))
         }
         guard let exchange = wishes.exchange else { return resolved }
-        guard isOurs(exchange.order), exchange.order.shard == event.shard else {
+        let former = isOurs(exchange.order) ? inventory.order(exchange.order)?.event.content : nil
+        let isMove = former.map { $0.event.event != hold.event } ?? false
+        guard isMove || isOurs(exchange.order) && exchange.order.shard == hold.event.shard else {
             throw Unresolved(.wishRefused(.orderNotExchangeable))
         }
-        switch seats(exchange.seats, in: layout) {
+        switch seats(exchange.seats, in: former?.layout ?? layout) {
+        case .success(let seats) where isMove:
+            let wanted = SeatExchange(
+                order: exchange.order, seats: seats, changesHands: wishes.mayChangeHands)
+            do throws(Refusal) {
+                (resolved.move, resolved.inherited) = try inventory.moveSource(
+                    wanted, to: hold.event, for: (hold.user, hold.key))
+            } catch {
+                throw Unresolved(error)
+            }
         case .success(let seats):
             // Older members don't check this, and could not read it.
             resolved.exchange = SeatExchange(

@@ -9,6 +9,8 @@ package enum Waiter: Hashable, Sendable {
     /// A provider's webhook. The provider is told that we have received it, whatever the rules
     /// decide.
     case provider(RequestID)
+    /// A request that takes several commands. The node remembers how it continues.
+    case step(RequestID)
 }
 
 /// Commands that wait for the next entry, and commands whose entries wait to be committed.

@@ -86,6 +86,7 @@ extension EventShard {
             var search = cancellations[place].orders
             let found = search.next(upTo: numbers.count) {
                 orders[Int(numbers[$0]) - 1].row.status == .confirmed
+                    && !orders[Int(numbers[$0]) - 1].row.hasPledge
             }
             cancellations[place].orders = search
             if let found { next = min(next ?? .max, numbers[found]) }

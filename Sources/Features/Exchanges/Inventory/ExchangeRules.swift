@@ -15,10 +15,8 @@ extension EventShard {
             throw .wishRefused(.orderNotExchangeable)
         }
         let row = orders[order].row
-        let isOwn =
-            !exchange.seats.isEmpty && Set(exchange.seats).count == exchange.seats.count
-            && exchange.seats.allSatisfy(row.seats.contains)
-        guard isOwn else { throw .wishRefused(.seatsNotInOrder) }
+        guard row.has(exchange.seats) else { throw .wishRefused(.seatsNotInOrder) }
+        if row.hasPledged(anyOf: exchange.seats) { throw .wishRefused(.seatsPledged) }
         if level.keepsHolders {
             guard exchange.changesHands || row.holder.hasSameUTF8(as: command.user) else {
                 throw .wishRefused(.seatsOfAnother)
@@ -30,17 +28,25 @@ extension EventShard {
         terms.amountGivenBack = price(
             of: exchange.seats, ofHold: row.holdNumber, event: plan.eventIndex)
         terms.seatsGivenBack = row.isOf(command.user, level) ? exchange.seats.count : 0
+        terms.inherited = annotations(inheritedFrom: row, by: command.user)
         plan.terms = terms
     }
 
+    /// A new order keeps the shop's reference. If its user is the same, it also keeps the rest.
+    func annotations(inheritedFrom order: OrderRow, by user: String) -> Annotations {
+        let all = annotations(ofHold: order.holdNumber)
+        return order.holder.hasSameUTF8(as: user) ? all : Annotations(reference: all.reference)
+    }
+
     /// Whether the order still has the seats that the hold should replace, and still has the same
-    /// holder.
+    /// holder. Seats of another event stay pledged until the hold ends.
     func canExchange(for hold: HoldRow) -> Bool {
-        guard !holdTerms.isEmpty, let terms = holdTerms[hold.number], terms.exchangedOrder > 0
-        else { return true }
+        guard !holdTerms.isEmpty, let terms = holdTerms[hold.number] else { return true }
+        guard terms.exchangedOrder > 0 else { return terms.moveSource == nil || hold.status.isLive }
         let order = Int(terms.exchangedOrder) - 1
         return orders.contains(order) && orders[order].row.status == .confirmed
             && terms.exchangedSeats.allSatisfy(orders[order].row.seats.contains)
+            && !orders[order].row.hasPledged(anyOf: terms.exchangedSeats)
             && hold.note(.formerHolder).map {
                 $0 == KeyDigest.of(.holder, orders[order].row.holder)
             } ?? true
@@ -49,7 +55,10 @@ extension EventShard {
 
     /// Whether the order once had the seat, and it was exchanged.
     func wasExchanged(_ seat: SeatIndex, ofOrder number: UInt64) -> Bool {
-        exchangesByOrder[number]?.keys.contains {
+        if orders[Int(number) - 1].row.moves.contains(where: { $0.seats.contains(seat) }) {
+            return true
+        }
+        return exchangesByOrder[number]?.keys.contains {
             holdTerms[$0]?.exchangedSeats.contains(seat) ?? false
         } ?? false
     }
@@ -80,7 +89,7 @@ extension EventShard {
     func amount(ofSeats seats: [SeatIndex], ofHold number: UInt64, event index: Int) -> Int64 {
         let price = price(of: seats, ofHold: number, event: index)
         guard !holdTerms.isEmpty, let terms = holdTerms[number], terms.exchangedOrder > 0 else {
-            return price
+            return price - (moveSource(ofHold: number)?.worth ?? 0)
         }
         return price - self.price(ofExchanged: terms, event: index)
     }
@@ -104,35 +113,23 @@ extension EventShard {
         let share = price(ofExchanged: terms, event: event)
         let slot = holdSlot(ofOrder: order)
         let price = price(of: holds[slot].row.seats, ofHold: hold, event: event)
-        var surplus = max(0, share - price)
-        var credits: [OrderCredit] = []
-        for fund in takeFunds(share, ofOrder: former) {
-            let excess = min(surplus, fund.amount)
-            surplus -= excess
-            if !Mutant.differenceKept.isPlanted {
-                giveBack(
-                    Fund(payment: fund.payment, amount: excess), ofOrder: former,
-                    for: ReturnedSeats(
-                        seats: terms.exchangedSeats, worth: share, others: holds[slot].row.seats),
-                    at: now)
-            }
-            let rest = fund.amount - excess
-            guard rest > 0 else { continue }
-            credits.append(
-                OrderCredit(paymentNumber: payments[fund.payment].row.number, amount: rest))
-            // Money from payments of third orders is already recorded as lent there.
-            if orderIndex(ofPayment: fund.payment) == former {
-                updateOrder(former) { $0.changeTerms { $0.lent += rest } }
-            }
-        }
+        let returned = ReturnedSeats(
+            seats: terms.exchangedSeats, worth: share, others: holds[slot].row.seats)
+        let credits = takeFunds(ofOrder: former, for: returned, keeping: price, at: now)
+        // Money from payments of third orders is already recorded as lent there.
+        let lent = credits.filter { isOwn($0, ofOrder: former) }.total
+        if lent > 0 { updateOrder(former) { $0.changeTerms { $0.lent += lent } } }
         updateHold(slot) { $0.amount = price }
         updateOrder(order) { $0.changeTerms { $0.credits = credits } }
-        takeSeats(terms.exchangedSeats, worth: share, fromOrder: former, at: now)
+        takeSeats(
+            terms.exchangedSeats, worth: share, fromOrder: former,
+            for: .exchanged(orders[order].row.number), at: now)
     }
 
     /// Removes seats from an order. An order that loses its last seat is cancelled.
     mutating func takeSeats(
-        _ seats: [SeatIndex], worth share: Int64, fromOrder index: Int, at now: WallTime
+        _ seats: [SeatIndex], worth share: Int64, fromOrder index: Int, for mark: ExchangeMark,
+        at now: WallTime
     ) {
         let event = Int(orders[index].row.eventNumber) - 1
         if !isArchived(order: index) {
@@ -153,6 +150,8 @@ extension EventShard {
             }
         }
         let isOver = orders[index].row.status == .cancelled
-        note(isOver ? .orderCancelled : .orderChanged, ofOrder: index, at: now)
+        note(
+            isOver ? .orderCancelled : .orderChanged, ofOrder: index,
+            subject: rules.keepsOrdersPast ? mark.subject : 0, at: now)
     }
 }

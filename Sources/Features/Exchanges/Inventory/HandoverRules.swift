@@ -1,23 +1,27 @@
 import Primitives
 
-/// Makes another user the holder of a confirmed order.
+/// Gives a confirmed order to another user, changes an order's annotations, or both.
 package struct GiveOrder: Hashable, Sendable {
     package var order: OrderID
-    package var user: String
-    package init(order: OrderID, user: String) {
+    package var user: String?
+    package var annotations: Annotations?
+    package init(order: OrderID, user: String?, annotations: Annotations? = nil) {
+        self.annotations = annotations
         self.order = order
         self.user = user
     }
 }
 
 extension GiveOrder: CommandRecord {
-    package var kind: CommandKind { .giveOrder }
+    package var kind: CommandKind { annotations == nil ? .giveOrder : .annotateOrder }
     package static var blank: Self { GiveOrder(order: .blank, user: "") }
     package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
+        of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("order_id", &order)
+        guard kind == .annotateOrder else { return try visitor.present("user_id", &user) }
         try visitor.field("user_id", &user)
+        try visitor.present("", &annotations)
     }
 }
 
@@ -25,10 +29,15 @@ extension EventShard {
     func decideHandover(_ command: GiveOrder) -> Decision<Int> {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
         let row = orders[index].row
-        if row.holder.hasSameUTF8(as: command.user) {
-            return .answer(.order(view(ofOrder: index), .replayed))
+        guard let user = command.user, !row.holder.hasSameUTF8(as: user) else {
+            guard alters(command.annotations, hold: row.holdNumber) else {
+                return .answer(.order(view(ofOrder: index), .replayed))
+            }
+            // The provider is told the annotations, and must be told the same in every attempt.
+            return row.status == .pending ? .refuse(.paymentPending) : .perform(index)
         }
         switch row.status {
+        case .confirmed where row.hasPledge: return .refuse(.wishRefused(.seatsPledged))
         case .confirmed: return .perform(index)
         case .pending: return .refuse(.paymentPending)
         case .failed, .cancelled: return .refuse(.holdReleased)
@@ -36,6 +45,25 @@ extension EventShard {
     }
 
     mutating func performHandover(_ command: GiveOrder, _ index: Int, at now: WallTime) -> Outcome {
+        var change = command.annotations
+        let row = orders[index].row
+        if let user = command.user, !row.holder.hasSameUTF8(as: user) {
+            handOver(index, to: user, at: now)
+            // The former user's name and address don't go with the order.
+            if annotations(ofHold: row.holdNumber).arePersonal, change?.holder == nil {
+                change = change ?? Annotations()
+                change?.holder = .blank
+            }
+        }
+        annotate(
+            hold: row.holdNumber, of: orders[index].row.holder, eventNumber: row.eventNumber,
+            with: change)
+        note(.orderChanged, ofOrder: index, at: now)
+        advanceRevisions()
+        return .order(view(ofOrder: index), .first)
+    }
+
+    private mutating func handOver(_ index: Int, to holder: String, at now: WallTime) {
         let number = orders[index].row.number
         let former = KeyHash.of(.user, orders[index].row.holder)
         if let place = ordersByUser[former]?.partitionIndex(where: { $0 >= number }) {
@@ -45,18 +73,15 @@ extension EventShard {
         let moment = PastMoment(.handedOver(orders[index].row.holder), at: now)
         let past = rules.keepsOrdersPast ? [moment] : []
         updateOrder(index) { row in
-            let isBuyer = row.user.hasSameUTF8(as: command.user)
+            let isBuyer = row.user.hasSameUTF8(as: holder)
             row.changeTerms { terms in
-                terms.holder = isBuyer ? nil : command.user
+                terms.holder = isBuyer ? nil : holder
                 terms.past += past
             }
         }
-        let user = KeyHash.of(.user, command.user)
+        let user = KeyHash.of(.user, holder)
         let place = ordersByUser[user, default: []].partitionIndex { $0 >= number }
         ordersByUser[user, default: []].insert(number, at: place)
         endVainExchanges(ofOrder: index, at: now)
-        note(.orderChanged, ofOrder: index, at: now)
-        advanceRevisions()
-        return .order(view(ofOrder: index), .first)
     }
 }

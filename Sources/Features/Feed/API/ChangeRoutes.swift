@@ -57,7 +57,8 @@ extension NamedSchema {
                 "type", .oneOf(FeedKind.allCases.filter { $0 != .disputeLost }.map(\.word))),
             .maybe("order", .named(.order)), .maybe("event", .named(.event)),
             .maybe("payment_id", .id(PaymentID.self)), .maybe("outcome", .oneOf(["won", "lost"])),
-            .maybe("refund", .named(.refund)),
+            .maybe("refund", .named(.refund)), .maybe("reason", .oneOf(["exchanged"])),
+            .maybe("moved_to", .id(OrderID.self)),
         ])
 
     fileprivate static let changePage = NamedSchema(
@@ -90,6 +91,10 @@ extension FeedChange {
         change.field("type", kind.word)
         if let order {
             change.object("order") { order.writeWithPayments(to: &$0, isForSeller: true) }
+        }
+        if let movedTo {
+            change.field("reason", "exchanged")
+            change.field("moved_to", movedTo)
         }
         if let event { change.object("event") { event.writeEvent(to: &$0) } }
         if let payment { change.field("payment_id", payment) }

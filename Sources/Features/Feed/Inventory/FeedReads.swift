@@ -33,6 +33,8 @@ package struct FeedChange: Sendable {
     /// The subject of the change, as it is now.
     package var refund: RefundView?
     package var payment: PaymentID?
+    /// The order that has replaced seats, if that is the change.
+    package var movedTo: OrderID?
     package init(
         position: FeedPosition, at: WallTime, kind: FeedKind, order: OrderView? = nil,
         refund: RefundView? = nil, payment: PaymentID? = nil, event: EventView? = nil
@@ -80,7 +82,8 @@ extension Inventory {
             count += 1
             last = position
             // The feed no longer shows orders that were purged.
-            guard let change = eventShards[place].view(of: row, at: position) else { continue }
+            guard var change = eventShards[place].view(of: row, at: position) else { continue }
+            change.event = change.event.map(withTimeZone)
             weight += row.seats.count + (change.event?.content.event.prices.count ?? 0)
             changes.append(change)
         }
@@ -129,7 +132,11 @@ extension EventShard {
         var change = FeedChange(position: position, at: row.at, kind: row.kind, order: order)
         let subject = Int(row.subjectNumber) - 1
         switch row.kind {
-        case .orderConfirmed, .orderCancelled, .orderChanged, .eventChanged: break
+        case .orderConfirmed, .eventChanged: break
+        case .orderCancelled, .orderChanged:
+            change.movedTo =
+                ExchangeMark(subject: row.subjectNumber)
+                .flatMap { successor($0, ofOrder: index) }?.order
         case .paymentOverdue, .paymentDisputed, .disputeWon, .disputeLost:
             change.payment = payments[subject].row.id
         case .refundDue, .refundSucceeded, .refundFailed: change.refund = view(ofRefund: subject)

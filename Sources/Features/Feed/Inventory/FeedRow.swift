@@ -28,7 +28,8 @@ package struct FeedRow: Hashable, Sendable {
     package var at: WallTime
     package var kind: FeedKind
     package var orderNumber: UInt64
-    /// The number of the payment, refund or event that the kind refers to. Otherwise 0.
+    /// The number of the payment, refund or event that the kind refers to, or an `ExchangeMark`.
+    /// Otherwise 0.
     package var subjectNumber: UInt64
     package var status: OrderStatus
     package var seats: [SeatIndex]

@@ -94,11 +94,14 @@ extension EventShard {
 
     /// When the seat was exchanged, by the number of the order that gave it back.
     private func exchanges(of seat: SeatIndex, ofEvent index: Int) -> [UInt64: WallTime] {
-        guard !holdTerms.isEmpty else { return [:] }
         var exchanges: [UInt64: WallTime] = [:]
         for number in events[index].orders {
             let order = orders[Int(number) - 1].row
-            guard let time = order.confirmedAt, let terms = holdTerms[order.holdNumber],
+            if let move = order.terms?.moves.first(where: { $0.seats.contains(seat) }) {
+                exchanges[number] = move.movedAt
+            }
+            guard !holdTerms.isEmpty, let time = order.confirmedAt,
+                let terms = holdTerms[order.holdNumber],
                 terms.exchangedSeats.contains(seat)
             else { continue }
             exchanges[terms.exchangedOrder] = time

@@ -13,6 +13,7 @@ package struct BookPaid: Hashable, Sendable {
     /// In minor units. Must be the price of the hold.
     package var amount: Int64
     package var currency: String
+    package var annotations: Annotations?
     package init(
         hold: HoldID, key: String, payment: PaymentID, order: OrderID, method: String,
         reference: String, amount: Int64, currency: String
@@ -29,14 +30,14 @@ package struct BookPaid: Hashable, Sendable {
 }
 
 extension BookPaid: CommandRecord {
-    package var kind: CommandKind { .bookPaid }
+    package var kind: CommandKind { annotations == nil ? .bookPaid : .annotatedBooking }
     package static var blank: Self {
         BookPaid(
             hold: .blank, key: "", payment: .blank, order: .blank, method: "", reference: "",
             amount: 0, currency: "")
     }
     package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
+        of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("hold_id", &hold)
         try visitor.field("idempotency_key", &key)
@@ -46,6 +47,7 @@ extension BookPaid: CommandRecord {
         try visitor.field("reference", &reference)
         try visitor.field("amount", &amount)
         try visitor.field("currency", &currency)
+        if kind == .annotatedBooking { try visitor.present("", &annotations) }
     }
 }
 

@@ -37,6 +37,7 @@ extension EventShard {
     mutating func performPaidBooking(_ command: BookPaid, _ plan: PaymentPlan, at now: WallTime)
         -> Outcome
     {
+        annotate(holds[plan.slot].row, with: command.annotations)
         let order = openOrder(command.order, ofHold: plan.slot, at: now)
         _ = addPayment(
             PaymentRow(

@@ -3,7 +3,7 @@ import Inventory
 extension NodeCore {
     /// A person may only pay out a refund that no provider can return. They may report it twice.
     mutating func planPayout(of id: RefundID, _ reference: String) -> Plan {
-        guard isOurs(id), let refund = inventory.refund(id),
+        guard isOurs(id), let refund = inventory.refund(id), !refund.isPassedOn,
             refund.isByHand || payments.isRefused(id)
                 || refund.status == .confirmed && refund.reference == reference
         else { return .refuse(.notFound(.refund)) }

@@ -37,8 +37,20 @@ extension SystemCommand {
         switch self {
         case .importVenuePart: "import_venue"
         case .publishVenue: "create_venue"
+        case .amendVenue: "amend_venue"
         case .keepWebhook: "keep_webhook"
         case .expireDue: "expire"
+        }
+    }
+}
+
+extension MoveStep.Action {
+    fileprivate var word: String {
+        switch self {
+        case .pledge: "pledge_seats"
+        case .release: "release_pledge"
+        case .finish: "move_seats"
+        case .refund: "refund_moved_seats"
         }
     }
 }
@@ -49,7 +61,9 @@ extension ShardCommand {
         case .createEvent: "create_event"
         case .amendEvent: "amend_event"
         case .setBlocked(let command): command.target == .blocked ? "block" : "unblock"
-        case .giveOrder: "give_order"
+        case .giveOrder(let command): command.user == nil ? "amend_order" : "give_order"
+        case .moveStep(let step): step.action.word
+        case .erasePersonalData: "erase_personal_data"
         case .feature(let command): command.traits.name
         case .hold: "hold"
         case .amendHold: "amend"

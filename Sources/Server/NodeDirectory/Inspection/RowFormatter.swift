@@ -73,6 +73,8 @@ struct RowFormatter {
             .with("paid_by_others", row.terms?.credits.reduce(0) { $0 + $1.amount })
             .with("paid_for_others", row.terms?.lent)
             .with("past_moments", row.terms?.past.count)
+            .with("retained", row.terms?.retained == 0 ? nil : row.terms?.retained)
+            .with("moves", row.terms?.moves.isEmpty == false ? row.terms?.moves.count : nil)
     }
 
     func item(_ row: PaymentRow) -> Item {
@@ -101,7 +103,16 @@ struct RowFormatter {
     func item(_ row: HoldTermsRow) -> Item {
         Item("terms").with("hold_id", holds[row.holdNumber]?.text)
             .with("allotment", row.allotment)
-            .with("exchanged_order_id", orders[row.exchangedOrder]?.text)
+            .with(
+                "exchanged_order_id",
+                orders[row.exchangedOrder]?.text ?? row.moveSource?.order.id.text
+            )
+            .with("reference", row.annotations.reference)
+            .with("metadata", row.annotations.metadata?.count)
+            .with("holder", row.annotations.holder == nil ? nil : "named")
+            .with(
+                "fares",
+                row.fares.isEmpty ? nil : row.fares.map { "\($0.amount)" }.joined(separator: ", "))
     }
 
     func item(_ row: RefundRow) -> Item {

@@ -32,14 +32,18 @@ struct SeatClaims {
             $0.eventNumber == number && $0.requestedSeats.contains(seat)
         }
         let all = image.orders.filter { $0.eventNumber == number }
-        exchanges = all.compactMap { row in
-            guard let time = row.confirmedAt,
-                let terms = image.terms.holds.first(where: { $0.holdNumber == row.holdNumber }),
-                terms.exchangedSeats.contains(seat),
-                let former = all.first(where: { $0.number == terms.exchangedOrder })
-            else { return nil }
-            return (time, former)
-        }
+        exchanges =
+            all.compactMap { row in
+                guard let time = row.confirmedAt,
+                    let terms = image.terms.holds.first(where: { $0.holdNumber == row.holdNumber }),
+                    terms.exchangedSeats.contains(seat),
+                    let former = all.first(where: { $0.number == terms.exchangedOrder })
+                else { return nil }
+                return (time, former)
+            }
+            + all.compactMap { row in
+                row.terms?.moves.first { $0.seats.contains(seat) }?.movedAt.map { ($0, row) }
+            }
         let exchanged = exchanges.map(\.order.number)
         // Not by the hold: if the seat was dropped before the payment, the order lacks it.
         let orders = all.filter {

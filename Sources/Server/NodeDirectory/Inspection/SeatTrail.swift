@@ -109,7 +109,8 @@ struct SeatTrail {
         case .observeRefund(let refund): return refunds.contains(refund.refund)
         case .archiveEvent(let command), .purgeEvent(let command):
             return command.event == claims.event
-        case .feature, .expireDue: return false
+        case .moveStep(let step): return orders.contains(step.order)
+        case .feature, .expireDue, .erasePersonalData: return false
         }
     }
 
@@ -160,7 +161,7 @@ struct SeatTrail {
             }
             return end == time ? nil : "known already"
         case .createEvent, .amendEvent, .setBlocked, .giveOrder, .trackPayment, .cancelOrder,
-            .cancelSeats, .expireDue, .archiveEvent, .purgeEvent, .feature:
+            .cancelSeats, .expireDue, .archiveEvent, .purgeEvent, .feature, .moveStep, .erasePersonalData:
             return nil
         }
     }

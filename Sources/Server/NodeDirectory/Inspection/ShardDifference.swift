@@ -27,6 +27,7 @@ struct ShardDifference {
         compare(one.venues, other.venues, by: \.content.venue) { _, row in
             Item("venue").with("venue_id", row.content.venue.text).with("name", row.content.name)
                 .with("owner", row.content.owner).with("created_at", row.createdAt)
+                .with("time_zone", row.content.timeZone)
         }
         if one.level != other.level {
             func item(_ level: FeatureLevel?) -> Item {

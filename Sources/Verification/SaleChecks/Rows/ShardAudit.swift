@@ -259,7 +259,10 @@ package struct ShardAudit {
 
     /// Of its seats; nil where prices differ by section.
     private func price(of row: HoldRow) -> Int64? {
-        holdPrices[row.number]?.price(of: row.seats)
+        if let fares = terms.holds[row.number]?.fares, !fares.isEmpty {
+            return fares.price(of: row.seats)
+        }
+        return holdPrices[row.number]?.price(of: row.seats)
             ?? events[row.eventNumber]?.onlyPrice(ofHold: row.number).map {
                 Int64(row.seats.count) * $0.amount
             }
@@ -269,7 +272,10 @@ package struct ShardAudit {
     /// the audit doesn't know the venue's sections.
     private func priceOfExchanged(by row: HoldRow) -> Int64? {
         guard let terms = terms.holds[row.number], let order = orders[terms.exchangedOrder] else {
-            return 0
+            return terms.holds[row.number]?.moveSource?.worth ?? 0
+        }
+        if let fares = self.terms.holds[order.holdNumber]?.fares, !fares.isEmpty {
+            return fares.price(of: terms.exchangedSeats)
         }
         return holdPrices[order.holdNumber]?.price(of: terms.exchangedSeats)
             ?? events[row.eventNumber]?.onlyPrice(ofHold: order.holdNumber).map {
@@ -440,7 +446,7 @@ package struct ShardAudit {
         }
         // Seats that were exchanged are paid with money of the order that had them.
         kept += terms.credit(of: order) - terms.lent(by: paymentsOfOrder[number, default: []])
-        let due = isConfirmed ? order.amount : 0
+        let due = (isConfirmed ? order.amount : 0) + (order.terms?.retained ?? 0)
         expect(kept == due, .moneyBalances, "\(order) keeps \(kept) of \(due)")
     }
 

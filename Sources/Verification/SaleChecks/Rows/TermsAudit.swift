@@ -7,6 +7,8 @@ struct TermsAudit {
     /// By hold number.
     private(set) var holds: [UInt64: HoldTermsRow] = [:]
     private var credits: [UInt64: [OrderCredit]] = [:]
+    /// The money that has left each order for another event.
+    private var moved: [UInt64: [OrderCredit]] = [:]
     /// What payments have for orders that are not their own, by number.
     private var lent: [UInt64: Int64] = [:]
     /// Who has bought each order, and who has it.
@@ -23,8 +25,10 @@ struct TermsAudit {
             buyers[row.number] = row.user
             formerHolders[row.number] = holders.updateValue(row.holder, forKey: row.number)
             for credit in credits[row.number] ?? [] { lent[credit.paymentNumber]? -= credit.amount }
+            for fund in moved[row.number] ?? [] { lent[fund.paymentNumber]? -= fund.amount }
             credits[row.number] = row.terms?.credits
-            for credit in row.terms?.credits ?? [] {
+            moved[row.number] = row.terms?.moves.flatMap(\.funds)
+            for credit in credits[row.number, default: []] + moved[row.number, default: []] {
                 lent[credit.paymentNumber, default: 0] += credit.amount
             }
         }
@@ -75,7 +79,6 @@ struct TermsAudit {
             if !holds { violations.append(Violation(.termsOfSale, "\(hold): \(what)")) }
         }
         allotments.check(hold, holds[hold.number]?.allotment ?? 0, wishes?.allotment, expect)
-        expect(holds[hold.number]?.reference == wishes?.reference, "it has another reference")
         if words.keepsHolders, wishes?.exchange?.changesHands == false {
             let order = holds[hold.number]?.exchangedOrder ?? 0
             expect(

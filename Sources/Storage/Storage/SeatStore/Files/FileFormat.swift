@@ -41,11 +41,12 @@ package struct FileFormat: Sendable {
         },
         Step(
             events: ForgottenEventsTable.schema + AddedFieldsTable.schema,
-            system: AgreementTable.schema + FormerHistoryTable.schema
+            system: AgreementTable.schema + FormerHistoryTable.schema + VenueZoneTable.schema
         ) { changes in
             changes.level != nil || !changes.formerHistories.isEmpty
                 || changes.events.contains(where: \.isForgotten)
                 || AddedFieldsTable.isNeeded(for: changes)
+                || changes.venues.contains { $0.content.timeZone != nil }
         },
     ])
 

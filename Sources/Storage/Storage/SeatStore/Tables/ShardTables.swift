@@ -125,6 +125,7 @@ struct SystemShardTables {
     /// Nil in a file that has never needed it.
     private let agreement: AgreementTable?
     private let formerHistories: FormerHistoryTable?
+    private let zones: VenueZoneTable?
 
     /// - Parameter format: the file's.
     init(_ connection: Connection, format: Int) throws(StoreError) {
@@ -134,6 +135,7 @@ struct SystemShardTables {
         agreement = format > FileFormat.released + 4 ? try AgreementTable(connection) : nil
         formerHistories =
             format > FileFormat.released + 4 ? try FormerHistoryTable(connection) : nil
+        zones = format > FileFormat.released + 4 ? try VenueZoneTable(connection) : nil
     }
 
     /// Deletes come first within a delta: it may delete a row and bring it again.
@@ -142,7 +144,10 @@ struct SystemShardTables {
             for venue in delta.changes.forgottenVenueParts { try venues.forgetParts(of: venue) }
             for hash in delta.changes.forgottenWebhooks { try webhooks.forget(hash) }
             for part in delta.changes.venueParts { try venues.saveVenuePart(part) }
-            for row in delta.changes.venues { try venues.saveVenue(row) }
+            for row in delta.changes.venues {
+                try venues.saveVenue(row)
+                try zones?.saveZone(row)
+            }
             for row in delta.changes.webhooks { try webhooks.saveWebhook(row) }
             if let membership = delta.changes.members.last { try members.saveMembers(membership) }
             if let level = delta.changes.level { try agreement?.saveLevel(level) }
@@ -160,6 +165,7 @@ struct SystemShardTables {
         if format > FileFormat.released + 4 {
             image.level = try AgreementTable.load(connection)
             image.formerHistories = try FormerHistoryTable.load(connection)
+            try VenueZoneTable.load(into: &image.venues, connection)
         }
     }
 }

@@ -34,7 +34,7 @@ struct TermsTables {
     private let forgetOrder: Statement
 
     init(_ connection: Connection) throws(StoreError) {
-        setHold = try connection.prepare("INSERT INTO hold_terms VALUES (?, ?, ?, ?)")
+        setHold = try connection.prepare("INSERT OR REPLACE INTO hold_terms VALUES (?, ?, ?, ?)")
         setOrder = try connection.prepare(
             "INSERT OR REPLACE INTO order_terms VALUES (?, ?, ?, ?, ?, ?)")
         forgetHold = try connection.prepare("DELETE FROM hold_terms WHERE hold_no = ?")

@@ -1,0 +1,47 @@
+import Inventory
+
+/// How a request continues once a command that it waits for is applied.
+enum Continuation: Sendable {
+    /// The command has prepared the write, which is planned again.
+    case plan(WriteOperation)
+    /// The write is done, and the command was one of its consequences.
+    case conclude(Outcome)
+}
+
+/// A command changes only one shard, so a request that concerns several shards takes several
+/// commands. Each step follows from applied state, so a retry or the next leader can go on.
+extension NodeCore {
+    mutating func enqueue(
+        _ command: Command, for request: RequestID, then next: Continuation,
+        _ effects: inout Effects
+    ) {
+        continuations[request] = next
+        enqueue(command, .step(request), &effects)
+    }
+
+    mutating func continueSteps(of request: RequestID, _ effects: inout Effects) {
+        switch continuations.removeValue(forKey: request) {
+        case .plan(let operation)?: reads.append(.plan(request, operation))
+        case .conclude(let outcome)?: conclude(request, outcome, &effects)
+        case nil: break
+        }
+    }
+
+    /// Called when a step can't be applied here. A write that is done keeps its answer.
+    mutating func giveUpSteps(of request: RequestID, _ reply: Answer, _ effects: inout Effects) {
+        switch continuations.removeValue(forKey: request) {
+        case .plan?: answer(request, reply, &effects)
+        case .conclude(let outcome)?: answer(request, .outcome(outcome), &effects)
+        case nil: break
+        }
+    }
+
+    /// Answers a write, as soon as its consequences in other shards are visible, too.
+    @inline(__always)
+    mutating func conclude(_ request: RequestID, _ outcome: Outcome, _ effects: inout Effects) {
+        if case .order(let order, _) = outcome, let step = moveStep(after: order) {
+            return enqueue(step, for: request, then: .conclude(outcome), &effects)
+        }
+        answer(request, .outcome(outcome), &effects)
+    }
+}

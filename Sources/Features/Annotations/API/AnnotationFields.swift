@@ -1,0 +1,150 @@
+import HTTPProtocol
+import Inventory
+import Primitives
+
+/// `reference`, `metadata` and `holder` in a request's body.
+struct AnnotationFields {
+    private var reference: String??
+    private var metadata: [MetadataEntry]??
+    private var holder: HolderBody??
+
+    mutating func visit(_ fields: inout some FieldVisitor) {
+        fields.settable(
+            "reference", &reference, .id.saying("Your own id for the hold and its order."))
+        fields.settable("metadata", &metadata, MetadataKind())
+        fields.settable("holder", &holder, .object(HolderBody(), .holder))
+    }
+
+    static var synonyms: Synonyms { [("holder", ["holder_name", "holder_email"])] }
+
+    var areGiven: Bool { reference != nil || metadata != nil || holder != nil }
+
+    /// For a `PATCH`, in which `null` removes a field.
+    var change: Annotations? {
+        guard areGiven else { return nil }
+        return Annotations(
+            reference: reference.map { $0 ?? "" }, metadata: metadata.map { $0 ?? [] },
+            holder: holder.map { $0?.holder ?? TicketHolder() })
+    }
+
+    /// For other requests, in which `null` is the same as no value.
+    var additions: Annotations? {
+        guard areGiven else { return nil }
+        let annotations = Annotations().changed(by: change)
+        return annotations.isEmpty ? nil : annotations
+    }
+}
+
+extension [StaticString] {
+    /// A shop's own field, such as `preference` or `folder`, is not a misspelt annotation.
+    var withoutAnnotations: [StaticString] {
+        filter { !["reference", "holder"].contains("\($0)") }
+    }
+}
+
+private struct MetadataKind: FieldKind {
+    var remark: StaticString? = "Up to 20 texts of your own, 2 KiB in all. Only sellers see them."
+    var schema: Schema { .map(to: .word).with("maxProperties", .integer(Int64(Self.countMax))) }
+
+    private static let countMax = 20
+    private static let bytesMax = 2_048
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> [MetadataEntry] {
+        var values: [String: String] = [:]
+        try body.json.beginObject()
+        while let key = try body.json.nextKey() {
+            let key = key.text
+            try body.json.refuseDuplicate(values[key])
+            values[key] = try body.json.string()
+            guard !key.isPrintable(bytesMax: FieldRule.idBytesMax) else { continue }
+            body.note(
+                .invalid(
+                    "metadata",
+                    "must have keys of 1 to \(FieldRule.idBytesMax) bytes of printable UTF-8"))
+        }
+        let bytes = values.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }
+        if values.count > Self.countMax {
+            body.note(
+                .unprocessable(
+                    "metadata", "has \(values.count) keys; the limit is \(Self.countMax)"))
+        } else if bytes > Self.bytesMax {
+            body.note(
+                .unprocessable(
+                    "metadata",
+                    "has \(bytes) bytes in keys and values; the limit is \(Self.bytesMax)"))
+        }
+        return values.map { MetadataEntry(key: $0, value: $1) }
+            .sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
+    }
+}
+
+/// `"holder": {"name", "email"}`
+private struct HolderBody: RequestBody {
+    private var name: String?
+    private var email: String?
+
+    /// RFC 5321 §4.5.3.1.3, less the angle brackets.
+    private static let emailBytesMax = 254
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        fields.nullable("name", &name, .name)
+        fields.nullable("email", &email, .text(.text(bytesMin: 3, bytesMax: Self.emailBytesMax)))
+    }
+
+    var synonyms: Synonyms {
+        [
+            ("name", ["full_name", "first_name", "last_name", "given_name", "family_name"]),
+            ("email", ["mail", "e_mail", "email_address"]),
+        ]
+    }
+
+    var holder: TicketHolder { TicketHolder(name: name?.visible, email: email?.normalized) }
+
+    /// Payment providers reject a payment whose receipt would go to a malformed address.
+    func check() throws(Problem) {
+        guard let email = email?.normalized else { return }
+        let parts = email.utf8.split(separator: UInt8(ascii: "@"), omittingEmptySubsequences: false)
+        let labels = parts.last?.split(
+            separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+        guard email.isPrintable(bytesMax: Self.emailBytesMax), parts.count == 2, !parts[0].isEmpty,
+            let labels, labels.count > 1, !labels.contains(where: \.isEmpty),
+            !email.utf8.contains(where: " <>,;".utf8.contains)
+        else {
+            throw .invalid("holder.email", "must be an email address, such as name@example.com")
+        }
+    }
+}
+
+extension NamedSchema {
+    static let holder = NamedSchema("Holder") { _ in HolderBody().schema }
+
+    /// The fields that holds and orders have.
+    static let annotationFields: [Schema.Field] = [
+        .maybe("reference", .word), .maybe("metadata", .map(to: .word)),
+        .maybe("holder", .named(.holder)),
+    ]
+}
+
+extension Annotations {
+    func writeAnnotations(to document: inout JSONObjectWriter, isForSeller: Bool) {
+        if let reference { document.field("reference", reference) }
+        if isForSeller, metadata != nil { document.object("metadata", writeMetadata) }
+        guard let holder else { return }
+        document.object("holder") { object in
+            if let name = holder.name { object.field("name", name) }
+            if let email = holder.email { object.field("email", email) }
+        }
+    }
+
+    /// As JSON, for a table's cell.
+    var metadataText: String {
+        guard metadata != nil else { return "" }
+        var bytes: [UInt8] = []
+        bytes.appendJSONObject(writeMetadata)
+        return String(decoding: bytes, as: UTF8.self)
+    }
+
+    private func writeMetadata(to object: inout JSONObjectWriter) {
+        for entry in metadata ?? [] { object.field(key: entry.key, entry.value) }
+    }
+}

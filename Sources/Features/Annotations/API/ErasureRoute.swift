@@ -1,0 +1,18 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+
+extension RouteGroup {
+    static let personalData = RouteGroup(
+        routes: [
+            Route(
+                .erasePersonalData, .delete, "/users/{id}/personal-data", [.text()],
+                for: .organizer, "Erase a user's names, email addresses and metadata", [.anyName],
+                answers: [.empty]
+            ) { request, _ throws(Problem) in
+                let user = request.exchange.parameter
+                try FieldRule.requireID(user, "user_id")
+                return .write(.erasePersonalData(ErasePersonalData(user: user)))
+            }
+        ], documents: [])
+}

@@ -1,0 +1,45 @@
+import Primitives
+
+/// Attaching a shop's facts to holds and orders.
+extension EventShard {
+    func annotations(ofHold number: UInt64) -> Annotations {
+        holdTerms.isEmpty ? Annotations() : holdTerms[number]?.annotations ?? Annotations()
+    }
+
+    /// Whether the change would make a difference. Digests are compared, because the result of `==`
+    /// for texts depends on the version of the standard library.
+    func alters(_ change: Annotations?, hold number: UInt64) -> Bool {
+        guard let change else { return false }
+        let present = annotations(ofHold: number)
+        return present.changed(by: change).fieldsDigest != present.fieldsDigest
+    }
+
+    mutating func annotate(_ hold: HoldRow, with change: Annotations?) {
+        annotate(hold: hold.number, of: hold.user, eventNumber: hold.eventNumber, with: change)
+    }
+
+    /// - Parameter user: who has the hold or its order now.
+    mutating func annotate(
+        hold number: UInt64, of user: String, eventNumber: UInt32, with change: Annotations?
+    ) {
+        guard let change else { return }
+        let user = KeyDigest.of(.holder, user)
+        updateTerms(ofHold: number) { row in
+            row.annotations = row.annotations.changed(by: change)
+            let keepsMetadata = change.metadata == nil && row.annotations.metadata != nil
+            let others = keepsMetadata ? row.subjects?.users.filter { $0 != user } ?? [] : []
+            row.subjects =
+                row.annotations.arePersonal
+                ? DataSubjects(eventNumber: eventNumber, users: others + [user]) : nil
+        }
+    }
+
+    /// Whether a request that repeats a hold's key has the annotations that the hold was created
+    /// with. If it was created without any, the members may have been too old to store them.
+    func isAnnotated(_ hold: HoldRow, as command: HoldSeats) -> Bool {
+        guard !holdTerms.isEmpty, let first = holdTerms[hold.number]?.firstAnnotations else {
+            return true
+        }
+        return first == command.wishes?.annotations?.fieldsDigest
+    }
+}

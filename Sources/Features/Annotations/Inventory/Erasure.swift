@@ -1,0 +1,65 @@
+import Primitives
+
+/// Removes a user's names, email addresses and metadata from some of a shard's holds and orders.
+package struct ErasePersonalData: Hashable, Sendable {
+    /// The user's digest, so that the log doesn't record who asked to be forgotten.
+    package var user: UInt128
+    package init(user: String) { self.user = KeyDigest.of(.holder, user) }
+
+    /// The most holds in one step. A box office may use one id for all of its buyers.
+    static let holdsMax = 500
+}
+
+extension ErasePersonalData: CommandRecord {
+    package var kind: CommandKind { .erasePersonalData }
+    package static var blank: Self { ErasePersonalData(user: "") }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) { try visitor.field("", &user) }
+}
+
+extension EventShard {
+    /// The plan has the numbers of the holds to erase.
+    func decideErasure(_ command: ErasePersonalData) -> Decision<[UInt64]> {
+        let numbers = personalHolds[command.user]?.numbers.prefix(ErasePersonalData.holdsMax) ?? []
+        return numbers.isEmpty ? .answer(.done) : .perform(Array(numbers))
+    }
+
+    /// If the user has handed an order over, its name and address are somebody else's, and stay.
+    mutating func performErasure(_ command: ErasePersonalData, _ numbers: [UInt64]) -> Outcome {
+        for number in numbers {
+            updateTerms(ofHold: number) { row in
+                row.annotations.metadata = nil
+                // A digest would confirm a guess.
+                row.firstAnnotations = nil
+                if row.subjects?.users.last == command.user { row.annotations.holder = nil }
+                let last = row.subjects?.users.suffix(1) ?? []
+                row.subjects?.users = Array(last)
+                if !row.annotations.arePersonal { row.subjects = nil }
+            }
+        }
+        return .done
+    }
+
+    /// Keeps `personalHolds` up to date.
+    mutating func indexSubjects(
+        ofHold number: UInt64, from old: DataSubjects?, to new: DataSubjects?
+    ) {
+        guard old != new else { return }
+        for user in old?.users ?? [] {
+            _ = personalHolds[user]?.remove(number)
+            if personalHolds[user]?.numbers.isEmpty == true { personalHolds[user] = nil }
+        }
+        for user in new?.users ?? [] {
+            _ = personalHolds[user, default: SortedNumbers()].insert(number)
+        }
+    }
+}
+
+extension Inventory {
+    /// The next step of an erasure. Nil if nothing is left.
+    package func nextStep(of erasure: ErasePersonalData) -> Command? {
+        eventShards.indices.first { eventShards[$0].decideErasure(erasure).answer == nil }
+            .map { .shard(eventShards[$0].id, .erasePersonalData(erasure)) }
+    }
+}

@@ -1,0 +1,183 @@
+package import Primitives
+
+// A move is an exchange for seats of another event. The two events may be in different shards, so
+// it takes several commands. The feature's README.md describes the steps.
+
+/// The id of something that may be in another shard. The log stores other ids without their shard.
+package struct RemoteID<Kind: ResourceKind>: Hashable, Sendable, FieldValue {
+    package var id: ResourceID<Kind>
+    package init(_ id: ResourceID<Kind>) { self.id = id }
+
+    package static var blank: Self { RemoteID(ResourceID(shard: ShardID(0), bits: 0)) }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _ name: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        var text = id.text
+        try visitor.text(name, &text)
+        let found = ResourceID<Kind>(text)
+        try visitor.require(found?.text == text)
+        id = found ?? id
+    }
+}
+
+/// The seats of another event that a hold replaces, as the leader found them.
+package struct MoveSource: Hashable, Sendable {
+    package var order: RemoteID<OrderKind>
+    package var seats: [SeatIndex]
+    /// The seats' names, because the hold's own event may have another layout.
+    package var names: [String]
+    /// The price that was paid for the seats, in minor units.
+    package var worth: Int64
+    /// The digest of the user who has them.
+    package var holder: UInt128
+}
+
+extension MoveSource: FieldValue {
+    package static var blank: Self {
+        MoveSource(order: .blank, seats: [], names: [], worth: 0, holder: 0)
+    }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("exchanged_order_id", &order)
+        var numbers = seats.map(\.rawValue)
+        try visitor.field("exchanged_seat_nos", &numbers)
+        seats = numbers.map { SeatIndex($0) }
+        try visitor.field("exchanged_seat_ids", &names)
+        try visitor.field("worth", &worth)
+        try visitor.field("former_holder", &holder)
+    }
+}
+
+/// Seats of an order that are pledged to a hold of another event, or have moved there.
+package struct Move: Hashable, Sendable {
+    package var hold: RemoteID<HoldKind>
+    package var seats: [SeatIndex]
+    /// Whether the hold belongs to another user.
+    package var changesHands: Bool
+    /// The hold's order. Nil while the seats are only pledged.
+    package var successor: RemoteID<OrderKind>?
+    package var movedAt: WallTime?
+    /// The money that pays for the new seats, and the payments here that still hold it.
+    package var funds: [OrderCredit] = []
+    /// Refunds in the other shard that have been passed on to these payments, by number.
+    var refundsPassed: [UInt64] = []
+
+    var isPledge: Bool { successor == nil }
+}
+
+extension Move: FieldValue {
+    package static var blank: Self { Move(hold: .blank, seats: [], changesHands: false) }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("hold_id", &hold)
+        try visitor.seats("seats", &seats)
+        try visitor.field("changes_hands", &changesHands)
+        try visitor.field("moved_to", &successor)
+        try visitor.field("moved_at", &movedAt)
+        try visitor.field("funds", &funds)
+        try visitor.field("refunds_passed", &refundsPassed)
+    }
+}
+
+extension OrderCredit: FieldValue {
+    package static var blank: Self { OrderCredit(paymentNumber: 0, amount: 0) }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("payment_no", &paymentNumber)
+        try visitor.field("amount", &amount)
+    }
+}
+
+/// One step of a move, in the shard of the order that gives seats back. Leaders derive each step
+/// from applied state, and may propose it any number of times.
+package struct MoveStep: Hashable, Sendable {
+    package enum Action: Hashable, Sendable {
+        /// Keeps the seats for the hold, so that it can be paid for. `holder` is the digest of the
+        /// user who must still have them.
+        case pledge(seats: [SeatIndex], holder: UInt128, changesHands: Bool)
+        /// The hold has ended unpaid.
+        case release
+        /// The hold was booked. `credit` pays for its seats, and the rest is refunded.
+        case finish(successor: OrderID, credit: Int64)
+        /// New seats were cancelled, so a part of the credit is refunded. `number` is that of the
+        /// refund in the other shard.
+        case refund(number: UInt64, amount: Int64)
+    }
+    package var order: OrderID
+    package var hold: HoldID
+    package var action: Action
+    package init(order: OrderID, hold: HoldID, _ action: Action) {
+        self.order = order
+        self.hold = hold
+        self.action = action
+    }
+}
+
+extension MoveStep: CommandRecord {
+    package var kind: CommandKind {
+        switch action {
+        case .pledge: .pledgeSeats
+        case .release: .releasePledge
+        case .finish: .finishMove
+        case .refund: .refundMove
+        }
+    }
+    package static var blank: Self { MoveStep(order: .blank, hold: .blank, .release) }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of kind: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("order_id", &order)
+        var remote = RemoteID(hold)
+        try visitor.field("new_hold_id", &remote)
+        hold = remote.id
+        if kind == .pledgeSeats {
+            var (seats, holder, changesHands): ([SeatIndex], UInt128, Bool) = ([], 0, false)
+            if case .pledge(let list, let user, let flag) = action {
+                (seats, holder, changesHands) = (list, user, flag)
+            }
+            try visitor.seats("seat_ids", &seats)
+            try visitor.field("", &holder)
+            try visitor.field("", &changesHands)
+            action = .pledge(seats: seats, holder: holder, changesHands: changesHands)
+        } else if kind == .finishMove {
+            var (successor, credit): (RemoteID<OrderKind>, Int64) = (.blank, 0)
+            if case .finish(let id, let amount) = action { (successor.id, credit) = (id, amount) }
+            try visitor.field("moved_to", &successor)
+            try visitor.field("amount", &credit)
+            action = .finish(successor: successor.id, credit: credit)
+        } else if kind == .refundMove {
+            var (number, amount): (UInt64, Int64) = (0, 0)
+            if case .refund(let refund, let part) = action { (number, amount) = (refund, part) }
+            try visitor.field("", &number)
+            try visitor.field("amount", &amount)
+            action = .refund(number: number, amount: amount)
+        }
+    }
+}
+
+extension OrderRow {
+    var moves: [Move] { terms?.moves ?? [] }
+
+    var hasPledge: Bool { terms?.moves.contains(where: \.isPledge) ?? false }
+
+    /// Whether a hold of another event that is being paid for will replace one of these seats.
+    func hasPledged(anyOf seats: [SeatIndex]) -> Bool {
+        moves.contains { $0.isPledge && $0.seats.contains(where: seats.contains) }
+    }
+}
+
+extension RefundView {
+    /// Whether a payment of another event makes this refund.
+    package var isPassedOn: Bool { provider == PaymentRow.moved && failedAt == nil }
+}
+
+extension PaymentRow {
+    /// The `provider` of a payment that stands for money which a payment of another event holds.
+    /// Clients don't see it. No configured provider can have this name.
+    package static let moved = "(moved)"
+
+    package var isMoved: Bool { provider == Self.moved }
+}

@@ -1,0 +1,141 @@
+import Primitives
+
+/// The side of a move that gives seats back.
+extension EventShard {
+    /// The plan has the order's index, and the position among its moves. A new move comes last.
+    func decideMoveStep(_ step: MoveStep) -> Decision<(order: Int, move: Int)> {
+        guard let index = orderIndex(step.order) else { return .refuse(.notFound(.order)) }
+        let row = orders[index].row
+        let place = row.moves.firstIndex { $0.hold.id == step.hold }
+        switch (step.action, place) {
+        case (.pledge(let seats, let holder, _), nil):
+            guard canMove(seats, ofOrder: index), holder == KeyDigest.of(.holder, row.holder) else {
+                return .refuse(.holdReleased)
+            }
+            if row.hasPledged(anyOf: seats) { return .refuse(.wishRefused(.seatsPledged)) }
+            return .perform((index, row.moves.count))
+        case (.release, let place?), (.finish, let place?):
+            return row.moves[place].isPledge ? .perform((index, place)) : .answer(.done)
+        case (.refund(let number, let amount), let place?):
+            let move = row.moves[place]
+            if move.refundsPassed.contains(number) { return .answer(.done) }
+            let isCovered = 0 < amount && amount <= move.funds.total
+            return isCovered ? .perform((index, place)) : .refuse(.notFound(.payment))
+        case (.refund, nil): return .refuse(.notFound(.payment))
+        case (.pledge, _?), (.release, nil), (.finish, nil): return .answer(.done)
+        }
+    }
+
+    /// A cancelled event refunds its orders, and an archived one has taken place.
+    func canMove(_ seats: [SeatIndex], ofOrder index: Int) -> Bool {
+        let row = orders[index].row
+        return row.status == .confirmed && !isArchived(order: index)
+            && !events[Int(row.eventNumber) - 1].isCancelled && row.has(seats)
+    }
+
+    mutating func performMoveStep(
+        _ step: MoveStep, _ plan: (order: Int, move: Int), at now: WallTime
+    ) -> Outcome {
+        switch step.action {
+        case .pledge(let seats, _, let changesHands):
+            let move = Move(hold: RemoteID(step.hold), seats: seats, changesHands: changesHands)
+            updateMoves(ofOrder: plan.order) { $0.append(move) }
+            endVainExchanges(ofOrder: plan.order, at: now)
+        case .release:
+            updateMoves(ofOrder: plan.order) { $0.remove(at: plan.move) }
+        case .finish(let successor, let credit):
+            finish(plan.move, ofOrder: plan.order, as: successor, credit: credit, at: now)
+        case .refund(let number, let amount):
+            passRefund(number, amount, to: plan.move, ofOrder: plan.order, at: now)
+        }
+        advanceRevisions()
+        return .done
+    }
+
+    private mutating func finish(
+        _ place: Int, ofOrder index: Int, as successor: OrderID, credit: Int64, at now: WallTime
+    ) {
+        let row = orders[index].row
+        let seats = row.moves[place].seats
+        let share = price(of: seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+        let funds = takeFunds(
+            ofOrder: index, for: ReturnedSeats(seats: seats, worth: share),
+            keeping: max(0, credit), at: now)
+        // Finished moves come first, so their positions never change.
+        let finished = row.moves.count { !$0.isPledge }
+        updateMoves(ofOrder: index) { moves in
+            var move = moves.remove(at: place)
+            (move.successor, move.movedAt, move.funds) = (RemoteID(successor), now, funds)
+            moves.insert(move, at: finished)
+        }
+        takeSeats(seats, worth: share, fromOrder: index, for: .moved(finished), at: now)
+        endVainExchanges(ofOrder: index, at: now)
+    }
+
+    private mutating func passRefund(
+        _ number: UInt64, _ amount: Int64, to place: Int, ofOrder index: Int, at now: WallTime
+    ) {
+        var move = orders[index].row.moves[place]
+        let returned = ReturnedSeats(seats: move.seats, worth: 0)
+        let funds = move.funds.take(amount)
+        move.refundsPassed.append(number)
+        updateMoves(ofOrder: index) { $0[place] = move }
+        // The order that lost seats counts this refund already.
+        updateOrder(index) { $0.changeTerms { $0.refundedElsewhere -= amount } }
+        for fund in funds { giveBack(fund, ofOrder: index, for: returned, at: now) }
+    }
+
+    private mutating func updateMoves(ofOrder index: Int, _ change: (inout [Move]) -> Void) {
+        updateOrder(index) { $0.changeTerms { change(&$0.moves) } }
+        notePledges(ofOrder: index)
+        // Winding up skips orders with pledged seats.
+        let event = Int(orders[index].row.eventNumber) - 1
+        if events[event].isCancelled { noteCancellation(ofEvent: event) }
+    }
+
+    /// An event isn't archived or purged while seats of its orders are pledged.
+    mutating func notePledges(ofOrder index: Int) {
+        let row = orders[index].row
+        events[Int(row.eventNumber) - 1].awaitedCount +=
+            row.hasPledge ? pledgedOrders.insert(row.number) : pledgedOrders.remove(row.number)
+    }
+}
+
+/// The side of a move that books new seats.
+extension EventShard {
+    func moveSource(ofHold number: UInt64) -> MoveSource? {
+        holdTerms.isEmpty ? nil : holdTerms[number]?.moveSource
+    }
+
+    /// Called when the order's hold is paid for. The money of the old seats becomes a payment of
+    /// the order, so refunds and later exchanges treat it like any other.
+    mutating func receiveMove(for order: Int, at now: WallTime) {
+        let row = orders[order].row
+        guard let source = moveSource(ofHold: row.holdNumber) else { return }
+        let slot = holdSlot(ofOrder: order)
+        let price = price(
+            of: holds[slot].row.seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+        updateHold(slot) { $0.amount = price }
+        let credit = min(price, source.worth)
+        guard credit > 0 else { return }
+        // A client's key can't have a control character.
+        let payment = PaymentRow(
+            number: UInt64(payments.count + 1),
+            id: PaymentID(shard: id, bits: KeyDigest.of(.move, row.id.text)),
+            orderNumber: row.number, key: "\t\(row.number)", token: "",
+            provider: PaymentRow.moved, status: .succeeded, amount: credit, createdAt: now,
+            deadline: now, settledAt: now, reference: "")
+        _ = addPayment(payment, keyHash: purchaseKey(row, payment))
+        updateOrder(order) {
+            $0.changeTerms {
+                $0.credits = [OrderCredit(paymentNumber: payment.number, amount: credit)]
+            }
+        }
+    }
+
+    /// Whether the refund is for money that a payment of another event holds, and hasn't been
+    /// passed on yet. If that has failed, it is due from a person like any other failed refund.
+    func isToPassOn(_ refund: RefundRow) -> Bool {
+        payments[Int(refund.paymentNumber) - 1].row.isMoved && refund.failedAt == nil
+    }
+}

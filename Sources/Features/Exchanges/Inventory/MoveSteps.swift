@@ -1,0 +1,164 @@
+import Primitives
+
+/// Finds the next step of a move by comparing its two shards. Each step rests on a fact that can't
+/// change any more, such as that a hold has ended, so it doesn't matter when the step is applied.
+/// All shards must be at the same entry.
+extension Inventory {
+    /// The seats that a new hold of `event` would replace, and the annotations that it inherits.
+    /// - Parameter hold: the user and the idempotency key. A repeated request is only checked for
+    ///   its form, because the seats may have moved by now.
+    package func moveSource(
+        _ exchange: SeatExchange, to event: EventID, for hold: (user: String, key: String)
+    ) throws(Refusal) -> (source: MoveSource, inherited: Annotations) {
+        guard let place = place(exchange.order.shard),
+            let index = eventShards[place].orderIndex(exchange.order),
+            let target = self.event(event)
+        else { throw .wishRefused(.orderNotExchangeable) }
+        let row = eventShards[place].orders[index].row
+        let former = eventShards[place].view(ofOrder: index).event.content
+        let isSameUser = row.holder.hasSameUTF8(as: hold.user)
+        if !hasHold(of: hold.user, key: hold.key, at: event) {
+            guard eventShards[place].canMove(row.seats, ofOrder: index) else {
+                throw .wishRefused(.orderNotExchangeable)
+            }
+            guard former.event.currency == target.content.event.currency else {
+                throw .wishRefused(.otherCurrency)
+            }
+            guard row.has(exchange.seats) else { throw .wishRefused(.seatsNotInOrder) }
+            guard isSameUser || exchange.changesHands else { throw .wishRefused(.seatsOfAnother) }
+        }
+        let source = MoveSource(
+            order: RemoteID(row.id), seats: exchange.seats,
+            names: exchange.seats.map { former.layout.seatName($0) },
+            worth: eventShards[place].price(
+                of: exchange.seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1),
+            holder: KeyDigest.of(.holder, row.holder))
+        return (source, eventShards[place].annotations(inheritedFrom: row, by: hold.user))
+    }
+
+    private func hasHold(of user: String, key: String, at id: EventID) -> Bool {
+        guard let place = place(id.shard), let event = eventShards[place].eventIndex(id) else {
+            return false
+        }
+        let hash = KeyHash.of(.hold, eventNumber: UInt32(event + 1), user, key)
+        return eventShards[place].holds.place(ofKey: hash) != nil
+    }
+
+    /// The step that must come before the hold is paid for. Nil if the hold isn't a move, or
+    /// is no longer held.
+    package func pledge(for id: HoldID) -> MoveStep? {
+        guard let place = place(id.shard), !eventShards[place].holdTerms.isEmpty,
+            let slot = eventShards[place].holdPlace(id)
+        else { return nil }
+        let hold = eventShards[place].holds.row(at: slot)
+        guard hold.status == .held, let source = eventShards[place].moveSource(ofHold: hold.number)
+        else { return nil }
+        return MoveStep(
+            order: source.order.id, hold: id,
+            .pledge(
+                seats: source.seats, holder: source.holder,
+                changesHands: source.holder != KeyDigest.of(.holder, hold.user)))
+    }
+
+    /// The step that ends one of the order's pledges. Nil while their holds can still be paid for.
+    package func settlement(ofPledgeOf id: OrderID) -> Command? {
+        guard let place = place(id.shard), !eventShards[place].pledgedOrders.numbers.isEmpty,
+            let index = eventShards[place].orderIndex(id)
+        else { return nil }
+        for move in eventShards[place].orders[index].row.moves where move.isPledge {
+            let hold = move.hold.id
+            let action = self.place(hold.shard).map { eventShards[$0].end(ofMoveTo: hold) }
+            if let action = action ?? .release {
+                return MoveStep(order: id, hold: hold, action).command
+            }
+        }
+        return nil
+    }
+
+    /// The next step for a refund whose money a payment of another event holds.
+    private func step(forRefund number: UInt64, in place: Int) -> Command? {
+        let refund = eventShards[place].refunds[Int(number) - 1].row
+        let payer = eventShards[place].orderIndex(ofPayment: Int(refund.paymentNumber) - 1)
+        let order = eventShards[place].orders[payer].row
+        guard let source = eventShards[place].moveSource(ofHold: order.holdNumber)?.order.id,
+            let other = self.place(source.shard)
+        else { return nil }
+        if let settlement = settlement(ofPledgeOf: source) { return settlement }
+        let step = MoveStep(
+            order: source, hold: order.hold, .refund(number: number, amount: refund.amount))
+        guard let outcome = eventShards[other].decideMoveStep(step).answer else {
+            return step.command
+        }
+        // If the other event was forgotten, a person has to return the money.
+        var word = ObserveRefund(refund: refund.id, reference: "")
+        if case .refused = outcome { word.word = .failed }
+        return .shard(refund.id.shard, .observeRefund(word))
+    }
+
+    /// The next step that a client should see the result of, after it has booked or cancelled the
+    /// order.
+    package func moveStep(after order: OrderView) -> Command? {
+        if let source = order.terms?.move, let step = settlement(ofPledgeOf: source.order) {
+            return step
+        }
+        guard let place = place(order.id.shard),
+            let number = eventShards[place].refundsToPassOn.numbers.last,
+            order.status == .cancelled || order.terms?.exchange != nil || order.refunded > 0,
+            eventShards[place].refundsToPassOn.numbers.count <= Self.refundsAwaitedMax
+        else { return nil }
+        return step(forRefund: number, in: place)
+    }
+
+    /// A cancelled event may have thousands of refunds to pass on. No client waits for those.
+    private static let refundsAwaitedMax = 16
+
+    /// Steps for the next pledges and refunds, looking at `count` of each at most.
+    package func moveSteps(_ search: inout MoveSearch, lookingAt count: Int) -> [Command] {
+        var steps: [Command] = []
+        for _ in 0..<count {
+            let next = search.pledges.next(of: shardCount) {
+                eventShards[$0].pledgedOrders.next(after: $1)
+            }
+            guard let (place, number) = next else { break }
+            let order = eventShards[place].orders[Int(number) - 1].row.id
+            if let step = settlement(ofPledgeOf: order) { steps.append(step) }
+        }
+        for _ in 0..<count {
+            let next = search.refunds.next(of: shardCount) {
+                eventShards[$0].refundsToPassOn.next(after: $1)
+            }
+            guard let (place, number) = next else { break }
+            if let step = step(forRefund: number, in: place) { steps.append(step) }
+        }
+        if search.pledges.isOver { search.pledges = ShardWalk() }
+        if search.refunds.isOver { search.refunds = ShardWalk() }
+        return steps
+    }
+}
+
+/// Where the search for steps of moves continues.
+package struct MoveSearch: Sendable {
+    fileprivate var pledges = ShardWalk()
+    fileprivate var refunds = ShardWalk()
+    package init() {}
+}
+
+extension MoveStep {
+    package var command: Command { .shard(order.shard, .moveStep(self)) }
+}
+
+extension EventShard {
+    /// How the move to this hold has ended. Nil if the hold can still be paid for.
+    fileprivate func end(ofMoveTo id: HoldID) -> MoveStep.Action? {
+        let hold = holds.place(ofID: id).map { holds.row(at: $0) }
+        let order =
+            hold?.orderNumber.map { Int($0) - 1 }
+            ?? archivedHolds.place(of: id.bits) { orders[$0].row.hold.bits }
+        guard let order, orders[order].row.confirmedAt != nil else {
+            return hold?.status.isLive == true ? nil : .release
+        }
+        let credit = orders[order].payments.lazy.map { payments[Int($0) - 1].row }
+            .first(where: \.isMoved)
+        return .finish(successor: orders[order].row.id, credit: credit?.amount ?? 0)
+    }
+}

@@ -1,0 +1,74 @@
+import Primitives
+
+/// The order that has replaced seats of another one.
+package struct Successor: Hashable, Sendable {
+    package var order: OrderID
+    /// Whether the two orders belong to different users.
+    package var changesHands: Bool
+}
+
+/// How a change in the feed names the exchange that caused it.
+enum ExchangeMark {
+    /// The number of the new order, in the same event.
+    case exchanged(UInt64)
+    /// The position among the order's moves.
+    case moved(Int)
+
+    private static let movedBit: UInt64 = 1 << 48
+
+    /// Nil for a change that has another cause.
+    init?(subject: UInt64) {
+        guard subject > 0 else { return nil }
+        self = subject < Self.movedBit ? .exchanged(subject) : .moved(Int(subject - Self.movedBit))
+    }
+
+    var subject: UInt64 {
+        switch self {
+        case .exchanged(let number): number
+        case .moved(let place): Self.movedBit + UInt64(place)
+        }
+    }
+}
+
+extension EventShard {
+    /// Called when the order is confirmed or loaded. Orders are loaded in the order of their
+    /// creation, which may not be that of their confirmation.
+    mutating func noteSuccessor(_ index: Int) {
+        let row = orders[index].row
+        guard let time = row.confirmedAt, let former = formerOrder(ofHold: row.holdNumber),
+            orders.contains(former)
+        else { return }
+        let known = Int(orders[former].successor) - 1
+        if orders.contains(known),
+            (orders[known].row.confirmedAt ?? .zero, known) > (time, index)
+        {
+            return
+        }
+        orders[former].successor = row.number
+    }
+
+    /// The order with the latest exchange. Nil if none of the order's seats were exchanged.
+    func successor(ofOrder index: Int) -> Successor? {
+        let local = Int(orders[index].successor) - 1
+        let time = orders.contains(local) ? orders[local].row.confirmedAt : nil
+        let moves = orders[index].row.moves
+        guard let place = moves.lastIndex(where: { !$0.isPledge }),
+            time.map({ $0 <= moves[place].movedAt ?? .zero }) ?? true
+        else { return successor(.exchanged(orders[index].successor), ofOrder: index) }
+        return successor(.moved(place), ofOrder: index)
+    }
+
+    func successor(_ mark: ExchangeMark, ofOrder index: Int) -> Successor? {
+        switch mark {
+        case .exchanged(let number):
+            guard orders.contains(Int(number) - 1) else { return nil }
+            let row = orders[Int(number) - 1].row
+            return Successor(
+                order: row.id, changesHands: !row.holder.hasSameUTF8(as: orders[index].row.holder))
+        case .moved(let place):
+            let moves = orders[index].row.moves
+            guard place < moves.count, let order = moves[place].successor else { return nil }
+            return Successor(order: order.id, changesHands: moves[place].changesHands)
+        }
+    }
+}

@@ -1,0 +1,34 @@
+import Inventory
+import Primitives
+
+extension NodeCore {
+    /// Looks up the seats that a request gives a ticket type or a price.
+    func fares(
+        _ tickets: [String: String], _ amounts: [String: Int64], in layout: Layout
+    ) throws(Unresolved) -> [FareChoice] {
+        var choices: [SeatIndex: FareChoice] = [:]
+        for name in Set(tickets.keys).union(amounts.keys).sorted() {
+            guard let seat = layout.index(ofSeat: name) ?? layout.seat(lookingLike: name) else {
+                let field = "\(tickets[name] == nil ? "amounts" : "tickets").\(name)"
+                throw Unresolved(answer: .unknownSeats([], .key(field)))
+            }
+            choices[seat] = FareChoice(
+                seat: seat, type: tickets[name] ?? choices[seat]?.type,
+                amount: amounts[name] ?? choices[seat]?.amount)
+        }
+        return choices.values.sorted { $0.seat < $1.seat }
+    }
+
+    /// Adds an amendment's fares and annotations to its command. Earlier versions ignored them
+    /// beside other changes, so such a request still works while members are older.
+    func resolveDetails(
+        of amendment: HoldAmendment, in layout: Layout, for command: inout AmendHold
+    ) throws(Unresolved) {
+        let changesMore =
+            command.extendSeconds != nil || !command.releaseSeats.isEmpty
+            || !command.addSeats.isEmpty
+        guard members.featureLevel >= .wholeLives || !changesMore else { return }
+        command.fares = try fares(amendment.tickets, amendment.amounts, in: layout)
+        command.annotations = amendment.annotations
+    }
+}

@@ -1,0 +1,100 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+
+extension RouteGroup {
+    static let venueChanges = RouteGroup(
+        routes: [
+            Route(
+                .listVenues, .get, "/venues", for: .organizer, "List venues, oldest first",
+                [.read, .long], query: [.limit(QueryParameters.eventCounts), .cursor],
+                answers: [.json(.ok, .venuePage)]
+            ) { request, _ throws(Problem) in
+                let query = try request.query()
+                let page = FeatureRead.venues(
+                    skipped: try query.cursor(EventOrderCursor.skipped) ?? 0,
+                    limit: try query.limit(QueryParameters.eventCounts) ?? 50)
+                return try request.read(.feature(page), query, normally: .linearizable)
+            },
+            Route(
+                .amendVenue, .patch, "/venues/{id}", [.id(VenueID.self)], for: .organizer,
+                "Change a venue's name or time zone", [.long], body: .json(.venueChange),
+                answers: [.json(.ok, .venue)]
+            ) { request, _ throws(Problem) in
+                let venue: VenueID = try request.id(.venue)
+                guard venue == VenueID(shard: .system, bits: venue.bits) else {
+                    throw Problem(Missing.venue)
+                }
+                let change = try request.body(VenueChangeBody())
+                return .write(
+                    .amendVenue(
+                        AmendVenue(
+                            venue: venue, name: change.name?.visible,
+                            timeZone: change.timeZone.map { $0 ?? "" })))
+            },
+        ],
+        documents: [.venueChange, .listedVenue, .venuePage],
+        response: { answer, rendering in
+            guard case .feature(.venues(let venues, let next)) = answer else { return nil }
+            return rendering.page(venues, next: next.map(EventOrderCursor.text)) { venue, object in
+                object.field("venue_id", venue.content.venue)
+                object.field("name", venue.content.name.visible)
+                object.field("time_zone", venue.content.timeZone)
+                object.field("layout_hash", venue.layout.hashText)
+                object.field("seat_count", Int(venue.layout.seatCount))
+            }
+        })
+}
+
+/// `PATCH /venues/{id}`
+private struct VenueChangeBody: RequestBody {
+    var name: String?
+    var timeZone: String??
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        fields.optional("name", &name, .name)
+        fields.settable("time_zone", &timeZone, TimeZoneKind())
+    }
+
+    var synonyms: Synonyms { TimeZoneKind.synonyms }
+
+    func check() throws(Problem) {
+        guard name == nil, timeZone == nil else { return }
+        throw .invalid("time_zone", "is required without name; a venue's seats can't be changed")
+    }
+}
+
+/// The name of a time zone, in any case.
+struct TimeZoneKind: FieldKind {
+    var remark: StaticString? = "A name from the IANA time zone database."
+    var schema: Schema { .word.such(as: "Europe/Berlin") }
+
+    static var synonyms: Synonyms { [("time_zone", ["tz", "zone"])] }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> String {
+        let sent = String(
+            try body.json.string().normalized.lowercased().map { $0 == " " ? "_" : $0 })
+        if let name = timeZoneNames.first(where: { $0.lowercased() == sent }) { return name }
+        let city = "/" + (sent.split(separator: "/").last ?? "")
+        let example = timeZoneNames.first { $0.lowercased().hasSuffix(city) } ?? "Europe/Berlin"
+        body.note(.unprocessable(body.json.path, "must be an IANA time zone, such as \(example)"))
+        return ""
+    }
+}
+
+extension NamedSchema {
+    fileprivate static let venueChange = NamedSchema(
+        "VenueChange", examples: [("new_york", #"{"time_zone": "America/New_York"}"#)]
+    ) { _ in VenueChangeBody().schema.with("minProperties", .integer(1)) }
+
+    fileprivate static let listedVenue = NamedSchema(
+        "ListedVenue",
+        [
+            .always("venue_id", .id(VenueID.self)), .always("name", .word),
+            .always("time_zone", .word.orNull), .always("layout_hash", .word),
+            .always("seat_count", .count),
+        ])
+
+    fileprivate static let venuePage = NamedSchema("VenuePage", pageOf: .listedVenue)
+}

@@ -1,0 +1,60 @@
+import Primitives
+
+/// Changes a venue's name or time zone. Its layout never changes.
+package struct AmendVenue: Hashable, Sendable {
+    package var venue: VenueID
+    /// Nil leaves it as it is.
+    package var name: String?
+    /// Nil leaves it as it is, and an empty text removes it.
+    package var timeZone: String?
+    package init(venue: VenueID, name: String? = nil, timeZone: String? = nil) {
+        self.venue = venue
+        self.name = name
+        self.timeZone = timeZone
+    }
+}
+
+extension AmendVenue: CommandRecord {
+    package var kind: CommandKind { .amendVenue }
+    package static var blank: Self { AmendVenue(venue: .blank) }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("venue_id", &venue)
+        try visitor.field("name", &name)
+        try visitor.field("time_zone", &timeZone)
+    }
+}
+
+extension SystemShard {
+    /// The plan is the changed venue.
+    func decideVenueChange(_ command: AmendVenue) -> Decision<PublishedVenue> {
+        guard let before = venues[command.venue] else { return .refuse(.notFound(.venue)) }
+        var venue = before
+        venue.row.content.name = command.name ?? before.row.content.name
+        if let zone = command.timeZone { venue.row.content.timeZone = zone.isEmpty ? nil : zone }
+        return venue.view.detailsDigest == before.view.detailsDigest
+            ? .answer(.venue(venue.view, .replayed)) : .perform(venue)
+    }
+}
+
+extension VenueView {
+    /// Changes whenever the name or the time zone does.
+    package var detailsDigest: UInt64 { [content.name, content.timeZone ?? ""].fieldsDigest }
+}
+
+extension Inventory {
+    /// The zone is only shown, and no rule depends on it. So event shards don't know it.
+    func withTimeZone(_ event: EventView) -> EventView {
+        var event = event
+        event.timeZone = system.venues[event.content.event.venue]?.row.content.timeZone
+        return event
+    }
+
+    /// At most `limit` venues after the first `skipped`, oldest first, and how many were looked at
+    /// so far. That number is nil at the end.
+    package func venues(skipping skipped: Int, limit: Int) -> (venues: [VenueView], next: Int?) {
+        let ids = system.venueOrder.dropFirst(skipped).prefix(limit)
+        return (ids.compactMap(venue), ids.endIndex < system.venueOrder.count ? ids.endIndex : nil)
+    }
+}
