@@ -379,7 +379,7 @@ let features: [(name: String, targets: [String])] = [
             "NodeCoreTests", "SeatStoreTests", "WholeLifeTests", "WireTests",
         ]
     ),
-    ("Annotations", ["API", "Inventory", "NodeCore"]),
+    ("Annotations", ["API", "Inventory", "NodeCore", "IntegrationTests", "InventoryTests"]),
     (
         "Archiving",
         [
@@ -396,7 +396,10 @@ let features: [(name: String, targets: [String])] = [
             "InventoryTests", "SeatStoreTests",
         ]
     ),
-    ("Exchanges", ["API", "Inventory", "NodeCore", "InventoryTests"]),
+    (
+        "Exchanges",
+        ["API", "Inventory", "NodeCore", "IntegrationTests", "InventoryTests", "NodeCoreTests"]
+    ),
     ("Feed", ["API", "Inventory", "NodeCore", "SaleChecks", "InventoryTests"]),
     ("Presales", ["IntegrationTests", "InventoryTests"]),
     ("SeatHistory", ["API", "Inventory", "NodeCore", "InventoryTests"]),
@@ -407,8 +410,8 @@ let features: [(name: String, targets: [String])] = [
             "NodeCoreTests",
         ]
     ),
-    ("TicketTypes", ["API", "Inventory", "NodeCore"]),
-    ("VenueChanges", ["API", "Inventory", "NodeCore", "Storage"]),
+    ("TicketTypes", ["API", "Inventory", "NodeCore", "IntegrationTests", "InventoryTests"]),
+    ("VenueChanges", ["API", "Inventory", "NodeCore", "Storage", "IntegrationTests"]),
     (
         "WaitingRoom",
         [

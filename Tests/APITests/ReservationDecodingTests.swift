@@ -228,7 +228,7 @@ func aWrongPurchaseSaysWhere(
         return
     }
     guard
-        case .cancelOrder(Sample.order, nil, let bits) = try client.write(
+        case .cancelOrder(Sample.order, nil, nil, let bits) = try client.write(
             "POST", "/orders/\(Sample.orderText)/cancel", headers: [("Idempotency-Key", "k")])
     else {
         Issue.record("no cancellation")

@@ -105,12 +105,10 @@ import Testing
     }
 
     @Test(arguments: [
-        #""refund":0"#, #""refund":false"#, #""amount":1500"#, #""refundAmount":"15.00""#,
-        #""no_refund":true"#, #""refund":"none""#,
+        #""refund":false"#, #""amount":1500"#, #""refundAmount":"15.00""#, #""no_refund":true"#,
+        #""refund":"none""#, #""refund":15.5"#,
     ])
     func anotherRefundIsNotTakenForAFullOne(_ field: String) throws {
-        #expect(
-            try refusal(Self.cancel, field)?.advice
-                == ["is unknown; cancelling refunds the seats' full price"])
+        #expect(try refusal(Self.cancel, field)?.status == 400)
     }
 }

@@ -58,7 +58,8 @@ func otherWishesAreRefused(_ more: String, _ status: Int, _ field: String) throw
 @Test func shopsKeepFieldsOfTheirOwn() throws {
     let own = #""seat_ids":["P-A-1"],"preference":"aisle","references":[1]"#
     #expect(try hold(own)?.wishes == nil)
-    #expect(try hold(own + #","reference":"Order 17""#)?.wishes?.reference == "Order 17")
+    #expect(
+        try hold(own + #","reference":"Order 17""#)?.wishes?.annotations?.reference == "Order 17")
 }
 
 @Test func onlySellersExchange() throws {

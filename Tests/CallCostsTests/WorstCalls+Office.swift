@@ -19,6 +19,14 @@ extension WorstCalls {
         case .readOrder: [Call(endpoint, "100 seats", order)]
         case .cancelOrder: [Call(endpoint, "100 seats", { order($0) + "/cancel" })]
         case .amendOrder: [Call(endpoint, "100 seats", order, #"{"user_id":"v@"}"#)]
+        case .erasePersonalData: [Call(endpoint, "of many orders", "/users/box/personal-data")]
+        case .listVenues: [Call(endpoint, "a full page", "/venues?limit=200")]
+        case .amendVenue:
+            [
+                Call(
+                    endpoint, "an unknown zone", "/venues/\(VenueID(shard: .system, bits: 1).text)",
+                    Self.unknownFields(behind: #""time_zone":"Atlantis""#))
+            ]
         case .listUserOrders: [Call(endpoint, "a full page", "/users/box/orders")]
         case .listUserHolds:
             [Call(endpoint, "of many", path(.sold, "/reservations?user_id=box"))]

@@ -38,7 +38,7 @@ struct WorstCalls {
             [Call(endpoint, "one", path(.great, "/allotments/a1"), #"{"code":"c@"}"#)]
         case .readHold, .releaseHold, .readOrder, .cancelOrder, .amendOrder, .listUserOrders,
             .listUserHolds, .listEventOrders, .listEventPayments, .settlePayment, .payOutRefund,
-            .listChanges, .webhook:
+            .listChanges, .webhook, .erasePersonalData, .listVenues, .amendVenue:
             orders(endpoint)
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries:
             waitingRoom(endpoint)

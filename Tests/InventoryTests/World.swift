@@ -374,6 +374,8 @@ extension Refusal {
         case .eventInvalid(let fault): "event \(fault)"
         case .tooFewSeats(let available): "too few, \(available) free"
         case .wishRefused(let fault): "wish \(fault)"
+        case .fareInvalid(let fault): "fare \(fault)"
+        case .refundTooHigh(let max): "refund above \(max)"
         }
     }
 }

@@ -87,6 +87,8 @@ extension Refusal {
         case .saleClosed(let status): "sale \(status)"
         case .eventArchived: "event archived"
         case .limitExceeded: "limit exceeded"
+        case .fareInvalid: "fare invalid"
+        case .refundTooHigh: "refund too high"
         case .ttlOutOfRange: "ttl out of range"
         case .paymentDeclined: "payment declined"
         case .layoutIncomplete: "layout incomplete"

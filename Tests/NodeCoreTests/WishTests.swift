@@ -98,11 +98,14 @@ import Testing
             var hold = NewHold(
                 event: cluster.openSale().event, user: "u", key: "k", seats: ["A-1"],
                 ttlSeconds: nil, wishes: NewWishes(), holdBits: 1)
-            hold.wishes?.reference = "Order 17"
+            hold.wishes?.annotations = Annotations(reference: "Order 17")
             let answer = cluster.answer(to: .hold(hold))
-            #expect(answer.word == "held" && answer?.hold?.terms?.reference == reference)
-            hold.wishes = nil
+            #expect(
+                answer.word == "held" && answer?.hold?.terms?.annotations.reference == reference)
             #expect(cluster.answer(to: .hold(hold)).word == "held again")
+            hold.wishes = nil
+            let word = reference == nil ? "held again" : "key reused"
+            #expect(cluster.answer(to: .hold(hold)).word == word)
         }
     }
 

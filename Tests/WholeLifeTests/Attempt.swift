@@ -26,6 +26,8 @@ extension CommandName {
         switch self {
         case .importVenuePart: Attempt.imports
         case .publishVenue: Attempt.publications
+        case .amendVenue:
+            [Attempt("", .amendVenue(AmendVenue(venue: Sale.venue, name: "Hall", timeZone: "UTC")))]
         case .keepWebhook:
             [Attempt("", .keepWebhook(KeepWebhook(provider: "card", bodyHash: 1, body: [1])))]
         case .expireSystem: [Attempt("", .expireDue(ExpireDue(limit: 9)))]
@@ -36,8 +38,8 @@ extension CommandName {
         case .setQueue: Attempt.queues
         case .joinQueue: Attempt.joins
         case .admitNext: Attempt.admissions
-        case .hold: Attempt.holds + Attempt.exchanges
-        case .amendHold: Attempt.holdChanges
+        case .hold: Attempt.holds + Attempt.exchanges + Attempt.detailedHolds
+        case .amendHold: Attempt.holdChanges + Attempt.detailChanges
         case .releaseHold: [Attempt("") { show, _ in show.holds.map { .releaseHold($0.hold) } }]
         case .beginPayment: Attempt.purchases
         case .bookPaid: Attempt.sales
@@ -45,9 +47,11 @@ extension CommandName {
         case .observePayment: Attempt.observations
         case .observeDispute: Attempt.disputes
         case .settlePayment: Attempt.settlements
-        case .cancelOrder: Attempt.cancellations
+        case .cancelOrder: Attempt.cancellations + Attempt.cancellationsWithFees
         case .cancelSeats: Attempt.partialCancellations
-        case .giveOrder: Attempt.gifts
+        case .giveOrder: Attempt.gifts + Attempt.annotations
+        case .moveStep: Attempt.moves
+        case .erasePersonalData: Attempt.erasures
         case .observeRefund: Attempt.refunds
         case .expireDue: Attempt.expiries
         case .archiveEvent: Attempt.retirements { .archiveEvent($0) }

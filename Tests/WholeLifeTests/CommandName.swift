@@ -4,11 +4,14 @@ import Inventory
 /// `attempts`.
 enum CommandName: String, CaseIterable {
     case importVenuePart, publishVenue, keepWebhook, expireSystem
+    case amendVenue
     case createEvent, amendEvent, setBlocked
     case setAllotment
     case setQueue, joinQueue, admitNext
     case hold, amendHold, releaseHold, beginPayment, bookPaid, trackPayment, observePayment
     case observeDispute
+    case moveStep
+    case erasePersonalData
     case settlePayment, cancelOrder, cancelSeats, giveOrder, observeRefund, expireDue
     case archiveEvent, purgeEvent
 
@@ -25,6 +28,7 @@ enum CommandName: String, CaseIterable {
             switch command {
             case .importVenuePart: .importVenuePart
             case .publishVenue: .publishVenue
+            case .amendVenue: .amendVenue
             case .keepWebhook: .keepWebhook
             case .expireDue: .expireSystem
             }
@@ -52,6 +56,8 @@ enum CommandName: String, CaseIterable {
             case .cancelOrder: .cancelOrder
             case .cancelSeats: .cancelSeats
             case .giveOrder: .giveOrder
+            case .moveStep: .moveStep
+            case .erasePersonalData: .erasePersonalData
             case .observeRefund: .observeRefund
             case .expireDue: .expireDue
             case .archiveEvent: .archiveEvent
@@ -64,6 +70,7 @@ enum CommandName: String, CaseIterable {
         switch self {
         case .expireSystem, .expireDue, .archiveEvent, .purgeEvent: true
         case .setAllotment: false
+        case .amendVenue, .moveStep, .erasePersonalData: false
         case .admitNext: true
         case .setQueue, .joinQueue: false
         case .importVenuePart, .publishVenue, .keepWebhook, .createEvent, .amendEvent,
@@ -75,5 +82,8 @@ enum CommandName: String, CaseIterable {
     }
 
     /// Whether a leader proposes it where all members can do this.
-    func isKnown(at level: FeatureLevel) -> Bool { self != .observeDispute || level >= .wholeLives }
+    func isKnown(at level: FeatureLevel) -> Bool {
+        level >= .wholeLives
+            || ![.observeDispute, .amendVenue, .moveStep, .erasePersonalData].contains(self)
+    }
 }

@@ -62,7 +62,7 @@ package struct HistoryRecorder: Sendable {
                 outcome(answer, returned) { if case .order = $0 { History.Done() } else { nil } })
         case .createEvent, .amendEvent, .setBlocked, .expireDue, .giveOrder, .trackPayment,
             .observePayment, .observeDispute, .settlePayment, .cancelSeats, .observeRefund,
-            .archiveEvent, .purgeEvent, .feature:
+            .archiveEvent, .purgeEvent, .feature, .moveStep, .erasePersonalData:
             return nil
         }
     }
@@ -166,7 +166,7 @@ package struct HistoryRecorder: Sendable {
         case .notFound(.hold), .notFound(.order): .said(.notFound)
         case .notFound, .eventArchived, .notOnSale, .saleClosed, .eventInvalid, .limitExceeded,
             .ttlOutOfRange, .unknownSeat, .layoutIncomplete, .pricesInvalid, .amountMismatch,
-            .tooFewSeats, .wishRefused, .feature:
+            .tooFewSeats, .wishRefused, .feature, .fareInvalid, .refundTooHigh:
             .other(code: "\(refusal)")
         }
     }

@@ -161,6 +161,8 @@ extension Refusal {
         case .feature(let refusal): "\(refusal)"
         case .eventInvalid(let fault): "event: \(fault)"
         case .tooFewSeats: "too few seats"
+        case .fareInvalid: "fare invalid"
+        case .refundTooHigh: "refund too high"
         case .wishRefused(let fault): "wish: \(fault)"
         case .layoutIncomplete: "layout incomplete"
         case .unknownSeat: "unknown seat"

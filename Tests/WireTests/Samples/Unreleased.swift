@@ -10,6 +10,7 @@ extension CommandSamples {
         draws,
         payments,
         drafts,
+        details,
     ].joined().flatMap(\.self)
 
     private static func forms<Content>(
@@ -27,13 +28,13 @@ extension CommandSamples {
             },
             "with a reference": {
                 $0.wishes = HoldWishes()
-                $0.wishes?.reference = "Bestellung 17"
+                $0.wishes?.annotations = Annotations(reference: "Bestellung 17")
             },
             "with a reference, that takes another's seats": {
                 var exchange = Release.exchange
                 exchange.changesHands = true
                 $0.wishes = HoldWishes(exchange: exchange)
-                $0.wishes?.reference = "é"
+                $0.wishes?.annotations = Annotations(reference: "é")
             },
         ]),
         forms(

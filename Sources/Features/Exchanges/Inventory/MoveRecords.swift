@@ -30,11 +30,21 @@ package struct MoveSource: Hashable, Sendable {
     package var worth: Int64
     /// The digest of the user who has them.
     package var holder: UInt128
+    package init(order: OrderID, seats: [SeatIndex], names: [String], worth: Int64, holder: String)
+    {
+        self.order = RemoteID(order)
+        self.seats = seats
+        self.names = names
+        self.worth = worth
+        self.holder = Self.digest(of: holder)
+    }
+
+    package static func digest(of user: String) -> UInt128 { KeyDigest.of(.holder, user) }
 }
 
 extension MoveSource: FieldValue {
     package static var blank: Self {
-        MoveSource(order: .blank, seats: [], names: [], worth: 0, holder: 0)
+        MoveSource(order: .blank, seats: [], names: [], worth: 0, holder: "")
     }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor

@@ -28,11 +28,11 @@ extension Inventory {
             guard isSameUser || exchange.changesHands else { throw .wishRefused(.seatsOfAnother) }
         }
         let source = MoveSource(
-            order: RemoteID(row.id), seats: exchange.seats,
+            order: row.id, seats: exchange.seats,
             names: exchange.seats.map { former.layout.seatName($0) },
             worth: eventShards[place].price(
                 of: exchange.seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1),
-            holder: KeyDigest.of(.holder, row.holder))
+            holder: row.holder)
         return (source, eventShards[place].annotations(inheritedFrom: row, by: hold.user))
     }
 

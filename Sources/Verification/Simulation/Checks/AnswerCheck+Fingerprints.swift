@@ -116,6 +116,7 @@ extension Refusal {
             return hash.value
         case .notOnSale, .saleClosed, .eventInvalid, .limitExceeded, .ttlOutOfRange,
             .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .wishRefused,
+            .fareInvalid, .refundTooHigh,
             .feature:
             // Rare enough for words.
             var hash = AnswerKind.refused.hash
@@ -172,18 +173,20 @@ extension WriteOperation {
             .shard(hold.shard, .releaseHold(hold))
         case .purchase(let payment):
             .shard(payment.hold.shard, payment.command(deadline: paymentDeadline))
-        case .cancelOrder(let order, nil, let bits):
+        case .cancelOrder(let order, nil, let amount, let bits):
             .shard(
                 order.shard,
                 .cancelOrder(
-                    CancelOrder(order: order, refund: RefundID(shard: order.shard, bits: bits))))
-        case .cancelOrder(let order, let seats?, let bits):
+                    CancelOrder(
+                        order: order, refund: RefundID(shard: order.shard, bits: bits),
+                        amount: amount)))
+        case .cancelOrder(let order, let seats?, let amount, let bits):
             .shard(
                 order.shard,
                 .cancelSeats(
                     CancelSeats(
                         order: order, seats: seats.map(NodeSale.index),
-                        refund: RefundID(shard: order.shard, bits: bits))))
+                        refund: RefundID(shard: order.shard, bits: bits), amount: amount)))
         case .settlePayment(let settlement):
             .shard(settlement.payment.shard, .settlePayment(settlement))
         case .payOutRefund(let refund, let reference):
@@ -203,20 +206,20 @@ extension WriteOperation {
         case .amendEvent(let change, _): .shard(change.event.shard, .amendEvent(change))
         case .remembered(_, let operation):
             operation.command(paymentDeadline: paymentDeadline)
-        case .createVenue, .createEvent, .webhook:
+        case .createVenue, .createEvent, .webhook, .amendVenue, .erasePersonalData:
             nil
         }
     }
 }
 
 extension Command {
-    /// As `WriteOperation.command` has it. Whether the log has the reference depends on what all
+    /// As `WriteOperation.command` has it. Whether the log has annotations depends on what all
     /// members could read at that moment.
-    var withoutReference: Command {
-        guard case .shard(let shard, .hold(var hold)) = self, hold.wishes?.reference != nil else {
+    var withoutAnnotations: Command {
+        guard case .shard(let shard, .hold(var hold)) = self, hold.wishes?.annotations != nil else {
             return self
         }
-        hold.wishes?.reference = nil
+        hold.wishes?.annotations = nil
         return .shard(shard, .hold(hold))
     }
 }

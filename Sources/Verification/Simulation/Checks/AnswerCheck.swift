@@ -246,7 +246,7 @@ package struct AnswerCheck {
             {
                 begun.append(payment.id)
             }
-            let asked = command.withoutReference
+            let asked = command.withoutAnnotations
             for slot in open.indices where !open[slot].isExplained {
                 if case .command(asked, outcome.fingerprint, _) = open[slot].question {
                     open[slot].isExplained = isLimitReached(open[slot].call, at: batch.stamp)

@@ -54,7 +54,7 @@ struct BoxOffice: Participant {
         var wishes = NewWishes()
         wishes.pick = SeatPick(
             quantity: UInt32(random.next(in: 1...4)), isTogether: random.next(below: 4) > 0)
-        if wishes.pick?.quantity == 4 { wishes.reference = "for four" }
+        if wishes.pick?.quantity == 4 { wishes.annotations = Annotations(reference: "for four") }
         if random.next(below: 3) == 0 {
             wishes.allotment = AllotmentKey(
                 name: Self.allotments.pick(&random),

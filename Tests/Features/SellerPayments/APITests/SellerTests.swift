@@ -121,7 +121,7 @@ func tokensAreNot(_ token: String) throws {
 @Test func aCancellationMayNameSeats() throws {
     var client = Client()
     func seats(_ body: String) throws -> [String]? {
-        guard case .cancelOrder(_, let seats, _) = try client.write("POST", cancel, body) else {
+        guard case .cancelOrder(_, let seats, _, _) = try client.write("POST", cancel, body) else {
             return ["?"]
         }
         return seats

@@ -70,7 +70,7 @@ extension ClusterTests {
                 #expect(changes["data"]?[0]?["order"]?["reference"]?.text == "Order 17")
                 let table = Call.get("/events/\(sale.event)/orders").asAdmin
                 let rows = try cluster.send(table.with("Accept", "text/csv"), to: 1).text
-                #expect(rows.contains(",0,Order 17\r\n"), "\(rows)")
+                #expect(rows.contains(",0,Order 17,"), "\(rows)")
             }
         }
 

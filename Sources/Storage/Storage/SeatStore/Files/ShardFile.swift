@@ -135,7 +135,7 @@ enum ShardFile {
     /// - `wal_autocheckpoint = 0`: only `ShardStore.checkpoint` checkpoints, so that its end is
     ///   known.
     /// - `secure_delete = OFF`: Debian's library turns it on, and overwrites freed cells for
-    ///   nothing.
+    ///   nothing. Only `AddedFieldsTable` needs it.
     /// - `ignore_check_constraints = ON`: this program writes only words of enumerations and JSON
     ///   into these columns. The constraints are for other writers, and for SQLite's check of a
     ///   file.

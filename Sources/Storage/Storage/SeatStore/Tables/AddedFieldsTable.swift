@@ -21,16 +21,29 @@ struct AddedFieldsTable {
             || isNeeded(for: changes.features)
     }
 
+    private let connection: Connection
     private let put: Statement
     private let delete: Statement
 
     init(_ connection: Connection) throws(StoreError) {
+        self.connection = connection
         put = try connection.prepare("INSERT OR REPLACE INTO added_fields VALUES (?, ?, ?)")
         delete = try connection.prepare(
             "DELETE FROM added_fields WHERE table_name = ? AND row_no = ?")
     }
 
-    func saveAddedFields(_ changes: RowChanges) throws(StoreError) {
+    /// This table has people's names. SQLite leaves deleted and moved cells in the file, and backups
+    /// copy whole pages, so every write here overwrites what it frees.
+    func saveAddedFields(_ deltas: [ShardDelta], events: [EventRow]) throws(StoreError) {
+        try connection.execute("PRAGMA secure_delete = ON")
+        for row in events { try saveAddedFields(row) }
+        for delta in deltas { try saveAddedFields(delta.changes) }
+        for row in events { try archive(row) }
+        for delta in deltas { try forget(delta.changes) }
+        try connection.execute("PRAGMA secure_delete = OFF")
+    }
+
+    private func saveAddedFields(_ changes: RowChanges) throws(StoreError) {
         for row in changes.payments { try saveAddedFields(row) }
         for row in changes.orders { try saveAddedFields(row) }
         for row in changes.terms.holds { try saveAddedFields(row) }
@@ -50,7 +63,7 @@ struct AddedFieldsTable {
     }
 
     /// Forgets what belongs to rows that are deleted.
-    func forget(_ changes: RowChanges) throws(StoreError) {
+    private func forget(_ changes: RowChanges) throws(StoreError) {
         for number in changes.forgottenEvents { try forget(UInt64(number), of: EventRow.self) }
         for number in changes.forgottenPayments { try forget(number, of: PaymentRow.self) }
         for number in changes.forgottenOrders { try forget(number, of: OrderRow.self) }

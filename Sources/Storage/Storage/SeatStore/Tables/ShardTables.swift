@@ -51,7 +51,6 @@ struct EventShardTables {
         for row in changedEvents {
             try eventChanges?.saveEventTerms(row)
             try forgottenEvents?.saveForgottenEvent(row)
-            try addedFields?.saveAddedFields(row)
         }
         try seats.saveSeats(try joinSeatChains(deltas, transaction), transaction)
         let changedHolds = lastRows(deltas, { $0.holds }, number: { $0.number })
@@ -66,20 +65,18 @@ struct EventShardTables {
             try checkouts?.saveCheckouts(delta.changes)
             try features.saveFeatures(delta.changes.features, transaction)
             try terms?.saveTerms(delta.changes)
-            try addedFields?.saveAddedFields(delta.changes)
         }
         for row in changedEvents {
             try events.archive(row)
             try features.archive(row)
-            try addedFields?.archive(row)
         }
+        try addedFields?.saveAddedFields(deltas, events: changedEvents)
         for delta in deltas { try purge(delta.changes, transaction) }
     }
 
     private func purge(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
         try checkouts?.forget(changes)
         try terms?.forget(changes)
-        try addedFields?.forget(changes)
         for number in changes.forgottenRefunds { try refunds.forget(number, transaction) }
         for number in changes.forgottenPayments { try payments.forget(number, transaction) }
         for number in changes.forgottenOrders { try orders.forget(number, transaction) }

@@ -1,0 +1,66 @@
+import HTTPProtocol
+import Testing
+
+extension ClusterTests {
+    @Suite struct MovingOrders {
+        private func exchange(_ order: String, _ seat: String) -> String {
+            #","exchange":{"order_id":"\#(order.dropFirst("/orders/".count))","seat_ids":["\#(seat)"]}"#
+        }
+
+        @Test func theOldLinkLeadsToTheNewSeats() throws {
+            try withCluster(.one) { cluster in
+                let (friday, saturday) = (
+                    try Sale(in: cluster), try Sale(in: cluster, key: "other")
+                )
+                let first = try friday.buy("S-A-1", #","holder":{"name":"A. Buyer"}"#)
+                let second = try friday.buy("S-A-2", exchange(first, "S-A-1"))
+                let third = try saturday.buy("S-B-1", exchange(second, "S-A-2"))
+                try cluster.restartFromFiles()
+                for (old, new) in [(first, second), (second, third)] {
+                    let order = try cluster.persist(friday.asBuyer(.get(old)))
+                    #expect("/orders/\(order["moved_to"]?.text ?? "")" == new)
+                }
+                #expect(try cluster.expect(200, .get, third)["holder"]?["name"]?.text == "A. Buyer")
+                #expect(try friday.taken(at: 1) == [])
+                let feed = try cluster.expect(200, .get, "/changes").text
+                #expect(
+                    feed.contains(#""reason":"exchanged","moved_to":"\#(third.dropFirst(8))"}"#))
+
+                try cluster.expect(200, .patch, third, #"{"user_id":"heir"}"#)
+                #expect(
+                    try cluster.persist(friday.asBuyer(.get(third)))["exchange"]?["order_id"] == nil
+                )
+                try cluster.expect(422, .post, "\(third)/cancel", #"{"refund":5001}"#)
+                let cancelled = try cluster.expect(
+                    200, .post, "\(third)/cancel", #"{"refund":1500}"#)
+                #expect(cancelled["refunded"]?.integer == 1_500)
+                let ledger = try cluster.expect(200, .get, "/events/\(friday.event)/payments")[
+                    "data"]
+                #expect(
+                    ledger?[1]?["amount"]?.integer == 1_500 && ledger?[1]?["user_id"]?.text == "ann"
+                )
+                #expect(
+                    try cluster.expect(200, .get, "/events/\(saturday.event)/payments")["data"]?[0]
+                        == nil)
+                _ = try eventually("the provider has refunded") {
+                    try cluster.metric(#"holdfast_money{kind="refunded"}"#, of: 1) == 1_500
+                        ? true : nil
+                }
+                #expect(try cluster.metric("holdfast_unbalanced_events", of: 1) == 0)
+            }
+        }
+
+        @Test func theLedgerKeepsWhoPaid() throws {
+            try withCluster(.one) { cluster in
+                let sale = try Sale(in: cluster)
+                let order = try sale.buy("S-A-1")
+                try cluster.expect(200, .patch, order, #"{"user_id":"heir"}"#)
+                #expect(
+                    try cluster.expect(200, .post, "\(order)/cancel", #"{"refund":0}"#)["refunded"]?
+                        .integer == 0)
+                let ledger = try cluster.expect(200, .get, "/events/\(sale.event)/payments")["data"]
+                #expect(ledger?[0]?["user_id"]?.text == "ann" && ledger?[1] == nil)
+            }
+        }
+    }
+}

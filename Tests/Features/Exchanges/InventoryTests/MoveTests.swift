@@ -1,0 +1,194 @@
+import Inventory
+import Primitives
+import Testing
+
+/// Exchanges between events. The tests take the steps that a leader would.
+struct MoveTests {
+    private var world: World
+    /// The first two are in different shards, and the third is in the first one's.
+    private let events: [EventID]
+    /// Seats 0 and 1 of the first event, which cost 500 each. Seats from 10 on cost 900.
+    private let former: OrderView
+
+    init() throws {
+        var (world, first) = World.withEvent()
+        let others = (0..<30).map { world.newEvent("other \($0)") }
+        let second = try #require(others.first { $0.event.shard != first.shard })
+        let third = try #require(others.first { $0.event.shard == first.shard })
+        for event in [second, third] { #expect(world.apply(event).tag == "event") }
+        events = [first, second.event, third.event]
+        former = try #require(try world.paidOrder(first, [0, 1]))
+        self.world = world
+    }
+
+    private mutating func hold(
+        _ seats: [UInt32], at event: Int = 1, for old: [UInt32] = [0], of order: OrderID? = nil
+    ) throws -> HoldView {
+        let bits = world.bits()
+        let exchange = SeatExchange(order: order ?? former.id, seats: old.map(SeatIndex.init))
+        var wishes = HoldWishes()
+        (wishes.move, wishes.inherited) = try world.inventory.moveSource(
+            exchange, to: events[event], for: ("u", "\(bits)"))
+        let command = HoldSeats(
+            event: events[event], hold: HoldID(shard: events[event].shard, bits: bits), user: "u",
+            key: "\(bits)", seats: seats.map(SeatIndex.init), ttlSeconds: nil, wishes: wishes)
+        return try #require(world.apply(.shard(events[event].shard, .hold(command))).hold)
+    }
+
+    @discardableResult
+    private mutating func pledge(_ hold: HoldView) throws -> String {
+        world.apply(try #require(world.inventory.pledge(for: hold.id)).command).tag
+    }
+
+    /// Takes all steps. Each comes from a node that has just restarted, and is applied twice.
+    private mutating func settle() throws {
+        for _ in 0..<20 {
+            var search = MoveSearch()
+            let steps = try world.restored().moveSteps(&search, lookingAt: 100)
+            if steps.isEmpty { return }
+            for step in steps + steps { world.apply(step) }
+        }
+        Issue.record("the steps don't end")
+    }
+
+    private mutating func move(
+        _ seats: [UInt32], at event: Int = 1, for old: [UInt32] = [0], of order: OrderID? = nil
+    ) throws -> OrderID {
+        let hold = try hold(seats, at: event, for: old, of: order)
+        try pledge(hold)
+        let outcome = world.begin(hold.id, key: hold.key)
+        if let payment = outcome.payment { _ = world.observe(payment, .succeeded) }
+        try settle()
+        return try #require(world.inventory.hold(hold.id)?.order)
+    }
+
+    private var refunds: [Int64] { world.inventory.dueRefunds().map(\.amount).sorted() }
+
+    private func expectBalance(sold: Int64, retained: Int64 = 0) throws {
+        for inventory in [world.inventory, try world.restored()] {
+            let (total, unbalanced) = inventory.ledger()
+            #expect(unbalanced == 0 && total.moved == 0)
+            #expect(total.sold == sold && total.retained == retained)
+            #expect(total.captured - total.due - total.refunded == sold + retained)
+        }
+        try world.expectSameAfterRestart()
+    }
+
+    @Test(arguments: [1, 2])
+    func theBuyerPaysTheDifference(event: Int) throws {
+        var test = self
+        let new = try test.move([10], at: event)
+        let order = try #require(test.world.inventory.order(new))
+        #expect(order.amount == 900 && order.payments.map(\.amount) == [400])
+        #expect(order.terms?.move?.order == former.id && order.terms?.move?.seats == ["S-A-1"])
+        let old = try #require(try test.world.restored().order(former.id))
+        #expect(old.seats == [SeatIndex(1)] && old.successor?.order == new && old.refunded == 0)
+        #expect(test.world.state(events[0], 0) == .available)
+        #expect(test.world.inventory.changes(after: nil, limit: 99)?.changes.last?.movedTo == new)
+        try test.expectBalance(sold: 1_400)
+
+        _ = test.world.cancel(new)
+        try test.settle()
+        #expect(test.refunds == [400, 500])
+        #expect(test.world.inventory.order(new)?.refunded == 900)
+        #expect(test.world.inventory.order(former.id)?.refunded == 0)
+        #expect(test.world.feed.count { $0.hasPrefix("refund") } == 2)
+        try test.expectBalance(sold: 500)
+    }
+
+    @Test mutating func theSurplusIsRefunded() throws {
+        let new = try move([10], for: [0, 1])
+        #expect(refunds == [100])
+        #expect(world.inventory.order(former.id)?.status == .cancelled)
+        #expect(world.inventory.order(former.id)?.successor?.order == new)
+        try expectBalance(sold: 900)
+    }
+
+    /// The refund goes back through every event and order that the money has passed.
+    @Test mutating func moneyFindsItsWayBackThroughSeveralExchanges() throws {
+        let second = try move([2, 3], for: [0, 1])
+        let exchange = SeatExchange(order: second, seats: [SeatIndex(2)])
+        let local = try #require(world.hold(events[1], seats: [4], exchange: exchange).hold)
+        let third = try #require(world.begin(local.id, key: "even").order).id
+        let fourth = try move([5], at: 2, for: [4], of: third)
+        let fifth = try move([6], at: 0, for: [5], of: fourth)
+        try expectBalance(sold: 1_000)
+        let part = CancelOrder(
+            order: fifth, refund: RefundID(shard: fifth.shard, bits: 1), amount: 120)
+        world.apply(.shard(fifth.shard, .cancelOrder(part)))
+        try settle()
+        #expect(world.inventory.dueRefunds().map(\.payment) == former.payments.map(\.id))
+        #expect(refunds == [120])
+        try expectBalance(sold: 500, retained: 380)
+    }
+
+    @Test mutating func pledgedSeatsGoNowhereElse() throws {
+        let (first, second) = (try hold([10]), try hold([11]))
+        let exchange = SeatExchange(order: former.id, seats: [SeatIndex(0)])
+        let local = try #require(world.hold(events[0], seats: [4], exchange: exchange).hold)
+        try pledge(first)
+        let refusal = "refused wish seatsPledged"
+        #expect(try pledge(second) == refusal)
+        #expect(world.cancel(former.id).tag == refusal)
+        #expect(world.cancel(former.id, seats: [0]).tag == refusal)
+        let gift = GiveOrder(order: former.id, user: "v")
+        #expect(world.apply(.shard(former.id.shard, .giveOrder(gift))).tag == refusal)
+        #expect(world.begin(local.id).tag == "refused released")
+        #expect(world.cancel(former.id, seats: [1]).tag == "order confirmed")
+        _ = world.release(first.id)
+        try settle()
+        #expect(try pledge(second) == "done")
+    }
+
+    @Test mutating func seatsThatAreGoneCanNotBePledged() throws {
+        let hold = try hold([10])
+        _ = world.cancel(former.id, seats: [0])
+        #expect(try pledge(hold) == "refused released")
+    }
+
+    /// The old seats are free for other uses once the hold has ended.
+    @Test mutating func latePaymentsAreRefunded() throws {
+        let hold = try hold([10])
+        try pledge(hold)
+        let payment = try world.begun(hold.id, key: "late")
+        _ = world.observe(payment, .cancelled)
+        try settle()
+        _ = world.observe(payment, .succeeded)
+        try settle()
+        #expect(refunds == [400] && world.state(events[1], 10) == .available)
+        try expectBalance(sold: 1_000)
+    }
+
+    @Test(arguments: [true, false])
+    func aCancelledEventWaitsForThePledge(isPaid: Bool) throws {
+        var test = self
+        let hold = try test.hold([10])
+        try test.pledge(hold)
+        let payment = try test.world.begun(hold.id, key: "slow")
+        test.world.change(events[0]) { $0.status = .cancelled }
+        _ = test.world.expire(events[0])
+        #expect(test.refunds == [])
+        _ = test.world.observe(payment, isPaid ? .succeeded : .cancelled)
+        try test.settle()
+        _ = test.world.expire(events[0])
+        #expect(test.refunds == [isPaid ? 500 : 1_000])
+        try test.expectBalance(sold: isPaid ? 900 : 0)
+    }
+
+    @Test(arguments: [false, true])
+    func theNewEventIsCancelledAfterTheOldOneIsPast(isPurged: Bool) throws {
+        var test = self
+        _ = try test.move([2])
+        test.world.now = WallTime(20_000_000)
+        let step = RetireEvent(event: events[0], ageMinSeconds: 1, limit: 100)
+        test.world.apply(.shard(events[0].shard, .archiveEvent(step)))
+        if isPurged { test.world.apply(.shard(events[0].shard, .purgeEvent(step))) }
+        test.world.change(events[1]) { $0.status = .cancelled }
+        _ = test.world.expire(events[1])
+        try test.settle()
+        let refund = try #require(test.world.inventory.dueRefunds().first)
+        #expect(test.refunds == [500] && refund.isByHand == isPurged)
+        #expect(test.world.inventory.ledger().unbalancedEvents == 0)
+        try test.world.expectSameAfterRestart()
+    }
+}

@@ -1,0 +1,98 @@
+import Inventory
+import Primitives
+
+// Annotations, fares, fees and moves. Leaders propose them only once all members can read them.
+extension Attempt {
+    private static func current(
+        _ name: String, _ commands: @escaping @Sendable (Show, inout Sale) -> [ShardCommand]
+    ) -> Attempt {
+        Attempt(name) { show, sale in sale.level >= .wholeLives ? commands(show, &sale) : [] }
+    }
+
+    private static let person = Annotations(
+        reference: "17", metadata: [MetadataEntry(key: "school", value: "North")],
+        holder: TicketHolder(name: "A. Buyer", email: "buyer@example.com"))
+
+    static let detailedHolds = [
+        current("annotated, at a seller's price") { show, sale in
+            var wishes = HoldWishes()
+            wishes.annotations = person
+            wishes.fares = [FareChoice(seat: spare(1)[0], amount: 70)]
+            let bits = sale.bits()
+            return [
+                .hold(
+                    HoldSeats(
+                        event: show.event, hold: HoldID(shard: Sale.shard, bits: bits),
+                        user: "guest", key: "\(bits)", seats: spare(2), ttlSeconds: nil,
+                        ticketBits: show.tickets["guest"], wishes: wishes))
+            ]
+        }
+    ]
+
+    static let detailChanges = [
+        current("annotated, at another price") { show, _ in
+            show.holds.map { hold in
+                var command = AmendHold(
+                    hold: hold.hold, extendSeconds: nil, releaseSeats: [], key: nil)
+                command.fares = hold.seats.prefix(1).map { FareChoice(seat: $0, amount: 70) }
+                command.annotations = person
+                return .amendHold(command)
+            }
+        }
+    ]
+
+    static let cancellationsWithFees = [0, 30].map { (amount: Int64) in
+        current("for \(amount)") { show, sale in
+            show.orders.map {
+                .cancelOrder(
+                    CancelOrder(
+                        order: $0.order.id, refund: sale.refundID(of: $0.order.id), amount: amount))
+            }
+        }
+    }
+
+    static let annotations = [nil, "heir"].map { user in
+        current("annotated for \(user ?? "its user")") { show, _ in
+            show.orders.map {
+                .giveOrder(GiveOrder(order: $0.order.id, user: user, annotations: person))
+            }
+        }
+    }
+
+    static let erasures = [
+        current("") { show, _ in
+            show.orders.flatMap { known in
+                [
+                    .giveOrder(GiveOrder(order: known.order.id, user: nil, annotations: person)),
+                    .erasePersonalData(ErasePersonalData(user: known.order.user)),
+                ]
+            }
+        }
+    ]
+
+    /// Each order's first seat goes to a hold in another shard.
+    static let moves = [
+        ("pledged", []), ("released", [.release]),
+        ("finished", [.finish(successor: OrderID(shard: ShardID(1), bits: 5), credit: 60)]),
+        (
+            "refunded",
+            [
+                .finish(successor: OrderID(shard: ShardID(1), bits: 5), credit: 60),
+                .refund(number: 1, amount: 40),
+            ]
+        ),
+    ].map { (name, actions: [MoveStep.Action]) in
+        current(name) { show, _ in
+            show.orders.flatMap { known in
+                let order = known.order
+                let pledge = MoveStep.Action.pledge(
+                    seats: Array(order.seats.prefix(1)), holder: MoveSource.digest(of: order.user),
+                    changesHands: false)
+                let hold = HoldID(shard: ShardID(1), bits: order.id.bits)
+                return ([pledge] + actions).map {
+                    ShardCommand.moveStep(MoveStep(order: order.id, hold: hold, $0))
+                }
+            }
+        }
+    }
+}

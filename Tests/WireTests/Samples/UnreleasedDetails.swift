@@ -1,0 +1,74 @@
+import Inventory
+import Primitives
+
+// Annotations, fares, fees, moves and time zones, which no release writes yet.
+
+extension CommandSamples {
+    private static let person = Annotations(
+        reference: "17", metadata: [MetadataEntry(key: "k", value: "é")],
+        holder: TicketHolder(name: "N", email: "n@example.com"))
+    private static let fares = [
+        FareChoice(seat: SeatIndex(3), type: "child"), FareChoice(seat: SeatIndex(300), amount: 7),
+    ]
+    private static let otherOrder = OrderID(shard: ShardID(2), bits: 5)
+
+    private static func sample(_ name: String, _ command: ShardCommand) -> [Sample] {
+        [Sample(name: "unreleased \(name)", command: .shard(shard, command))]
+    }
+
+    private static func sample(_ name: String, system command: SystemCommand) -> [Sample] {
+        [Sample(name: "unreleased \(name)", command: .system(command))]
+    }
+
+    private static func step(_ name: String, _ action: MoveStep.Action) -> [Sample] {
+        let hold = HoldID(shard: ShardID(2), bits: 6)
+        return sample("moveStep \(name)", .moveStep(MoveStep(order: id(9), hold: hold, action)))
+    }
+
+    static var details: [[Sample]] {
+        var hold = Release.hold
+        hold.wishes = HoldWishes()
+        hold.wishes?.fares = fares
+        hold.wishes?.annotations = person
+        hold.wishes?.inherited = Annotations(reference: "16")
+        hold.wishes?.move = MoveSource(
+            order: otherOrder, seats: [SeatIndex(1)], names: ["A-2"], worth: 900, holder: "u")
+        var change = AmendHold(hold: id(7), extendSeconds: nil, releaseSeats: [], key: nil)
+        (change.fares, change.annotations) = (fares, Annotations(reference: "", metadata: []))
+        var payment = BeginPayment(
+            hold: id(7), key: "k", token: "t", provider: "p", payment: id(8), order: id(9),
+            deadline: .seconds(1))
+        payment.annotations = person
+        var booking = BookPaid(
+            hold: id(7), key: "k", payment: id(8), order: id(9), method: "m", reference: "r",
+            amount: 5, currency: "EUR")
+        booking.annotations = person
+        let venue = VenueID(shard: .system, bits: 2)
+        var publication = PublishVenue(
+            venue: venue, owner: "o", name: "n", partCount: 1, layoutHash: 3, bodyHash: 4)
+        publication.timeZone = "Europe/Berlin"
+        return [
+            sample("hold with details", .hold(hold)),
+            sample("amendHold with details", .amendHold(change)),
+            sample("beginPayment annotated", .beginPayment(payment)),
+            sample("bookPaid annotated", .bookPaid(booking)),
+            sample(
+                "giveOrder annotated",
+                .giveOrder(GiveOrder(order: id(9), user: nil, annotations: person))),
+            sample("erasePersonalData", .erasePersonalData(ErasePersonalData(user: "u"))),
+            sample(
+                "cancelOrder for less",
+                .cancelOrder(CancelOrder(order: id(9), refund: id(10), amount: 0))),
+            sample(
+                "cancelSeats for less",
+                .cancelSeats(CancelSeats(order: id(9), seats: seats, refund: id(10), amount: 15))),
+            step("pledge", .pledge(seats: seats, holder: 11, changesHands: true)),
+            step("release", .release), step("finish", .finish(successor: otherOrder, credit: 900)),
+            step("refund", .refund(number: 4, amount: 300)),
+            sample("publishVenue with a time zone", system: .publishVenue(publication)),
+            sample(
+                "amendVenue", system: .amendVenue(AmendVenue(venue: venue, name: "m", timeZone: ""))
+            ),
+        ]
+    }
+}
