@@ -110,7 +110,7 @@ private func aFieldThatIsNearlyAKnownOneIsNamed(_ call: Call) throws {
             0,
             [
                 "refunds", "event_id", "revision", "pick", "created_at", "amounts", "waiting_room",
-                "user_id", "seats", "ends_at", "hold_id",
+                "user_id", "seats", "hold_id",
             ]
         ),
         (2, ["venue_id", "layout_hash", "standing"]), (3, ["price", "seats"]),

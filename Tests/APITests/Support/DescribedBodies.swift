@@ -26,7 +26,7 @@ struct DescribedBodies {
             let properties = schema["properties"] ?? .object([])
             var object = JSONValue.object([])
             for key in schema.required + alternatives(schema).prefix(1) {
-                object = object.setting(key, value(properties[key] ?? .null, edge))
+                object = object.setting(key, value(properties[key] ?? .null, edge, number: number))
             }
             for index in 0..<(schema["additionalProperties"] == nil ? 0 : count(schema)) {
                 let element = value(schema["additionalProperties"] ?? .null, edge)

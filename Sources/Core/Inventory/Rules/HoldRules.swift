@@ -49,7 +49,7 @@ extension EventShard {
         try command.checkTTL(within: content.event.ttl)
         try command.checkAmounts()
         try command.checkPick()
-        try checkAllotment(of: command, &plan)
+        try checkAllotment(of: command, &plan, level)
         try checkOpening(of: command.seats, for: plan.group, ofEvent: plan.eventIndex, at: now)
         try checkExchange(of: command, &plan, level)
         if content.isClosed(at: now), !content.isOpenAtTill(isBySeller: command.isBySeller, level),
@@ -58,7 +58,7 @@ extension EventShard {
             throw .saleClosed(content.status)
         }
         try checkTurn(of: command, plan, at: now, level)
-        if try !chooseSeats(for: command, &plan) {
+        if try !chooseSeats(for: command, &plan, level) {
             try checkSeats(of: plan, in: content.layout, at: now)
         }
         try checkSeatLimit(of: command.user, plan, content, at: now, level)

@@ -69,7 +69,7 @@ extension Unicode.Scalar {
 
     /// Converts wide Latin letters to narrow ones, narrow katakana to wide ones, and katakana to
     /// hiragana.
-    fileprivate var inFullWidth: Unicode.Scalar {
+    var inFullWidth: Unicode.Scalar {
         let number: UInt32 =
             switch value {
             case 0xFF01...0xFF5E: value - 0xFEE0

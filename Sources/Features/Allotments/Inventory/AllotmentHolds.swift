@@ -3,21 +3,23 @@ import Primitives
 /// Rules for holding an allotment's seats.
 extension EventShard {
     /// If the hold names an allotment, checks its name and code, and adds it to the plan.
-    func checkAllotment(of command: HoldSeats, _ plan: inout HoldPlan) throws(Refusal) {
+    func checkAllotment(of command: HoldSeats, _ plan: inout HoldPlan, _ level: FeatureLevel)
+        throws(Refusal)
+    {
         guard let key = command.wishes?.allotment else { return }
-        let number = try allotment(key, ofEvent: plan.eventIndex).number
+        let number = try allotment(key, ofEvent: plan.eventIndex, level).number
         plan.terms?.allotment = number
         plan.group = number
     }
 
     func allotment(
-        _ key: AllotmentKey, ofEvent index: Int
+        _ key: AllotmentKey, ofEvent index: Int, _ level: FeatureLevel
     ) throws(Refusal) -> AllotmentRow {
         let rows = events[index].allotments.rows
         guard let row = rows.first(where: { $0.name.hasSameUTF8(as: key.name) }) else {
             throw .wishRefused(.unknownAllotment)
         }
-        guard row.code?.hasSameUTF8(as: key.code ?? "") ?? true || Mutant.codeNotCompared.isPlanted
+        guard row.accepts(code: key.code, level) || Mutant.codeNotCompared.isPlanted
         else { throw .wishRefused(.wrongCode) }
         return row
     }

@@ -45,9 +45,11 @@ extension Inventory {
         guard var map = seatMap(id), let place = place(id.shard),
             let index = eventShards[place].eventIndex(id)
         else { return nil }
-        map.number = try eventShards[place].allotment(key, ofEvent: index).number
+        let row = try eventShards[place].allotment(key, ofEvent: index, appliedLevel)
+        map.number = row.number
         map.allotmentNumbers = eventShards[place].events[index].allotments.numbers
-        map.allotment = key
+        // All spellings of the code share one cached map.
+        map.allotment = AllotmentKey(name: row.name, code: row.code)
         return map
     }
 }

@@ -67,11 +67,20 @@ struct AllotmentAudit {
         guard let key else { return }
         let row = rows[hold.eventNumber]?.first { $0.name == key.name }
         expect(
-            row?.code == nil || row?.code == key.code || changed.contains { $0 == row },
+            row?.code.map { $0.mayBeTyped(as: key.code ?? "") } ?? true
+                || changed.contains { $0 == row },
             "\(key) is not \(row as Any)")
     }
 
     private func row(_ number: UInt8, of hold: HoldRow) -> AllotmentRow? {
         number == 0 ? nil : rows[hold.eventNumber]?.first { $0.number == number }
+    }
+}
+
+extension String {
+    /// Case, spaces and hyphens don't count. The audit only judges codes in ASCII.
+    fileprivate func mayBeTyped(as typed: String) -> Bool {
+        let plain = [self, typed].map { $0.lowercased().filter { $0 != " " && $0 != "-" } }
+        return plain[0] == plain[1] || !(self + typed).allSatisfy(\.isASCII)
     }
 }

@@ -56,7 +56,7 @@ import Testing
         #expect(set { $0.opensAt = .some(now) }.tag == "refused wish allotmentWithoutTime")
     }
 
-    /// Two codes may look the same, and holds are asked for the exact one.
+    /// Two codes may look the same, and the organizer reads back the one that was set last.
     @Test mutating func aCodeThatLooksTheSameIsStored() throws {
         let (apart, composed) = ("CAFE\u{301}", "CAF\u{C9}")
         _ = allot([0], to: "fans")

@@ -3,6 +3,7 @@ import Primitives
 import Testing
 
 private let start = WallTime(9_000_000)
+private let closing = start + .seconds(600)
 
 private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400) }
 
@@ -62,7 +63,6 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
 
 @Suite struct TheTill {
     private var (world, event) = World.withEvent()
-    private let closing = start + .seconds(600)
 
     private mutating func hold(_ seat: UInt32, for exchange: SeatExchange? = nil) -> Outcome {
         var hold = HoldSeats(
@@ -74,7 +74,7 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
     }
 
     @Test mutating func sellsAndExchangesAfterThePublicSale() throws {
-        #expect(world.change(event) { [closing] in $0.offSaleAt = closing }.isEffect)
+        #expect(world.change(event) { $0.offSaleAt = closing }.isEffect)
         world.now = start + .seconds(1)
         #expect(world.hold(event, [9]).isEffect)
         world.now = closing
@@ -86,7 +86,7 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
             seatsMax: 10, key: nil)
         growth.isBySeller = true
         #expect(world.apply(.shard(event.shard, .amendHold(growth))).hold?.seats.count == 2)
-        let order = try #require(world.sell(basket.id, for: 1_000).payment).order
+        let order = try #require(world.sell(basket.id, for: 1_000).order).id
         let exchange = SeatExchange(order: order, seats: [SeatIndex(0)])
         let other = try #require(hold(2, for: exchange).hold)
         #expect(world.sell(other.id, for: 0, key: "exchange").isEffect)
@@ -101,7 +101,7 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
 
     @Test mutating func closesWithThePublicSaleWhileMembersAreOlder() {
         world.level = .chosenSeats
-        let late = world.change(event) { [closing] in $0.offSaleAt = closing }
+        let late = world.change(event) { $0.offSaleAt = closing }
         #expect(late.tag == "refused event offSaleAfterStart")
         world.change(event) { $0.offSaleAt = World.start }
         #expect(hold(0).tag == "refused closed onSale")

@@ -1,0 +1,62 @@
+import Primitives
+
+// People copy a code from a letter or type it on a phone, so it rarely arrives byte for byte.
+
+extension FeatureLevel {
+    /// Whether a code matches in any spelling.
+    var matchesTypedCodes: Bool { self >= .wholeLives }
+}
+
+extension AllotmentRow {
+    func accepts(code typed: String?, _ level: FeatureLevel) -> Bool {
+        guard let code, !code.hasSameUTF8(as: typed ?? "") else { return true }
+        guard level.matchesTypedCodes, let letters = typed?.lettersOfCode, !letters.isEmpty else {
+            return false
+        }
+        return letters == code.lettersOfCode
+    }
+}
+
+extension String {
+    /// More than any spelling of the longest code has. A query could have thousands.
+    private static let typedCodeBytesMax = 512
+
+    /// The code without case, character widths, spaces and hyphens, and with its accents
+    /// decomposed. Nil if only the same bytes match it.
+    ///
+    /// Nodes may have different versions of the standard library, and so of Unicode. Unicode's
+    /// stability policies fix the decomposition and the case pairs of existing characters, so only
+    /// characters that every Swift 6 knows are folded.
+    fileprivate var lettersOfCode: [Unicode.Scalar]? {
+        guard utf8.count <= Self.typedCodeBytesMax,
+            unicodeScalars.allSatisfy({ $0.isASCII || $0.properties.age?.major ?? .max <= 14 })
+        else { return nil }
+        let kept = unicodeScalars.map(\.inFullWidth).filter { !$0.isSeparator }
+        var letters: [Unicode.Scalar] = []
+        for scalar in String(UnicodeScalarView(kept)).decomposed.unicodeScalars {
+            for letter in scalar.properties.lowercaseMapping.unicodeScalars {
+                // These letters don't come back from their capitals: SS, Σ, and Turkish I and İ.
+                switch letter {
+                case "ß": letters += ["s", "s"]
+                case "ς": letters.append("σ")
+                case "ı": letters.append("i")
+                case "\u{307}" where letters.last == "i": break
+                case _: letters.append(letter)
+                }
+            }
+        }
+        return letters
+    }
+}
+
+extension Unicode.Scalar {
+    /// Spaces, hyphens, dashes and invisible marks. Japanese keyboards type U+30FC for a hyphen.
+    fileprivate var isSeparator: Bool {
+        switch value {
+        case 0x09...0x0D, 0x20, 0x2D, 0xA0, 0xAD, 0x2000...0x2015, 0x2028...0x202F,
+            0x205F...0x2069, 0x2212, 0x3000, 0x30FC, 0xFEFF:
+            true
+        case _: false
+        }
+    }
+}
