@@ -94,7 +94,7 @@ extension Attempt {
         Attempt(name) { show, sale in
             var command = AmendEvent(event: show.event)
             change(&command, sale)
-            return [.amendEvent(command)]
+            return command.kind.level <= sale.level ? [.amendEvent(command)] : []
         }
     }
 

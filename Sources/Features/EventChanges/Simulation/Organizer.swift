@@ -32,7 +32,13 @@ struct Organizer: Participant {
         case 4...6: change.status = .paused
         case 7...10: change.status = .onSale
         case 11: change.maxSeatsPerUser = .some([nil, 2, 6].pick(&random))
-        case 12: change.name = "Show \(random.next(below: 9))"
+        case 12:
+            let number = random.next(below: 9)
+            change.name = "Show \(number)"
+            // In a mixed cluster, such changes are refused.
+            if number < 3 {
+                change.ticketTypes = (0..<number).map { TicketType(id: "t\($0)", name: "Type") }
+            }
         case 13: change.isListed = random.next(below: 2) == 0
         case 14: change.status = random.next(below: 3) == 0 ? .ended : .paused
         case _: change.status = .cancelled
