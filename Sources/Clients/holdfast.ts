@@ -18,7 +18,7 @@ export interface HoldFields {
   seat_ids?: string[];
   pick?: {
     quantity: number; sections?: string[]; price_max?: number; together?: boolean;
-    accessible?: boolean;
+    accessible?: boolean | number;
   };
   ttl_seconds?: number;
   queue_ticket?: string;

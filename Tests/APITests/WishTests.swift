@@ -28,6 +28,9 @@ private func hold(_ more: String, as key: String = Client.seller) throws -> NewH
     #expect(
         fussy.pick
             == SeatPick(quantity: 3, priceMax: 6_000, isTogether: false, isAccessible: true))
+    let party = try hold(#""pick":{"quantity":4,"accessible":1}"#)?.wishes
+    #expect(party?.pick == SeatPick(quantity: 4, accessibleCount: 1))
+    #expect(try hold(#""pick":{"quantity":2,"accessible":0}"#)?.wishes?.pick == plain.pick)
     #expect(fussy.sections == ["PIT"])
     #expect(fussy.allotment == AllotmentKey(name: "fans", code: "F4N"))
     #expect(try hold(#""seat_ids":["P-A-1"]"#)?.wishes == nil, "usual holds stay small")
@@ -39,6 +42,8 @@ private func hold(_ more: String, as key: String = Client.seller) throws -> NewH
     (#""pick":{}"#, 400, "pick.quantity"), (#""pick":{"quantity":0}"#, 422, "pick.quantity"),
     (#""pick":{"quantity":11}"#, 422, "pick.quantity"),
     (#""pick":{"quantity":1},"seat_ids":["P-A-1"]"#, 400, "pick"),
+    (#""pick":{"quantity":2,"accessible":3}"#, 422, "pick.accessible"),
+    (#""pick":{"quantity":2,"accessible":"yes"}"#, 400, "pick.accessible"),
     (#""pick":null"#, 400, "pick"),
     (#""pick":{"quantity":1,"prise_max":7}"#, 400, "pick.prise_max"),
     (

@@ -106,6 +106,18 @@ import Testing
         }
     }
 
+    @Test func olderMembersRefuseOnlyWhatTheyCannotRead() {
+        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .chosenSeats }
+        let sale = cluster.openSale()
+        let pick = Self.hold(sale, key: "k") { $0.pick = SeatPick(quantity: 2, accessibleCount: 1) }
+        #expect(cluster.answer(to: pick).word == "membersAreOlder")
+        var change = AmendEvent(event: sale.event)
+        (change.name, change.endsAt, change.ticketTypes) = ("Sent back", .some(nil), [])
+        #expect(cluster.answer(to: .amendEvent(change)).word == "event")
+        change.ticketTypes = [TicketType(id: "adult", name: "Adult")]
+        #expect(cluster.answer(to: .amendEvent(change)).word == "membersAreOlder")
+    }
+
     /// A member that is not updated yet could not read these commands.
     @Test func olderMembersAreWaitedFor() {
         var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .eventChanges }

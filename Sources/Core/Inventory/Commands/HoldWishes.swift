@@ -39,7 +39,7 @@ package struct HoldWishes: Hashable, Sendable {
 
     /// The kind of a hold with these wishes.
     package var kind: CommandKind {
-        if reference != nil { return .referencedHold }
+        if reference != nil || pick?.accessibleCount != nil { return .referencedHold }
         return exchange?.changesHands == true ? .handoverHold : .wishedHold
     }
 
@@ -62,6 +62,8 @@ package struct HoldWishes: Hashable, Sendable {
             hash.combine((pick.isTogether ? 1 : 0) | (pick.isAccessible ? 2 : 0) as UInt64)
             hash.combine(UInt64(bitPattern: pick.priceMax ?? -1))
             for section in pick.sections { hash.combine(UInt64(section)) }
+            // No section has such a number.
+            if let count = pick.accessibleCount { hash.combine(UInt64(count) << 32) }
         }
         if let allotment {
             hash.combine(allotment.name)
@@ -142,7 +144,11 @@ extension HoldSeats {
         var changesHands = wishes.exchange?.changesHands ?? false
         if kind == .referencedHold {
             try visitor.field("", &changesHands)
-            try visitor.present("reference", &wishes.reference)
+            try visitor.field("reference", &wishes.reference)
+            if var pick = wishes.pick {
+                try visitor.field("accessible_count", &pick.accessibleCount)
+                wishes.pick = pick
+            }
         } else {
             changesHands = kind == .handoverHold
         }

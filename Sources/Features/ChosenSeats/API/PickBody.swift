@@ -10,14 +10,14 @@ struct PickBody: RequestBody {
     private(set) var sections: [String]?
     private var priceMax: Int64?
     private var isTogether: Bool?
-    private var isAccessible: Bool?
+    private var accessible: AccessibleKind.Value?
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
 
     var pick: SeatPick {
         SeatPick(
             quantity: quantity, priceMax: priceMax, isTogether: isTogether ?? true,
-            isAccessible: isAccessible ?? false)
+            isAccessible: accessible?.isAny ?? false, accessibleCount: accessible?.count)
     }
 
     /// Wishes that a caller has put beside `pick` instead of inside it.
@@ -43,7 +43,26 @@ struct PickBody: RequestBody {
         fields.optional("sections", &sections, SectionsKind())
         fields.nullable("price_max", &priceMax, PriceMaxKind())
         fields.optional("together", &isTogether, .flag)
-        fields.optional("accessible", &isAccessible, .flag)
+        fields.optional("accessible", &accessible, AccessibleKind(seatsMax: seatsMax))
+    }
+
+    func check() throws(Problem) {
+        guard accessible?.count ?? 0 > quantity else { return }
+        throw .unprocessable("pick.accessible", "must not be more than quantity")
+    }
+}
+
+/// A flag, or a number of seats. 0 is the same as `false`.
+private struct AccessibleKind: FieldKind {
+    let seatsMax: Int
+    var remark: StaticString? = "How many of the seats are accessible; `true`: as many as possible."
+    var schema: Schema { .either([.flag, .integer(0...seatsMax)]) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> (isAny: Bool, count: UInt32?) {
+        var ahead = body.json
+        if (try? ahead.boolean()) != nil { return (try body.json.boolean(), nil) }
+        let count = UInt32(try body.json.integer(in: 0...Int64(seatsMax)))
+        return (false, count == 0 ? nil : count)
     }
 }
 

@@ -1,24 +1,30 @@
 import Primitives
 
 extension EventState {
-    /// Finds `count` adjacent seats, of which at least one and as many as possible are accessible.
-    /// If there are none and the seats may be apart, returns the first free accessible seats.
-    func accessibleSeats(
-        _ count: Int, isTogether: Bool, in rows: [Range<Int>], for group: UInt8, _ layout: Layout
+    /// Finds adjacent seats with as many accessible ones as the buyer asks for. Without a number,
+    /// that is at least one and as many as possible. If there are none and the seats may be apart,
+    /// returns the first free accessible seats, and the ordinary seats closest to the first one.
+    mutating func accessibleSeats(
+        _ pick: SeatPick, in rows: [Range<Int>], for group: UInt8, _ layout: Layout
     ) -> [SeatIndex]? {
+        let (count, wanted) = (Int(pick.quantity), Int(pick.accessibleCount ?? pick.quantity))
+        let accepted = (pick.accessibleCount == nil ? 1 : wanted)...wanted
         var best: (accessible: Int, first: Int)?
         for row in layout.accessibleRows where rows.have(row) {
-            if let found = neighbours(count, inRow: row, for: group, layout),
+            if let found = neighbours(count, with: accepted, inRow: row, for: group, layout),
                 found.accessible > best?.accessible ?? 0
             {
                 best = found
             }
-            if best?.accessible == count { break }
+            if best?.accessible == wanted { break }
         }
         if let first = best?.first { return (first..<first + count).map { SeatIndex(UInt32($0)) } }
-        guard !isTogether else { return nil }
-        let seats = Array(freeAccessibleSeats(in: rows, for: group, layout).prefix(count))
-        return seats.count == count ? seats : nil
+        guard !pick.isTogether else { return nil }
+        let seats = Array(freeAccessibleSeats(in: rows, for: group, layout).prefix(wanted))
+        guard seats.count == wanted else { return nil }
+        guard count > wanted else { return seats }
+        let place = placeOfVacancies(for: group)
+        return vacancies[place].closest(count - wanted, to: seats[0], in: rows).map { seats + $0 }
     }
 
     /// In the layout's order.
@@ -33,9 +39,11 @@ extension EventState {
             .filter { isFree($0, for: group) }
     }
 
-    /// Finds the `count` adjacent free seats in the row that include the most accessible seats.
+    /// Finds the `count` adjacent free seats in the row that include the most accessible seats,
+    /// within the accepted numbers.
     private func neighbours(
-        _ count: Int, inRow row: Int, for group: UInt8, _ layout: Layout
+        _ count: Int, with accepted: ClosedRange<Int>, inRow row: Int, for group: UInt8,
+        _ layout: Layout
     ) -> (accessible: Int, first: Int)? {
         var best: (accessible: Int, first: Int)?
         var first = layout.seats(ofRow: row).lowerBound
@@ -52,11 +60,55 @@ extension EventState {
                 accessible -= layout.isAccessible(first, inRow: row) ? 1 : 0
                 first += 1
             }
-            if seat - first == count - 1, accessible > best?.accessible ?? 0 {
+            if seat - first == count - 1, accepted ~= accessible, accessible > best?.accessible ?? 0
+            {
                 best = (accessible, first)
             }
         }
         return best
+    }
+}
+
+extension FeatureLevel {
+    /// Whether picks leave the seats beside free accessible seats for last.
+    var sparesCompanionSeats: Bool { self >= .wholeLives }
+}
+
+/// A companion's seat is an ordinary seat right beside a free accessible one, with no aisle between
+/// them. A second index of vacancies leaves these seats out.
+extension EventState {
+    mutating func spareCompanions(inVacancies place: Int, _ layout: Layout) {
+        vacancies[place].sparesCompanions = true
+        for row in layout.accessibleRows {
+            note(layout.seats(ofRow: row), ofRow: row, inVacancies: place, layout)
+        }
+    }
+
+    /// Not inlined, so that halls without accessible seats don't pay for it.
+    @inline(never)
+    mutating func noteCompanions(around seat: SeatIndex, inVacancies place: Int) {
+        guard let layout = content?.layout else { return }
+        let (row, middle) = (layout.row(of: seat), Int(seat.rawValue))
+        let seats = (middle - 1..<middle + 2).clamped(to: layout.seats(ofRow: row))
+        note(seats, ofRow: row, inVacancies: place, layout)
+    }
+
+    private mutating func note(
+        _ seats: Range<Int>, ofRow row: Int, inVacancies place: Int, _ layout: Layout
+    ) {
+        let (group, all) = (vacancies[place].group, layout.seats(ofRow: row))
+        for seat in seats {
+            func accompanies(_ other: Int) -> Bool {
+                let (left, right) = (min(seat, other), max(seat, other))
+                return all.contains(other) && layout.isAccessible(other, inRow: row)
+                    && isFree(SeatIndex(UInt32(other)), for: group)
+                    && layout.aisle(inRow: row, after: left, before: right + 1) > right
+            }
+            let index = SeatIndex(UInt32(seat))
+            let isOpen =
+                isFree(index, for: group) && !accompanies(seat - 1) && !accompanies(seat + 1)
+            vacancies[place].set(index, isFree: isOpen)
+        }
     }
 }
 

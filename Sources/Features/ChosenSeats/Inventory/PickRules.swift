@@ -6,10 +6,10 @@ extension EventShard {
     /// Chooses a hold's seats if the buyer leaves the choice to the cluster.
     /// - Returns: false if the hold names its seats.
     mutating func chooseSeats(
-        for command: HoldSeats, _ plan: inout HoldPlan
+        for command: HoldSeats, _ plan: inout HoldPlan, _ level: FeatureLevel
     ) throws(Refusal) -> Bool {
         guard let pick = command.wishes?.pick else { return false }
-        switch choose(pick, for: plan.group, ofEvent: plan.eventIndex) {
+        switch choose(pick, for: plan.group, ofEvent: plan.eventIndex, level) {
         case .seats(let seats): plan.seats = seats
         case .tooFew(let available): throw .tooFewSeats(available: available)
         }
@@ -24,20 +24,24 @@ extension EventShard {
 
     /// - Parameter group: the allotment to choose from, or 0 for seats that anybody may hold.
     private mutating func choose(
-        _ pick: SeatPick, for group: UInt8, ofEvent index: Int
+        _ pick: SeatPick, for group: UInt8, ofEvent index: Int, _ level: FeatureLevel
     ) -> Choice {
         guard let content = events[index].content else { return .tooFew(available: 0) }
-        let count = Int(pick.quantity)
         let rows = content.rows(for: pick)
-        if pick.isAccessible {
-            let event = events[index]
-            let seats = event.accessibleSeats(
-                count, isTogether: pick.isTogether, in: rows, for: group, content.layout)
+        if pick.isAccessible || pick.accessibleCount != nil {
+            let seats = events[index].accessibleSeats(pick, in: rows, for: group, content.layout)
             if let seats { return .seats(seats) }
-            let free = event.freeAccessibleSeats(in: rows, for: group, content.layout)
+            let free = events[index].freeAccessibleSeats(in: rows, for: group, content.layout)
             return .tooFew(available: free.reduce(0) { count, _ in count + 1 })
         }
-        return events[index].choose(count, isTogether: pick.isTogether, in: rows, for: group)
+        if !content.layout.accessibleRows.isEmpty, level.sparesCompanionSeats {
+            let place = events[index].placeOfVacancies(for: group, sparingCompanions: true)
+            let seats = events[index].vacancies[place].seats(for: pick, in: rows)
+            if let seats { return .seats(seats) }
+        }
+        let place = events[index].placeOfVacancies(for: group)
+        return events[index].vacancies[place].seats(for: pick, in: rows).map { .seats($0) }
+            ?? .tooFew(available: events[index].vacancies[place].freeCount(in: rows))
     }
 
     /// Whether a refused hold might succeed once expired holds are ended. Their seats may be
@@ -65,39 +69,43 @@ extension EventShard {
 
 extension HoldSeats {
     func checkPick() throws(Refusal) {
-        guard let pick = wishes?.pick, !(1...HoldSeats.seatsMax ~= Int(pick.quantity)) else {
-            return
-        }
-        throw .limitExceeded(.seatsPerHold(max: UInt32(HoldSeats.seatsMax)))
+        guard let pick = wishes?.pick else { return }
+        guard 1...HoldSeats.seatsMax ~= Int(pick.quantity),
+            1...pick.quantity ~= pick.accessibleCount ?? 1
+        else { throw .limitExceeded(.seatsPerHold(max: UInt32(HoldSeats.seatsMax))) }
     }
 }
 
 extension EventState {
-    private mutating func placeOfVacancies(for group: UInt8) -> Int {
-        if let place = vacancies.firstIndex(where: { $0.group == group }) { return place }
+    mutating func placeOfVacancies(for group: UInt8, sparingCompanions: Bool = false) -> Int {
+        let place = vacancies.firstIndex {
+            $0.group == group && $0.sparesCompanions == sparingCompanions
+        }
+        if let place { return place }
         guard let layout = content?.layout else {
             invariantFailure("INV-42: seats of event \(row.number) are chosen without its layout")
         }
         vacancies.append(Vacancies(of: layout, for: group, states, groups: groups))
+        if sparingCompanions { spareCompanions(inVacancies: vacancies.count - 1, layout) }
         return vacancies.count - 1
     }
 
     /// Called when a seat's state or group changes, which may change who can hold it.
     mutating func noteVacancy(of seat: SeatIndex) {
         for place in vacancies.indices {
-            vacancies[place].set(seat, isFree: isFree(seat, for: vacancies[place].group))
+            if vacancies[place].sparesCompanions {
+                noteCompanions(around: seat, inVacancies: place)
+            } else {
+                vacancies[place].set(seat, isFree: isFree(seat, for: vacancies[place].group))
+            }
         }
     }
+}
 
-    fileprivate mutating func choose(
-        _ count: Int, isTogether: Bool, in rows: [Range<Int>], for group: UInt8
-    ) -> EventShard.Choice {
-        let place = placeOfVacancies(for: group)
-        if let seats = vacancies[place].neighbours(count, in: rows) { return .seats(seats) }
-        if !isTogether, let seats = vacancies[place].nearest(count, in: rows) {
-            return .seats(seats)
-        }
-        return .tooFew(available: vacancies[place].freeCount(in: rows))
+extension Vacancies {
+    fileprivate mutating func seats(for pick: SeatPick, in rows: [Range<Int>]) -> [SeatIndex]? {
+        let count = Int(pick.quantity)
+        return neighbours(count, in: rows) ?? (pick.isTogether ? nil : nearest(count, in: rows))
     }
 }
 

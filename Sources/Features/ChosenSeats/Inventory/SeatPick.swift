@@ -10,11 +10,16 @@ package struct SeatPick: Hashable, Sendable {
     package var priceMax: Int64?
     /// Whether the seats must be next to each other.
     package var isTogether: Bool
+    /// Whether as many of the seats as possible should be accessible.
     package var isAccessible: Bool
+    /// Exactly how many of the seats must be accessible, 1…`quantity`. The log has it after the
+    /// hold's reference, because the pick's own encoding is released.
+    package var accessibleCount: UInt32?
     package init(
         quantity: UInt32, sections: [UInt32] = [], priceMax: Int64? = nil, isTogether: Bool = true,
-        isAccessible: Bool = false
+        isAccessible: Bool = false, accessibleCount: UInt32? = nil
     ) {
+        self.accessibleCount = accessibleCount
         self.quantity = quantity
         self.sections = sections
         self.priceMax = priceMax

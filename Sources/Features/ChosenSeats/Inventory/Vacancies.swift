@@ -14,6 +14,8 @@ struct Vacancies: Sendable {
 
     /// The allotment that the seats are reserved for, or 0 for seats that anybody may hold.
     let group: UInt8
+    /// Whether seats beside a free accessible seat count as taken.
+    var sparesCompanions = false
     private let layout: Layout
     /// A bit for each seat.
     private var free: [UInt64]
@@ -239,6 +241,22 @@ struct Vacancies: Sendable {
         let seats = first.map { self.seats(count, from: $0, in: ranges) }
         nearestBefore = (count, ranges, seats)
         return seats
+    }
+
+    /// The `count` free seats that are closest to this one, first by row and then within its row.
+    func closest(_ count: Int, to seat: SeatIndex, in ranges: [Range<Int>]) -> [SeatIndex]? {
+        let (own, middle) = (layout.row(of: seat), Int(seat.rawValue))
+        let others = ranges.joined().filter { rows[$0].freeCount > 0 }
+        var found: [Int] = []
+        for row in others.sorted(by: { (abs($0 - own), $0) < (abs($1 - own), $1) })
+        where found.count < count {
+            forEachFreeSeat(in: layout.seats(ofRow: row)) { seat in
+                found.append(seat)
+                return row == own || found.count < count
+            }
+            if row == own { found.sort { (abs($0 - middle), $0) < (abs($1 - middle), $1) } }
+        }
+        return found.count < count ? nil : found.prefix(count).map { SeatIndex(UInt32($0)) }
     }
 
     private func firstOfNearest(_ count: Int, in ranges: [Range<Int>]) -> (row: Int, seat: Int)? {

@@ -1,0 +1,37 @@
+import Inventory
+import Primitives
+
+extension CommandSamples {
+    /// A show's end and ticket types, and picks of wheelchair places.
+    static let evenings: [[Sample]] = [
+        CommandForms("unreleased", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
+            .only([
+                "ends_at": { $0.endsAt = WallTime(10) }, "no ends_at": { $0.endsAt = .some(nil) },
+                "ticket types": { ($0.name, $0.ticketTypes) = ("n", ticketTypes) },
+                "no ticket types": { $0.ticketTypes = [] },
+            ]),
+        CommandForms("unreleased", "createEvent", festival, { .createEvent($0) }).only([
+            "ends_at": { $0.endsAt = WallTime(10) },
+            "ticket types": { $0.ticketTypes = ticketTypes },
+        ]),
+        CommandForms("unreleased", "hold", Release.hold, { .hold($0) }).only([
+            "with a wheelchair place": {
+                $0.wishes = HoldWishes(pick: SeatPick(quantity: 4, accessibleCount: 1))
+            },
+            "with a reference and a pick": {
+                $0.wishes = HoldWishes(pick: SeatPick(quantity: 4))
+                $0.wishes?.reference = "r"
+            },
+        ]),
+    ]
+
+    private static let ticketTypes = [
+        TicketType(id: "a", name: "A"),
+        TicketType(id: "c", name: "C", prices: [SectionPrice(section: "*", amount: 7)]),
+    ]
+
+    private static let festival = CreateEvent(
+        event: id(1), owner: "o", bodyHash: 3, name: "n", venue: venue, startsAt: WallTime(9),
+        onSaleAt: nil, currency: "EUR", prices: [],
+        ttl: HoldTTL(minSeconds: 1, defaultSeconds: 2, maxSeconds: 3), maxSeatsPerUser: nil)
+}
