@@ -44,7 +44,9 @@ package struct HoldWishes: Hashable, Sendable {
 
     /// The kind of a hold with these wishes.
     package var kind: CommandKind {
-        if annotations != nil || move != nil || !fares.isEmpty { return .detailedHold }
+        if annotations != nil || move != nil || !fares.isEmpty || pick?.accessibleCount != nil {
+            return .detailedHold
+        }
         return exchange?.changesHands == true ? .handoverHold : .wishedHold
     }
 
@@ -68,6 +70,8 @@ package struct HoldWishes: Hashable, Sendable {
             hash.combine((pick.isTogether ? 1 : 0) | (pick.isAccessible ? 2 : 0) as UInt64)
             hash.combine(UInt64(bitPattern: pick.priceMax ?? -1))
             for section in pick.sections { hash.combine(UInt64(section)) }
+            // No section has such a number.
+            if let count = pick.accessibleCount { hash.combine(UInt64(count) << 32) }
         }
         if let allotment {
             hash.combine(allotment.name)
@@ -167,6 +171,10 @@ extension HoldSeats {
             try visitor.field("", &wishes.annotations)
             try visitor.require(
                 wishes.move == nil ? wishes.inherited == nil : wishes.exchange == nil)
+            if var pick = wishes.pick {
+                try visitor.field("accessible_count", &pick.accessibleCount)
+                wishes.pick = pick
+            }
         } else {
             changesHands = kind == .handoverHold
         }
