@@ -19,7 +19,8 @@ private func request(_ endpoint: Endpoint) -> String {
             .readPageFile, .readPaymentForm:
             ""
         case .removeMember: "2"
-        case .readVenue: Sample.venueText
+        case .listVenues: ""
+        case .readVenue, .amendVenue: Sample.venueText
         case .readEvent, .amendEvent, .setBlocked, .readSeatMap, .hold, .listEventOrders,
             .listEventPayments, .followEvent, .listUserHolds, .readSeatHistory:
             Sample.eventText
@@ -30,7 +31,7 @@ private func request(_ endpoint: Endpoint) -> String {
         case .readLayout: Sample.layoutHashText
         case .readHold, .amendHold, .releaseHold, .purchase: Sample.holdText
         case .readOrder, .cancelOrder, .amendOrder: Sample.orderText
-        case .listUserOrders: "user-1"
+        case .listUserOrders, .erasePersonalData: "user-1"
         case .webhook: "simulated"
         }
     let path = "\(endpoint.path)".replacing("{ticket}", with: Sample.ticketText)
@@ -49,6 +50,7 @@ private let forAll: [Answer] = [
 
 private let reads: [(Endpoint, Answer)] = [
     (.readVenue, .outcome(.venue(Sample.venueView(), .first))),
+    (.listVenues, .feature(.venues([Sample.venueView()], next: nil))),
     (.readEvent, .outcome(.event(Sample.eventView(), .first))),
     (.listEvents, .events(EventPage(events: [Sample.eventView()], next: nil))),
     (.readSeatMap, .seatMap(Sample.seatMapView())), (.readLayout, .layout(Sample.layout)),
@@ -67,6 +69,8 @@ private let reads: [(Endpoint, Answer)] = [
 
 private let writes: [(Endpoint, Answer)] = [
     (.createVenue, .outcome(.venue(Sample.venueView(), .first))),
+    (.amendVenue, .outcome(.venue(Sample.venueView(), .first))),
+    (.erasePersonalData, .outcome(.done)),
     (.createEvent, .outcome(.event(Sample.eventView(), .first))),
     (.amendEvent, .outcome(.event(Sample.eventView(), .first))),
     (.setBlocked, .outcome(.blocked(event: Sample.event, revision: Revision(9)))),

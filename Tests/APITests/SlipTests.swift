@@ -109,6 +109,6 @@ import Testing
         #""refund":"none""#, #""refund":15.5"#,
     ])
     func anotherRefundIsNotTakenForAFullOne(_ field: String) throws {
-        #expect(try refusal(Self.cancel, field)?.status == 400)
+        #expect(try refusal(Self.cancel, field)?.blamed.count == 1)
     }
 }

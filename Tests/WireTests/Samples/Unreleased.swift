@@ -10,6 +10,7 @@ extension CommandSamples {
         draws,
         payments,
         drafts,
+        evenings,
         details,
     ].joined().flatMap(\.self)
 
