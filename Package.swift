@@ -395,8 +395,23 @@ let features: [(name: String, targets: [String])] = [
             "InventoryTests", "SeatStoreTests",
         ]
     ),
+    (
+        "EventLog",
+        [
+            "API", "Inventory", "NodeCore", "Storage", "IntegrationTests", "InventoryTests",
+            "SeatStoreTests", "WholeLifeTests", "WireTests",
+        ]
+    ),
     ("Exchanges", ["API", "Inventory", "InventoryTests"]),
     ("Feed", ["API", "Inventory", "NodeCore", "SaleChecks", "InventoryTests"]),
+    (
+        "Keys",
+        [
+            "API", "Inventory", "NodeCore", "NodeRuntime", "Storage", "IntegrationTests",
+            "InventoryTests", "SeatStoreTests", "WholeLifeTests", "WireTests",
+        ]
+    ),
+    ("Organizations", ["API", "Inventory", "NodeCore", "IntegrationTests"]),
     ("Presales", ["IntegrationTests", "InventoryTests"]),
     ("SeatHistory", ["API", "Inventory", "NodeCore", "InventoryTests"]),
     (
@@ -406,6 +421,7 @@ let features: [(name: String, targets: [String])] = [
             "NodeCoreTests",
         ]
     ),
+    ("SellerRights", ["Inventory", "NodeCore", "IntegrationTests"]),
     (
         "WaitingRoom",
         [

@@ -31,14 +31,17 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
         ], [401, 200, 200, 200, 403, 403, 200]
     ),
     ([.listUserHolds], [401, 200, 200, 200, 403, 403, 200]),
-    ([.settlePayment, .listChanges], [401, 403, 200, 200, 403, 403, 200]),
+    (
+        [.settlePayment, .listChanges, .cancelOrder, .listEventOrders, .payOutRefund],
+        [401, 403, 200, 200, 403, 403, 200]
+    ),
     (
         [
-            .createVenue, .createEvent, .amendEvent, .setBlocked, .cancelOrder, .listEventOrders,
-            .listEventPayments, .payOutRefund, .amendOrder, .readSeatHistory,
+            .createVenue, .createEvent, .amendEvent, .setBlocked, .readEventLog,
+            .listEventPayments, .amendOrder, .readSeatHistory,
         ], [401, 403, 403, 200, 403, 403, 200]
     ),
-    ([.listUserOrders], [401, 403, 403, 403, 403, 403, 200]),
+    ([.listUserOrders, .issueKey, .listKeys, .revokeKey], [401, 403, 403, 403, 403, 403, 200]),
     ([.setAllotment, .listAllotments], [401, 403, 403, 200, 403, 403, 200]),
     ([.setQueue], [401, 403, 403, 200, 200, 403, 200]),
     ([.joinQueue, .readTicket], [401, 200, 200, 200, 403, 403, 200]),
@@ -295,7 +298,7 @@ func someWritesAreForwardedWhateverTheRouting(_ endpoint: Endpoint) throws {
     func isForwarded(about node: NodeID) throws -> Bool {
         let exchange = Exchange(
             route: endpoint.route, head: try Client.head("POST", "/", headers: []),
-            requestID: RequestTag(random: 1), caller: .anonymous, role: nil,
+            requestID: RequestTag(random: 1), credential: Credential(),
             parameter: "\(node)")
         let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         return RequestDecoder(configuration).shouldForward(exchange, bodyBytes: 0, to: leader)

@@ -16,14 +16,15 @@ private func request(_ endpoint: Endpoint) -> String {
         case .createVenue, .createEvent, .listEvents, .health, .readiness, .leadership, .metrics,
             .clusterStatus, .addMember, .transferLeadership, .flush, .beginSnapshot,
             .backup, .listChanges, .readDescription, .killNode, .readBuyerPage, .readOperatorPage,
-            .readPageFile, .readPaymentForm:
+            .readPageFile, .readPaymentForm, .issueKey, .listKeys:
             ""
         case .removeMember: "2"
         case .readVenue: Sample.venueText
         case .readEvent, .amendEvent, .setBlocked, .readSeatMap, .hold, .listEventOrders,
             .listEventPayments, .followEvent, .listUserHolds, .readSeatHistory:
             Sample.eventText
-        case .setAllotment, .listAllotments: Sample.eventText
+        case .setAllotment, .listAllotments, .readEventLog: Sample.eventText
+        case .revokeKey: key.content.id.text
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries: Sample.eventText
         case .settlePayment: Sample.paymentText
         case .payOutRefund: Sample.refundText
@@ -39,6 +40,15 @@ private func request(_ endpoint: Endpoint) -> String {
         .replacing(/\{\w+\}/, with: id)
     return endpoint == .listUserHolds ? path + "?user_id=u" : path
 }
+
+private let key = KeyRow(
+    content: IssueKey(digest: .zero, name: "till", role: "seller", issuer: "root"), createdAt: .zero
+)
+
+private let log = EventLogPage(
+    layout: Sample.layout,
+    rows: [EventLogRow(eventNumber: 1, at: .zero, owner: "root", action: .orderCancelled)],
+    hasMore: true)
 
 /// What the core may answer to any request.
 private let forAll: [Answer] = [
@@ -63,6 +73,7 @@ private let reads: [(Endpoint, Answer)] = [
     (.listAllotments, .feature(.allotments([Sample.allotment]))),
     (.listUserHolds, .holds([Sample.holdView()])),
     (.readSeatHistory, .feature(.seatHistory(Sample.seatHistory))),
+    (.readEventLog, .feature(.eventLog(log))), (.listKeys, .feature(.keys([key], hasMore: true))),
 ]
 
 private let writes: [(Endpoint, Answer)] = [
@@ -82,6 +93,7 @@ private let writes: [(Endpoint, Answer)] = [
     (.purchase, .tokenMissing),
     (.settlePayment, .outcome(.order(Sample.orderView(), .first))),
     (.payOutRefund, .outcome(.done)),
+    (.revokeKey, .outcome(.done)),
     (.cancelOrder, .outcome(.order(Sample.orderView(.cancelled), .first))),
     (.webhook, .outcome(.payment(Sample.paymentDetails(.succeeded), .first))),
     (.transferLeadership, .outcome(.done)), (.flush, .outcome(.done)),

@@ -34,6 +34,11 @@ struct WorstCalls {
         case .listEvents, .readVenue, .readEvent, .readLayout, .followEvent, .readSeatHistory:
             catalog(endpoint)
         case .listAllotments: [Call(endpoint, "all", path(.great, "/allotments"))]
+        case .readEventLog: [Call(endpoint, "a page", path(.great, "/log?limit=1000"))]
+        case .issueKey:
+            [Call(endpoint, "unknown fields", "/keys", Self.unknownFields(behind: #""name":"n""#))]
+        case .listKeys: [Call(endpoint, "a page", "/keys")]
+        case .revokeKey: [Call(endpoint, "no key", "/keys/\(KeyID(digest: .zero).text)")]
         case .setAllotment:
             [Call(endpoint, "one", path(.great, "/allotments/a1"), #"{"code":"c@"}"#)]
         case .readHold, .releaseHold, .readOrder, .cancelOrder, .amendOrder, .listUserOrders,

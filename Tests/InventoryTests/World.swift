@@ -17,6 +17,8 @@ struct World {
     var index = LogIndex.zero
     /// By whose rules commands are judged and applied.
     var level = FeatureLevel.current
+    /// The key that signs the commands whose key is recorded.
+    var signer: String?
     private var nextBits: UInt128 = 1_000
 
     /// Two sections: `S` with rows of 1…5 and 1…5 at 500, `T` with labels at 900.
@@ -93,6 +95,10 @@ struct World {
 
     @discardableResult
     mutating func apply(_ command: Command) -> Outcome {
+        var command = command
+        if let signer, case .shard(let shard, let inner) = command, inner.isSigned {
+            command = .signed(by: signer, shard, inner)
+        }
         let judged = inventory.judge(command, at: now, by: level)
         index = index.next
         inventory.beginEntry(index, stamp: now, level: level)
@@ -384,6 +390,7 @@ extension FeatureOutcome {
     fileprivate var tag: String {
         switch self {
         case .allotments: "allotment"
+        case .key: "key"
         case .waitingRoom(let outcome): outcome.tag
         }
     }
@@ -393,6 +400,7 @@ extension FeatureRefusal {
     fileprivate var tag: String {
         switch self {
         case .waitingRoom(let refusal): refusal.tag
+        case .keys, .soldByAnother: "\(self)"
         }
     }
 }

@@ -107,6 +107,7 @@ extension FeatureOutcome {
     fileprivate var word: String {
         switch self {
         case .allotments: "allotment"
+        case .key: "key"
         case .waitingRoom(let outcome): outcome.word
         }
     }
@@ -116,6 +117,7 @@ extension FeatureRefusal {
     fileprivate var word: String {
         switch self {
         case .waitingRoom(let refusal): refusal.word
+        case .keys, .soldByAnother: "\(self)"
         }
     }
 }

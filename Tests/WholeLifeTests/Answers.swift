@@ -13,6 +13,8 @@ extension Refusal {
         switch self {
         // A hold is extended once, and one without seats has ended.
         case .limitExceeded(.extensions), .holdReleased: true
+        // A revoked key is deleted.
+        case .feature(.keys(.notFound)): true
         case _: false
         }
     }
@@ -21,7 +23,7 @@ extension Refusal {
 extension Command {
     /// Whether it leaves the choice of seats to the inventory.
     var isChoice: Bool {
-        if case .shard(_, .hold(let hold)) = self { hold.wishes?.pick != nil } else { false }
+        if case .shard(_, .hold(let hold)) = unsigned { hold.wishes?.pick != nil } else { false }
     }
 }
 

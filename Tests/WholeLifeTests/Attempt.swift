@@ -4,7 +4,7 @@ import Primitives
 /// A way to use a command, at any event: with all of its holds, orders and so on.
 struct Attempt: Sendable {
     let name: String
-    let commands: @Sendable (Show, inout Sale) -> [Command]
+    var commands: @Sendable (Show, inout Sale) -> [Command]
 
     init(_ name: String, _ commands: @escaping @Sendable (Show, inout Sale) -> [ShardCommand]) {
         self.name = name
@@ -33,6 +33,9 @@ extension CommandName {
         case .amendEvent: Attempt.changes
         case .setBlocked: Attempt.blocks
         case .setAllotment: Attempt.allotments
+        case .issueKey: Attempt.issuedKeys
+        case .revokeKey: Attempt.revokedKeys
+        case .signed: Attempt.signed
         case .setQueue: Attempt.queues
         case .joinQueue: Attempt.joins
         case .admitNext: Attempt.admissions

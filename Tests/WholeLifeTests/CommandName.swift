@@ -11,12 +11,14 @@ enum CommandName: String, CaseIterable {
     case observeDispute
     case settlePayment, cancelOrder, cancelSeats, giveOrder, observeRefund, expireDue
     case archiveEvent, purgeEvent
+    case issueKey, revokeKey, signed
 
     init(_ command: Command) {
         self =
             switch command {
             case .system(let command): CommandName(command)
             case .shard(_, let command): CommandName(command)
+            case .signed: .signed
             }
     }
 
@@ -27,6 +29,8 @@ enum CommandName: String, CaseIterable {
             case .publishVenue: .publishVenue
             case .keepWebhook: .keepWebhook
             case .expireDue: .expireSystem
+            case .keys(.issue): .issueKey
+            case .keys(.revoke): .revokeKey
             }
     }
 
@@ -64,6 +68,7 @@ enum CommandName: String, CaseIterable {
         switch self {
         case .expireSystem, .expireDue, .archiveEvent, .purgeEvent: true
         case .setAllotment: false
+        case .issueKey, .revokeKey, .signed: false
         case .admitNext: true
         case .setQueue, .joinQueue: false
         case .importVenuePart, .publishVenue, .keepWebhook, .createEvent, .amendEvent,
@@ -75,5 +80,7 @@ enum CommandName: String, CaseIterable {
     }
 
     /// Whether a leader proposes it where all members can do this.
-    func isKnown(at level: FeatureLevel) -> Bool { self != .observeDispute || level >= .wholeLives }
+    func isKnown(at level: FeatureLevel) -> Bool {
+        ![.observeDispute, .issueKey, .revokeKey, .signed].contains(self) || level >= .wholeLives
+    }
 }

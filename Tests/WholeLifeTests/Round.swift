@@ -65,7 +65,7 @@ struct Round {
             if other.refusal != outcome.refusal {
                 add(.equalDigests, "\(outcome), and after a restart \(other)", at: show)
             }
-            check(outcome, of: command, changes, at: show)
+            check(outcome, of: command.unsigned, changes, at: show)
         }
     }
 

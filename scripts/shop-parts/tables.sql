@@ -43,7 +43,7 @@ BEGIN
     PERFORM FROM place WHERE next = after FOR UPDATE;
     IF NOT FOUND THEN RETURN; END IF;
     FOR change IN SELECT * FROM jsonb_array_elements(page -> 'data') LOOP
-        CONTINUE WHEN change ->> 'type' = 'event.changed';
+        CONTINUE WHEN change -> 'order' IS NULL;
         sold := change -> 'order';
         INSERT INTO orders VALUES (
             sold ->> 'order_id', sold ->> 'user_id', sold ->> 'status',

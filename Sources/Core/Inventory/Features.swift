@@ -13,10 +13,14 @@ package enum FeatureCommand: Hashable, Sendable {
 package enum FeatureOutcome: Sendable {
     case allotments(AllotmentView)
     case waitingRoom(WaitingRoomOutcome)
+    case key(KeyRow)
 }
 
 package enum FeatureRefusal: Hashable, Sendable {
     case waitingRoom(WaitingRoomRefusal)
+    case keys(KeyRefusal)
+    /// A seller wants to undo a sale that another key has made.
+    case soldByAnother
 }
 
 /// The facts about a feature's command that the kernel needs.
@@ -50,12 +54,17 @@ extension FeatureCommand {
 package struct FeatureChanges: Sendable {
     package var allotments = AllotmentChanges()
     package var queues = QueueChanges()
+    package var eventLogs = EventLogChanges()
+    /// Only in the system shard.
+    package var keys = KeyChanges()
     package init() {}
 
     var count: Int {
         var count = 0
         count += allotments.count
         count += queues.count
+        count += eventLogs.count
+        count += keys.count
         return count
     }
 }
@@ -64,12 +73,18 @@ package struct FeatureChanges: Sendable {
 package struct FeatureImage: Sendable {
     package var allotments = AllotmentImage()
     package var queues = QueueImage()
+    /// Sorted by event number, then by number.
+    package var eventLogs: [EventLogRow] = []
+    /// Only in the system shard. Oldest first.
+    package var keys: [KeyRow] = []
     package init() {}
 
     package var count: Int {
         var count = 0
         count += allotments.count
         count += queues.count
+        count += eventLogs.count
+        count += keys.count
         return count
     }
 
@@ -77,6 +92,7 @@ package struct FeatureImage: Sendable {
         var digest: UInt64 = 0
         digest &+= allotments.digest
         digest &+= queues.digest
+        for row in eventLogs { digest &+= row.hash }
         return digest
     }
 
@@ -84,6 +100,8 @@ package struct FeatureImage: Sendable {
     package mutating func applyFeatureChanges(_ changes: RowChanges) {
         allotments.applyAllotmentChanges(changes)
         queues.applyQueueChanges(changes)
+        changes.features.eventLogs.apply(to: &eventLogs)
+        changes.features.keys.apply(to: &keys)
     }
 }
 
@@ -118,6 +136,7 @@ extension EventShard {
     mutating func loadFeatures(_ image: ShardImage) throws(InventoryRestoreError) {
         try loadAllotments(image.features.allotments)
         try loadQueues(image.features.queues)
+        try loadEventLogs(image.features.eventLogs)
     }
 
     /// The lowest feature level at which the features' rows can have been written.
@@ -163,6 +182,7 @@ extension EventShard {
     /// The event has lost its last order, and is being deleted.
     mutating func forgetPurged(event index: Int) {
         forgetCancellation(ofEvent: index)
+        forgetLog(ofEvent: index)
     }
 
     /// Adds the features' part to what clients see of an event.

@@ -69,6 +69,8 @@ package struct Inventory: Sendable {
             let outcome = system.apply(command, at: now, index: entry.index)
             if case .venue(_, .first) = outcome { attachLayouts() }
             return outcome
+        case .signed(let owner, let shard, let command):
+            return apply(command, to: shard, by: owner, at: entry.stamp)
         case .shard(let shard, let command):
             let index = shardIndex(shard)
             guard
@@ -138,6 +140,7 @@ package struct Inventory: Sendable {
         switch command {
         case .system(let command):
             return system.judge(command, at: max(system.clock, now))
+        case .signed: return judge(command.unsigned, at: now, by: level)
         case .shard(let shard, let command):
             let index = shardIndex(shard)
             let scope = EntryScope(

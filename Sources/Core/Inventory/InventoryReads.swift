@@ -52,11 +52,13 @@ extension Inventory {
 
     /// At most `limit` of the user's orders after `after`, by creation and then id.
     package func orders(
-        ofUser user: String, after: OrderPosition? = nil, limit: Int = .max
+        ofUser user: String, in organization: String? = nil, after: OrderPosition? = nil,
+        limit: Int = .max
     ) -> [OrderView] {
         var found: [(position: OrderPosition, place: Int, index: Int)] = []
         for place in eventShards.indices {
-            let orders = eventShards[place].orders(ofUser: user, after: after, limit: limit)
+            let orders = eventShards[place].orders(
+                ofUser: user, in: organization, after: after, limit: limit)
             found += orders.map { ($0.position, place, $0.index) }
         }
         return found.sorted { $0.position < $1.position }.prefix(limit).map {
@@ -172,7 +174,7 @@ extension Inventory {
     ///   - countMax: how many events to look at.
     ///   - rest: called with the last event that was looked at, if there are more.
     package func events(
-        from: WallTime?, to: WallTime?, words: [String],
+        from: WallTime?, to: WallTime?, words: [String], in organization: String? = nil,
         after: (startsAt: WallTime, event: EventID)?, limit: Int, lookingAt countMax: Int = .max,
         rest: ((startsAt: WallTime, event: EventID)) -> Void = { _ in }
     ) -> [EventView] {
@@ -181,7 +183,11 @@ extension Inventory {
             from: from, to: to, words: words, after: after, lookingAt: countMax
         ) { id in
             if page.count >= limit { return .stop }
-            if let view = event(id), view.content.isListed { page.append(view) }
+            if let view = event(id), view.content.isListed,
+                Owner.isVisible(view.content.event.owner, to: organization)
+            {
+                page.append(view)
+            }
             return .proceed
         }
         if let last { rest(last) }

@@ -7,12 +7,16 @@ package enum FeatureRead: Sendable {
     case allotments(EventID)
     case seatHistory(seat: String, of: EventID)
     case waitingRoom(WaitingRoomRead)
+    case eventLog(EventID, after: UInt64, limit: Int)
+    case keys(KeyRead)
 
     /// Whether this read is for buyers, not for organizers.
     var isForBuyers: Bool {
         switch self {
         case .allotments: false
         case .seatHistory: false
+        case .eventLog, .keys(.list): false
+        case .keys(.catchUp): true
         case .waitingRoom(let operation): operation.isForBuyers
         }
     }
@@ -23,14 +27,19 @@ package enum FeatureAnswer: Sendable {
     case allotments([AllotmentView])
     case seatHistory(SeatHistoryView)
     case drawEntries(DrawEntries)
+    case eventLog(EventLogPage)
+    case keys([KeyRow], hasMore: Bool)
 }
 
 extension NodeCore {
-    func read(_ operation: FeatureRead) -> Answer {
+    func read(_ operation: FeatureRead, in organization: String?) -> Answer {
         switch operation {
         case .allotments(let event): read(allotmentsOf: event)
         case .seatHistory(let name, let event): read(historyOfSeat: name, at: event)
         case .waitingRoom(let operation): read(operation)
+        case .eventLog(let event, let number, let limit):
+            read(logOf: event, after: number, limit: limit)
+        case .keys(let operation): read(operation, in: organization)
         }
     }
 

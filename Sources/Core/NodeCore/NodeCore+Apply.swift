@@ -108,7 +108,7 @@ extension NodeCore {
     /// Whether the command repeats what is already known about a refund. It then has no effect, but
     /// its outcome doesn't show that. A confirmed refund can still fail days later.
     private func isKnown(_ command: Command) -> Bool {
-        guard case .shard(_, .observeRefund(let observation)) = command,
+        guard case .shard(_, .observeRefund(let observation)) = command.unsigned,
             let refund = inventory.refund(observation.refund)
         else { return false }
         return observation.word == .failed ? refund.failedAt != nil : refund.status == .confirmed

@@ -10,6 +10,8 @@ extension CommandSamples {
         draws,
         payments,
         drafts,
+        keys,
+        signed,
     ].joined().flatMap(\.self)
 
     private static func forms<Content>(

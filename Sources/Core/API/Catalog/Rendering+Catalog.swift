@@ -70,6 +70,9 @@ extension Rendering {
             if !isKnown { headers.add("Content-Type", contentType) }
             if let tag { headers.add("ETag", tag.headerValue) }
             switch exchange.consistency {
+            // A shared cache must not give an organization's list to the public.
+            case .local where exchange.organization != nil && configuration.openSales:
+                headers.add("Cache-Control", "private, no-cache")
             case .local: headers.add("Cache-Control", cacheControl)
             case .linearizable: headers.add("Cache-Control", "no-store")
             }

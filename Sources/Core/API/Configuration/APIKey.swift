@@ -34,7 +34,7 @@ package struct APIKey: Hashable, Sendable {
 /// The sender of a request.
 package enum Caller: Hashable, Sendable {
     case anonymous
-    /// The holder of the API key with this name.
+    /// The holder of an API key, as `Owner` writes its name and organization.
     case holder(of: String)
 }
 
@@ -73,19 +73,25 @@ extension KeyRole {
     }
 }
 
-extension APIConfiguration {
-    /// The key in an `Authorization` header. The scheme may have any case, the key must match
-    /// exactly. All digests are compared, each in one step, so the time reveals nothing about them.
-    func key(authorization: ArraySlice<UInt8>) -> APIKey? {
+extension ArraySlice<UInt8> {
+    /// The key in this value of an `Authorization` header. The scheme may have any case.
+    var bearerToken: ArraySlice<UInt8>? {
         let scheme: StaticString = "bearer "
-        guard authorization.count > scheme.utf8CodeUnitCount,
-            zip(authorization, 0...).prefix(scheme.utf8CodeUnitCount).allSatisfy({
+        guard count > scheme.utf8CodeUnitCount,
+            zip(self, 0...).prefix(scheme.utf8CodeUnitCount).allSatisfy({
                 $0 | 0x20 == scheme.utf8Start[$1]
             })
         else { return nil }
+        return dropFirst(scheme.utf8CodeUnitCount).drop { $0 == UInt8(ascii: " ") }
+    }
+}
+
+extension APIConfiguration {
+    /// The key with exactly this text. All digests are compared, each in one step, so the time
+    /// reveals nothing about them.
+    func key(text: ArraySlice<UInt8>) -> APIKey? {
         var hash = SHA256()
-        hash.update(
-            authorization.dropFirst(scheme.utf8CodeUnitCount).drop { $0 == UInt8(ascii: " ") })
+        hash.update(text)
         let digest = hash.finish()
         var found: APIKey?
         for key in keys {

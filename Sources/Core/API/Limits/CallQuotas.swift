@@ -37,13 +37,19 @@ package struct CallQuotas: Sendable {
     /// Counts a call against the quota of the user in its body.
     /// - Returns: why the call is refused, or nil.
     package mutating func take(
-        _ operation: Operation, of endpoint: Endpoint, at now: MonotonicTime
+        _ operation: Operation, of endpoint: Endpoint, in organization: String? = nil,
+        at now: MonotonicTime
     ) -> Problem? {
-        switch operation {
-        case .write(.hold(let hold)): take(endpoint, of: .user, hold.user.utf8, at: now)
-        case .write(.feature(let command)):
-            command.traits.user.flatMap { take(endpoint, of: .user, $0.utf8, at: now) }
-        case .write, .read, .administer: nil
+        let user: String? =
+            switch operation {
+            case .write(.hold(let hold)): hold.user
+            case .write(.feature(let command)): command.traits.user
+            case .write, .read, .administer: nil
+            }
+        // Two organizations may have users with the same id.
+        return user.flatMap {
+            take(
+                endpoint, of: .user, Owner(name: $0, organization: organization).text.utf8, at: now)
         }
     }
 

@@ -23,7 +23,7 @@ extension RouteGroup {
                 return .write(.giveOrder(GiveOrder(order: order, user: user)))
             },
             Route(
-                .cancelOrder, .post, "/orders/{id}/cancel", [.id(OrderID.self)], for: .organizer,
+                .cancelOrder, .post, "/orders/{id}/cancel", [.id(OrderID.self)], for: .seller,
                 "Cancel an order or some of its seats", body: .optionalJSON(.cancellation),
                 answers: [.json(.ok, .order)],
                 refusals: [.paymentPending, .idempotencyKeyReused, .limitExceeded, .unknownSeat]
@@ -53,7 +53,7 @@ extension RouteGroup {
                     normally: .linearizable)
             },
             Route(
-                .listEventOrders, .get, "/events/{id}/orders", for: .organizer,
+                .listEventOrders, .get, "/events/{id}/orders", for: .seller,
                 "List an event's orders", [.read, .long], query: eventOrderParameters,
                 answers: [.json(.ok, .orderPage).or("text/csv")]
             ) { request, _ throws(Problem) in try request.readEventOrders() },

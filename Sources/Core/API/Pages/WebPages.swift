@@ -91,7 +91,7 @@ package struct WebPages: Sendable {
     package func response(to exchange: Exchange) -> HTTPResponse {
         if exchange.endpoint == .readPaymentForm { return formResponse(to: exchange) }
         let path = exchange.pagePath
-        let mayAsk = path == Self.membersPath && mayKnowMembers(exchange.head)
+        let mayAsk = path == Self.membersPath && mayKnowMembers(exchange)
         guard let page = mayAsk ? members : pages[path] else {
             return exchange.problemResponse(Problem(.notFound, "There is nothing at this path."))
         }
@@ -127,9 +127,12 @@ package struct WebPages: Sendable {
         }
     }
 
-    private func mayKnowMembers(_ head: RequestHead) -> Bool {
-        guard let authorization = head.fields.first("authorization") else { return false }
-        return configuration.key(authorization: authorization)?.role.permits(.monitoring) ?? false
+    private func mayKnowMembers(_ exchange: Exchange) -> Bool {
+        guard let text = exchange.head.fields.first("authorization")?.bearerToken else {
+            return false
+        }
+        let role = exchange.role ?? configuration.key(text: text)?.role
+        return exchange.organization == nil && role?.permits(.monitoring) == true
     }
 }
 

@@ -53,6 +53,10 @@ extension Exchange {
                     : "Too few matching seats are available, or they aren't next to each other.",
                 available: available)
         case .wishRefused(let fault): fault.problem ?? ofGroup(refusal)
+        case .feature(.soldByAnother):
+            Problem(
+                .forbidden,
+                "This key didn't make the sale, so this call requires an organizer's key.")
         case .feature: ofGroup(refusal)
         }
     }

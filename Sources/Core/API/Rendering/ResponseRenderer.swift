@@ -35,7 +35,10 @@ package struct ResponseRenderer: Sendable {
     ) -> HTTPResponse? {
         guard exchange.endpoint == .readSeatMap, exchange.consistency == .local,
             let event = exchange.event, let index = seatMaps.fresh(event, at: now),
-            largeDocument(of: seatMaps.entries[index].bodies.view, exchange) == nil
+            largeDocument(of: seatMaps.entries[index].bodies.view, exchange) == nil,
+            Owner.isVisible(
+                seatMaps.entries[index].bodies.view.event.content.event.owner,
+                to: exchange.organization)
         else { return nil }
         return seatMap(index, exchange, at: now)
     }

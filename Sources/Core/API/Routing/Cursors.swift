@@ -6,7 +6,7 @@ import Primitives
 
 /// Writes and reads such positions. The number identifies the list, and leaves room for other
 /// encodings.
-private struct CursorForm {
+struct CursorForm {
     let number: UInt8
 
     func text(_ write: (inout ByteWriter) -> Void) -> String {

@@ -12,7 +12,8 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case settlePayment, payOutRefund
     case webhook
     case readOrder, amendOrder, cancelOrder, listUserOrders, listEventOrders, listEventPayments
-    case listChanges
+    case listChanges, readEventLog
+    case issueKey, listKeys, revokeKey
     case health, readiness, leadership, metrics, readDescription
     case clusterStatus, addMember, removeMember, transferLeadership, flush, beginSnapshot, backup
     case killNode

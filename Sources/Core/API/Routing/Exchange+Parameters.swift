@@ -44,8 +44,8 @@ extension Exchange {
         }
     }
 
-    /// The name of the caller's API key, which owns what it creates. Only for endpoints that need a
-    /// key.
+    /// The caller's API key, as `Owner` writes it. It owns what the caller creates. Only for
+    /// endpoints that need a key.
     var owner: String {
         switch caller {
         case .holder(let key): key

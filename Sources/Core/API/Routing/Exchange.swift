@@ -11,37 +11,45 @@ package struct Exchange: Sendable {
         let route: Route
         let head: RequestHead
         let requestID: RequestTag
-        let caller: Caller
-        let role: KeyRole?
+        let credential: Credential
+        /// Something that only the answer may show.
+        let secret: String?
         let parameter: String
         let sharing: OriginSharing?
 
         init(
-            _ route: Route, _ head: RequestHead, _ requestID: RequestTag, _ caller: Caller,
-            _ role: KeyRole?, _ parameter: String, _ sharing: OriginSharing?
+            _ route: Route, _ head: RequestHead, _ requestID: RequestTag, _ credential: Credential,
+            _ parameter: String, _ sharing: OriginSharing?, secret: String? = nil
         ) {
             self.route = route
             self.head = head
             self.requestID = requestID
-            self.caller = caller
-            self.role = role
+            self.credential = credential
+            self.secret = secret
             self.parameter = parameter
             self.sharing = sharing
         }
     }
 
-    private let call: Call
+    private var call: Call
     package var endpoint: Endpoint { call.route.endpoint }
     var route: Route { call.route }
     /// The request's head as received.
     package var head: RequestHead { call.head }
     /// The request's name in answers and logs.
     package var requestID: RequestTag { call.requestID }
-    package var caller: Caller { call.caller }
+    package var caller: Caller { call.credential.caller }
+    var role: KeyRole? { call.credential.role }
+    /// The caller, if the cluster has issued their key.
+    package var issued: Requester? { call.credential.issued }
+    package var organization: String? { issued?.organization }
+    /// Whether the request must be admitted again once the core has answered.
+    package var hasUnconfirmedKey: Bool { call.credential.isUnconfirmed }
+    var secret: String? { call.secret }
     /// Whether the caller takes money itself, or has a role that includes this.
-    var isBySeller: Bool { call.role?.permits(.seller) ?? false }
+    var isBySeller: Bool { role?.permits(.seller) ?? false }
     /// Whether the caller may give one user's seats to another.
-    var isByOrganizer: Bool { call.role?.permits(.organizer) ?? false }
+    var isByOrganizer: Bool { role?.permits(.organizer) ?? false }
     /// The path's variable segment, decoded.
     var parameter: String { call.parameter }
     /// The event whose seat map is requested. Set by decoding.
@@ -52,10 +60,16 @@ package struct Exchange: Sendable {
     package internal(set) var changesWait = Milliseconds.zero
 
     init(
-        route: Route, head: RequestHead, requestID: RequestTag, caller: Caller,
-        role: KeyRole?, parameter: String, sharing: OriginSharing? = nil
+        route: Route, head: RequestHead, requestID: RequestTag, credential: Credential,
+        parameter: String, sharing: OriginSharing? = nil
     ) {
-        call = Call(route, head, requestID, caller, role, parameter, sharing)
+        call = Call(route, head, requestID, credential, parameter, sharing)
+    }
+
+    /// Keeps a secret for the answer, so that the core never sees it.
+    mutating func keep(secret: String) {
+        call = Call(
+            route, head, requestID, call.credential, parameter, call.sharing, secret: secret)
     }
 
     /// The answer to a failed request, as a problem document.

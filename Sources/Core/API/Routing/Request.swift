@@ -70,6 +70,9 @@ extension RequestDecoder {
     package func decode(
         _ exchange: inout Exchange, body: [UInt8], at now: WallTime, random: () -> UInt128
     ) -> Decision {
+        if exchange.hasUnconfirmedKey {
+            return .submit(.read(.feature(.keys(.catchUp)), .linearizable))
+        }
         let route = exchange.route
         var request = Request(exchange: exchange, bytes: body, now: now, decoder: self)
         do {

@@ -20,12 +20,19 @@ package final class RequestDecoder: Sendable {
     }
 
     /// Checks path, method, key and the body's type, in this order.
-    /// - Parameter random: 128 bits that nobody can guess, different in each call.
-    package func admit(_ head: RequestHead, random: () -> UInt128) -> Admission {
+    /// - Parameters:
+    ///   - random: 128 bits that nobody can guess, different in each call.
+    ///   - keys: those that the cluster has issued, besides those in the configuration.
+    package func admit(
+        _ head: RequestHead, random: () -> UInt128, keys: () -> KnownKeys? = { nil }
+    ) -> Admission {
         let requestID = RequestTag(of: head, random: random)
         do {
-            let exchange = try exchange(for: head, requestID)
-            return .admitted(exchange, bodyBytesMax: bodyBytesMax(of: exchange.endpoint))
+            let exchange = try exchange(for: head, requestID, keys)
+            let limit =
+                exchange.hasUnconfirmedKey
+                ? configuration.bodyBytesMax : bodyBytesMax(of: exchange.endpoint)
+            return .admitted(exchange, bodyBytesMax: limit)
         } catch {
             // No endpoint has the method OPTIONS.
             if let response = preflight(head, requestID) { return .refused(response) }
@@ -117,19 +124,17 @@ package final class RequestDecoder: Sendable {
     }
 
     private func exchange(
-        for head: RequestHead, _ requestID: RequestTag
+        for head: RequestHead, _ requestID: RequestTag, _ keys: () -> KnownKeys?
     ) throws(Problem) -> Exchange {
         switch router.route(head.method, head.path) {
         case .found(let endpoint, let parameter):
             let route = endpoint.route
-            let key = try key(of: head, for: route.access)
-            if route.takesBody { try checkCoding(of: head) }
-            if route.isJSON { try checkContentType(of: head) }
+            let credential = try credential(of: head, for: route, keys)
+            if route.takesBody, !credential.isUnconfirmed { try checkCoding(of: head) }
+            if route.isJSON, !credential.isUnconfirmed { try checkContentType(of: head) }
             return Exchange(
-                route: route, head: head, requestID: requestID,
-                caller: key.map { .holder(of: $0.name) } ?? .anonymous, role: key?.role,
-                parameter: parameter,
-                sharing: configuration.sharing(of: route, with: head))
+                route: route, head: head, requestID: requestID, credential: credential,
+                parameter: parameter, sharing: configuration.sharing(of: route, with: head))
         case .noSuchPath:
             throw Problem(.notFound, "There is nothing at this path.")
         case .malformedPath:
@@ -140,22 +145,54 @@ package final class RequestDecoder: Sendable {
         }
     }
 
-    /// The request's key. Nil if it needs none.
-    private func key(of head: RequestHead, for access: Access) throws(Problem) -> APIKey? {
-        let needsKey = configuration.needsKey(for: access)
-        if access == .open || access == .monitoring && !needsKey { return nil }
+    /// Finds the request's key, and checks that it allows the call.
+    private func credential(
+        of head: RequestHead, for route: Route, _ keys: () -> KnownKeys?
+    ) throws(Problem) -> Credential {
+        let needsKey = configuration.needsKey(for: route.access)
+        let isPublic = route.access == .open || route.access == .monitoring && !needsKey
         guard let authorization = head.fields.first("authorization") else {
-            guard needsKey else { return nil }
+            guard needsKey else { return Credential() }
             throw Problem(.unauthenticated, "This call requires a key: Authorization: Bearer KEY.")
                 .with(.authenticate)
         }
-        guard let key = configuration.key(authorization: authorization) else {
-            throw Problem(.unauthenticated, "The API key is unknown.").with(.authenticate)
+        let found: Credential
+        if isPublic {
+            // Anybody may call, but an organization's key gets only the organization's answers.
+            // One of the pages' files names the members, to keys that may know them.
+            guard let text = authorization.bearerToken, KnownKeys.mayHaveIssued(text),
+                let issued = try? keys()?.credential(of: text),
+                route.endpoint == .readPageFile
+                    || route.endpoint.scope != .common && issued.issued?.organization != nil
+            else { return Credential() }
+            found = issued
+        } else if let text = authorization.bearerToken, let key = configuration.key(text: text) {
+            found = Credential(caller: .holder(of: key.name), role: key.role)
+        } else {
+            found = try issuedCredential(authorization.bearerToken ?? [], of: head, keys())
+            if found.isUnconfirmed { return found }
         }
-        guard !needsKey || key.role.permits(access) else {
+        guard !needsKey || found.role?.permits(route.access) == true else {
             throw Problem(.forbidden, "The API key's role doesn't permit this call.")
         }
-        return key
+        guard found.issued?.organization == nil || route.endpoint.scope != .cluster else {
+            throw Problem(.forbidden, "An organization's key can't make calls about the cluster.")
+        }
+        return found
+    }
+
+    private func issuedCredential(
+        _ text: ArraySlice<UInt8>, of head: RequestHead, _ keys: KnownKeys?
+    ) throws(Problem) -> Credential {
+        if let keys, KnownKeys.mayHaveIssued(text) {
+            if let credential = try keys.credential(of: text) { return credential }
+            // Strangers must not make a node read large bodies.
+            let bytes = head.fields.text("content-length").flatMap { Int($0) } ?? 0
+            if !keys.areCurrent, bytes <= configuration.bodyBytesMax {
+                return Credential(isUnconfirmed: true)
+            }
+        }
+        throw Problem(.unauthenticated, "The API key is unknown.").with(.authenticate)
     }
 
     /// Bodies are not decompressed, so `Content-Encoding` must not name a coding.

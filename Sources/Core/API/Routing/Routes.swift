@@ -25,6 +25,8 @@ struct RouteGroup: Sendable {
         .sellerPayments,
         .orders,
         .changes,
+        .eventLog,
+        .keys,
         .probes, .cluster, .pages,
     ]
 }

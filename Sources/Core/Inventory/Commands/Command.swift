@@ -5,6 +5,8 @@ package import Primitives
 package enum Command: Hashable, Sendable {
     case system(SystemCommand)
     case shard(ShardID, ShardCommand)
+    /// A command with the key that asked for it, as `Owner` writes it.
+    indirect case signed(by: String, ShardID, ShardCommand)
 }
 
 // Commands, outcomes and operations are indirect, because they are passed on a dozen times. So each
@@ -19,6 +21,7 @@ package indirect enum SystemCommand: Hashable, Sendable {
     case keepWebhook(KeepWebhook)
     /// Forgets abandoned imports and old webhooks.
     case expireDue(ExpireDue)
+    case keys(KeyCommand)
 }
 
 /// Commands of one event shard.

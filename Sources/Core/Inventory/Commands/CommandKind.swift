@@ -6,6 +6,8 @@ package enum CommandKind: UInt8, Sendable {
     case publishVenue = 2
     case keepWebhook = 3
     case expireSystem = 4
+    case issueKey = 5
+    case revokeKey = 6
     // Commands of event shards.
     case createEvent = 16
     case setBlocked = 17
@@ -62,6 +64,8 @@ package enum CommandKind: UInt8, Sendable {
     case createEventWithTerms = 58
     /// `amendEvent` that also changes when the show ends, or its ticket types.
     case amendShow = 59
+    /// The key that asked for the command that follows.
+    case signed = 70
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 
@@ -69,6 +73,7 @@ package enum CommandKind: UInt8, Sendable {
     /// of versions.
     package var level: FeatureLevel {
         switch rawValue {
+        case 5...15: .wholeLives
         case ...25: .first
         case ...27: .retirement
         case 28: .replayWindow

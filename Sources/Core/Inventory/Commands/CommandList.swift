@@ -26,6 +26,11 @@ extension Command {
         case .system(.publishVenue(let venue)): visitor.visit(venue, .system)
         case .system(.keepWebhook(let webhook)): visitor.visit(webhook, .system)
         case .system(.expireDue(let step)): visitor.visit(step, as: .expireSystem, .system)
+        case .system(.keys(let command)): command.visit(&visitor)
+        case .signed(var owner, let shard, let command):
+            visitor.begin(.signed, of: shard)
+            visitor.field("key", &owner)
+            Command.shard(shard, command).visit(&visitor)
         case .shard(let shard, .createEvent(let event)): visitor.visit(event, shard)
         case .shard(let shard, .amendEvent(let change)): visitor.visit(change, shard)
         case .shard(let shard, .setBlocked(let block)): visitor.visit(block, shard)
@@ -63,6 +68,8 @@ extension SystemCommand {
         case .importVenuePart: self = .importVenuePart(try reader.read(kind))
         case .publishVenue: self = .publishVenue(try reader.read(kind))
         case .keepWebhook: self = .keepWebhook(try reader.read(kind))
+        case .issueKey: self = .keys(.issue(try reader.read(kind)))
+        case .revokeKey: self = .keys(.revoke(try reader.read(kind)))
         case _: self = .expireDue(try reader.read(kind, isOwnKind: false))
         }
     }
@@ -98,7 +105,8 @@ extension ShardCommand {
         case .expireHolds, .expireAll: self = .expireDue(try reader.read(kind))
         case .archiveEvent: self = .archiveEvent(try reader.read(kind))
         case .purgeEvent: self = .purgeEvent(try reader.read(kind, isOwnKind: false))
-        case .bySeller, .importVenuePart, .publishVenue, .keepWebhook, .expireSystem:
+        case .bySeller, .signed, .importVenuePart, .publishVenue, .keepWebhook, .expireSystem,
+            .issueKey, .revokeKey:
             invariantFailure("\(kind) is not a command of an event shard")
         }
     }

@@ -40,6 +40,20 @@ package struct CommandReader: FieldVisitor {
 
     package mutating func command() throws(CommandCodecError) -> Command {
         try begin()
+        guard kind == .signed else { return try unsignedCommand() }
+        let place = shard
+        var owner = ""
+        try require(group == .first)
+        try text("", &owner)
+        try begin()
+        guard kind != .signed, case .shard(place, let command) = try unsignedCommand() else {
+            throw .invalidValue(kind: CommandKind.signed.rawValue)
+        }
+        return .signed(by: owner, place, command)
+    }
+
+    /// The rest of a command whose kind has been read.
+    private mutating func unsignedCommand() throws(CommandCodecError) -> Command {
         if kind != .bySeller {
             let command: Command =
                 if kind.isOfSystemShard {
@@ -54,7 +68,7 @@ package struct CommandReader: FieldVisitor {
         let place = shard
         try require(group == .first)
         try begin()
-        try require(shard == place && !kind.isOfSystemShard && kind != .bySeller)
+        try require(shard == place && !kind.isOfSystemShard && kind != .bySeller && kind != .signed)
         switch try ShardCommand(kind, from: &self) {
         case .hold(var hold):
             hold.isBySeller = true

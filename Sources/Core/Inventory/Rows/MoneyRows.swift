@@ -171,6 +171,8 @@ package struct PaymentRow: Hashable, Sendable {
     package var cause = DeclineCause.declined
     /// In the order in which the provider first reported them.
     package var disputes: [Dispute] = []
+    /// The key that began the payment, as `Owner` writes it. Nil for a buyer's key.
+    package var seller: String?
     package init(
         number: UInt64, id: PaymentID, orderNumber: UInt64, key: String, token: String,
         provider: String, status: PaymentStatus, amount: Int64, createdAt: WallTime,
@@ -208,6 +210,7 @@ extension PaymentRow: ExtensibleRow {
         try visitor.added("reason", &reason)
         cause = reason ?? .declined
         try visitor.added("disputes", &disputes)
+        try visitor.added("seller", &seller)
     }
 }
 

@@ -43,6 +43,8 @@ struct EventShard: Sendable {
     /// Numbers of events that only the feed still mentions.
     var forgottenEvents = SortedNumbers()
     var waitingRooms = WaitingRooms()
+    /// By event number.
+    var eventLogs: [UInt32: EventLog] = [:]
     /// By rising event number.
     var cancellations: [Cancellation] = []
     /// The number of `events`, without purged ones.
@@ -59,6 +61,8 @@ struct EventShard: Sendable {
 
     /// The feature level whose rules apply to the current command.
     var rules = FeatureLevel.first
+    /// The key that asked for the current command, if the command is signed.
+    var signer: String?
     var journal = Journal()
     /// Indices of events whose seats the current command has changed.
     var touched: [Int] = []

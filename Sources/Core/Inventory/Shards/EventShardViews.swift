@@ -206,7 +206,7 @@ extension EventShard {
     /// The user's first orders after `after`: at least `limit`, if there are that many. If several
     /// orders were created at the same time as the last one, all of them are included.
     func orders(
-        ofUser user: String, after: OrderPosition?, limit: Int
+        ofUser user: String, in organization: String?, after: OrderPosition?, limit: Int
     ) -> [(position: OrderPosition, index: Int)] {
         // In the order of numbers, which is also the order of creation.
         let numbers = ordersByUser[KeyHash.of(.user, user)] ?? []
@@ -220,7 +220,8 @@ extension EventShard {
             if found.count >= limit, found.last?.position.createdAt != row.createdAt { break }
             let position = OrderPosition(createdAt: row.createdAt, order: row.id)
             guard isKnown(event: Int(row.eventNumber) - 1),
-                after.map({ $0 < position }) ?? true
+                after.map({ $0 < position }) ?? true,
+                Owner.isVisible(owner(ofOrder: index), to: organization)
             else { continue }
             found.append((position, index))
         }

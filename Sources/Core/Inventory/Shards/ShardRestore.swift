@@ -246,7 +246,7 @@ extension EventShard {
             }
             last = row
             feed.append(row)
-            countTold(row, 1)
+            countMention(row, 1)
         }
     }
 

@@ -29,6 +29,7 @@ struct SystemShard: Sendable {
     private(set) var level = FeatureLevel.first
     /// Oldest first.
     private(set) var formerHistories: [FormerHistory] = []
+    private(set) var keyring = Keyring()
     var changes = RowChanges()
 
     init() {}
@@ -92,6 +93,7 @@ struct SystemShard: Sendable {
         case .importVenuePart(let part): decidePart(part).answer
         case .publishVenue(let command): venues[command.venue].map { replay(command, $0) }
         case .keepWebhook(let command): decideWebhook(command).answer
+        case .keys(let command): keyring.judge(command)
         case .expireDue: nextDue().map { $0 <= now } == true ? nil : .done
         }
     }
@@ -108,6 +110,10 @@ struct SystemShard: Sendable {
             keep(WebhookRow(content: command, receivedAt: now))
             return .done
         case .expireDue(let command): return expireDue(command, at: now)
+        case .keys(let command):
+            digest &-= keyring.digest
+            defer { digest &+= keyring.digest }
+            return keyring.apply(command, at: now, &changes.features.keys)
         }
     }
 
@@ -193,6 +199,8 @@ struct SystemShard: Sendable {
         }
         if let members = image.members { keep(members: members) }
         if let level = image.level { reach(level) }
+        keyring = Keyring(image.features.keys)
+        digest &+= keyring.digest
         for row in image.formerHistories { keep(row) }
         for row in image.webhooks where !webhookHashes.contains(row.content.bodyHash) { keep(row) }
         changes = RowChanges()

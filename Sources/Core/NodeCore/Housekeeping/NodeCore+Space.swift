@@ -138,8 +138,9 @@ extension Command {
     fileprivate var beginsSomething: Bool {
         switch self {
         case .system(.importVenuePart), .system(.publishVenue), .shard(_, .createEvent),
-            .shard(_, .hold):
+            .shard(_, .hold), .system(.keys(.issue)):
             true
+        case .signed: unsigned.beginsSomething
         case .shard(_, .feature(let command)): command.traits.user != nil
         case .system(.keepWebhook), .system(.expireDue), .shard(_, .amendEvent),
             .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),
@@ -147,7 +148,7 @@ extension Command {
             .shard(_, .trackPayment), .shard(_, .observePayment), .shard(_, .observeDispute),
             .shard(_, .settlePayment), .shard(_, .cancelOrder), .shard(_, .cancelSeats),
             .shard(_, .observeRefund), .shard(_, .expireDue), .shard(_, .archiveEvent),
-            .shard(_, .purgeEvent):
+            .shard(_, .purgeEvent), .system(.keys(.revoke)):
             false
         }
     }

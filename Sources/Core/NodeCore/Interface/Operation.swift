@@ -58,6 +58,9 @@ package indirect enum WriteOperation: Sendable {
     /// One request under two keys. If applied state remembers the first operation's key, use that
     /// operation, otherwise the second.
     case remembered(WriteOperation, otherwise: WriteOperation)
+    case keys(KeyCommand)
+    /// A write whose requester is checked, and recorded.
+    case by(Requester, WriteOperation)
 }
 
 /// A venue whose layout has already been validated and encoded.
@@ -234,6 +237,8 @@ package enum ReadOperation: Sendable {
     case eventOrders(EventOrderQuery)
     case changes(FeedQuery)
     case feature(FeatureRead)
+    /// A read whose requester is checked.
+    indirect case by(Requester, ReadOperation)
 }
 
 /// A page of an event's orders, the oldest first.

@@ -44,7 +44,10 @@ extension WriteOperation {
         case .feature(let command): command.traits.isUrgent ? .payment : .backOffice
         case .hold, .amendHold: .sale
         case .releaseHold, .purchase, .settlePayment, .webhook: .payment
-        case .remembered(let operation, _): operation.precedence
+        // A stolen key may be the cause of the rush.
+        case .keys(.revoke): .payment
+        case .keys(.issue): .backOffice
+        case .remembered(let operation, _), .by(_, let operation): operation.precedence
         }
     }
 }
@@ -56,6 +59,7 @@ extension ReadOperation {
         case .venue, .event, .events, .layout, .seatMap, .followedSeats, .hold, .userHolds, .order:
             .sale
         case .feature(let operation): operation.isForBuyers ? .sale : .backOffice
+        case .by(_, let operation): operation.precedence
         }
     }
 }

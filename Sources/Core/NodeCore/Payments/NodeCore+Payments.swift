@@ -15,8 +15,9 @@ extension NodeCore {
         case .shard(_, .hold), .shard(_, .createEvent), .shard(_, .amendEvent),
             .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),
             .shard(_, .releaseHold), .system(.importVenuePart), .system(.publishVenue),
-            .shard(_, .observeDispute), .shard(_, .feature):
+            .shard(_, .observeDispute), .shard(_, .feature), .system(.keys):
             break
+        case .signed: follow(command.unsigned, outcome, isOwn: isOwn, &effects)
         case .shard(let shard, .beginPayment):
             if case .payment(let payment, .first) = outcome { drive(payment, isNew: isOwn) }
             noteFurtherRefunds(of: shard, &effects)
@@ -157,8 +158,9 @@ extension NodeCore {
                 return
             }
             payments.wake(id, proof: purchase.proof, at: now.monotonic)
+        case .by(_, let operation): heed(operation)
         case .createVenue, .createEvent, .amendEvent, .setBlocked, .hold, .amendHold, .giveOrder,
-            .releaseHold, .cancelOrder, .settlePayment, .payOutRefund, .remembered, .feature:
+            .releaseHold, .cancelOrder, .settlePayment, .payOutRefund, .remembered, .feature, .keys:
             break
         }
     }

@@ -61,6 +61,8 @@ extension NodeCore {
         case .webhook(let notice): plan(notice)
         case .remembered(let former, let present):
             plan(remembers(former) ? former : present)
+        case .keys(let command): plan(command)
+        case .by(let requester, let operation): plan(operation, by: requester)
         }
     }
 

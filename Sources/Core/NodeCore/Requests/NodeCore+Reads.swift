@@ -73,15 +73,24 @@ extension NodeCore {
         if case .userHolds(_, let event) = operation, isOurs(event) {
             inventory.findHolds(ofEvent: event)
         }
+        if case .by(let requester, let inner) = operation, case .userHolds = inner,
+            refusal(of: inner, to: requester) == nil
+        {
+            prepare(inner)
+        }
     }
 
-    private func read(_ operation: ReadOperation) -> Answer {
+    /// - Parameter organization: the requester's. Lists must leave out what belongs to others.
+    private func read(_ operation: ReadOperation, in organization: String? = nil) -> Answer {
         switch operation {
+        case .by(let requester, let operation):
+            refusal(of: operation, to: requester).map { .outcome(.refused($0)) }
+                ?? read(operation, in: requester.organization)
         case .venue(let id):
             found(inventory.venue(id).map { .outcome(.venue($0, .first)) }, .venue)
         case .event(let id):
             found(id, .event) { inventory.event(id).map { .outcome(.event($0, .first)) } }
-        case .events(let query): events(query)
+        case .events(let query): events(query, in: organization)
         case .layout(let hash):
             found(inventory.layout(hash).map { .layout($0) }, .venue)
         case .seatMap(let id, let allotment):
@@ -102,7 +111,7 @@ extension NodeCore {
             }
         case .order(let id):
             found(id, .order) { inventory.order(id).map { .outcome(.order($0, .first)) } }
-        case .orders(let query): .orders(page(query))
+        case .orders(let query): .orders(page(query, in: organization))
         case .eventOrders(let query):
             found(query.event, .event) {
                 inventory.orders(
@@ -110,8 +119,8 @@ extension NodeCore {
                     limit: query.limit, hasSeats: query.isTable
                 ).map { .eventOrders(EventOrderPage(orders: $0.orders, next: $0.next)) }
             }
-        case .changes(let query): changes(query)
-        case .feature(let operation): read(operation)
+        case .changes(let query): changes(query, in: organization)
+        case .feature(let operation): read(operation, in: organization)
         }
     }
 
@@ -134,9 +143,9 @@ extension NodeCore {
         answer ?? .outcome(.refused(.notFound(missing)))
     }
 
-    private func page(_ query: OrderQuery) -> OrderPage {
+    private func page(_ query: OrderQuery, in organization: String?) -> OrderPage {
         let found = inventory.orders(
-            ofUser: query.user, after: query.after, limit: query.limit + 1)
+            ofUser: query.user, in: organization, after: query.after, limit: query.limit + 1)
         let orders = firstPage(of: found, query.limit) { $0.seats.count }
         guard orders.count < found.count else { return OrderPage(orders: found, next: nil) }
         return OrderPage(
@@ -145,11 +154,11 @@ extension NodeCore {
     }
 
     /// Looks for one event more than requested, to find out whether there is a next page.
-    private func events(_ query: EventQuery) -> Answer {
+    private func events(_ query: EventQuery, in organization: String?) -> Answer {
         var query = query
         var rest: EventPosition?
         query.found += inventory.events(
-            from: query.from, to: query.to, words: query.words,
+            from: query.from, to: query.to, words: query.words, in: organization,
             after: query.after.map { ($0.startsAt, $0.event) },
             limit: query.limit + 1 - query.found.count, lookingAt: Self.eventsLookedAtMax
         ) { rest = EventPosition(startsAt: $0.startsAt, event: $0.event) }

@@ -15,7 +15,8 @@ extension NodeCore {
         case .write where isFull, .read(_, .linearizable) where isFull,
             .read(_, .local) where isFull && request.operation.precedence == .backOffice:
             answer(request.id, .unavailable(.overloaded), &effects)
-        case .write(.feature(let command)) where command.traits.user != nil && isCrowded:
+        case .write(.feature(let command)) where command.traits.user != nil && isCrowded,
+            .write(.by(_, .feature(let command))) where command.traits.user != nil && isCrowded:
             answer(request.id, .unavailable(.overloaded), &effects)
         case .write(let operation):
             submit(operation, from: request.id, &effects)
@@ -48,8 +49,7 @@ extension NodeCore {
         if Mutant.refusalNotConfirmed.isPlanted {
             return submitConfirmed(operation, from: request, &effects)
         }
-        // This node may still have to apply what a former leader stored under the first key.
-        if case .remembered = operation, !knowsAllCommitted {
+        if operation.needsAllCommitted, !knowsAllCommitted {
             return reads.append(.plan(request, operation))
         }
         switch plan(operation) {
@@ -142,7 +142,7 @@ extension NodeCore {
         guard waiter == .nobody || hasRoom(for: command) else {
             return answer(waiter, .unavailable(.storageFull), &effects)
         }
-        if case .shard(_, .hold) = command, !space.canRememberHolds {
+        if !space.canRememberHolds, case .shard(_, .hold) = command.unsigned {
             return answer(waiter, .unavailable(.overloaded), &effects)
         }
         if let cancellation = cancellation(before: command) { enqueue(cancellation, &effects) }
@@ -236,6 +236,19 @@ extension NodeCore {
             answer(request, transferLeadership(to: target), &effects)
         case .changeMembers(let change):
             requestChange(change, for: request, &effects)
+        }
+    }
+}
+
+extension WriteOperation {
+    /// Whether a new leader must first apply what former leaders have committed. They may have
+    /// stored a request under its first idempotency key, or revoked the requester's API key.
+    fileprivate var needsAllCommitted: Bool {
+        switch self {
+        case .remembered: true
+        case .by(let requester, let operation):
+            requester.issuedKey != nil || operation.needsAllCommitted
+        case _: false
         }
     }
 }

@@ -128,6 +128,7 @@ extension EventShard {
         updateHold(slot) { $0.amount = price }
         updateOrder(order) { $0.changeTerms { $0.credits = credits } }
         takeSeats(terms.exchangedSeats, worth: share, fromOrder: former, at: now)
+        logExchange(of: terms.exchangedSeats, ofOrder: former, for: order, at: now)
     }
 
     /// Removes seats from an order. An order that loses its last seat is cancelled.

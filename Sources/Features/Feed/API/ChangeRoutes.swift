@@ -52,12 +52,17 @@ extension NamedSchema {
         "Change",
         [
             .always("cursor", .word), .always("at", .time),
-            // Both outcomes of a dispute have the same word.
+            // Both outcomes of a dispute have the same word, and so have both kinds of blocks.
             .always(
-                "type", .oneOf(FeedKind.allCases.filter { $0 != .disputeLost }.map(\.word))),
+                "type",
+                .oneOf(
+                    FeedKind.allCases.filter { $0 != .disputeLost && $0 != .seatsUnblocked }.map(
+                        \.word))),
             .maybe("order", .named(.order)), .maybe("event", .named(.event)),
             .maybe("payment_id", .id(PaymentID.self)), .maybe("outcome", .oneOf(["won", "lost"])),
             .maybe("refund", .named(.refund)),
+            .maybe("seat_ids", .list(of: .word)), .maybe("blocked", .flag),
+            .maybe("allotment", .word),
         ])
 
     fileprivate static let changePage = NamedSchema(
@@ -92,6 +97,11 @@ extension FeedChange {
             change.object("order") { order.writeWithPayments(to: &$0, isForSeller: true) }
         }
         if let event { change.object("event") { event.writeEvent(to: &$0) } }
+        if let layout = event?.content.layout, !seats.isEmpty {
+            change.field("seat_ids", SeatNames(seats: seats, layout: layout))
+            change.field("blocked", kind == .seatsBlocked)
+        }
+        if let allotment { change.field("allotment", allotment) }
         if let payment { change.field("payment_id", payment) }
         if let outcome = kind.outcome { change.field("outcome", outcome) }
         if let refund = refundThen { change.object("refund") { refund.writeRefund(to: &$0) } }
@@ -119,6 +129,10 @@ extension FeedKind {
         case .refundSucceeded: "refund.succeeded"
         case .refundFailed: "refund.failed"
         case .eventChanged: "event.changed"
+        case .eventCreated: "event.created"
+        case .seatsBlocked, .seatsUnblocked: "seats.blocked"
+        case .allotmentChanged: "allotment.changed"
+        case .queueChanged: "queue.changed"
         case .paymentDisputed: "payment.disputed"
         case .disputeWon, .disputeLost: "payment.dispute_closed"
         }
@@ -130,7 +144,8 @@ extension FeedKind {
         case .disputeWon: "won"
         case .disputeLost: "lost"
         case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
-            .refundSucceeded, .refundFailed, .eventChanged, .paymentDisputed:
+            .refundSucceeded, .refundFailed, .eventChanged, .paymentDisputed, .eventCreated,
+            .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged:
             nil
         }
     }

@@ -88,18 +88,29 @@ extension EventShard {
     }
 
     /// Records that the organizer has changed an event.
-    mutating func noteChange(ofEvent event: Int, at now: WallTime) {
+    /// - Parameter group: the allotment concerned, or 0.
+    mutating func noteChange(
+        ofEvent event: Int, _ kind: FeedKind = .eventChanged, seats: [SeatIndex] = [],
+        group: UInt8 = 0, at now: WallTime
+    ) {
         guard let index = feed.openEntry else { return }
         tell(
             FeedRow(
-                index: index, step: feed.nextStep(in: index), at: now, kind: .eventChanged,
-                orderNumber: 0, subjectNumber: UInt64(event + 1), status: .pending, seats: [],
-                amount: 0, refunded: 0))
+                index: index, step: feed.nextStep(in: index), at: now, kind: kind,
+                orderNumber: 0, subjectNumber: UInt64(event + 1), status: .pending, seats: seats,
+                amount: Int64(group), refunded: 0))
+    }
+
+    /// Every change of an event keeps the event's rows, like `eventChanged`.
+    mutating func countMention(_ row: FeedRow, _ difference: Int) {
+        var row = row
+        if row.kind.isOfEvent { row.kind = .eventChanged }
+        countTold(row, difference)
     }
 
     private mutating func tell(_ change: FeedRow) {
         feed.append(change)
-        countTold(change, 1)
+        countMention(change, 1)
         digest &+= RowHash.feed(change)
         journal.changes.feed.append(change)
     }
@@ -126,7 +137,7 @@ extension EventShard {
             remaining -= removed.count
             for row in removed {
                 digest &-= RowHash.feed(row)
-                countTold(row, -1)
+                countMention(row, -1)
             }
             journal.changes.forgottenFeed = last.index
             retire { $0.feed = last.index }

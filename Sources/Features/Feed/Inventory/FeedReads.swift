@@ -33,6 +33,10 @@ package struct FeedChange: Sendable {
     /// The subject of the change, as it is now.
     package var refund: RefundView?
     package var payment: PaymentID?
+    /// The seats that were blocked or put back on sale.
+    package var seats: [SeatIndex] = []
+    /// The name of the allotment concerned, until the event is archived.
+    package var allotment: String?
     package init(
         position: FeedPosition, at: WallTime, kind: FeedKind, order: OrderView? = nil,
         refund: RefundView? = nil, payment: PaymentID? = nil, event: EventView? = nil
@@ -50,9 +54,11 @@ package struct FeedChange: Sendable {
 extension Inventory {
     /// At most `limit` changes after `position`, and the position of the last one looked at. Nil if
     /// some of them are forgotten.
+    /// - Parameter organization: if given, other organizations' changes are skipped. `isCut` says
+    ///   that there were too many of those for one call.
     package func changes(
-        after position: FeedPosition?, limit: Int
-    ) -> (changes: [FeedChange], last: FeedPosition?)? {
+        after position: FeedPosition?, limit: Int, in organization: String? = nil
+    ) -> (changes: [FeedChange], last: FeedPosition?, isCut: Bool)? {
         let forgotten = eventShards.indices.reduce(LogIndex.zero) {
             max($0, eventShards[$1].retired.feed)
         }
@@ -77,16 +83,25 @@ extension Inventory {
             guard let (position, place) = first else { break }
             let row = eventShards[place].feed[next[place]]
             next[place] += 1
-            count += 1
             last = position
+            if organization != nil,
+                !Owner.isVisible(eventShards[place].owner(of: row), to: organization)
+            {
+                weight += Self.skippedChangeWeight
+                continue
+            }
+            count += 1
             // The feed no longer shows orders that were purged.
             guard let change = eventShards[place].view(of: row, at: position) else { continue }
             weight += row.seats.count + (change.event?.content.event.prices.count ?? 0)
             changes.append(change)
         }
         if let entry = last?.index, !hasChange(of: entry, from: next) { last = .end(of: entry) }
-        return (changes, last)
+        return (changes, last, weight >= Self.partsShownMax)
     }
+
+    /// Skipping a change takes about as long as writing this many seats.
+    private static let skippedChangeWeight = 4
 
     /// - Parameter places: the index of each shard's next change.
     private func hasChange(of entry: LogIndex, from places: [Int]) -> Bool {
@@ -110,12 +125,15 @@ extension FeedPosition {
 
 extension EventShard {
     func view(of row: FeedRow, at position: FeedPosition) -> FeedChange? {
-        if row.kind == .eventChanged {
+        if row.kind.isOfEvent {
             let event = Int(row.subjectNumber) - 1
-            return events.contains(event)
-                ? view(ofEvent: event).map {
-                    FeedChange(position: position, at: row.at, kind: row.kind, event: $0)
-                } : nil
+            guard events.contains(event), let view = view(ofEvent: event) else { return nil }
+            var change = FeedChange(position: position, at: row.at, kind: row.kind, event: view)
+            change.seats = row.seats
+            if !events[event].isArchived {
+                change.allotment = name(ofGroup: UInt8(clamping: row.amount), ofEvent: event)
+            }
+            return change
         }
         let index = Int(row.orderNumber) - 1
         guard orders.contains(index),
@@ -129,7 +147,9 @@ extension EventShard {
         var change = FeedChange(position: position, at: row.at, kind: row.kind, order: order)
         let subject = Int(row.subjectNumber) - 1
         switch row.kind {
-        case .orderConfirmed, .orderCancelled, .orderChanged, .eventChanged: break
+        case .orderConfirmed, .orderCancelled, .orderChanged, .eventChanged, .eventCreated,
+            .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged:
+            break
         case .paymentOverdue, .paymentDisputed, .disputeWon, .disputeLost:
             change.payment = payments[subject].row.id
         case .refundDue, .refundSucceeded, .refundFailed: change.refund = view(ofRefund: subject)

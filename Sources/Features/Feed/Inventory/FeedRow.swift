@@ -16,6 +16,23 @@ package enum FeedKind: UInt8, CaseIterable, Sendable {
     case paymentDisputed = 8
     case disputeWon = 9
     case disputeLost = 10
+    case eventCreated = 11
+    case seatsBlocked = 12
+    case seatsUnblocked = 13
+    case allotmentChanged = 14
+    case queueChanged = 15
+
+    /// Whether the change is about an event, not about an order.
+    package var isOfEvent: Bool {
+        switch self {
+        case .eventChanged, .eventCreated, .seatsBlocked, .seatsUnblocked, .allotmentChanged,
+            .queueChanged:
+            true
+        case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
+            .refundSucceeded, .refundFailed, .paymentDisputed, .disputeWon, .disputeLost:
+            false
+        }
+    }
 }
 
 /// A change of an order, its money or an event, for readers of the feed. It includes the parts of
@@ -32,6 +49,7 @@ package struct FeedRow: Hashable, Sendable {
     package var subjectNumber: UInt64
     package var status: OrderStatus
     package var seats: [SeatIndex]
+    /// For a change of an event, the number of the allotment concerned, or 0.
     package var amount: Int64
     /// The amount refunded, or due back, for cancelled seats.
     package var refunded: Int64

@@ -3,7 +3,7 @@ import Inventory
 extension NodeCore {
     /// A position from another history is valid here if our history continues that one beyond the
     /// position.
-    func changes(_ query: FeedQuery) -> Answer {
+    func changes(_ query: FeedQuery, in organization: String?) -> Answer {
         let position: FeedPosition?
         switch query.start {
         case .oldest: position = nil
@@ -15,13 +15,16 @@ extension NodeCore {
             else { return .changesForgotten }
             position = place.position
         }
-        guard let page = inventory.changes(after: position, limit: query.limit) else {
+        guard let page = inventory.changes(after: position, limit: query.limit, in: organization)
+        else {
             return .changesForgotten
         }
-        let next = page.last ?? position ?? .end(of: appliedIndex)
-        return .changes(
-            FeedPage(
-                changes: page.changes,
-                next: FeedPlace(history: inventory.history, position: next)))
+        let next = FeedPlace(
+            history: inventory.history, position: page.last ?? position ?? .end(of: appliedIndex))
+        // Readers take an empty page for the end of the feed.
+        if page.isCut, page.changes.isEmpty {
+            return .unfinished(.changes(FeedQuery(start: .after(next), limit: query.limit)))
+        }
+        return .changes(FeedPage(changes: page.changes, next: next))
     }
 }

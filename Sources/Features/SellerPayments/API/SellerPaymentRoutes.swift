@@ -26,7 +26,7 @@ extension RouteGroup {
             },
             Route(
                 .payOutRefund, .post, "/payments/{id}/refunded", [.id(RefundID.self)],
-                for: .organizer, "Report that you have paid out a refund", body: .json(.payout),
+                for: .seller, "Report that you have paid out a refund", body: .json(.payout),
                 answers: [.json(.ok, .paidOut)]
             ) { request, _ throws(Problem) in
                 let refund: RefundID = try request.id(.refund)

@@ -111,6 +111,10 @@ extension NodeConfiguration {
     private func checkKeys(_ root: ConfigurationObject) throws(ConfigurationError) {
         for (position, key) in api.keys.enumerated() {
             let earlier = api.keys[..<position]
+            // The name would claim an organization.
+            guard !key.name.utf8.contains(Owner.separator) else {
+                throw root.error("api_keys", .inconsistent("a name contains the character U+001F"))
+            }
             // The old key and the new one, while callers change over.
             guard !earlier.contains(where: { $0.name == key.name && $0.role != key.role }) else {
                 throw root.error(

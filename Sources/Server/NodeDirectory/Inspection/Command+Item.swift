@@ -5,6 +5,7 @@ extension Command {
     /// The command as an item of the log, with the HTTP API's names. The first field names what the
     /// command makes or changes.
     func item(_ names: SeatNames) -> Item {
+        if case .signed(let owner, _, _) = self { return unsigned.item(names).with("key", owner) }
         var visitor = ItemVisitor(what, names)
         countedFromOne.visit(&visitor)
         let item = visitor.item
@@ -27,7 +28,7 @@ extension Command {
     private var what: String {
         switch self {
         case .system(let command): command.what
-        case .shard(_, let command): command.what
+        case .shard(_, let command), .signed(_, _, let command): command.what
         }
     }
 }
@@ -38,6 +39,8 @@ extension SystemCommand {
         case .importVenuePart: "import_venue"
         case .publishVenue: "create_venue"
         case .keepWebhook: "keep_webhook"
+        case .keys(.issue): "create_key"
+        case .keys(.revoke): "revoke_key"
         case .expireDue: "expire"
         }
     }

@@ -43,7 +43,7 @@ struct SeatTrail {
         let isFirst = entries[batch.stamp] == nil
         entries[batch.stamp] = .some(isFirst ? entry.index : nil)
         for command in batch.commands {
-            guard case .shard(claims.event.shard, let inner) = command else { continue }
+            guard case .shard(claims.event.shard, let inner) = command.unsigned else { continue }
             if case .expireDue(let step) = inner {
                 forgottenUpTo = max(forgottenUpTo, batch.stamp + (.zero - step.replayWindow))
             }

@@ -23,6 +23,17 @@ struct ShardDifference {
         compare(one.feed, other.feed, by: { "\($0.index) \($0.step)" }) { $0.item($1) }
         compare(one.features.queues, other.features.queues)
         compare(one.features.allotments, other.features.allotments)
+        compare(
+            one.features.eventLogs, other.features.eventLogs,
+            by: { [UInt64($0.eventNumber), $0.number] }
+        ) { _, row in
+            Item("log entry").with("number", row.number).with("type", row.action.rawValue)
+                .with("key", row.owner).with("at", row.at)
+        }
+        compare(one.features.keys, other.features.keys, by: \.content.id) { _, row in
+            Item("key").with("key_id", row.content.id.text).with("name", row.content.name)
+                .with("role", row.content.role).with("organization", row.content.organization)
+        }
         compare(one.terms.holds, other.terms.holds, by: \.holdNumber) { $0.item($1) }
         compare(one.venues, other.venues, by: \.content.venue) { _, row in
             Item("venue").with("venue_id", row.content.venue.text).with("name", row.content.name)

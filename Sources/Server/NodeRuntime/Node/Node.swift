@@ -73,6 +73,8 @@ final class Node {
     private(set) var callsUnderWay = 0
     /// When the gauges of money were last set.
     var moneyCountedAt = MonotonicTime.zero
+    /// Identifies the keys that the request handlers have.
+    var sharedKeysDigest: UInt64 = 0
     /// What can't be written for the time being, as the disk is full.
     var filesWithoutRoom: Set<StoredFile> = []
     /// Those who wait for all rows to be in the files.
@@ -340,6 +342,7 @@ final class Node {
             replies += effects.replies
         }
         effects.removeAll()
+        shareKeys(&core)
         work(off: &replies) { $0.handler(of: $1.id)?.receiveReply($1) }
         updateGauges(&core)
     }

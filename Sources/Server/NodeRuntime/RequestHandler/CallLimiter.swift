@@ -35,7 +35,7 @@ final class CallLimiter: Sendable {
         of operation: Operation, _ exchange: Exchange, at now: MonotonicTime
     ) -> HTTPResponse? {
         let problem = quotas.withLock {
-            $0.take(operation, of: exchange.endpoint, at: now)
+            $0.take(operation, of: exchange.endpoint, in: exchange.organization, at: now)
         }
         return problem.map { response(to: exchange, $0) }
     }

@@ -1,3 +1,4 @@
+import Inventory
 import NodeCore
 import PaymentProtocol
 import Primitives
@@ -13,6 +14,7 @@ enum HandlerMessage: Sendable {
     case abandon
     case leads(NodeID)
     case paymentForm(PaymentForm)
+    case keys(Keyring)
     case announceEnd(in: Milliseconds)
     case drain
 }
@@ -34,6 +36,7 @@ final class HandlerLink: HandlerInterface {
     func abandon() { outgoing.append(.abandon) }
     func leads(_ leader: NodeID) { outgoing.append(.leads(leader)) }
     func learn(_ form: PaymentForm) { outgoing.append(.paymentForm(form)) }
+    func learn(_ keyring: Keyring) { outgoing.append(.keys(keyring)) }
     func announceEnd(in delay: Milliseconds) { outgoing.append(.announceEnd(in: delay)) }
     func drain() { outgoing.append(.drain) }
 
@@ -59,6 +62,7 @@ extension RequestHandler {
         case .abandon: abandon()
         case .leads(let leader): leads(leader)
         case .paymentForm(let form): learn(form)
+        case .keys(let keyring): learn(keyring)
         case .announceEnd(let delay): announceEnd(in: delay)
         case .drain: drain()
         }

@@ -1,3 +1,4 @@
+import Inventory
 package import NodeCore
 import PaymentProtocol
 package import Primitives
@@ -38,6 +39,8 @@ protocol HandlerInterface: AnyObject {
     func leads(_ leader: NodeID)
     /// How the payment program's provider lets buyers pay.
     func learn(_ form: PaymentForm)
+    /// The keys that the cluster has issued.
+    func learn(_ keyring: Keyring)
     /// The node will drain after this time: `/readyz` says so at once, and connections end with an
     /// answer when half of it has passed. All else goes on.
     func announceEnd(in delay: Milliseconds)

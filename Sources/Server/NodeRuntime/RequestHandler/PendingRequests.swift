@@ -30,6 +30,13 @@ struct PendingRequest {
     var table: [[UInt8]] = []
     /// Whether a part of its answer was sent.
     var isStreaming = false
+    /// Whether its answer has waited for other nodes to learn a change of keys.
+    var wasDelayed = false
+
+    func attributed(_ operation: Operation) -> Operation {
+        // An event's followers share one request, which must not depend on the first one's key.
+        if case .followers = origin { operation } else { exchange.attributed(operation) }
+    }
 }
 
 /// The requests of one request handler that are under way, by an id that is not used twice: not by

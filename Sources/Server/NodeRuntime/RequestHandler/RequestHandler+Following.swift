@@ -14,6 +14,7 @@ extension RequestHandler {
     /// - Returns: false when the answer is complete.
     func goesOn(_ request: PendingRequest, after answer: Answer) -> Bool {
         if continuesEntries(request, after: answer) { return true }
+        if continuesWithKeys(request, after: answer) { return true }
         switch answer {
         case .eventOrders(let page) where request.exchange.wantsTable:
             var request = request
@@ -64,6 +65,7 @@ extension RequestHandler {
         case .client(let place) where followers.reserveRoom(for: event, view):
             observe(request.exchange.streamResponse, of: .followEvent, since: request.startedAt)
             followers.add(place, request.exchange, event, view)
+            watchKey(ofStream: place, request.exchange)
         case .client, .peer:
             finish(
                 request.exchange.streamRefusal, request.exchange, request.origin,

@@ -7,7 +7,7 @@ import SystemIO
 
 extension RequestHandler: HTTPService {
     package func screen(_ head: RequestHead, on connection: ConnectionID) -> Screening {
-        switch decoder.admit(head, random: { random.nextUInt128() }) {
+        switch decoder.admit(head, random: { random.nextUInt128() }, keys: { knownKeys() }) {
         case .admitted(let exchange, let bodyBytesMax):
             if let refusal = limiter?.refusal(
                 of: exchange, from: server?.clientAddress(of: connection), at: loop.now)

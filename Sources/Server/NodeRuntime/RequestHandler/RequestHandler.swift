@@ -25,7 +25,8 @@ package final class RequestHandler {
     private(set) var server: HTTPServer<RequestHandler>?
     private weak var peers: (any ForwardingPeers)?
     @exclusivity(unchecked) var random = SecureRandom()
-    @exclusivity(unchecked) private var pending: PendingRequests
+    @exclusivity(unchecked) var pending: PendingRequests
+    var keys = HandlerKeys()
     let bodies: SideThreads<DecodedBody>
     let documents: SideThreads<[UInt8]>
     /// Who waits for a large document that is being written.
@@ -201,7 +202,7 @@ package final class RequestHandler {
         // The node may end before there is an answer.
         if case .drained = state { return respond(to: request, with: .unavailable(.noLeader)) }
         let id = pending.insert(request)
-        node.submit(ClientRequest(id: id, operation: operation))
+        node.submit(ClientRequest(id: id, operation: request.attributed(operation)))
     }
 
     // MARK: backups
@@ -334,7 +335,7 @@ package final class RequestHandler {
                 random: { random.nextUInt128() })
             return give(counted(refusal, of: nil), to: origin)
         }
-        switch decoder.admit(head, random: { random.nextUInt128() }) {
+        switch decoder.admit(head, random: { random.nextUInt128() }, keys: { knownKeys() }) {
         case .refused(let response): give(counted(response, of: head), to: origin)
         case .admitted(let exchange, _):
             if let refusal = limiter?.refusal(of: exchange, from: nil, at: loop.now) {
@@ -366,6 +367,7 @@ package final class RequestHandler {
             guard let self else { return }
             let now = loop.now
             giveUp { _, until in until <= now }
+            endStreamsOfInvalidKeys()
             askAgain()
             scheduleSweep()
         }

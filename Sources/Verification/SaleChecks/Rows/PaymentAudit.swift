@@ -33,7 +33,8 @@ extension FeedKind {
         switch self {
         case .paymentDisputed, .disputeWon, .disputeLost: true
         case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
-            .refundSucceeded, .refundFailed, .eventChanged:
+            .refundSucceeded, .refundFailed, .eventChanged, .eventCreated, .seatsBlocked,
+            .seatsUnblocked, .allotmentChanged, .queueChanged:
             false
         }
     }

@@ -35,7 +35,7 @@ package struct SaleAudit {
         words.keepsHolders = level >= .wholeLives
         words.keepsTurns = level >= .wholeLives
         for command in commands {
-            switch command {
+            switch command.unsigned {
             case .shard(_, .observePayment(let word)): words.observed.append(word)
             case .shard(_, .settlePayment(let word)): words.settled.append(word.payment)
             case .shard(_, .expireDue(let step)): words.window = step.replayWindow
@@ -44,7 +44,7 @@ package struct SaleAudit {
                 if hold.isBySeller, hold.ticketBits == nil { words.bySellers.insert(hold.hold) }
             case .shard(_, .amendHold(let amendment)) where amendment.isBySeller:
                 words.bySellers.insert(amendment.hold)
-            case .shard, .system: break
+            case .shard, .system, .signed: break
             }
         }
         var violations: [Violation] = []

@@ -140,7 +140,7 @@ extension Command {
         case .shard(_, .beginPayment(let command)): command.payment.bits
         case .shard(_, .bookPaid(let command)): command.payment.bits
         case .shard(_, .feature(let command)): command.ownBits
-        case .system, .shard: nil
+        case .system, .shard, .signed: nil
         }
     }
 }
@@ -201,9 +201,9 @@ extension WriteOperation {
         case .feature(let command): .shard(command.traits.event.shard, .feature(command))
         case .giveOrder(let command): .shard(command.order.shard, .giveOrder(command))
         case .amendEvent(let change, _): .shard(change.event.shard, .amendEvent(change))
-        case .remembered(_, let operation):
+        case .remembered(_, let operation), .by(_, let operation):
             operation.command(paymentDeadline: paymentDeadline)
-        case .createVenue, .createEvent, .webhook:
+        case .createVenue, .createEvent, .webhook, .keys:
             nil
         }
     }

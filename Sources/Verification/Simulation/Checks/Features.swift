@@ -6,6 +6,7 @@ extension FeatureOutcome {
     var fingerprint: UInt64 {
         switch self {
         case .allotments: AnswerKind.blocked.fingerprint
+        case .key: AnswerKind.done.fingerprint
         case .waitingRoom(let outcome): outcome.fingerprint
         }
     }

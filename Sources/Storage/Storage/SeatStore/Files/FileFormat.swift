@@ -40,12 +40,14 @@ package struct FileFormat: Sendable {
             FeatureTables.areNeeded(since: 12, for: $0.features) || TermsTables.areNeeded(for: $0)
         },
         Step(
-            events: ForgottenEventsTable.schema + AddedFieldsTable.schema,
-            system: AgreementTable.schema + FormerHistoryTable.schema
+            events: ForgottenEventsTable.schema + AddedFieldsTable.schema
+                + FeatureTables.schema(since: 13),
+            system: AgreementTable.schema + FormerHistoryTable.schema + KeyTable.schema
         ) { changes in
             changes.level != nil || !changes.formerHistories.isEmpty
                 || changes.events.contains(where: \.isForgotten)
                 || AddedFieldsTable.isNeeded(for: changes)
+                || FeatureTables.areNeeded(since: 13, for: changes.features)
         },
     ])
 

@@ -7,6 +7,7 @@ struct FeatureTables {
         switch format {
         case 10: QueueTables.schema
         case 12: AllotmentTables.schema
+        case 13: EventLogTable.schema
         case _: ""
         }
     }
@@ -16,6 +17,7 @@ struct FeatureTables {
         switch format {
         case 10: changes.queues.count > 0
         case 12: changes.allotments.count > 0
+        case 13: changes.eventLogs.count + changes.keys.count > 0
         case _: false
         }
     }
@@ -23,17 +25,20 @@ struct FeatureTables {
     /// Nil in a file that has never needed them.
     private let queues: QueueTables?
     private let allotments: AllotmentTables?
+    private let eventLogs: EventLogTable?
 
     /// - Parameter format: the file's.
     init(_ connection: Connection, format: Int) throws(StoreError) {
         queues = format >= 10 ? try QueueTables(connection) : nil
         allotments = format >= 12 ? try AllotmentTables(connection) : nil
+        eventLogs = format >= 13 ? try EventLogTable(connection) : nil
     }
 
     func saveFeatures(_ changes: FeatureChanges, _ transaction: WriteTransaction) throws(StoreError)
     {
         try queues?.saveQueues(changes.queues, transaction)
         try allotments?.saveAllotments(changes.allotments)
+        try eventLogs?.saveEventLogs(changes.eventLogs)
     }
 
     /// The event's seats are given up.
@@ -48,6 +53,7 @@ struct FeatureTables {
         var image = FeatureImage()
         if format >= 10 { image.queues = try QueueTables.load(connection) }
         if format >= 12 { image.allotments = try AllotmentTables.load(connection) }
+        if format >= 13 { image.eventLogs = try EventLogTable.load(connection) }
         return image
     }
 }

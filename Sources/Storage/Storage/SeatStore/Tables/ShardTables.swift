@@ -124,6 +124,7 @@ struct SystemShardTables {
     /// Nil in a file that has never needed it.
     private let agreement: AgreementTable?
     private let formerHistories: FormerHistoryTable?
+    private let keys: KeyTable?
 
     /// - Parameter format: the file's.
     init(_ connection: Connection, format: Int) throws(StoreError) {
@@ -133,6 +134,7 @@ struct SystemShardTables {
         agreement = format > FileFormat.released + 4 ? try AgreementTable(connection) : nil
         formerHistories =
             format > FileFormat.released + 4 ? try FormerHistoryTable(connection) : nil
+        keys = format > FileFormat.released + 4 ? try KeyTable(connection) : nil
     }
 
     /// Deletes come first within a delta: it may delete a row and bring it again.
@@ -146,6 +148,7 @@ struct SystemShardTables {
             if let membership = delta.changes.members.last { try members.saveMembers(membership) }
             if let level = delta.changes.level { try agreement?.saveLevel(level) }
             for row in delta.changes.formerHistories { try formerHistories?.saveFormerHistory(row) }
+            try keys?.saveKeys(delta.changes.features.keys)
         }
     }
 
@@ -159,6 +162,7 @@ struct SystemShardTables {
         if format > FileFormat.released + 4 {
             image.level = try AgreementTable.load(connection)
             image.formerHistories = try FormerHistoryTable.load(connection)
+            image.features.keys = try KeyTable.load(connection)
         }
     }
 }
@@ -168,6 +172,6 @@ extension RowChanges {
     var systemRowCount: Int {
         venues.count + venueParts.count + webhooks.count + forgottenVenueParts.count
             + forgottenWebhooks.count + members.count + (level == nil ? 0 : 1)
-            + formerHistories.count
+            + formerHistories.count + features.keys.count
     }
 }

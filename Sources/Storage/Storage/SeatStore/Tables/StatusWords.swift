@@ -116,6 +116,11 @@ extension FeedKind: StatusWord {
         case .paymentDisputed: "payment.disputed"
         case .disputeWon: "payment.dispute_won"
         case .disputeLost: "payment.dispute_lost"
+        case .eventCreated: "event.created"
+        case .seatsBlocked: "seats.blocked"
+        case .seatsUnblocked: "seats.unblocked"
+        case .allotmentChanged: "allotment.changed"
+        case .queueChanged: "queue.changed"
         }
     }
 }

@@ -1,0 +1,84 @@
+import HTTPProtocol
+import Inventory
+import Primitives
+
+/// A command's named fields as JSON. A field that a command gains is shown without a change here.
+struct LoggedFields: CommandVisitor {
+    typealias Fault = Never
+
+    private(set) var members: [JSONValue.Member] = []
+    private let layout: Layout
+    /// Whether nil means that a value was removed, not that the request has left it out.
+    private var showsNil = false
+
+    private init(_ layout: Layout) { self.layout = layout }
+
+    init(of command: Command, _ layout: Layout) {
+        self.layout = layout
+        if case .shard(_, .amendEvent) = command { showsNil = true }
+        command.visit(&self)
+        members.removeAll { ["event_id", "owner", "seen_revision"].contains($0.key) }
+        if case .shard(_, .setBlocked(let block)) = command {
+            add("blocked", .boolean(block.target == .blocked))
+        }
+        if case .shard(_, .feature(.allotments(let change))) = command, let code = change.code {
+            add("has_code", .boolean(code != nil))
+        }
+    }
+
+    private mutating func add(_ name: StaticString, _ value: JSONValue) {
+        if name.utf8CodeUnitCount > 0 { members.append(JSONValue.Member("\(name)", value)) }
+    }
+
+    mutating func begin(_: CommandKind, of _: ShardID) {}
+    mutating func require(_: Bool) {}
+    mutating func bytes(_: StaticString, _: inout [UInt8]) {}
+    mutating func flag(_ name: StaticString, _ value: inout Bool) { add(name, .boolean(value)) }
+    mutating func text(_ name: StaticString, _ value: inout String) { add(name, .string(value)) }
+
+    mutating func number<Number: FixedWidthInteger>(_ name: StaticString, _ value: inout Number) {
+        add(name, .integer(Int64(clamping: value)))
+    }
+
+    mutating func time(_ name: StaticString, _ value: inout WallTime) {
+        add(name, .string(Timestamp(value).text))
+    }
+
+    mutating func digest(_ name: StaticString, _ value: inout Digest256) {
+        add(name, .string(Hex.encode(value.bytes)))
+    }
+
+    mutating func id<Kind>(_ name: StaticString, _ value: inout ResourceID<Kind>) {
+        add(name, .string(value.text))
+    }
+
+    mutating func seats(_ name: StaticString, _ value: inout [SeatIndex]) {
+        add(name, .array(value.map { .string(layout.seatName($0)) }))
+    }
+
+    mutating func word<Word: RawRepresentable<UInt8>>(_ name: StaticString, _ value: inout Word) {
+        add(name, .string((value as? EventStatus)?.word ?? "\(value)"))
+    }
+
+    mutating func optional<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
+        guard value != nil else { return showsNil ? add(name, .null) : () }
+        let before = showsNil
+        showsNil = true
+        value?.visit(name, &self)
+        showsNil = before
+    }
+
+    mutating func list<Value: FieldValue>(
+        _ name: StaticString, _ values: inout [Value], count _: Int?
+    ) {
+        if Value.self == SectionPrice.self, let prices = values as? [SectionPrice] {
+            return add(name, .object(prices.map { .init($0.section, .integer($0.amount)) }))
+        }
+        let elements = values.map { value in
+            var (value, fields) = (value, LoggedFields(layout))
+            value.visit("value", &fields)
+            return JSONValue.object(fields.members)
+        }
+        add(name, .array(elements))
+    }
+}

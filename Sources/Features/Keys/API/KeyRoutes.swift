@@ -1,0 +1,164 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+
+extension RouteGroup {
+    /// Routes that issue, list and revoke API keys.
+    static let keys = RouteGroup(
+        routes: [
+            Route(
+                .issueKey, .post, "/keys", for: .admin, "Create an API key", body: .json(.newKey),
+                answers: [.json(.created, .key)], refusals: [.limitExceeded]
+            ) { request, draw throws(Problem) in
+                let text = Base32.encode(draw(), after: KnownKeys.prefix) + Base32.encode(draw())
+                let key = try request.body(KeyBody()).command(text, for: request)
+                request.exchange.keep(secret: text)
+                return .write(.keys(.issue(key)))
+            },
+            Route(
+                .listKeys, .get, "/keys", for: .admin, "List API keys", [.read, .long],
+                query: [.limit(QueryParameters.orderCounts), .cursor],
+                answers: [.json(.ok, .keyPage)]
+            ) { request, _ throws(Problem) in
+                let query = try request.query()
+                let page = KeyRead.list(
+                    after: try query.cursor { CursorForm.keys.place($0) },
+                    limit: try query.limit(QueryParameters.orderCounts) ?? 1_000)
+                return try request.read(.feature(.keys(page)), query, normally: .linearizable)
+            },
+            Route(
+                .revokeKey, .delete, "/keys/{id}", [.id(KeyID.self)], for: .admin,
+                "Revoke an API key", answers: [.empty]
+            ) { request, _ throws(Problem) in
+                guard let key = KeyID(request.exchange.parameter) else {
+                    throw KeyRefusal.notFound.problem
+                }
+                return .write(.keys(.revoke(RevokeKey(key: key))))
+            },
+        ],
+        documents: [.newKey, .key, .keyPage],
+        problem: { refusal, _ in
+            guard case .feature(.keys(let refusal)) = refusal else { return nil }
+            return refusal.problem
+        },
+        response: { answer, rendering in
+            switch answer {
+            case .outcome(.feature(.key(let key))): return rendering.issued(key)
+            case .feature(.keys(let keys, let hasMore)):
+                let last = hasMore ? keys.last?.position : nil
+                return rendering.page(keys, next: last.map { CursorForm.keys.text($0.time, $0.id) })
+                { $0.writeKey(to: &$1) }
+            case _: return nil
+            }
+        })
+}
+
+extension CursorForm {
+    fileprivate static let keys = CursorForm(number: 10)
+}
+
+/// `POST /keys`
+private struct KeyBody: RequestBody {
+    private var name = ""
+    private var role = KeyRole.buyer
+    private var organization: String?
+    private var expiresAt: WallTime?
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        let roles = KeyRole.allCases.map { (word: $0.rawValue, value: $0) }
+        fields.required("name", &name, .label)
+        fields.required(
+            "role", &role,
+            .choice(roles, "must be one of \(roles.map(\.word).joined(separator: ", "))"))
+        fields.nullable("organization", &organization, .label)
+        fields.nullable("expires_at", &expiresAt, .time)
+    }
+
+    /// If one of these were ignored, the key would allow more than was meant.
+    var synonyms: Synonyms {
+        [
+            ("organization", ["org", "organisation", "org_id", "organization_id", "tenant"]),
+            ("expires_at", ["expires_in", "expiry", "expiration", "ttl", "valid_until"]),
+        ]
+    }
+
+    func command(_ text: String, for request: Request) throws(Problem) -> IssueKey {
+        let own = request.exchange.organization
+        let key = IssueKey(
+            digest: SHA256.digest(Array(text.utf8)), name: name, role: role.rawValue,
+            organization: organization ?? own, expiresAt: expiresAt,
+            issuer: Owner(request.exchange.owner).name)
+        guard key.isVisible(to: own) else {
+            throw Problem(.forbidden, field: "organization", "must be your own organization")
+        }
+        guard key.organization == nil || role.permits(.buyer) else {
+            throw .unprocessable(
+                "role", "is for the whole cluster, so it can't have an organization")
+        }
+        guard expiresAt.map({ $0 > request.now }) ?? true else {
+            throw .unprocessable("expires_at", "must be in the future")
+        }
+        return key
+    }
+}
+
+extension KeyRefusal {
+    var problem: Problem {
+        switch self {
+        case .invalid:
+            Problem(.unauthenticated, "The API key has expired or was revoked.").with(.authenticate)
+        case .notFound: Problem(.notFound, "There is no key with this id.")
+        case .tooMany(let inOrganization):
+            Problem(
+                .limitExceeded,
+                (inOrganization
+                    ? "An organization can have at most \(Keyring.organizationCountMax) keys."
+                    : "A cluster can have at most \(Keyring.countMax) keys.")
+                    + " Revoke some first. Expired keys count, too.")
+        }
+    }
+}
+
+// MARK: documents
+
+extension NamedSchema {
+    fileprivate static let newKey = NamedSchema(
+        "KeyRequest",
+        examples: [("till", #"{"name": "till-1", "role": "seller", "organization": "globe"}"#)]
+    ) { _ in KeyBody().schema }
+    fileprivate static let key = NamedSchema(
+        "Key",
+        [
+            .always("key_id", .id(KeyID.self)), .always("name", .word),
+            .always("role", .oneOf(KeyRole.allCases.map(\.rawValue))),
+            .always("organization", .word.orNull), .always("expires_at", .time.orNull),
+            .always("created_at", .time), .always("created_by", .word),
+            .maybe("key", .word.saying("Only in the response that creates the key.")),
+        ])
+    fileprivate static let keyPage = NamedSchema("KeyPage", pageOf: .key)
+}
+
+extension Rendering {
+    fileprivate func issued(_ key: KeyRow) -> HTTPResponse {
+        exchange.json(.created) { headers in
+            headers.addLocation("/keys/", key.content.id)
+            headers.add("Cache-Control", "no-store")
+        } _: { body in
+            key.writeKey(to: &body)
+            body.field("key", exchange.secret)
+        }
+    }
+}
+
+extension KeyRow {
+    fileprivate func writeKey(to key: inout JSONObjectWriter) {
+        key.field("key_id", content.id)
+        key.field("name", content.name)
+        key.field("role", content.role)
+        key.field("organization", content.organization)
+        key.field("expires_at", content.expiresAt.map(Timestamp.init))
+        key.field("created_at", Timestamp(createdAt))
+        key.field("created_by", content.issuer)
+    }
+}

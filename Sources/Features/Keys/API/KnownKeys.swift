@@ -1,0 +1,69 @@
+import HTTPProtocol
+package import Inventory
+package import NodeCore
+package import Primitives
+
+/// The issued keys that a request handler knows.
+package struct KnownKeys: Sendable {
+    let keyring: Keyring
+    let now: WallTime
+    /// Whether they include every key that was issued before the request arrived.
+    let areCurrent: Bool
+
+    package init(_ keyring: Keyring, at now: WallTime, areCurrent: Bool = false) {
+        self.keyring = keyring
+        self.now = now
+        self.areCurrent = areCurrent
+    }
+
+    /// An issued key is this prefix and 256 random bits in Base32.
+    static var prefix: StaticString { "hfk_" }
+
+    static func mayHaveIssued(_ text: ArraySlice<UInt8>) -> Bool {
+        text.count == prefix.utf8CodeUnitCount + 2 * Base32.uint128Length
+            && prefix.withUTF8Buffer { text.starts(with: $0) }
+    }
+
+    /// Nil if the key isn't among these. Throws if it has expired.
+    func credential(of text: ArraySlice<UInt8>) throws(Problem) -> Credential? {
+        let digest = SHA256.digest(Array(text))
+        guard let row = keyring[KeyID(digest: digest)], row.content.digest == digest,
+            let role = KeyRole(rawValue: row.content.role)
+        else { return nil }
+        guard row.isValid(at: now) else { throw KeyRefusal.invalid.problem }
+        let requester = Requester(
+            name: row.content.name, organization: row.content.organization,
+            issuedKey: row.content.id, maySell: role.permits(.seller),
+            mayOrganize: role.permits(.organizer))
+        return Credential(caller: .holder(of: requester.owner), role: role, issued: requester)
+    }
+}
+
+/// What a request's key says about its sender.
+struct Credential {
+    var caller = Caller.anonymous
+    var role: KeyRole?
+    /// Nil unless the cluster has issued the key.
+    var issued: Requester?
+    /// The key may be so new that this node doesn't know it yet. The request does nothing but wait
+    /// for a read index, and must then be admitted again.
+    var isUnconfirmed = false
+}
+
+extension Exchange {
+    /// The operation with its requester, if the core needs to know the requester. Holds are the
+    /// hot path, so those with a configuration key go without, unless they exchange seats.
+    package func attributed(_ operation: Operation) -> Operation {
+        switch operation {
+        case .administer: return operation
+        case .read(let read, let consistency):
+            return issued.map { .read(.by($0, read), consistency) } ?? operation
+        case .write(let write):
+            if let issued { return .write(.by(issued, write)) }
+            guard let role, role != .buyer else { return operation }
+            if case .hold(let hold) = write, hold.wishes?.exchange == nil { return operation }
+            let requester = Requester(name: owner, maySell: isBySeller, mayOrganize: isByOrganizer)
+            return .write(.by(requester, write))
+        }
+    }
+}

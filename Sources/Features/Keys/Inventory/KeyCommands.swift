@@ -1,0 +1,93 @@
+package import Primitives
+
+package enum KeyKind: ResourceKind { package static var prefix: StaticString { "key_" } }
+package typealias KeyID = ResourceID<KeyKind>
+
+extension ResourceID where Kind == KeyKind {
+    /// The id is half of the key's digest, so a request's key is found without a second table. The
+    /// key has 256 random bits, so the id doesn't help to guess it.
+    package init(digest: Digest256) { self.init(shard: .system, bits: digest.high) }
+}
+
+/// Changes the keys that the cluster has issued.
+package enum KeyCommand: Hashable, Sendable {
+    case issue(IssueKey)
+    case revoke(RevokeKey)
+
+    func visit(_ visitor: inout some CommandVisitor) {
+        switch self {
+        case .issue(let command): visitor.visit(command, .system)
+        case .revoke(let command): visitor.visit(command, .system)
+        }
+    }
+}
+
+/// Adds an API key. Its text is never in the log.
+package struct IssueKey: Hashable, Sendable {
+    /// SHA-256 of the key's text.
+    package var digest: Digest256
+    package var name: String
+    /// The role's name in the API.
+    package var role: String
+    package var organization: String?
+    package var expiresAt: WallTime?
+    /// The name of the key that asked for this key.
+    package var issuer: String
+
+    package init(
+        digest: Digest256, name: String, role: String, organization: String? = nil,
+        expiresAt: WallTime? = nil, issuer: String
+    ) {
+        self.digest = digest
+        self.name = name
+        self.role = role
+        self.organization = organization
+        self.expiresAt = expiresAt
+        self.issuer = issuer
+    }
+
+    package var id: KeyID { KeyID(digest: digest) }
+}
+
+extension IssueKey: CommandRecord {
+    package var kind: CommandKind { .issueKey }
+
+    package static var blank: Self { IssueKey(digest: .zero, name: "", role: "", issuer: "") }
+
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("name", &name)
+        try visitor.field("role", &role)
+        try visitor.field("organization", &organization)
+        try visitor.field("expires_at", &expiresAt)
+        try visitor.field("created_by", &issuer)
+        try visitor.field("", &digest)
+    }
+}
+
+/// Deletes an API key.
+package struct RevokeKey: Hashable, Sendable {
+    package var key: KeyID
+    package init(key: KeyID) { self.key = key }
+}
+
+extension RevokeKey: CommandRecord {
+    package var kind: CommandKind { .revokeKey }
+
+    package static var blank: Self { RevokeKey(key: .blank) }
+
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("key_id", &key)
+    }
+}
+
+package enum KeyRefusal: Hashable, Sendable {
+    /// The request's own key was revoked or has expired since the request was admitted.
+    case invalid
+    /// The request names a key that doesn't exist.
+    case notFound
+    case tooMany(inOrganization: Bool)
+}

@@ -1,0 +1,122 @@
+package import Primitives
+
+/// A key that the cluster has issued, and not revoked.
+package struct KeyRow: Hashable, Sendable {
+    package var content: IssueKey
+    package var createdAt: WallTime
+
+    package init(content: IssueKey, createdAt: WallTime) {
+        self.content = content
+        self.createdAt = createdAt
+    }
+
+    package func isValid(at now: WallTime) -> Bool { content.expiresAt.map { now < $0 } ?? true }
+
+    /// Keys are listed in this order.
+    package var position: (time: WallTime, id: KeyID) { (createdAt, content.id) }
+
+    fileprivate var hash: UInt64 {
+        var hash = RowHash.start(70, content.organization == nil ? 0 : 1)
+        hash.combine(content.digest.high)
+        hash.combine(content.digest.low)
+        for text in [content.name, content.role, content.organization ?? "", content.issuer] {
+            hash.combine(text)
+        }
+        hash.combine(content.expiresAt)
+        hash.combine(createdAt)
+        return hash.value
+    }
+}
+
+/// Changed keys. Revoked keys are deleted after the new ones were written.
+package struct KeyChanges: Sendable {
+    package var rows: [KeyRow] = []
+    package var revoked: [KeyID] = []
+    package init() {}
+
+    package var count: Int { rows.count + revoked.count }
+
+    /// Applies the changes to rows that stand in for a shard's file.
+    func apply(to stored: inout [KeyRow]) {
+        guard count > 0 else { return }
+        stored.removeAll { old in rows.contains { $0.content.id == old.content.id } }
+        stored = (stored + rows).filter { !revoked.contains($0.content.id) }
+        stored.sort { $0.position < $1.position }
+    }
+}
+
+/// All issued keys. The system shard owns them, and each request handler has a copy.
+package struct Keyring: Sendable {
+    package static let countMax = 10_000
+    /// The limit for one organization, so that no organization can use up the cluster's keys.
+    package static let organizationCountMax = 250
+
+    private var rows: [KeyID: KeyRow] = [:]
+    /// The sum of the rows' hashes.
+    package private(set) var digest: UInt64 = 0
+
+    package init(_ rows: [KeyRow] = []) {
+        for row in rows { insert(row) }
+    }
+
+    package subscript(id: KeyID) -> KeyRow? { rows[id] }
+
+    /// An organization's keys, oldest first. All keys if `organization` is nil.
+    package func keys(of organization: String?) -> [KeyRow] {
+        rows.values.filter { $0.content.isVisible(to: organization) }
+            .sorted { $0.position < $1.position }
+    }
+
+    private mutating func insert(_ row: KeyRow) {
+        rows[row.content.id] = row
+        digest &+= row.hash
+    }
+
+    /// The command's answer if it changes nothing.
+    func judge(_ command: KeyCommand) -> Outcome? {
+        switch command {
+        case .issue(let key):
+            if let row = rows[key.id] { return .feature(.key(row)) }
+            if let organization = key.organization,
+                rows.values.count(where: { $0.content.isVisible(to: organization) })
+                    >= Self.organizationCountMax
+            {
+                return .refused(.feature(.keys(.tooMany(inOrganization: true))))
+            }
+            return rows.count < Self.countMax
+                ? nil : .refused(.feature(.keys(.tooMany(inOrganization: false))))
+        case .revoke(let command):
+            return rows[command.key] == nil ? .refused(.feature(.keys(.notFound))) : nil
+        }
+    }
+
+    mutating func apply(
+        _ command: KeyCommand, at now: WallTime, _ changes: inout KeyChanges
+    ) -> Outcome {
+        if let answer = judge(command) { return answer }
+        switch command {
+        case .issue(let key):
+            let row = KeyRow(content: key, createdAt: now)
+            insert(row)
+            changes.revoked.removeAll { $0 == key.id }
+            changes.rows.append(row)
+            return .feature(.key(row))
+        case .revoke(let command):
+            digest &-= rows.removeValue(forKey: command.key)?.hash ?? 0
+            changes.rows.removeAll { $0.content.id == command.key }
+            changes.revoked.append(command.key)
+            return .done
+        }
+    }
+}
+
+extension IssueKey {
+    /// Whether an admin of this organization may see and revoke the key.
+    package func isVisible(to other: String?) -> Bool {
+        other.map { organization?.hasSameUTF8(as: $0) ?? false } ?? true
+    }
+}
+
+extension Inventory {
+    package var keyring: Keyring { system.keyring }
+}

@@ -1,0 +1,81 @@
+package import Inventory
+package import Primitives
+
+/// The holder of the key that a request came with.
+package final class Requester: Sendable {
+    /// The key's name and organization, as `Owner` writes them.
+    package let owner: String
+    package let organization: String?
+    /// Nil for a key from the configuration.
+    package let issuedKey: KeyID?
+    /// Whether the key's role is `seller` or above.
+    package let maySell: Bool
+    /// Whether the key's role is `organizer` or above.
+    package let mayOrganize: Bool
+
+    package init(
+        name: String, organization: String? = nil, issuedKey: KeyID? = nil, maySell: Bool,
+        mayOrganize: Bool
+    ) {
+        owner = Owner(name: name, organization: organization).text
+        self.organization = organization
+        self.issuedKey = issuedKey
+        self.maySell = maySell
+        self.mayOrganize = mayOrganize
+    }
+}
+
+package enum KeyRead: Sendable {
+    /// A page of the keys that the requester may see.
+    case list(after: (time: WallTime, id: KeyID)?, limit: Int)
+    /// Reads nothing. As a linearizable read, it waits until this node knows every issued key.
+    case catchUp
+}
+
+extension NodeCore {
+    func read(_ operation: KeyRead, in organization: String?) -> Answer {
+        switch operation {
+        case .catchUp: return .outcome(.done)
+        case .list(let after, let limit):
+            let keys = inventory.keyring.keys(of: organization).drop { key in
+                after.map { key.position <= $0 } ?? false
+            }
+            return .feature(.keys(Array(keys.prefix(limit)), hasMore: keys.count > limit))
+        }
+    }
+
+    func plan(_ command: KeyCommand) -> Plan {
+        if case .revoke(let revocation) = command, inventory.keyring[revocation.key] == nil {
+            return .refuse(.feature(.keys(.notFound)))
+        }
+        guard members.featureLevel >= .wholeLives else {
+            return .answer(.unavailable(.membersAreOlder))
+        }
+        return .propose(.system(.keys(command)))
+    }
+
+    /// Plans a write if the requester may make it, and signs its command.
+    mutating func plan(_ operation: WriteOperation, by requester: Requester) -> Plan {
+        if let refusal = refusal(ofKeyOf: requester)
+            ?? requester.organization.flatMap({ refusal(of: operation, outside: $0) })
+            ?? refusal(of: operation, toSeller: requester)
+        {
+            return .refuse(refusal)
+        }
+        return signed(plan(operation), by: requester)
+    }
+
+    /// Why the requester may not read this. Nil if they may.
+    func refusal(of operation: ReadOperation, to requester: Requester) -> Refusal? {
+        refusal(ofKeyOf: requester)
+            ?? requester.organization.flatMap { refusal(of: operation, outside: $0) }
+    }
+
+    /// The request handler has checked the key, too. But a request may wait for a long time, and
+    /// the handler's copy of the keys may be older than the state that decides the request.
+    private func refusal(ofKeyOf requester: Requester) -> Refusal? {
+        guard let key = requester.issuedKey, inventory.keyring[key]?.isValid(at: now.wall) != true
+        else { return nil }
+        return .feature(.keys(.invalid))
+    }
+}

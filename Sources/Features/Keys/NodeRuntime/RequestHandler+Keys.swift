@@ -1,0 +1,100 @@
+import API
+import HTTPConnections
+import Inventory
+import NodeCore
+import Primitives
+import SystemIO
+
+/// A request handler's copy of the issued keys, and the streams that were opened with them.
+struct HandlerKeys {
+    fileprivate var keyring = Keyring()
+    /// By the connection's slot, so a stream that has ended is replaced by a later one.
+    fileprivate var streams: [Int: (place: ResponsePlace, key: KeyID)] = [:]
+    /// When the next stream may have to end.
+    fileprivate var checkAt = WallTime(.max)
+}
+
+extension RequestHandler {
+    /// Followers apply an entry a moment after the leader. The answer to a change of keys waits
+    /// this long, so that the client's next call finds the change on every connected node.
+    private static let keyChangeDelay = Milliseconds(250)
+
+    func knownKeys(areCurrent: Bool = false) -> KnownKeys {
+        KnownKeys(keys.keyring, at: loop.instant.wall, areCurrent: areCurrent)
+    }
+
+    func learn(_ keyring: Keyring) {
+        keys.keyring = keyring
+        keys.checkAt = .zero
+        endStreamsOfInvalidKeys()
+    }
+
+    /// Admits a request again once this node knows all keys, and delays answers about keys.
+    /// - Returns: false if the answer can be sent now.
+    func continuesWithKeys(_ request: PendingRequest, after answer: Answer) -> Bool {
+        guard case .outcome = answer else { return false }
+        if request.exchange.hasUnconfirmedKey {
+            admitAgain(request)
+            return true
+        }
+        let endpoint = request.exchange.endpoint
+        guard endpoint == .issueKey || endpoint == .revokeKey, !request.wasDelayed,
+            !isEnding
+        else { return false }
+        if case .outcome(.refused) = answer { return false }
+        var request = request
+        request.wasDelayed = true
+        // As a pending request, it keeps a node that is ending from leaving without the answer.
+        let id = pending.insert(request)
+        loop.schedule(after: Self.keyChangeDelay) { [weak self] in
+            self?.receiveReply(Reply(id: id, answer: answer, freshAsOf: nil))
+        }
+        return true
+    }
+
+    private func admitAgain(_ request: PendingRequest) {
+        let known = knownKeys(areCurrent: true)
+        switch decoder.admit(
+            request.exchange.head, random: { random.nextUInt128() }, keys: { known })
+        {
+        case .refused(let response):
+            finish(response, request.exchange, request.origin, since: request.startedAt)
+        case .admitted(let exchange, _):
+            if let refusal = limiter?.refusal(of: exchange, from: nil, at: loop.now) {
+                return finish(refusal, exchange, request.origin, since: request.startedAt)
+            }
+            take(exchange, request.body, from: request.origin, since: request.startedAt)
+        }
+    }
+
+    func watchKey(ofStream place: ResponsePlace, _ exchange: Exchange) {
+        guard let key = exchange.issued?.issuedKey else { return }
+        keys.streams[place.connection.slot] = (place, key)
+        let end = keys.keyring[key].map { $0.content.expiresAt ?? WallTime(.max) } ?? .zero
+        keys.checkAt = min(keys.checkAt, end)
+    }
+
+    func endStreamsOfInvalidKeys() {
+        let now = loop.instant.wall
+        guard keys.checkAt <= now else { return }
+        keys.checkAt = WallTime(.max)
+        for (slot, stream) in keys.streams {
+            if let key = keys.keyring[stream.key], key.isValid(at: now) {
+                keys.checkAt = min(keys.checkAt, key.content.expiresAt ?? WallTime(.max))
+            } else {
+                keys.streams[slot] = nil
+                server?.end(at: stream.place)
+            }
+        }
+    }
+}
+
+extension Node {
+    /// Call this before replies are delivered, so that no reply is newer than its handler's keys.
+    func shareKeys(_ core: inout NodeCore) {
+        let keyring = core.inventory.keyring
+        guard keyring.digest != sharedKeysDigest else { return }
+        sharedKeysDigest = keyring.digest
+        for handler in handlers { handler.learn(keyring) }
+    }
+}

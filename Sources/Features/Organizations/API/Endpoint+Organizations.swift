@@ -1,0 +1,30 @@
+extension Endpoint {
+    /// How a call treats a key of an organization.
+    enum Scope {
+        /// The core limits the call to what belongs to the organization.
+        case sale
+        /// The call is about the whole cluster, so the key is refused, whatever its role.
+        case cluster
+        /// The answer is the same for everybody, and says nothing about any organization.
+        case common
+    }
+
+    var scope: Scope {
+        switch self {
+        case .createVenue, .readVenue, .readLayout, .createEvent, .listEvents, .readEvent,
+            .amendEvent, .setBlocked, .readSeatHistory, .readSeatMap, .followEvent, .setAllotment,
+            .listAllotments, .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries,
+            .hold, .listUserHolds, .readHold, .amendHold, .releaseHold, .purchase, .settlePayment,
+            .payOutRefund, .readOrder, .amendOrder, .cancelOrder, .listUserOrders,
+            .listEventOrders, .listEventPayments, .listChanges, .readEventLog, .issueKey,
+            .listKeys, .revokeKey:
+            .sale
+        case .metrics, .clusterStatus, .addMember, .removeMember, .transferLeadership, .flush,
+            .beginSnapshot, .backup, .killNode:
+            .cluster
+        case .readPaymentForm, .webhook, .health, .readiness, .leadership, .readDescription,
+            .readBuyerPage, .readOperatorPage, .readPageFile:
+            .common
+        }
+    }
+}

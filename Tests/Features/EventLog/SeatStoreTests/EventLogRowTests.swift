@@ -1,0 +1,22 @@
+import Inventory
+import Primitives
+import Storage
+import Testing
+
+@Test func anEventsLogIsReadAsItWasWritten() throws {
+    let directory = try TemporaryDirectory()
+    let store = try openShard(directory)
+    let rows = LoggedAction.allCases.enumerated().map { place, action in
+        var row = EventLogRow(eventNumber: 1, at: WallTime(5), owner: nil, action: action)
+        row.number = UInt64(place + 1)
+        guard place % 2 == 0 else { return row }
+        (row.owner, row.command, row.subject) = ("globe\u{1F}ann", [0, 255], "u-2")
+        (row.order, row.seats) = (OrderID(shard: sampleShard, bits: 4), [SeatIndex(2)])
+        return row
+    }
+    try store.write([delta(1) { $0.features.eventLogs.rows = rows }])
+    try store.write([delta(2) { $0.features.eventLogs.forgotten = [(1, 2), (2, 99)] }])
+    #expect(store.format == 13)
+    let image = try openShard(directory, mode: .existing).load()
+    #expect(image.features.eventLogs == Array(rows.dropFirst(2)))
+}

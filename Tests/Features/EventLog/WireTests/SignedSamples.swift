@@ -1,0 +1,21 @@
+import Inventory
+import Primitives
+
+extension CommandSamples {
+    static var signed: [[Sample]] {
+        var hold = Release.hold
+        hold.isBySeller = true
+        let owner = Owner(name: "till", organization: "globe").text
+        return [
+            [
+                Sample(
+                    name: "unreleased signed",
+                    command: .signed(
+                        by: "root", shard, .giveOrder(GiveOrder(order: id(3), user: "u")))),
+                Sample(
+                    name: "unreleased signed, a seller's hold",
+                    command: .signed(by: owner, shard, .hold(hold))),
+            ]
+        ]
+    }
+}

@@ -1,0 +1,20 @@
+import Inventory
+import Primitives
+
+extension CommandSamples {
+    static let keys: [[Sample]] = [
+        CommandForms(
+            "unreleased", "issueKey",
+            IssueKey(
+                digest: Digest256(high: 1, low: .max), name: "Kasse ü", role: "seller",
+                issuer: "root"), system: { .keys(.issue($0)) }
+        ).with([
+            "of an organization": { $0.organization = "globe" },
+            "that expires": { $0.expiresAt = WallTime(9) },
+        ]),
+        CommandForms(
+            "unreleased", "revokeKey", RevokeKey(key: KeyID(shard: .system, bits: 1)),
+            system: { .keys(.revoke($0)) }
+        ).with(),
+    ]
+}

@@ -1,0 +1,143 @@
+import HTTPProtocol
+import Testing
+
+/// One of everything that an organization can have.
+private struct Belongings {
+    let tenant: Tenant
+    let layout, hold, order, payment, refund, ticket: String
+
+    init(_ tenant: Tenant) throws {
+        self.tenant = tenant
+        let event = "/events/\(tenant.event)"
+        layout = try #require(try tenant.ask(.get(event + "/seatmap"))["layout"]?["hash"]?.text)
+        hold = try tenant.text("hold_id", tenant.hold(1))
+        order = try tenant.sell(2)
+        try tenant.ask(.post("/orders/\(try tenant.sell(3))/cancel")).expect(200)
+        refund = try tenant.lastRefund()
+        let invoiced = try tenant.text("hold_id", tenant.hold(4))
+        payment = try tenant.text(
+            "payment_id",
+            .post("/reservations/\(invoiced)/commit", #"{"idempotency_key":"i","paying":{}}"#))
+        try tenant.ask(Call(.put, event + "/queue", #"{"state":"paused"}"#)).expect(200)
+        ticket = try tenant.text("ticket", .post(event + "/queue", #"{"user_id":"u"}"#))
+    }
+
+    /// For each route that names something: a request that the owner may make. Those that end
+    /// something come last.
+    var calls: [(route: String, call: Call)] {
+        let (event, hold) = ("/events/\(tenant.event)", "/reservations/\(hold)")
+        let paid = #""paid":{"method":"cash","reference":"r","amount":1000,"currency":"EUR"}"#
+        return [
+            ("readVenue", .get("/venues/\(tenant.venue)")),
+            ("readLayout", .get("/layouts/\(layout)")),
+            ("createEvent", Tenant.newEvent(at: tenant.venue).with("Idempotency-Key", "other")),
+            ("readEvent", .get(event)), ("amendEvent", Call(.patch, event, #"{"name":"Mine"}"#)),
+            ("setBlocked", .post(event + "/blocks", #"{"seat_ids":["S-A-9"],"blocked":true}"#)),
+            ("readSeatHistory", .get(event + "/seats/S-A-2/history")),
+            ("readSeatMap", .get(event + "/seatmap")),
+            ("followEvent", Call(.head, event + "/stream", "")),
+            ("setAllotment", Call(.put, event + "/allotments/fans", #"{"code":"c"}"#)),
+            ("listAllotments", .get(event + "/allotments")),
+            ("setQueue", Call(.put, event + "/queue", #"{"state":"open"}"#)),
+            ("readQueue", .get(event + "/queue")),
+            ("joinQueue", .post(event + "/queue", #"{"user_id":"v"}"#)),
+            ("readTicket", .get(event + "/queue/\(ticket)")),
+            ("listDrawEntries", .get(event + "/queue/entries")),
+            ("hold", tenant.hold(5)), ("listUserHolds", .get(event + "/reservations?user_id=u")),
+            ("readHold", .get(hold)), ("amendHold", Call(.patch, hold, #"{"extend_seconds":9}"#)),
+            ("purchase", .post(hold + "/commit", #"{"idempotency_key":"p",\#(paid)}"#)),
+            ("releaseHold", .delete(hold)),
+            ("settlePayment", .post("/payments/\(payment)", #"{"status":"succeeded"}"#)),
+            ("payOutRefund", .post("/payments/\(refund)/refunded", "{}")),
+            ("readOrder", .get("/orders/\(order)")),
+            ("amendOrder", Call(.patch, "/orders/\(order)", #"{"user_id":"v"}"#)),
+            ("cancelOrder", .post("/orders/\(order)/cancel")),
+            ("listEventOrders", .get(event + "/orders")),
+            ("listEventOrders", .get(event + "/orders").with("Accept", "text/csv")),
+            ("listEventPayments", .get(event + "/payments")),
+            ("listEventPayments", .get(event + "/payments").with("Accept", "text/csv")),
+            ("readEventLog", .get(event + "/log")),
+            ("revokeKey", .delete("/keys/\(tenant.admin.id)")),
+        ]
+    }
+
+    /// For each list: an id of the owner's that is in it.
+    var lists: [(route: String, path: String, id: String)] {
+        [
+            ("listEvents", "/events", tenant.event), ("listUserOrders", "/users/u/orders", order),
+            ("listChanges", "/changes", tenant.event), ("listKeys", "/keys", tenant.admin.id),
+        ]
+    }
+}
+
+extension ClusterTests {
+    @Suite struct Organizations {
+        /// Routes that say nothing about any organization, or only make something new.
+        private static let harmless: Set = [
+            "createVenue", "issueKey", "readPaymentForm", "webhook", "health", "readiness",
+            "leadership", "readDescription", "readBuyerPage", "readOperatorPage", "readPageFile",
+        ]
+
+        /// Every route that the node describes.
+        private func routes(_ cluster: TestCluster) throws -> [(name: String, call: Call)] {
+            guard case .object(let paths)? = try cluster.persist(.get("/openapi.json"))["paths"]
+            else { return [] }
+            return paths.flatMap { path in
+                HTTPMethod.allCases.compactMap { method in
+                    path.value["\(method.name)".lowercased()]?["operationId"]?.text.map {
+                        ($0, Call(method, path.key.replacing("{id}", with: "2"), ""))
+                    }
+                }
+            }
+        }
+
+        @Test func cannotReachEachOtherByAnyRoute() throws {
+            try withCluster(.three, .late) { cluster in
+                let follower = try cluster.awaitReady() % 3 + 1
+                let globe = try Belongings(Tenant("globe", in: cluster))
+                let rose = try Tenant("glob", seats: 21, in: cluster)
+                #expect(rose.venue != globe.tenant.venue && rose.event != globe.tenant.event)
+                let sold = try rose.sell(2)
+                func ask(_ call: Call, _ tenant: Tenant) throws -> Answer {
+                    try cluster.persist(call.key(tenant.admin.text), startingAt: follower)
+                }
+                var tried = Self.harmless
+                for (route, call) in try routes(cluster)
+                where call.path.hasPrefix("/cluster") || call.path == "/metrics" {
+                    #expect(try ask(call, rose).status == 403, "\(route)")
+                    tried.insert(route)
+                }
+                for (route, path, id) in globe.lists {
+                    let list = Call.get(path + "?consistency=linearizable")
+                    #expect(try ask(list, globe.tenant).text.contains(id), "\(route)")
+                    #expect(try cluster.persist(list.asAdmin).text.contains(id), "\(route)")
+                    let foreign = try ask(list, rose)
+                    #expect(!foreign.elements.isEmpty && !foreign.text.contains(id), "\(route)")
+                    tried.insert(route)
+                }
+                try ask(rose.hold(6, exchanging: (globe.order, 2)), rose).expect(422)
+                try ask(rose.hold(6, exchanging: (sold, 2)), rose).expect(201)
+                let intruder = #"{"name":"n","role":"admin","organization":"globe"}"#
+                try ask(.post("/keys", intruder), rose).expect(403)
+                let own = try ask(.post("/keys", #"{"name":"n","role":"admin"}"#), rose)
+                #expect(own["organization"]?.text == "glob")
+                for (route, call) in globe.calls {
+                    // The owner's read fills the caches.
+                    if call.method == .get { _ = try ask(call, globe.tenant) }
+                    let foreign = try ask(call, rose)
+                    #expect(foreign.status == 404, "\(route): \(foreign.text)")
+                    let answer = try ask(call, globe.tenant)
+                    #expect(answer.header("Idempotent-Replayed") == nil, "\(route)")
+                    // This event has no draw, and its hold is booked by now.
+                    let isRefused = ["listDrawEntries", "releaseHold"].contains(route)
+                    #expect(
+                        isRefused ? answer["detail"] != foreign["detail"] : answer.status < 300,
+                        "\(route): \(answer.text)")
+                    tried.insert(route)
+                }
+                #expect(tried.symmetricDifference(try routes(cluster).map(\.name)) == [])
+                #expect(try cluster.digestsWhenEqual(Array(cluster.nodes)).count == 1)
+            }
+        }
+    }
+}

@@ -1,0 +1,37 @@
+import HTTPProtocol
+import Testing
+
+extension ClusterTests {
+    @Suite struct SellerRights {
+        @Test func endAtWhatTheKeyHasSold() throws {
+            try withCluster(.one) { cluster in
+                let globe = try Tenant("globe", in: cluster)
+                let till = try cluster.issue("till", "seller", by: globe.admin.text).text
+                let shop = try cluster.issue("shop", "seller", by: globe.admin.text).text
+                // It has the same name, but sees every organization.
+                let namesake = try cluster.issue("till", "seller").text
+                let cancel = Call.post("/orders/\(try globe.sell(1, as: till))/cancel")
+                for key in [shop, namesake] { try globe.ask(cancel, as: key).expect(403) }
+                for _ in 1...2 { try globe.ask(cancel, as: till).expect(200) }
+                let payout = Call.post("/payments/\(try globe.lastRefund())/refunded", "{}")
+                try globe.ask(payout, as: shop).expect(403)
+                try globe.ask(payout, as: till).expect(200)
+
+                let sold = try globe.sell(2, as: till)
+                let moved = try globe.sell(3, exchanging: (sold, 2), as: shop)
+                try globe.ask(.post("/orders/\(moved)/cancel"), as: shop).expect(403)
+                let own = try globe.sell(5, exchanging: (try globe.sell(4, as: till), 4), as: till)
+                // A key that replaces another one under the same name has its sales.
+                let successor = try cluster.issue("till", "seller", by: globe.admin.text).text
+                try globe.ask(.post("/orders/\(own)/cancel"), as: successor).expect(200)
+
+                let event = "/events/\(globe.event)"
+                #expect(try globe.ask(.get(event + "/orders"), as: shop).elements.count == 5)
+                for call in [
+                    .get(event + "/payments"), .get(event + "/log"),
+                    Call(.patch, "/orders/\(moved)", #"{"user_id":"v"}"#),
+                ] { try globe.ask(call, as: shop).expect(403) }
+            }
+        }
+    }
+}
