@@ -71,6 +71,7 @@ extension ClusterTests {
                 let others = cluster.nodes.filter { $0 != away }
                 try cluster.awaitReady(others)
                 let held = try cluster.persist(sale.hold(["S-A-2"], key: "b"))
+                let key = try cluster.issue("till", "seller").text
                 let index = try cluster.status(others[0]).commitIndex
                 try awaitCut(beyond: index, cluster)
                 try befall(disk, away, cluster.files)
@@ -82,6 +83,8 @@ extension ClusterTests {
                     messages.contains { $0.hasPrefix("files are damaged") } == (disk == .damaged))
                 #expect(try cluster.digestsWhenEqual(Array(cluster.nodes)).count == 1)
                 #expect(try sale.taken(at: away) == ["S-A-1", "S-A-2"])
+                #expect(
+                    try cluster.persist(.get("/changes").key(key), startingAt: away).status == 200)
                 _ = try eventually("it votes") {
                     try cluster.status(away).role == "follower" ? true : nil
                 }

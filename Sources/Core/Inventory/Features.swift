@@ -79,12 +79,12 @@ package struct FeatureImage: Sendable {
     package var keys: [KeyRow] = []
     package init() {}
 
+    /// The rows that belong to events.
     package var count: Int {
         var count = 0
         count += allotments.count
         count += queues.count
         count += eventLogs.count
-        count += keys.count
         return count
     }
 

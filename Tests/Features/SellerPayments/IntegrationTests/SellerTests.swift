@@ -67,7 +67,7 @@ extension ClusterTests {
                 try cluster.start(1)
                 _ = try cluster.awaitReady()
                 let changes = try cluster.persist(.get("/changes").asAdmin)
-                #expect(changes["data"]?[0]?["order"]?["reference"]?.text == "Order 17")
+                #expect(changes["data"]?[1]?["order"]?["reference"]?.text == "Order 17")
                 let table = Call.get("/events/\(sale.event)/orders").asAdmin
                 let rows = try cluster.send(table.with("Accept", "text/csv"), to: 1).text
                 #expect(rows.contains(",0,Order 17\r\n"), "\(rows)")
@@ -139,7 +139,8 @@ extension ClusterTests {
                 let sale = try Sale(in: cluster)
                 let leader = try cluster.awaitReady()
                 let follower = cluster.followers(of: leader)[0]
-                let start = try cluster.send(.get("/changes?after=latest").asAdmin, to: follower)
+                let latest = Call.get("/changes?after=latest&consistency=linearizable").asAdmin
+                let start = try cluster.send(latest, to: follower)
                 var place = try #require(start["next"]?.text, "\(start.text)")
                 var booked: [String] = []
                 func book(_ seat: String) throws {
