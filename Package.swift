@@ -400,7 +400,22 @@ let features: [(name: String, targets: [String])] = [
         "Exchanges",
         ["API", "Inventory", "NodeCore", "IntegrationTests", "InventoryTests", "NodeCoreTests"]
     ),
+    (
+        "EventLog",
+        [
+            "API", "Inventory", "NodeCore", "Storage", "IntegrationTests", "InventoryTests",
+            "SeatStoreTests", "WholeLifeTests", "WireTests",
+        ]
+    ),
     ("Feed", ["API", "Inventory", "NodeCore", "SaleChecks", "InventoryTests"]),
+    (
+        "Keys",
+        [
+            "API", "Inventory", "NodeCore", "NodeRuntime", "Storage", "IntegrationTests",
+            "InventoryTests", "SeatStoreTests", "WholeLifeTests", "WireTests",
+        ]
+    ),
+    ("Organizations", ["API", "Inventory", "NodeCore", "IntegrationTests"]),
     ("Presales", ["IntegrationTests", "InventoryTests"]),
     ("SeatHistory", ["API", "Inventory", "NodeCore", "InventoryTests"]),
     (
@@ -410,6 +425,7 @@ let features: [(name: String, targets: [String])] = [
             "NodeCoreTests",
         ]
     ),
+    ("SellerRights", ["Inventory", "NodeCore", "IntegrationTests"]),
     ("TicketTypes", ["API", "Inventory", "NodeCore", "IntegrationTests", "InventoryTests"]),
     ("VenueChanges", ["API", "Inventory", "NodeCore", "Storage", "IntegrationTests"]),
     (

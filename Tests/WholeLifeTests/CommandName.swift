@@ -14,12 +14,14 @@ enum CommandName: String, CaseIterable {
     case erasePersonalData
     case settlePayment, cancelOrder, cancelSeats, giveOrder, observeRefund, expireDue
     case archiveEvent, purgeEvent
+    case issueKey, revokeKey, signed
 
     init(_ command: Command) {
         self =
             switch command {
             case .system(let command): CommandName(command)
             case .shard(_, let command): CommandName(command)
+            case .signed: .signed
             }
     }
 
@@ -31,6 +33,8 @@ enum CommandName: String, CaseIterable {
             case .amendVenue: .amendVenue
             case .keepWebhook: .keepWebhook
             case .expireDue: .expireSystem
+            case .keys(.issue): .issueKey
+            case .keys(.revoke): .revokeKey
             }
     }
 
@@ -71,6 +75,7 @@ enum CommandName: String, CaseIterable {
         case .expireSystem, .expireDue, .archiveEvent, .purgeEvent: true
         case .setAllotment: false
         case .amendVenue, .moveStep, .erasePersonalData: false
+        case .issueKey, .revokeKey, .signed: false
         case .admitNext: true
         case .setQueue, .joinQueue: false
         case .importVenuePart, .publishVenue, .keepWebhook, .createEvent, .amendEvent,
@@ -84,6 +89,9 @@ enum CommandName: String, CaseIterable {
     /// Whether a leader proposes it where all members can do this.
     func isKnown(at level: FeatureLevel) -> Bool {
         level >= .wholeLives
-            || ![.observeDispute, .amendVenue, .moveStep, .erasePersonalData].contains(self)
+            || ![
+                .observeDispute, .amendVenue, .moveStep, .erasePersonalData, .issueKey, .revokeKey,
+                .signed,
+            ].contains(self)
     }
 }

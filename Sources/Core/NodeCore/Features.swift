@@ -9,6 +9,8 @@ package enum FeatureRead: Sendable {
     /// A page of the venues, after the first `skipped`.
     case venues(skipped: Int, limit: Int)
     case waitingRoom(WaitingRoomRead)
+    case eventLog(EventID, after: UInt64, limit: Int)
+    case keys(KeyRead)
 
     /// Whether this read is for buyers, not for organizers.
     var isForBuyers: Bool {
@@ -16,6 +18,8 @@ package enum FeatureRead: Sendable {
         case .allotments: false
         case .seatHistory: false
         case .venues: false
+        case .eventLog, .keys(.list): false
+        case .keys(.catchUp): true
         case .waitingRoom(let operation): operation.isForBuyers
         }
     }
@@ -28,15 +32,21 @@ package enum FeatureAnswer: Sendable {
     /// `next` is the number that the next page skips. Nil at the end.
     case venues([VenueView], next: Int?)
     case drawEntries(DrawEntries)
+    case eventLog(EventLogPage)
+    case keys([KeyRow], hasMore: Bool)
 }
 
 extension NodeCore {
-    func read(_ operation: FeatureRead) -> Answer {
+    func read(_ operation: FeatureRead, in organization: String?) -> Answer {
         switch operation {
         case .allotments(let event): read(allotmentsOf: event)
         case .seatHistory(let name, let event): read(historyOfSeat: name, at: event)
-        case .venues(let skipped, let limit): read(venuesAfter: skipped, limit: limit)
+        case .venues(let skipped, let limit):
+            read(venuesAfter: skipped, limit: limit, in: organization)
         case .waitingRoom(let operation): read(operation)
+        case .eventLog(let event, let number, let limit):
+            read(logOf: event, after: number, limit: limit)
+        case .keys(let operation): read(operation, in: organization)
         }
     }
 

@@ -12,6 +12,8 @@ extension CommandSamples {
         drafts,
         evenings,
         details,
+        keys,
+        signed,
     ].joined().flatMap(\.self)
 
     private static func forms<Content>(

@@ -56,6 +56,10 @@ extension Exchange {
         case .fareInvalid(let fault): fault.problem
         case .refundTooHigh(let max):
             .unprocessable("refund", "must be at most \(max), which was paid for these seats")
+        case .feature(.soldByAnother):
+            Problem(
+                .forbidden,
+                "This key didn't make the sale, so this call requires an organizer's key.")
         case .feature: ofGroup(refusal)
         }
     }

@@ -27,6 +27,8 @@ struct RouteGroup: Sendable {
         .orders,
         .personalData,
         .changes,
+        .eventLog,
+        .keys,
         .probes, .cluster, .pages,
     ]
 }

@@ -6,6 +6,8 @@ package enum CommandKind: UInt8, Sendable {
     case publishVenue = 2
     case keepWebhook = 3
     case expireSystem = 4
+    case issueKey = 5
+    case revokeKey = 6
     case amendVenue = 7
     /// `publishVenue` with a time zone.
     case publishZonedVenue = 8
@@ -76,6 +78,8 @@ package enum CommandKind: UInt8, Sendable {
     /// `cancelOrder` and `cancelSeats` that say how much is refunded.
     case cancelOrderFor = 66
     case cancelSeatsFor = 67
+    /// The key that asked for the command that follows.
+    case signed = 70
     case pledgeSeats = 80
     case releasePledge = 81
     case finishMove = 82

@@ -16,11 +16,12 @@ extension NodeCore {
             .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),
             .shard(_, .releaseHold), .system(.importVenuePart), .system(.publishVenue),
             .shard(_, .observeDispute), .shard(_, .feature), .shard(_, .erasePersonalData),
-            .system(.amendVenue):
+            .system(.amendVenue), .system(.keys):
             break
         case .shard(let shard, .moveStep):
             features.moves.stepped()
             noteFurtherRefunds(of: shard, &effects)
+        case .signed: follow(command.unsigned, outcome, isOwn: isOwn, &effects)
         case .shard(let shard, .beginPayment):
             if case .payment(let payment, .first) = outcome { drive(payment, isNew: isOwn) }
             noteFurtherRefunds(of: shard, &effects)
@@ -167,9 +168,10 @@ extension NodeCore {
                 return
             }
             payments.wake(id, proof: purchase.proof, at: now.monotonic)
+        case .by(_, let operation): heed(operation)
         case .createVenue, .createEvent, .amendEvent, .setBlocked, .hold, .amendHold, .giveOrder,
             .releaseHold, .cancelOrder, .settlePayment, .payOutRefund, .remembered, .feature,
-            .amendVenue, .erasePersonalData:
+            .amendVenue, .erasePersonalData, .keys:
             break
         }
     }

@@ -12,7 +12,9 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let user = request.exchange.parameter
                 try FieldRule.requireID(user, "user_id")
-                return .write(.erasePersonalData(ErasePersonalData(user: user)))
+                let organization = Owner(request.exchange.owner).organization
+                return .write(
+                    .erasePersonalData(ErasePersonalData(user: user, organization: organization)))
             }
         ], documents: [])
 }

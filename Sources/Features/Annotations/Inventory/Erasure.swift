@@ -4,7 +4,12 @@ import Primitives
 package struct ErasePersonalData: Hashable, Sendable {
     /// The user's digest, so that the log doesn't record who asked to be forgotten.
     package var user: UInt128
-    package init(user: String) { self.user = KeyDigest.of(.holder, user) }
+    /// If set, other organizations' events are left alone, because they have users of their own.
+    package var organization: String?
+    package init(user: String, organization: String? = nil) {
+        self.user = KeyDigest.of(.holder, user)
+        self.organization = organization
+    }
 
     /// The most holds in one step. A box office may use one id for all of its buyers.
     static let holdsMax = 500
@@ -15,14 +20,23 @@ extension ErasePersonalData: CommandRecord {
     package static var blank: Self { ErasePersonalData(user: "") }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) { try visitor.field("", &user) }
+    ) throws(Visitor.Fault) {
+        try visitor.field("", &user)
+        try visitor.field("organization", &organization)
+    }
 }
 
 extension EventShard {
     /// The plan has the numbers of the holds to erase.
     func decideErasure(_ command: ErasePersonalData) -> Decision<[UInt64]> {
-        let numbers = personalHolds[command.user]?.numbers.prefix(ErasePersonalData.holdsMax) ?? []
-        return numbers.isEmpty ? .answer(.done) : .perform(Array(numbers))
+        var found: [UInt64] = []
+        for number in personalHolds[command.user]?.numbers ?? [] {
+            let event = Int(holdTerms[number]?.subjects?.eventNumber ?? 0) - 1
+            guard Owner.isVisible(owner(ofEvent: event), to: command.organization) else { continue }
+            found.append(number)
+            if found.count == ErasePersonalData.holdsMax { break }
+        }
+        return found.isEmpty ? .answer(.done) : .perform(found)
     }
 
     /// If the user has handed an order over, its name and address are somebody else's, and stay.

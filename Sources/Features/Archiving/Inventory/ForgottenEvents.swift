@@ -29,7 +29,7 @@ extension EventShard {
     /// it.
     mutating func countTold(_ row: FeedRow, _ difference: Int) {
         var event = Int(row.subjectNumber) - 1
-        if row.kind != .eventChanged {
+        if !row.kind.isOfEvent {
             let order = Int(row.orderNumber) - 1
             guard orders.contains(order) else { return }
             orders[order].toldCount += difference

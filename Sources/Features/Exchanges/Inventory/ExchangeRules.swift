@@ -124,6 +124,7 @@ extension EventShard {
         takeSeats(
             terms.exchangedSeats, worth: share, fromOrder: former,
             for: .exchanged(orders[order].row.number), at: now)
+        logExchange(of: terms.exchangedSeats, ofOrder: former, for: order, at: now)
     }
 
     /// Removes seats from an order. An order that loses its last seat is cancelled.

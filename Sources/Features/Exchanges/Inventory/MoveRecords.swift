@@ -30,6 +30,8 @@ package struct MoveSource: Hashable, Sendable {
     package var worth: Int64
     /// The digest of the user who has them.
     package var holder: UInt128
+    /// The key that has sold them. Nil if there is none, or several.
+    package var seller: String?
     package init(order: OrderID, seats: [SeatIndex], names: [String], worth: Int64, holder: String)
     {
         self.order = RemoteID(order)
@@ -56,6 +58,7 @@ extension MoveSource: FieldValue {
         try visitor.field("exchanged_seat_ids", &names)
         try visitor.field("worth", &worth)
         try visitor.field("former_holder", &holder)
+        try visitor.field("seller", &seller)
     }
 }
 
@@ -65,6 +68,8 @@ package struct Move: Hashable, Sendable {
     package var seats: [SeatIndex]
     /// Whether the hold belongs to another user.
     package var changesHands: Bool
+    /// The key that sent the hold's commit. Nil if a buyer did.
+    var signer: String?
     /// The hold's order. Nil while the seats are only pledged.
     package var successor: RemoteID<OrderKind>?
     package var movedAt: WallTime?
@@ -84,6 +89,7 @@ extension Move: FieldValue {
         try visitor.field("hold_id", &hold)
         try visitor.seats("seats", &seats)
         try visitor.field("changes_hands", &changesHands)
+        try visitor.field("key", &signer)
         try visitor.field("moved_to", &successor)
         try visitor.field("moved_at", &movedAt)
         try visitor.field("funds", &funds)

@@ -38,7 +38,8 @@ extension EventShard {
     ) -> Outcome {
         switch step.action {
         case .pledge(let seats, _, let changesHands):
-            let move = Move(hold: RemoteID(step.hold), seats: seats, changesHands: changesHands)
+            let move = Move(
+                hold: RemoteID(step.hold), seats: seats, changesHands: changesHands, signer: signer)
             updateMoves(ofOrder: plan.order) { $0.append(move) }
             endVainExchanges(ofOrder: plan.order, at: now)
         case .release:
@@ -69,6 +70,7 @@ extension EventShard {
             moves.insert(move, at: finished)
         }
         takeSeats(seats, worth: share, fromOrder: index, for: .moved(finished), at: now)
+        logMove(orders[index].row.moves[finished], ofOrder: index, at: now)
         endVainExchanges(ofOrder: index, at: now)
     }
 
@@ -119,12 +121,13 @@ extension EventShard {
         let credit = min(price, source.worth)
         guard credit > 0 else { return }
         // A client's key can't have a control character.
-        let payment = PaymentRow(
+        var payment = PaymentRow(
             number: UInt64(payments.count + 1),
             id: PaymentID(shard: id, bits: KeyDigest.of(.move, row.id.text)),
             orderNumber: row.number, key: "\t\(row.number)", token: "",
             provider: PaymentRow.moved, status: .succeeded, amount: credit, createdAt: now,
             deadline: now, settledAt: now, reference: "")
+        payment.seller = source.seller
         _ = addPayment(payment, keyHash: purchaseKey(row, payment))
         updateOrder(order) {
             $0.changeTerms {

@@ -18,7 +18,11 @@ extension Inventory {
         let former = eventShards[place].view(ofOrder: index).event.content
         let isSameUser = row.holder.hasSameUTF8(as: hold.user)
         if !hasHold(of: hold.user, key: hold.key, at: event) {
-            guard eventShards[place].canMove(row.seats, ofOrder: index) else {
+            // Money never moves between organizations.
+            let organizations = [former, target.content].map { Owner($0.event.owner).organization }
+            guard eventShards[place].canMove(row.seats, ofOrder: index),
+                organizations[0] == organizations[1]
+            else {
                 throw .wishRefused(.orderNotExchangeable)
             }
             guard former.event.currency == target.content.event.currency else {
@@ -27,12 +31,13 @@ extension Inventory {
             guard row.has(exchange.seats) else { throw .wishRefused(.seatsNotInOrder) }
             guard isSameUser || exchange.changesHands else { throw .wishRefused(.seatsOfAnother) }
         }
-        let source = MoveSource(
+        var source = MoveSource(
             order: row.id, seats: exchange.seats,
             names: exchange.seats.map { former.layout.seatName($0) },
             worth: eventShards[place].price(
                 of: exchange.seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1),
             holder: row.holder)
+        source.seller = eventShards[place].onlySeller(ofOrder: index)
         return (source, eventShards[place].annotations(inheritedFrom: row, by: hold.user))
     }
 

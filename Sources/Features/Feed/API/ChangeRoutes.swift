@@ -52,13 +52,18 @@ extension NamedSchema {
         "Change",
         [
             .always("cursor", .word), .always("at", .time),
-            // Both outcomes of a dispute have the same word.
+            // Both outcomes of a dispute have the same word, and so have both kinds of blocks.
             .always(
-                "type", .oneOf(FeedKind.allCases.filter { $0 != .disputeLost }.map(\.word))),
+                "type",
+                .oneOf(
+                    FeedKind.allCases.filter { $0 != .disputeLost && $0 != .seatsUnblocked }.map(
+                        \.word))),
             .maybe("order", .named(.order)), .maybe("event", .named(.event)),
             .maybe("payment_id", .id(PaymentID.self)), .maybe("outcome", .oneOf(["won", "lost"])),
             .maybe("refund", .named(.refund)), .maybe("reason", .oneOf(["exchanged"])),
             .maybe("moved_to", .id(OrderID.self)),
+            .maybe("seat_ids", .list(of: .word)), .maybe("blocked", .flag),
+            .maybe("allotment", .word),
         ])
 
     fileprivate static let changePage = NamedSchema(
@@ -97,6 +102,11 @@ extension FeedChange {
             change.field("moved_to", movedTo)
         }
         if let event { change.object("event") { event.writeEvent(to: &$0) } }
+        if let layout = event?.content.layout, !seats.isEmpty {
+            change.field("seat_ids", SeatNames(seats: seats, layout: layout))
+            change.field("blocked", kind == .seatsBlocked)
+        }
+        if let allotment { change.field("allotment", allotment) }
         if let payment { change.field("payment_id", payment) }
         if let outcome = kind.outcome { change.field("outcome", outcome) }
         if let refund = refundThen { change.object("refund") { refund.writeRefund(to: &$0) } }
@@ -124,6 +134,10 @@ extension FeedKind {
         case .refundSucceeded: "refund.succeeded"
         case .refundFailed: "refund.failed"
         case .eventChanged: "event.changed"
+        case .eventCreated: "event.created"
+        case .seatsBlocked, .seatsUnblocked: "seats.blocked"
+        case .allotmentChanged: "allotment.changed"
+        case .queueChanged: "queue.changed"
         case .paymentDisputed: "payment.disputed"
         case .disputeWon, .disputeLost: "payment.dispute_closed"
         }
@@ -135,7 +149,8 @@ extension FeedKind {
         case .disputeWon: "won"
         case .disputeLost: "lost"
         case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
-            .refundSucceeded, .refundFailed, .eventChanged, .paymentDisputed:
+            .refundSucceeded, .refundFailed, .eventChanged, .paymentDisputed, .eventCreated,
+            .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged:
             nil
         }
     }

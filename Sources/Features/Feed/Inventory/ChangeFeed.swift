@@ -88,13 +88,17 @@ extension EventShard {
     }
 
     /// Records that the organizer has changed an event.
-    mutating func noteChange(ofEvent event: Int, at now: WallTime) {
+    /// - Parameter group: the allotment concerned, or 0.
+    mutating func noteChange(
+        ofEvent event: Int, _ kind: FeedKind = .eventChanged, seats: [SeatIndex] = [],
+        group: UInt8 = 0, at now: WallTime
+    ) {
         guard let index = feed.openEntry else { return }
         tell(
             FeedRow(
-                index: index, step: feed.nextStep(in: index), at: now, kind: .eventChanged,
-                orderNumber: 0, subjectNumber: UInt64(event + 1), status: .pending, seats: [],
-                amount: 0, refunded: 0))
+                index: index, step: feed.nextStep(in: index), at: now, kind: kind,
+                orderNumber: 0, subjectNumber: UInt64(event + 1), status: .pending, seats: seats,
+                amount: Int64(group), refunded: 0))
     }
 
     private mutating func tell(_ change: FeedRow) {

@@ -53,8 +53,20 @@ extension Inventory {
 
     /// At most `limit` venues after the first `skipped`, oldest first, and how many were looked at
     /// so far. That number is nil at the end.
-    package func venues(skipping skipped: Int, limit: Int) -> (venues: [VenueView], next: Int?) {
-        let ids = system.venueOrder.dropFirst(skipped).prefix(limit)
-        return (ids.compactMap(venue), ids.endIndex < system.venueOrder.count ? ids.endIndex : nil)
+    package func venues(
+        skipping skipped: Int, limit: Int, in organization: String? = nil
+    ) -> (venues: [VenueView], next: Int?) {
+        var (found, next) = ([VenueView](), skipped)
+        for id in system.venueOrder.dropFirst(skipped).prefix(Self.venuesLookedAtMax) {
+            if let venue = venue(id), Owner.isVisible(venue.content.owner, to: organization) {
+                if found.count == limit { break }
+                found.append(venue)
+            }
+            next += 1
+        }
+        return (found, next < system.venueOrder.count ? next : nil)
     }
+
+    /// Most venues may belong to other organizations.
+    private static let venuesLookedAtMax = 10_000
 }

@@ -1,0 +1,47 @@
+// A payment remembers the key that began it, if that key may sell. That key has sold the order.
+
+extension EventShard {
+    /// Called after a signed command has added a payment.
+    mutating func noteSeller(_ owner: String, ofPayment index: Int) {
+        // Money from another event keeps the seller that it had there.
+        if payments[index].row.isMoved { return }
+        updatePayment(index) { $0.seller = owner }
+    }
+
+    /// The key that began the payment that paid for the order, or else its last payment.
+    func seller(ofOrder index: Int) -> String? {
+        let payment =
+            payingPayment(ofOrder: index) ?? orders[index].payments.last.map { Int($0) - 1 }
+        return payment.flatMap { payments[$0].row.seller }
+    }
+
+    /// The key that has sold the order, and also all exchanged seats whose money it has.
+    func onlySeller(ofOrder index: Int) -> String? {
+        guard let seller = seller(ofOrder: index) else { return nil }
+        let isOnly = (orders[index].row.terms?.credits ?? []).allSatisfy {
+            payments[Int($0.paymentNumber) - 1].row.seller?.hasSameUTF8(as: seller) ?? false
+        }
+        return isOnly ? seller : nil
+    }
+}
+
+extension Inventory {
+    /// Whether this key has sold the order. Nil if there is no such order. The key must also have
+    /// sold the seats that were exchanged for it. Otherwise a seller could cancel any order by
+    /// exchanging it first.
+    package func wasSold(_ id: OrderID, by owner: String) -> Bool? {
+        guard let place = place(id.shard), let index = eventShards[place].orderIndex(id) else {
+            return nil
+        }
+        return eventShards[place].onlySeller(ofOrder: index)?.hasSameUTF8(as: owner) ?? false
+    }
+
+    /// Whether this key began the payment that is refunded. Nil if there is no such refund.
+    package func wasTaken(_ id: RefundID, by owner: String) -> Bool? {
+        guard let place = place(id.shard), let index = eventShards[place].refundIndex(id) else {
+            return nil
+        }
+        let payment = Int(eventShards[place].refunds[index].row.paymentNumber) - 1
+        return eventShards[place].payments[payment].row.seller?.hasSameUTF8(as: owner) ?? false
+    }
+}
