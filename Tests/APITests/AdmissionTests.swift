@@ -38,7 +38,8 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     (
         [
             .createVenue, .createEvent, .amendEvent, .setBlocked, .readEventLog,
-            .listEventPayments, .amendOrder, .readSeatHistory,
+            .listEventPayments, .amendOrder, .readSeatHistory, .listVenues, .amendVenue,
+            .erasePersonalData,
         ], [401, 403, 403, 200, 403, 403, 200]
     ),
     ([.listUserOrders, .issueKey, .listKeys, .revokeKey], [401, 403, 403, 403, 403, 403, 200]),

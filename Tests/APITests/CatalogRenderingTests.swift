@@ -9,8 +9,8 @@ import Testing
 private let event = "/events/\(Sample.eventText)"
 private let venue = "/venues/\(Sample.venueText)"
 private let venueJSON =
-    #"{"venue_id":"\#(Sample.venueText)","name":"Hall","layout_hash":"\#(Sample.layoutHashText)","#
-    + #""sections":\#(Sample.sectionsJSON)}"#
+    #"{"venue_id":"\#(Sample.venueText)","name":"Hall","time_zone":null,"#
+    + #""layout_hash":"\#(Sample.layoutHashText)","sections":\#(Sample.sectionsJSON)}"#
 
 @Test func aNewVenueAndItsReplay() throws {
     var client = Client()

@@ -126,7 +126,7 @@ private func aFieldThatIsNearlyAKnownOneIsNamed(_ call: Call) throws {
         (6, ["seat_ids"]),
         (
             7,
-            ["method", "reference", "payment_id", "seconds"]
+            ["method", "payment_id", "seconds"]
         ),
         (8, ["revision", "event_id"]),
         (

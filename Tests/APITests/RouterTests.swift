@@ -22,7 +22,8 @@ func everyEndpointIsFoundByItsMethodAndPath(_ endpoint: Endpoint) {
 
 /// The contract's paths, and what each takes.
 @Test(arguments: [
-    ("/venues", "POST"), ("/venues/v", "GET, HEAD"), ("/events", "POST, GET, HEAD"),
+    ("/venues", "POST, GET, HEAD"), ("/venues/v", "GET, HEAD, PATCH"),
+    ("/events", "POST, GET, HEAD"),
     ("/events/e", "GET, HEAD, PATCH"),
     ("/events/e/seatmap", "GET, HEAD"), ("/layouts/h", "GET, HEAD"),
     ("/events/e/reservations", "POST, GET, HEAD"), ("/events/e/blocks", "POST"),

@@ -83,7 +83,10 @@ struct DescribedBodies {
     /// Values that the schema does not let through, each wrong in one place.
     func broken(_ schema: JSONValue) -> [JSONValue] {
         let schema = description.resolved(schema)
-        guard schema["oneOf"] == nil else { return [.boolean(true), .null] }
+        if let choices = schema["oneOf"]?.elements {
+            let isOptional = choices.count == 2 && choices[1].types == ["null"]
+            return isOptional ? broken(choices[0]).filter { $0 != .null } : [.boolean(true), .null]
+        }
         let isOptional = schema.types.contains("null")
         return (isOptional ? [] : [.null]) + ofWrongType(schema) + beyondLimits(schema)
             + withBrokenMember(schema)

@@ -70,7 +70,7 @@ enum Sample {
 
     static let eventJSON =
         #"{"event_id":"evt_001g0000000000000000000000004","name":"Nacht \"1\"","#
-        + #""venue_id":"ven_03zg0000000000000000000000002","#
+        + #""venue_id":"ven_03zg0000000000000000000000002","time_zone":null,"#
         + #""starts_at":"2026-11-22T11:35:30.000Z","on_sale_at":null,"currency":"EUR","#
         + #""prices":{"P":4500,"*":900},"#
         + #""hold_ttl_seconds":{"min":1,"default":600,"max":900},"#
@@ -109,6 +109,9 @@ enum Sample {
         #"{"hold_id":"hold_001g0000000000000000000000006","#
             + #""event_id":"evt_001g0000000000000000000000004","user_id":"user-1","#
             + #""client_reservation_id":"key-1","seat_ids":["P-A-2","P-B-\"x\"","B-11"],"#
+            + #""seats":[{"seat_id":"P-A-2","amount":4500,"ticket_type":null},"#
+            + #"{"seat_id":"P-B-\"x\"","amount":4500,"ticket_type":null},"#
+            + #"{"seat_id":"B-11","amount":900,"ticket_type":null}],"#
             + #""status":"\#(status)","created_at":"2026-11-22T10:35:30.000Z","#
             + #""expires_at":"2026-11-22T10:45:30.000Z","ttl_seconds":600,"amount":9900,"#
             + #""currency":"EUR","revision":9\#(tail)}"#
@@ -138,7 +141,9 @@ enum Sample {
         #"{"order_id":"ord_001g0000000000000000000000008","#
             + #""hold_id":"hold_001g0000000000000000000000006","#
             + #""event_id":"evt_001g0000000000000000000000004","user_id":"user-1","#
-            + #""seat_ids":["P-A-1"],"status":"\#(status)","amount":9900,"currency":"EUR","#
+            + #""seat_ids":["P-A-1"],"#
+            + #""seats":[{"seat_id":"P-A-1","amount":4500,"ticket_type":null}],"#
+            + #""status":"\#(status)","amount":9900,"currency":"EUR","#
             + #""refunded":0,"confirmed_at":\#(confirmedAt),"#
             + #""payment":{"payment_id":"\#(payment)","provider":"simulated","#
             + #""status":"\#(paymentStatus)"}"#

@@ -8,7 +8,7 @@ extension TestCluster {
         _ status: Int, _ method: HTTPMethod, _ path: String, _ body: String = "",
         sourceLocation: SourceLocation = #_sourceLocation
     ) throws -> Answer {
-        let answer = try persist(Call(method: method, path: path, body: body).asAdmin)
+        let answer = try persist(Call(method: method, path: path, body: Array(body.utf8)).asAdmin)
         #expect(answer.status == status, "\(answer.text)", sourceLocation: sourceLocation)
         return answer
     }

@@ -50,7 +50,7 @@ package indirect enum WriteOperation: Sendable {
     case amendHold(HoldAmendment)
     case releaseHold(HoldID)
     case purchase(NewPayment)
-    /// Cancels the whole order, or only these seats. Without `refund`, their full price is refunded.
+    /// Cancels the whole order, or only these seats. Without `refund`, all their money goes back.
     case cancelOrder(OrderID, seats: [String]? = nil, refund: Int64? = nil, refundBits: UInt128)
     case giveOrder(GiveOrder)
     case erasePersonalData(ErasePersonalData)

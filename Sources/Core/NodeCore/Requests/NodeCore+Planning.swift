@@ -24,6 +24,8 @@ extension NodeCore {
     mutating func plan(_ operation: WriteOperation) -> Plan {
         switch operation {
         case .createVenue(let venue): plan(venue)
+        case .amendVenue(let change) where inventory.venue(change.venue) == nil:
+            .refuse(.notFound(.venue))
         case .amendVenue(let change):
             ifAllKnow(.propose(.system(.amendVenue(change))), .wholeLives)
         case .createEvent(let event):

@@ -52,7 +52,7 @@ extension EventShard {
             // The former user's name and address don't go with the order.
             if annotations(ofHold: row.holdNumber).arePersonal, change?.holder == nil {
                 change = change ?? Annotations()
-                change?.holder = .blank
+                change?.holder = TicketHolder()
             }
         }
         annotate(

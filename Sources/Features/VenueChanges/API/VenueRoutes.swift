@@ -23,9 +23,6 @@ extension RouteGroup {
                 answers: [.json(.ok, .venue)]
             ) { request, _ throws(Problem) in
                 let venue: VenueID = try request.id(.venue)
-                guard venue == VenueID(shard: .system, bits: venue.bits) else {
-                    throw Problem(Missing.venue)
-                }
                 let change = try request.body(VenueChangeBody())
                 return .write(
                     .amendVenue(

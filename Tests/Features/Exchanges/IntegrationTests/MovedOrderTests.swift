@@ -4,7 +4,8 @@ import Testing
 extension ClusterTests {
     @Suite struct MovingOrders {
         private func exchange(_ order: String, _ seat: String) -> String {
-            #","exchange":{"order_id":"\#(order.dropFirst("/orders/".count))","seat_ids":["\#(seat)"]}"#
+            let id = order.dropFirst("/orders/".count)
+            return #","exchange":{"order_id":"\#(id)","seat_ids":["\#(seat)"]}"#
         }
 
         @Test func theOldLinkLeadsToTheNewSeats() throws {

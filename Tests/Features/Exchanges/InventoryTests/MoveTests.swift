@@ -133,7 +133,7 @@ struct MoveTests {
         #expect(world.cancel(former.id, seats: [0]).tag == refusal)
         let gift = GiveOrder(order: former.id, user: "v")
         #expect(world.apply(.shard(former.id.shard, .giveOrder(gift))).tag == refusal)
-        #expect(world.begin(local.id).tag == "refused released")
+        #expect(world.begin(local.id, key: "local").tag == "refused released")
         #expect(world.cancel(former.id, seats: [1]).tag == "order confirmed")
         _ = world.release(first.id)
         try settle()

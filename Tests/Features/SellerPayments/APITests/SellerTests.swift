@@ -252,10 +252,11 @@ func theFeedsParameters(_ query: String, _ isTaken: Bool) throws {
     let table = exchange.rows(of: Sample.eventOrders, isFirst: true)
     let rows = String(decoding: table, as: UTF8.self).split(separator: "\r\n")
     let columns = "order_id,status,user_id,seat_id,section,row,seat,price,currency,confirmed_at"
-    #expect(rows.first == "\(columns),refunded,reference")
+    #expect(
+        rows.first == "\(columns),refunded,reference,ticket_type,holder_name,holder_email,metadata")
     #expect(rows.count == 3)
-    #expect(rows[1].contains(",confirmed,") && rows[1].hasSuffix(",0,"))
-    #expect(rows[2].contains(",cancelled,") && rows[2].hasSuffix(",900,"))
+    #expect(rows[1].contains(",confirmed,") && rows[1].hasSuffix(",0,,,,,"))
+    #expect(rows[2].contains(",cancelled,") && rows[2].hasSuffix(",900,,,,,"))
     #expect(rows[1].contains(",900" + "0,EUR,"))
     let path = "/events/\(Sample.eventText)/orders?status=confirmed"
     let confirmed = try client.exchange("GET", path, headers: [("Accept", "text/csv")])
@@ -276,7 +277,7 @@ func noCellIsAFormula(user: String, cell: String) throws {
     let exchange = try client.exchange(
         "GET", "/events/\(Sample.eventText)/payments", headers: [("Accept", "text/csv")])
     var page = Sample.eventOrders
-    page.orders[0].order.user = user
+    page.orders[0].order.buyer = user
     let table = exchange.rows(of: page, isFirst: true)
     #expect(
         table.split(separator: 0x0A).last.map { [UInt8]($0).contains(Array(cell.utf8)) } == true)

@@ -6,7 +6,8 @@ extension ClusterTests {
         @Test func saysWhatEachSeatCosts() throws {
             try withCluster(.one) { cluster in
                 let types =
-                    #"[{"id":"adult","name":"Adult"},{"id":"child","name":"Child","prices":{"S":2000}}]"#
+                    #"[{"id":"adult","name":"Adult"},"#
+                    + #"{"id":"child","name":"Child","prices":{"S":2000}}]"#
                 let sale = try Sale(in: cluster, terms: #","ticket_types":\#(types)"#)
                 let request =
                     #"{"client_reservation_id":"k","user_id":"u","seat_ids":["S-A-1","S-A-2"],"#

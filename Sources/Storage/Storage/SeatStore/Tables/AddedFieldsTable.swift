@@ -32,8 +32,8 @@ struct AddedFieldsTable {
             "DELETE FROM added_fields WHERE table_name = ? AND row_no = ?")
     }
 
-    /// This table has people's names. SQLite leaves deleted and moved cells in the file, and backups
-    /// copy whole pages, so every write here overwrites what it frees.
+    /// This table has people's names. SQLite leaves deleted and moved cells in the file, and
+    /// backups copy whole pages, so every write here overwrites what it frees.
     func saveAddedFields(_ deltas: [ShardDelta], events: [EventRow]) throws(StoreError) {
         try connection.execute("PRAGMA secure_delete = ON")
         for row in events { try saveAddedFields(row) }
