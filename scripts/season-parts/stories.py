@@ -199,7 +199,8 @@ class Shop(Organization):
         bargain = self.pay(thief, self.hold(thief, show, "buyer-99", ["adult"] * 2))
         self.block(thief, show, seats, True)
         self.cancel(thief, cancelled, refund=0)
-        thief.call("PATCH", f"/orders/{taken.order_id}", {"user_id": "buyer-99"})
+        order = thief.call("PATCH", f"/orders/{taken.order_id}", {"user_id": "buyer-99"}).json
+        expect(order.get("holder"), None)  # Otherwise, erasing the first buyer would miss the name.
         with refused("forbidden"):
             thief.call("POST", "/keys", {"name": "spare", "role": "organizer"})
         self.admin.call("DELETE", f"/keys/{key['key_id']}")
