@@ -16,6 +16,12 @@ extension Sale {
                         SettlePayment(payment: payment.id, isPaid: isPaid, reference: "end")))
             }
         }
+        var search = MoveSearch()
+        for _ in 0..<2 {
+            for case .shard(_, let step) in inventory.moveSteps(&search, lookingAt: 1_000) {
+                apply(step)
+            }
+        }
         for event in events {
             var change = AmendEvent(event: event)
             change.status = .cancelled

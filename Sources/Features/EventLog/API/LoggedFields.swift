@@ -18,12 +18,29 @@ struct LoggedFields: CommandVisitor {
         if case .shard(_, .amendEvent) = command { showsNil = true }
         command.visit(&self)
         members.removeAll { ["event_id", "owner", "seen_revision"].contains($0.key) }
+        nameAsInRequests()
         if case .shard(_, .setBlocked(let block)) = command {
             add("blocked", .boolean(block.target == .blocked))
         }
         if case .shard(_, .feature(.allotments(let change))) = command, let code = change.code {
             add("has_code", .boolean(code != nil))
         }
+    }
+
+    /// The log stores a few fields in another shape than requests have.
+    private mutating func nameAsInRequests() {
+        let suffix = "_ttl_seconds"
+        let bounds = members.filter { $0.key.hasSuffix(suffix) }
+        members.removeAll { $0.key.hasSuffix(suffix) }
+        if !bounds.isEmpty {
+            let short = bounds.map {
+                JSONValue.Member(String($0.key.dropLast(suffix.count)), $0.value)
+            }
+            add("hold_ttl_seconds", .object(short))
+        }
+        guard let place = members.firstIndex(where: { $0.key == "paused" }) else { return }
+        let status: EventStatus = members[place].value == .boolean(true) ? .paused : .onSale
+        members[place] = JSONValue.Member("status", .string(status.word))
     }
 
     private mutating func add(_ name: StaticString, _ value: JSONValue) {

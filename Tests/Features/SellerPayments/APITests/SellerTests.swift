@@ -249,14 +249,16 @@ func theFeedsParameters(_ query: String, _ isTaken: Bool) throws {
     let exchange = try client.exchange(
         "GET", "/events/\(Sample.eventText)/orders", headers: [("Accept", "text/csv")])
     #expect(exchange.wantsTable)
-    let table = exchange.rows(of: Sample.eventOrders, isFirst: true)
+    var page = Sample.eventOrders
+    page.orders[0].order.refunded = 700
+    let table = exchange.rows(of: page, isFirst: true)
     let rows = String(decoding: table, as: UTF8.self).split(separator: "\r\n")
     let columns = "order_id,status,user_id,seat_id,section,row,seat,price,currency,confirmed_at"
     #expect(
         rows.first == "\(columns),refunded,reference,ticket_type,holder_name,holder_email,metadata")
     #expect(rows.count == 3)
     #expect(rows[1].contains(",confirmed,") && rows[1].hasSuffix(",0,,,,,"))
-    #expect(rows[2].contains(",cancelled,") && rows[2].hasSuffix(",900,,,,,"))
+    #expect(rows[2].contains(",cancelled,") && rows[2].hasSuffix(",700,,,,,"))
     #expect(rows[1].contains(",900" + "0,EUR,"))
     let path = "/events/\(Sample.eventText)/orders?status=confirmed"
     let confirmed = try client.exchange("GET", path, headers: [("Accept", "text/csv")])
