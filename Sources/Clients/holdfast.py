@@ -24,39 +24,60 @@ ANSWER_SECONDS_MAX = 10.0
 PAUSE_SECONDS_MIN, PAUSE_SECONDS_MAX = 0.1, 2.0
 
 
-class HoldFields(TypedDict, total=False):
+class Holder(TypedDict, total=False):
+    name: str
+    email: str
+
+
+class Annotations(TypedDict, total=False):
+    """Your own facts about a hold and its order. In a change, None removes one."""
+
+    reference: str | None
+    metadata: dict[str, str] | None
+    holder: Holder | None
+
+
+class HoldFields(Annotations, total=False):
     seat_ids: list[str]
     pick: dict[str, Any]
     ttl_seconds: int
     queue_ticket: str
     allotment: str
     code: str
-    reference: str
+    tickets: dict[str, str]  # the ticket type of each seat
     amounts: dict[str, int]
     exchange: dict[str, Any]
 
 
-class ChangeFields(TypedDict, total=False):
+class ChangeFields(Annotations, total=False):
     extend_seconds: int
     add_seat_ids: list[str]
     release_seat_ids: list[str]
+    tickets: dict[str, str]
+    amounts: dict[str, int]
 
 
-class PaymentFields(TypedDict, total=False):
+class PaymentFields(Annotations, total=False):
     payment_token: str
     payment_signature: str
     paid: dict[str, Any]
     paying: dict[str, Any]
 
 
-class Seats(TypedDict):
+class PricedSeat(TypedDict):
+    seat_id: str
+    amount: int | None
+    ticket_type: str | None
+
+
+class Seats(Annotations):
     hold_id: str
     event_id: str
     user_id: str
     seat_ids: list[str]
+    seats: list[PricedSeat]
     amount: int  # in the minor unit of `currency`
     currency: str
-    reference: NotRequired[str]
 
 
 class Hold(Seats):
@@ -69,6 +90,8 @@ class Order(Seats):
     order_id: str
     status: Literal["pending", "confirmed", "failed", "cancelled"]
     refunded: int
+    moved_to: NotRequired[str]  # the order that has replaced seats of this one
+    reason: NotRequired[Literal["exchanged"]]
     payments: NotRequired[list[dict[str, Any]]]
     action: NotRequired[dict[str, Any]]  # what the buyer must do first, such as 3-D Secure
     payment_id: NotRequired[str]  # after `paying`
@@ -174,7 +197,7 @@ class Client:
         return cast(Hold, self.call("POST", _path("events", event_id, "reservations"), body).json)
 
     def change(self, hold_id: str, *, key: str, **fields: Unpack[ChangeFields]) -> Hold:
-        """Extends a hold, adds seats or releases some. Each change needs its own key."""
+        """Extends a hold, or changes its seats or fields. Each change needs its own key."""
         return cast(Hold, self.call("PATCH", _path("reservations", hold_id), fields, key=key).json)
 
     def release(self, hold_id: str) -> None:
@@ -203,9 +226,11 @@ class Client:
     def order(self, order_id: str) -> Order:
         return cast(Order, self.call("GET", _path("orders", order_id)).json)
 
-    def cancel(self, order_id: str, seat_ids: list[str] | None = None) -> Order:
-        """Cancels and refunds an order, or only some of its seats. Needs an organizer's key."""
-        body = {} if seat_ids is None else {"seat_ids": seat_ids}
+    def cancel(self, order_id: str, seat_ids: list[str] | None = None,
+               refund: int | None = None) -> Order:
+        """Cancels an order, or only some of its seats. Refunds their price, or else `refund`."""
+        fields = {"seat_ids": seat_ids, "refund": refund}
+        body = {name: value for name, value in fields.items() if value is not None}
         return cast(Order, self.call("POST", _path("orders", order_id, "cancel"), body).json)
 
     def changes(self, after: str = "", wait_seconds: int = 20) -> Iterator[ChangePage]:

@@ -13,44 +13,54 @@ const pauseSecondsMax = 2;
 
 type Fields = Record<string, unknown>;
 
-export interface HoldFields {
+/** Your own facts about a hold and its order. In a change, `null` removes one. */
+export interface Annotations {
+  reference?: string | null;
+  metadata?: Record<string, string> | null;
+  holder?: { name?: string; email?: string } | null;
+}
+
+export interface HoldFields extends Annotations {
   user_id: string;
   seat_ids?: string[];
   pick?: {
     quantity: number; sections?: string[]; price_max?: number; together?: boolean;
-    accessible?: boolean;
+    accessible?: boolean | number;
   };
   ttl_seconds?: number;
   queue_ticket?: string;
   allotment?: string;
   code?: string;
-  reference?: string;
+  /** The ticket type of each seat. */
+  tickets?: Record<string, string>;
   amounts?: Record<string, number>;
   exchange?: { order_id: string; seat_ids: string[] };
 }
 
-export interface ChangeFields {
+export interface ChangeFields extends Annotations {
   extend_seconds?: number;
   add_seat_ids?: string[];
   release_seat_ids?: string[];
+  tickets?: Record<string, string>;
+  amounts?: Record<string, number>;
 }
 
-export interface PaymentFields {
+export interface PaymentFields extends Annotations {
   payment_token?: string;
   payment_signature?: string;
   paid?: { method: string; reference: string; amount: number; currency: string };
   paying?: { seconds?: number };
 }
 
-export interface Seats {
+export interface Seats extends Annotations {
   hold_id: string;
   event_id: string;
   user_id: string;
   seat_ids: string[];
+  seats: { seat_id: string; amount: number | null; ticket_type: string | null }[];
   /** In the minor unit of `currency`. */
   amount: number;
   currency: string;
-  reference?: string;
 }
 
 export interface Hold extends Seats {
@@ -63,6 +73,9 @@ export interface Order extends Seats {
   order_id: string;
   status: "pending" | "confirmed" | "failed" | "cancelled";
   refunded: number;
+  /** The order that has replaced seats of this one. */
+  moved_to?: string;
+  reason?: "exchanged";
   payments?: Fields[];
   /** What the buyer must do first, such as 3-D Secure. */
   action?: Fields & { type: string; url?: string; expires_at: string };
@@ -193,7 +206,7 @@ export class Client {
     return (await this.call<Hold>("POST", path, { body })).json;
   }
 
-  /** Extends a hold, adds seats or releases some. Each change needs its own key. */
+  /** Extends a hold, or changes its seats or fields. Each change needs its own key. */
   async change(holdId: string, key: string, body: ChangeFields): Promise<Hold> {
     return (await this.call<Hold>("PATCH", pathOf("reservations", holdId), { body, key })).json;
   }
@@ -231,9 +244,9 @@ export class Client {
     return (await this.call<Order>("GET", pathOf("orders", orderId))).json;
   }
 
-  /** Cancels and refunds an order, or only some of its seats. Needs an organizer's key. */
-  async cancel(orderId: string, seatIds?: string[]): Promise<Order> {
-    const body = { seat_ids: seatIds };
+  /** Cancels an order, or only some of its seats. Refunds their price, or else `refund`. */
+  async cancel(orderId: string, seatIds?: string[], refund?: number): Promise<Order> {
+    const body = { seat_ids: seatIds, refund };
     return (await this.call<Order>("POST", pathOf("orders", orderId, "cancel"), { body })).json;
   }
 

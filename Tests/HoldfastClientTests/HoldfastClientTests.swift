@@ -63,6 +63,28 @@ private let hold = #"""
     #expect(requests.allSatisfy { $0.value(forHTTPHeaderField: "Authorization") == "Bearer k-1" })
 }
 
+@Test func ticketsAndNamesTravelBothWays() async throws {
+    let order = #"""
+        {"order_id": "ord_1", "seat_ids": ["A-1"], "status": "confirmed", "amount": 2000,
+         "refunded": 0, "currency": "EUR", "moved_to": "ord_2", "holder": {"name": "Ann"},
+         "seats": [{"seat_id": "A-1", "amount": 2000, "ticket_type": "child"}]}
+        """#
+    let script = Script([answer(201, hold), answer(200, order)])
+    _ = try await script.client().hold(
+        ["A-1"], of: "evt_1", for: "u-1", key: "once", tickets: ["A-1": "child"], reference: "b-7",
+        metadata: ["club": "7"], holder: Holder(name: "Ann"))
+    let rest = try await script.client().cancel("ord_1", refund: 0)
+    let sent = script.requests.map { String(decoding: $0.httpBody ?? Data(), as: UTF8.self) }
+    for field in [
+        #""tickets":{"A-1":"child"}"#, #""reference":"b-7""#, #""metadata":{"club":"7"}"#,
+        #""holder":{"name":"Ann"}"#,
+    ] { #expect(sent[0].contains(field)) }
+    #expect(sent[1] == #"{"refund":0}"#)
+    #expect(rest.pricedSeats?.map(\.ticketType) == ["child"])
+    #expect(rest.movedTo == "ord_2")
+    #expect(rest.holder == Holder(name: "Ann"))
+}
+
 @Test func aRefusalIsToldAtOnce() async throws {
     let problem = #"""
         {"code": "seats_unavailable", "status": 409, "detail": "Taken.",

@@ -158,7 +158,34 @@ def make_every_call(driver, cluster, base_port):
     print("every call works although its first answer is lost", flush=True)
 
 
+def sell_with_names(driver, cluster, base_port):
+    types = [{"id": "adult", "name": "Adult"},
+             {"id": "child", "name": "Child", "prices": {"S": 2000}}]
+    event = cluster.make_event("Matinee", HALL, {"*": PRICE}, ticket_types=types)
+    with contextlib.ExitStack() as stack:
+        urls = Relays(stack, cluster, base_port).urls
+        shop = Client(driver, urls, cluster.key, TIMEOUT_SECONDS, is_time_still=False)
+        hold = shop.do("hold", event, "dora", {
+            "user_id": "dora", "seat_ids": ["S-A-1", "S-A-2", "S-A-3"], "reference": "basket-7",
+            "tickets": {"S-A-2": "child"}})["hold_id"]
+        shop.do("change", hold, "notes", {"metadata": {"club": "7"}, "tickets": {"S-A-3": "child"}})
+        holder = {"name": "Dora", "email": "dora@example.com"}
+        order = shop.do("buy", hold, "pay-1", {"payment_token": "tok_visa", "holder": holder})
+        expect(order, reference="basket-7", metadata={"club": "7"}, holder=holder, amount=8500)
+        expect(order["seats"][2], seat_id="S-A-3", ticket_type="child", amount=2000)
+        old = order["order_id"]
+        expect(shop.do("cancel", old, ["S-A-3"], 500), refunded=500)
+        expect(shop.do("cancel", old, ["S-A-2"], 0), refunded=500, seat_ids=["S-A-1"])
+        hold = shop.do("hold", event, "swap", {"user_id": "dora", "seat_ids": ["S-B-1"],
+                       "exchange": {"order_id": old, "seat_ids": ["S-A-1"]}})["hold_id"]
+        new = shop.do("buy", hold, "pay-1", {})["order_id"]
+        moved = shop.do("call", "GET", f"/orders/{old}?consistency=linearizable", {})["json"]
+        expect(moved, moved_to=new, reason="exchanged")
+    print("ticket types, names and partial refunds arrive", flush=True)
+
+
 def run(driver, cluster, base_port):
     for fatal_end in ("reservations", "commit"):
         sell(driver, cluster, base_port, fatal_end)
     make_every_call(driver, cluster, base_port)
+    sell_with_names(driver, cluster, base_port)

@@ -12,12 +12,15 @@ public struct Event: Decodable, Hashable, Sendable {
     public let currency: String
     /// By section, in minor units; `*` is every other section.
     public let prices: [String: Int64]
+    /// The venue's, such as `Europe/Berlin`.
+    public let timeZone: String?
 
     private enum CodingKeys: String, CodingKey {
         case id = "event_id"
         case name, currency, prices
         case startsAt = "starts_at"
         case onSaleAt = "on_sale_at"
+        case timeZone = "time_zone"
     }
 }
 
@@ -45,11 +48,18 @@ public struct Hold: Decodable, Hashable, Sendable {
     /// In minor units of `currency`.
     public let amount: Int64
     public let currency: String
+    /// Nil from a node of a release without ticket types.
+    public let pricedSeats: [PricedSeat]?
+    public let reference: String?
+    /// Only for the keys of sellers and above.
+    public let metadata: [String: String]?
+    public let holder: Holder?
 
     private enum CodingKeys: String, CodingKey {
         case id = "hold_id"
         case seats = "seat_ids"
-        case status, amount, currency
+        case pricedSeats = "seats"
+        case status, amount, currency, reference, metadata, holder
         case expiresAt = "expires_at"
     }
 }
@@ -67,11 +77,47 @@ public struct Order: Decodable, Hashable, Sendable {
     public let currency: String
     /// What the buyer has to do before he has paid.
     public let action: PaymentAction?
+    /// Nil from a node of a release without ticket types.
+    public let pricedSeats: [PricedSeat]?
+    public let reference: String?
+    /// Only for the keys of sellers and above.
+    public let metadata: [String: String]?
+    public let holder: Holder?
+    /// The id of the order that has replaced seats of this one.
+    public let movedTo: String?
 
     private enum CodingKeys: String, CodingKey {
         case id = "order_id"
         case seats = "seat_ids"
-        case status, amount, refunded, currency, action
+        case pricedSeats = "seats"
+        case movedTo = "moved_to"
+        case status, amount, refunded, currency, action, reference, metadata, holder
+    }
+}
+
+/// One seat of a hold or an order.
+public struct PricedSeat: Decodable, Hashable, Sendable {
+    public let id: String
+    /// In minor units. Nil if the price is no longer known.
+    public let amount: Int64?
+    /// Nil if the event has no ticket types.
+    public let ticketType: String?
+
+    private enum CodingKeys: String, CodingKey {
+        case id = "seat_id"
+        case amount
+        case ticketType = "ticket_type"
+    }
+}
+
+/// The person whom the tickets are for. The payment provider sends its receipt to `email`.
+public struct Holder: Codable, Hashable, Sendable {
+    public let name: String?
+    public let email: String?
+
+    public init(name: String? = nil, email: String? = nil) {
+        self.name = name
+        self.email = email
     }
 }
 
@@ -116,6 +162,10 @@ struct HoldRequest: Encodable {
     let seatIDs: [String]
     let ttlSeconds: Int?
     let queueTicket: String?
+    let tickets: [String: String]?
+    let reference: String?
+    let metadata: [String: String]?
+    let holder: Holder?
 
     private enum CodingKeys: String, CodingKey {
         case clientReservationID = "client_reservation_id"
@@ -123,21 +173,28 @@ struct HoldRequest: Encodable {
         case seatIDs = "seat_ids"
         case ttlSeconds = "ttl_seconds"
         case queueTicket = "queue_ticket"
+        case tickets, reference, metadata, holder
     }
 }
 
 struct PurchaseRequest: Encodable {
     let paymentToken: String
     let idempotencyKey: String
+    let holder: Holder?
 
     private enum CodingKeys: String, CodingKey {
         case paymentToken = "payment_token"
         case idempotencyKey = "idempotency_key"
+        case holder
     }
 }
 
 struct CancellationRequest: Encodable {
     let seatIDs: [String]?
+    let refund: Int64?
 
-    private enum CodingKeys: String, CodingKey { case seatIDs = "seat_ids" }
+    private enum CodingKeys: String, CodingKey {
+        case seatIDs = "seat_ids"
+        case refund
+    }
 }

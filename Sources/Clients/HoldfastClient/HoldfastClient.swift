@@ -63,13 +63,19 @@ extension HoldfastClient {
     ///   - key: made once for this hold, such as a UUID. The same call again finds the same hold.
     ///   - seconds: how long; nil for what the event says.
     ///   - queueTicket: an admitted one, where the event has a waiting room.
+    ///   - tickets: the ticket type of each seat that isn't of the event's first type.
+    ///   - reference: your own id for the hold and its order.
+    ///   - metadata: up to 20 texts of your own.
+    ///   - holder: whom the tickets are for.
     public func hold(
         _ seats: [String], of event: String, for user: String, key: String, seconds: Int? = nil,
-        queueTicket: String? = nil
+        queueTicket: String? = nil, tickets: [String: String]? = nil, reference: String? = nil,
+        metadata: [String: String]? = nil, holder: Holder? = nil
     ) async throws -> Hold {
         let body = HoldRequest(
             clientReservationID: key, userID: user, seatIDs: seats, ttlSeconds: seconds,
-            queueTicket: queueTicket)
+            queueTicket: queueTicket, tickets: tickets, reference: reference, metadata: metadata,
+            holder: holder)
         return try await document(Call("POST", ["events", event, "reservations"], body))
     }
 
@@ -82,10 +88,13 @@ extension HoldfastClient {
     /// - Parameters:
     ///   - token: what the payment provider's page gave the buyer.
     ///   - key: made once for this payment. After a declined one take another.
+    ///   - holder: whom the tickets are for; nil keeps the hold's.
     /// - Returns: the order. While its status is `pending`, the provider has yet to answer or the
     ///   buyer to act: then make the same call again, or read the order.
-    public func pay(for hold: String, token: String, key: String) async throws -> Order {
-        let body = PurchaseRequest(paymentToken: token, idempotencyKey: key)
+    public func pay(
+        for hold: String, token: String, key: String, holder: Holder? = nil
+    ) async throws -> Order {
+        let body = PurchaseRequest(paymentToken: token, idempotencyKey: key, holder: holder)
         return try await document(Call("POST", ["reservations", hold, "commit"], body))
     }
 
@@ -95,9 +104,13 @@ extension HoldfastClient {
     }
 
     /// Cancels an order, for which an organizer's key is needed. The money goes back.
-    /// - Parameter seats: only these; nil for all.
-    public func cancel(_ order: String, seats: [String]? = nil) async throws -> Order {
-        try await document(
-            Call("POST", ["orders", order, "cancel"], CancellationRequest(seatIDs: seats)))
+    /// - Parameters:
+    ///   - seats: only these; nil for all.
+    ///   - refund: how much goes back, in minor units; nil for the seats' price.
+    public func cancel(
+        _ order: String, seats: [String]? = nil, refund: Int64? = nil
+    ) async throws -> Order {
+        let body = CancellationRequest(seatIDs: seats, refund: refund)
+        return try await document(Call("POST", ["orders", order, "cancel"], body))
     }
 }
