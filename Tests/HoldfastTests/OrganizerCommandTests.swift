@@ -25,6 +25,21 @@ struct OrganizerCommandTests {
         #expect(keys[0] == keys[1] && keys[0] != keys[2] && keys[3] == "again")
     }
 
+    @Test func aVenueGetsATimeZoneAndLosesIt() throws {
+        let shell = try Shell { _ in .json(.ok, #"{"venue_id":"ven_1"}"#) }
+        let body =
+            #"{"time_zone":"Asia/Tokyo","name":"Pit","#
+            + #""sections":[{"id":"P","name":"P","standing":9}]}"#
+        let file = try shell.directory.write("pit.json", body)
+        #expect(try shell.type("venue", "add", file) == 0)
+        #expect(try shell.type("venue", "add", file, "--time-zone", "Europe/Rome") == 0)
+        #expect(try shell.type("venue", "edit", "ven_1", "--name", "N", "--time-zone", "none") == 0)
+        #expect(try shell.type("venue", "edit", "ven_1") != 0)
+        #expect(shell.requests[0] == "POST /venues \(body)")
+        #expect(shell.requests[1].hasPrefix(#"POST /venues {"time_zone":"Europe/Rome","name":"#))
+        #expect(shell.requests[2...] == [#"PATCH /venues/ven_1 {"name":"N","time_zone":null}"#])
+    }
+
     @Test func nothingIsSentOfAFileWithAFault() throws {
         let shell = try Shell { _ in .json(.created, "{}") }
         let file = try shell.directory.write("hall.csv", "Row,Seat\nA,12-Jan\n")

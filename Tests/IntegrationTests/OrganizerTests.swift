@@ -1,4 +1,5 @@
 import HTTPProtocol
+import SystemIO
 import Testing
 
 // An organizer's day, typed into a shell.
@@ -68,6 +69,11 @@ extension ClusterTests {
                 )
                 let event = try #require(made["event_id"]?.text)
                 #expect(try shell.type("venue", "list").contains("\(venue)  1       Saal"))
+                _ = try shell.type("venue", "edit", venue, "--time-zone", "America/New_York")
+                #expect(try shell.type("venue", "list").contains("Saal  America/New_York"))
+                let hasZones = (try? readFile("/usr/share/zoneinfo/America/New_York")) != nil
+                let summary = try shell.type("event", "show", event)
+                #expect(summary.contains("(2030-01-16 13:30 EST)") == hasZones)
                 let changed = try shell.read("event", "set", event, "--price", "Rang=12.50")
                 #expect(changed["prices"]?["Parkett"]?.integer == 4_500)
                 let order = try shell.sell(["Parkett-A-1", "Rang-A-3"], of: event, for: 5_750)

@@ -1,4 +1,6 @@
 import HTTPProtocol
+import Primitives
+import SystemIO
 
 /// An event for people, a line for each thing.
 struct EventSummary {
@@ -8,13 +10,18 @@ struct EventSummary {
     init(_ event: JSONValue, _ seats: JSONValue?) {
         let currency = Currency(event["currency"]?.text ?? "")
         func word(_ key: String, _ none: String) -> String { event[key]?.text ?? none }
+        let zone = event["time_zone"]?.text
+        func time(_ key: String, _ none: String) -> String {
+            event[key]?.text.map { Self.withLocalTime($0, in: zone) } ?? none
+        }
         var lines = [
             ("event", word("event_id", "")), ("name", word("name", "")),
             ("venue", word("venue_id", "")), ("status", word("status", "")),
-            ("starts", word("starts_at", "")), ("on sale", word("on_sale_at", "immediately")),
-            ("off sale", word("off_sale_at", "no end")),
+            ("starts", time("starts_at", "")), ("on sale", time("on_sale_at", "immediately")),
+            ("off sale", time("off_sale_at", "no end")),
         ]
-        if let end = event["ends_at"]?.text { lines.insert(("ends", end), at: 5) }
+        if event["ends_at"]?.text != nil { lines.insert(("ends", time("ends_at", "")), at: 5) }
+        if let zone { lines.insert(("time zone", zone), at: 3) }
         func addPrices(of owner: JSONValue) {
             for price in owner["prices"]?.members ?? [] {
                 let amount = price.value.integer.map(currency.text) ?? ""
@@ -39,6 +46,13 @@ struct EventSummary {
         let counts = (seats?.members ?? []).map { "\($0.value.integer ?? 0) \($0.key)" }
         if !counts.isEmpty { lines.append(("seats", counts.joined(separator: ", "))) }
         text = factList(lines)
+    }
+
+    private static func withLocalTime(_ text: String, in zone: String?) -> String {
+        guard let zone, let time = WallTime(rfc3339: Array(text.utf8)),
+            let local = localTime(time, in: zone)
+        else { return text }
+        return "\(text)  (\(local))"
     }
 }
 

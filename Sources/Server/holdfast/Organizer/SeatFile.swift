@@ -5,6 +5,7 @@ import SystemIO
 /// The file that an organizer names, and the venue that it becomes.
 struct SeatFile {
     let name: String
+    private let timeZone: String?
     private let path: String
     private let file: PlanFile
 
@@ -18,6 +19,8 @@ struct SeatFile {
             throw Self.failure(error, of: path, arguments.form)
         }
         name = arguments.value("--name") ?? file.plan.name ?? Self.name(of: path)
+        timeZone =
+            arguments.value("--time-zone") ?? (try? JSONValue(parsing: bytes))?["time_zone"]?.text
     }
 
     /// The file's own, without folders and what stands behind the last point.
@@ -48,7 +51,13 @@ struct SeatFile {
     var notes: String { file.notes.map { "note: \($0)\n" }.joined() }
 
     /// Of `POST /venues`.
-    var body: [UInt8] { file.plan.body(name: name) }
+    var body: [UInt8] {
+        let body = file.plan.body(name: name)
+        guard let timeZone else { return body }
+        // Joins the two objects, so that a large plan isn't parsed again.
+        let zone = jsonBody { $0.field("time_zone", timeZone) }
+        return Array(zone.dropLast()) + [UInt8(ascii: ",")] + body.dropFirst()
+    }
 
     /// For people, in one line.
     var summary: String {

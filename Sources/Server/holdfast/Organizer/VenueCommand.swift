@@ -10,14 +10,17 @@ enum VenueCommand {
         COMMANDS
           check FILE         show the sections that a file would create, and every line that can't
                              be read. Changes nothing; exits with 1 if there are errors
-          add FILE           create the venue and print its id. A venue can't be changed later
-          list               list the venues of all listed events
+          add FILE           create the venue and print its id. Its seats can't be changed later
+          edit VENUE         change a venue's name or time zone
+          list               list all venues, each with the number of its listed events
 
         FILE is a table of seats (CSV), a pretix seating plan (JSON), or the body of POST /venues;
         `-` reads standard input. Sources/Core/API/SeatingPlans/README.md describes these formats.
 
         OPTIONS
           --name NAME        the venue's name; by default the plan's, or the file's
+          --time-zone ZONE   such as Europe/Berlin. Buyers see the times of the venue's events in
+                             this zone. With `edit`, `none` removes it
           --key WORD         `add`: create another venue from the same file
 
         """ + Command.clientOptions
@@ -27,8 +30,9 @@ enum VenueCommand {
             "venue", "check and add venues from a table of seats or a pretix plan",
             help: help,
             verbs: [
-                .init("check", ["FILE"], options: ["--name"], check),
-                .init("add", ["FILE"], options: ["--name", "--key"], add),
+                .init("check", ["FILE"], options: ["--name", "--time-zone"], check),
+                .init("add", ["FILE"], options: ["--name", "--time-zone", "--key"], add),
+                .init("edit", ["VENUE"], options: ["--name", "--time-zone"], edit),
                 .init("list", [], list),
             ])
     }
@@ -55,32 +59,47 @@ enum VenueCommand {
         }
     }
 
-    /// The API has no list of venues, but each event names its own.
+    private static func edit(_ arguments: CommandWords) throws {
+        let (name, zone) = (arguments.value("--name"), arguments.value("--time-zone"))
+        guard name != nil || zone != nil else {
+            throw CommandFailure.misused("edit requires --name or --time-zone")
+        }
+        let body = jsonBody { change in
+            if let name { change.field("name", name) }
+            if let zone { change.field("time_zone", zone == "none" ? nil : zone) }
+        }
+        let answer = try OrganizerClient(arguments).sendWrite(
+            .patch, path("/venues", arguments.words[0]), body)
+        switch arguments.form {
+        case .json: writeToStandardOutput(json: answer.bytes)
+        case .text:
+            let facts = [("venue", "venue_id"), ("name", "name"), ("time zone", "time_zone")]
+            writeToStandardOutput(
+                factList(facts.map { ($0.0, answer.document?[$0.1]?.text ?? "none") }))
+        }
+    }
+
     private static func list(_ arguments: CommandWords) throws {
         let client = try OrganizerClient(arguments)
-        var venues: [(id: String, name: String, events: Int)] = []
+        let venues = try client.list("/venues", [("limit", "200")])
+        var counts: [String: Int64] = [:]
         for event in try client.list("/events", [("limit", "200")]) {
-            guard let id = event["venue_id"]?.text else { continue }
-            if let known = venues.firstIndex(where: { $0.id == id }) {
-                venues[known].events += 1
-            } else {
-                let venue = try client.read(path("/venues", id))
-                venues.append((id, venue.document?["name"]?.text ?? "", 1))
-            }
+            counts[event["venue_id"]?.text ?? "", default: 0] += 1
         }
+        func events(at venue: JSONValue) -> Int64 { counts[venue["venue_id"]?.text ?? ""] ?? 0 }
         switch arguments.form {
         case .text:
-            writeToStandardOutput(
-                textTable(
-                    ["VENUE", "EVENTS", "NAME"], venues.map { [$0.id, "\($0.events)", $0.name] }))
+            let rows = venues.map { venue in
+                [
+                    venue["venue_id"]?.text ?? "", "\(events(at: venue))",
+                    venue["name"]?.text ?? "",
+                    venue["time_zone"]?.text ?? "-",
+                ]
+            }
+            writeToStandardOutput(textTable(["VENUE", "EVENTS", "NAME", "TIME ZONE"], rows))
         case .json:
             writeList(
-                venues.map {
-                    .object([
-                        .init("venue_id", .string($0.id)), .init("name", .string($0.name)),
-                        .init("events", .integer(Int64($0.events))),
-                    ])
-                })
+                venues.map { .object($0.members + [.init("events", .integer(events(at: $0)))]) })
         }
     }
 }
