@@ -58,5 +58,26 @@ struct FormTests {
         #expect(stub.requests[1].json?["description"]?.text == "Winter Concert")
         #expect(stub.requests[1].json?["order_id"]?.text == payment.order.text)
         #expect(stub.requests[1].json?["event_id"]?.text == payment.event?.text)
+        #expect(stub.requests[1].json?["reference"] == nil)
+    }
+
+    @Test func anErasedEmailChangesNoRequestUnderALastingKey() throws {
+        let stub = try StubServer(loop: loop) { _ in .json(.serviceUnavailable, "") }
+        let client = try ClientFixture(to: stub, loop: loop)
+        var payment = PaymentDetails.sample(reference: "pi_1")
+        (payment.event, payment.eventName) = (EventID(shard: ShardID(3), bits: 7), "Concert")
+        payment.shopReference = "basket-7"
+        for address in ["ann@example.com", nil] {
+            payment.receiptAddress = address
+            _ = try client.call(.create(payment))
+            _ = try client.call(.confirm(payment))
+        }
+        let requests = stub.requests
+        #expect(requests[0].json?["reference"]?.text == "basket-7")
+        #expect(requests[0].json == requests[2].json)
+        #expect(requests[1].json?["receipt_email"]?.text == "ann@example.com")
+        #expect(requests[3].json?["receipt_email"] == nil)
+        let keys = requests.map { $0.head.fields.text("idempotency-key") }
+        #expect(keys[0] == keys[2] && keys[1] != keys[3])
     }
 }

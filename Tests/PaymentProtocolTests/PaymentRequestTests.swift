@@ -33,10 +33,11 @@ struct PaymentRequestTests {
                 PaymentTerms(
                     id: "pay_1", amount: 4_500, currency: "EUR", token: "ctoken_1",
                     purpose: PaymentPurpose(
-                        description: "Hamlet", order: "ord_1", event: "evt_1"))),
+                        description: "Hamlet", order: "ord_1", event: "evt_1", reference: "b-7"))),
             "POST /v1/payments ", "pay_1:create",
             #"{"attempt_id":"pay_1","amount":4500,"currency":"EUR","token":"ctoken_1","#
-                + #""description":"Hamlet","order_id":"ord_1","event_id":"evt_1"}"#
+                + #""description":"Hamlet","order_id":"ord_1","event_id":"evt_1","#
+                + #""reference":"b-7"}"#
         ),
         (
             .confirm(PaymentConfirmation(reference: "a/b c", id: "pay_1", token: "tok_visa")),

@@ -54,11 +54,12 @@ struct StripeReasonTests {
             driver.rejection == ProviderRejection(code: "amount_too_small", parameter: "amount"))
     }
 
-    private func terms(called name: String) -> PaymentTerms {
+    private func terms(called name: String, reference: String = "basket-7") -> PaymentTerms {
         PaymentTerms(
             id: "pay_1", amount: 4_500, currency: "EUR", token: "pm_card_visa",
             beganAt: WallTime(1_800_000_000_000),
-            purpose: PaymentPurpose(description: name, order: "ord_1", event: "evt_1"))
+            purpose: PaymentPurpose(
+                description: name, order: "ord_1", event: "evt_1", reference: reference))
     }
 
     @Test mutating func stripeHearsWhatThePaymentIsFor() throws {
@@ -77,6 +78,7 @@ struct StripeReasonTests {
         #expect(form["metadata"]?["holdfast_attempt"]?.text == "pay_1")
         #expect(form["metadata"]?["order_id"]?.text == "ord_1")
         #expect(form["metadata"]?["event_id"]?.text == "evt_1")
+        #expect(form["metadata"]?["reference"]?.text == "basket-7")
     }
 
     /// Stripe rejects its key then, and has one payment all the same.
@@ -85,6 +87,17 @@ struct StripeReasonTests {
         let second = driver.ask(.create(terms(called: "Hamlet, sold out"))).payment
         #expect(first != nil)
         #expect(first == second)
+    }
+
+    @Test mutating func theReferenceAndTheEmailMayGoBetweenTwoTries() throws {
+        let first = try #require(driver.ask(.create(terms(called: "Hamlet"))).payment)
+        #expect(driver.ask(.create(terms(called: "Hamlet", reference: ""))).payment == first)
+        for address in ["ann@example.com", nil] {
+            let confirmation = PaymentConfirmation(
+                reference: first.reference, id: "pay_1", token: "pm_card_visa",
+                receiptAddress: address)
+            #expect(driver.ask(.confirm(confirmation)).status == .succeeded)
+        }
     }
 
     /// The buyer scans a code, or goes to a wallet: Stripe has a page for that.

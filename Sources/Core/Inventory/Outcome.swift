@@ -376,6 +376,9 @@ package struct PaymentDetails: Hashable, Sendable {
     /// inventory.
     package var event: EventID?
     package var eventName = ""
+    /// The order's `reference` and its holder's email. Both can change while the payment is open.
+    package var shopReference: String?
+    package var receiptAddress: String?
     package init(
         id: PaymentID, order: OrderID, hold: HoldID, status: PaymentStatus, token: String,
         provider: String, amount: Int64, currency: String, deadline: WallTime, reference: String,

@@ -51,17 +51,26 @@ package struct PaymentTerms: Hashable, Sendable {
 }
 
 /// The purpose of a payment, as shown to people at the provider and on bank statements. The
-/// description can differ between two calls for the same payment, because an organizer may rename
-/// the event. It is still the same payment.
+/// purpose can differ between two calls for the same payment, because an organizer may rename the
+/// event and a shop may change its reference. It is still the same payment.
 package struct PaymentPurpose: Hashable, Sendable {
     /// Such as the event's name. Never empty.
     package var description: String
     package var order: String
     package var event: String
-    package init(description: String, order: String, event: String) {
+    /// The shop's own id for the order. Empty if it has none.
+    package var reference: String
+    package init(description: String, order: String, event: String, reference: String = "") {
+        self.reference = reference
         self.description = description
         self.order = order
         self.event = event
+    }
+
+    /// The ids that aren't empty, with the names under which providers store them.
+    package var ids: [(name: String, id: String)] {
+        [("order_id", order), ("event_id", event), ("reference", reference)]
+            .filter { !$0.1.isEmpty }
     }
 }
 
@@ -76,7 +85,8 @@ package struct PaymentConfirmation: Hashable, Sendable {
     /// The proof that the buyer got from the provider's window.
     package var proof: PaymentProof?
     /// Where the provider sends its receipt. Nil for the address that the buyer typed into its
-    /// form.
+    /// form. The address can be erased between two calls, so it isn't among the `PaymentTerms`,
+    /// whose key never changes.
     package var receiptAddress: String?
     package init(
         reference: String, id: String = "", token: String = "", proof: PaymentProof? = nil,
@@ -139,6 +149,7 @@ extension PaymentRequest {
                 body.field("description", purpose.description)
                 body.field("order_id", purpose.order)
                 body.field("event_id", purpose.event)
+                if !purpose.reference.isEmpty { body.field("reference", purpose.reference) }
             }
         case .fetch(let id, let reference):
             let known = reference.map { "&payment_id=\(percentEncoded($0))" } ?? ""
@@ -290,7 +301,8 @@ extension PaymentRequest {
             }
             return PaymentPurpose(
                 description: description, order: try optionalText("order_id") ?? "",
-                event: try optionalText("event_id") ?? "")
+                event: try optionalText("event_id") ?? "",
+                reference: try optionalText("reference") ?? "")
         }
 
         func receiptAddress() -> String? {

@@ -201,6 +201,9 @@ extension EventShard {
         view.cause = row.cause
         view.event = event.event
         view.eventName = event.name
+        let annotations = annotations(ofHold: order.holdNumber)
+        view.shopReference = annotations.reference
+        view.receiptAddress = annotations.holder?.email
         return view
     }
 

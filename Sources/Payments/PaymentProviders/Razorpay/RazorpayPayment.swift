@@ -168,7 +168,10 @@ struct RazorpayPayment: Conversation {
                 order.field("amount", amount)
                 order.field("currency", terms.currency)
                 order.field("receipt", terms.id)
-                order.object("notes") { $0.field(key: RazorpayOrder.ourIDField, terms.id) }
+                order.object("notes") { notes in
+                    notes.field(key: RazorpayOrder.ourIDField, terms.id)
+                    for (name, id) in terms.purpose?.ids ?? [] { notes.field(key: name, id) }
+                }
                 order.object("payment") { payment in
                     payment.field("capture", "manual")
                     payment.object("capture_options") { options in

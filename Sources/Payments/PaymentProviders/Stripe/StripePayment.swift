@@ -125,10 +125,7 @@ struct StripePayment: Conversation {
         if let suffix = adapter.statementSuffix { body.add("statement_descriptor_suffix", suffix) }
         if let purpose = terms.purpose {
             body.add("description", purpose.description)
-            for (name, id) in [("order_id", purpose.order), ("event_id", purpose.event)]
-            where !id.isEmpty {
-                body.add("metadata[\(name)]", id)
-            }
+            for (name, id) in purpose.ids { body.add("metadata[\(name)]", id) }
         }
         state = .creating(terms)
         return call(
@@ -191,7 +188,7 @@ struct StripePayment: Conversation {
             return .problem(.refused, "Stripe rejected the payment: \(rejection.code)")
         case .declined(let reason):
             return .problem(.notMade, "Stripe declined the payment: \(reason.rawValue)")
-        // The event's name or a setting of ours has changed since the first call.
+        // The payment's purpose or a setting of ours has changed since the first call.
         case .keyTaken: return list(PaymentWindow(terms))
         case .failed(isReplay: true):
             // It was never confirmed, and only our key could: nobody is charged.

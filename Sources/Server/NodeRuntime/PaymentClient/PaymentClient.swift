@@ -119,7 +119,8 @@ extension ProviderCall.Request {
         case .confirm(let payment):
             .confirm(
                 PaymentConfirmation(
-                    reference: payment.reference, id: subject, token: payment.token))
+                    reference: payment.reference, id: subject, token: payment.token,
+                    receiptAddress: payment.receiptAddress))
         case .cancel(let payment): .cancel(id: subject, reference: payment.reference)
         case .refund(let refund):
             .refund(
@@ -183,6 +184,8 @@ extension PaymentDetails {
     /// one payment, so two descriptions don't make two payments.
     fileprivate var purpose: PaymentPurpose? {
         guard let event, !eventName.isEmpty else { return nil }
-        return PaymentPurpose(description: eventName, order: order.text, event: event.text)
+        return PaymentPurpose(
+            description: eventName, order: order.text, event: event.text,
+            reference: shopReference ?? "")
     }
 }
