@@ -41,7 +41,7 @@ def see_seats(page, *seats):
 
 def see_ticket(page, *seats):
     page.get_by_text("Your ticket").wait_for(timeout=30_000)
-    shown = page.locator(".ticket .seats li").all_inner_texts()
+    shown = page.locator(".ticket .seats strong").all_inner_texts()
     assert shown == [f"Stalls, row A, seat {seat}" for seat in seats], shown
 
 

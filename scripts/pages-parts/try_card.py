@@ -51,6 +51,8 @@ def buy_by_card(browser, shop):
         choose(page, 3)
         page.get_by_role("button", name="Add 1 seat").click()
         assert stripe_form(page).get_by_label(PAYS).is_checked()
+        page.get_by_text("Name and email (optional)").click()
+        page.get_by_label("Email", exact=True).fill("ann@example.com")
         page.get_by_role("button", name="Pay €90").click()
         see_ticket(page, 1, 3)
 

@@ -3,10 +3,13 @@ import { Refusal } from "../common/api.js";
 import { PaymentForm } from "../payment/form.js";
 import { countdown, everySecond, secondsUntil } from "./clock.js";
 import { announce, fill, make } from "./dom.js";
+import { HolderForm } from "./holder.js";
 import { catchUp } from "./memory.js";
-import { drop, dropSeat, extend, finish, isPaying, pay, prove, restore } from "./purchase.js";
+import {
+  drop, dropSeat, extend, finish, isPaying, pay, prove, restore, setHolder, setType,
+} from "./purchase.js";
 import { alertBox, button, explain } from "./trouble.js";
-import { money, words } from "./words.js";
+import { alone, money, words } from "./words.js";
 
 /** Those who don't see the time hear it when so many seconds are left. */
 const spokenSeconds = [300, 120, 60];
@@ -18,17 +21,20 @@ export class Basket {
   #alert = alertBox();
   /** Only what is above and below the payment form is written anew: the form must not be moved. */
   #form = new PaymentForm();
+  #holder = new HolderForm();
   #above = make("div");
   #below = make("div");
   #closing = new AbortController();
   #isPaying = false;
+  /** Ticket types that the buyer has chosen and the server has yet to confirm, by seat. */
+  #wantedTypes = new Map();
 
   /** Calls `changed()` when it has other seats, `ended(isExpired)` when it has none. */
   constructor(purchase, hold, { event, venue, signal }, { changed, ended }) {
     Object.assign(this, { purchase, hold, event, venue, changed, ended });
     this.element.setAttribute("aria-label", words.basket);
-    this.element.append(
-      this.#heading, this.#above, this.#form.element, this.#alert.box, this.#below);
+    this.element.append(this.#heading, this.#above, this.#holder.element, this.#form.element,
+      this.#alert.box, this.#below);
     signal.addEventListener("abort", () => this.close());
     everySecond(() => this.#tick(), this.#closing.signal);
     // The page was reloaded during the payment, or the buyer comes back from his bank.
@@ -94,6 +100,7 @@ export class Basket {
     fill(this.#above, make("p", {}, `${words.heldFor} `, this.#time), this.#seats(true),
       make("p.total", {}, make("span", {}, words.totalFor(hold.seat_ids.length)),
         make("strong", {}, price)));
+    this.#holder.show(hold.holder);
     this.#form.show(hold);
     fill(this.#below,
       this.#button(hold.amount > 0 ? words.pay(price) : words.book, () => this.#pay(),
@@ -122,8 +129,52 @@ export class Basket {
         else this.take(hold);
       }, { kind: "remove", id: `remove-${index}` });
       remove.setAttribute("aria-label", words.removeSeat(name));
-      return make("li", {}, make("span", {}, name), remove);
+      return make("li", {}, make("span", {}, name), remove, this.#typeChoice(id, number, index));
     }));
+  }
+
+  #typeChoice(id, number, index) {
+    const { event: { ticket_types: types = [] }, hold, venue } = this;
+    const seat = hold.seats?.find((one) => one.seat_id === id);
+    if (!seat || types.length < 2) return undefined;
+    // A seat keeps its type and price if the organizer changes or removes the type.
+    const isKnown = types.some((type) => type.id === seat.ticket_type);
+    const own = isKnown ? [] : [{ id: seat.ticket_type, name: seat.ticket_type ?? words.ticket }];
+    const select = make("select", {
+      id: `type-${index}`, "aria-label": words.ticketType(venue.name(number)),
+      onchange: () => this.#changeType(id, select.value),
+    }, [...own, ...types].map((type) => {
+      const price = type.id === seat.ticket_type ? seat.amount : venue.priceAs(number, type);
+      return make("option", {
+        value: type.id ?? "", disabled: own.includes(type),
+        selected: type.id === (this.#wantedTypes.get(id) ?? seat.ticket_type),
+      }, `${alone(type.name)} · ${money(price, hold.currency)}`);
+    }));
+    return select;
+  }
+
+  /** Arrow keys change a type faster than the server answers, so changes are sent in turn. */
+  async #changeType(seat, type) {
+    if (this.#isPaying) return;
+    const wanted = this.#wantedTypes, isSending = wanted.size > 0;
+    wanted.set(seat, type);
+    if (isSending) return;
+    this.#alert.tell("");
+    this.#below.querySelector("#pay").ariaBusy = "true";
+    try {
+      while (wanted.size > 0) {
+        const [[id, sent]] = wanted;
+        this.hold = await setType(this.purchase, id, sent);
+        if (wanted.get(id) === sent) wanted.delete(id);
+      }
+      announce(`${words.total} ${money(this.hold.amount, this.hold.currency)}`);
+    } catch (error) {
+      wanted.clear();
+      this.#alert.tell(explain(error));
+      // The change may have been made all the same.
+      this.refresh().catch(() => {});
+    }
+    if (!this.#isPaying) this.take(this.hold);
   }
 
   /** The event says how long a hold may last in all; each may be made longer once. */
@@ -138,10 +189,15 @@ export class Basket {
   }
 
   async #pay() {
+    // The button doesn't show the new total yet.
+    if (this.#wantedTypes.size > 0) return;
+    if (!this.#holder.check()) return;
+    const holder = this.#holder.change();
     this.#isPaying = true;
     let token;
     try {
       token = await this.#form.token();
+      if (holder !== undefined) this.hold = await setHolder(this.purchase, holder);
     } catch (error) {
       this.#isPaying = false;
       throw error;
@@ -184,6 +240,7 @@ export class Basket {
       ? await this.#form.follow(action, (proof) => prove(this.purchase, proof))
       : { title: words.paying, hint: words.payingHint };
     this.element.dataset.paying = view;
+    this.#holder.hide();
     this.#form.hide();
     fill(this.#above, this.#seats(false));
     fill(this.#below, make("div.busy", { role: "status" },

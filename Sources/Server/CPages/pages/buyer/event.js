@@ -3,13 +3,13 @@ import { call } from "../common/api.js";
 import { countdown, everySecond, learnTime, secondsUntil, serverTime } from "./clock.js";
 import { fill, make } from "./dom.js";
 import { Sale } from "./sale.js";
-import { day, whyNotOnSale, words } from "./words.js";
+import { showTime, whyNotOnSale, words } from "./words.js";
 // What the sale is made of, by name: on a phone it takes long to learn of one module from another.
 // And the other views, which this page's node may be unable to give later.
 import "../payment/form.js"; import "../payment/razorpay.js"; import "../payment/script.js";
 import "../payment/simulated.js"; import "../payment/stripe.js";
 import "./basket.js"; import "./choice.js"; import "./gestures.js";
-import "./hall.js"; import "./home.js"; import "./list.js"; import "./map.js";
+import "./hall.js"; import "./holder.js"; import "./home.js"; import "./list.js"; import "./map.js";
 import "./memory.js"; import "./order.js"; import "./paint.js"; import "./picker.js";
 import "./plan.js"; import "./purchase.js"; import "./queue.js"; import "./seats.js";
 import "./venue.js";
@@ -23,7 +23,11 @@ export async function show(main, id, signal) {
   const notice = make("p.note", {}, reason, " ", time);
   const sale = new Sale(event, signal);
   const view = make("div.sale", {}, sale.side, sale.hall);
+  const when = make("p");
+  let shown;
   const tell = () => {
+    if (shown !== sale.event) when.textContent = showTime(sale.event);
+    shown = sale.event;
     const { status = "on_sale", on_sale_at: from } = sale.event;
     // The page's clock may be a second ahead: who is told to go on isn't sent back.
     const text = whyNotOnSale(sale.event, serverTime() - 1_000);
@@ -41,8 +45,7 @@ export async function show(main, id, signal) {
   // The sale begins or ends while people look on.
   everySecond(tell, signal);
   fill(main,
-    make("div", {}, make("h1", {}, event.name), make("p", {}, day(event.starts_at)),
-      sale.place),
+    make("div", {}, make("h1", {}, event.name), when, sale.place),
     notice, view);
   await sale.open();
 }

@@ -2,7 +2,7 @@
 import { call } from "../common/api.js";
 import { fill, make } from "./dom.js";
 import { purchases } from "./memory.js";
-import { day, money, whyNotOnSale, words } from "./words.js";
+import { money, showTime, whyNotOnSale, words } from "./words.js";
 
 export async function show(main, _, signal) {
   const list = make("ul.events");
@@ -12,7 +12,8 @@ export async function show(main, _, signal) {
   let cursor = "";
 
   async function load() {
-    // Without those that are over. Whole hours, so that caches can help.
+    // `from` keeps a show until its end. A show without one gets six hours, in whole hours so that
+    // caches can help.
     const hour = 3_600_000, from = new Date((Math.floor(Date.now() / hour) - 6) * hour);
     const query = new URLSearchParams({
       limit: 20, from: from.toISOString(), q: search.value, cursor,
@@ -20,21 +21,26 @@ export async function show(main, _, signal) {
     for (const name of ["q", "cursor"]) if (!query.get(name)) query.delete(name);
     const { body } = await call("GET", `/events?${query}`, { signal });
     if (!cursor) fill(list);
-    list.append(...body.data.map(entry));
-    if (!list.firstChild) {
+    const isOver = ({ ends_at: end }) => end && Date.parse(end) < Date.now();
+    list.append(...body.data.filter((event) => !isOver(event)).map(entry));
+    if (!list.firstChild && !body.has_more) {
       list.append(make("li", {}, search.value ? words.noEvents : words.nothingOn));
     }
     cursor = body.next_cursor;
     more.hidden = !body.has_more;
   }
 
-  more.onclick = load;
+  // The buyer may open an event before the search has its answer.
+  const loadMore = () => load().catch((error) => {
+    if (!signal.aborted) throw error;
+  });
+  more.onclick = loadMore;
   let typing = 0;
   search.oninput = () => {
     clearTimeout(typing);
     typing = setTimeout(() => {
       cursor = "";
-      load();
+      loadMore();
     }, 250);
   };
   const mine = make("div.shelf");
@@ -45,12 +51,20 @@ export async function show(main, _, signal) {
 }
 
 function entry(event) {
-  const lowest = Math.min(...Object.values(event.prices));
   return make("li", {}, make("a.card", { href: `#event/${event.event_id}` },
     make("h2", {}, event.name),
-    make("span", {}, day(event.starts_at)),
+    make("span", {}, showTime(event)),
     make("span.price", {}, whyNotOnSale(event, Date.now())
-      || words.from(money(lowest, event.currency)))));
+      || words.from(money(lowestPrice(event), event.currency)))));
+}
+
+/** For the default ticket type, whose prices replace the event's wherever they apply. */
+function lowestPrice({ prices, ticket_types: types }) {
+  const own = types?.[0]?.prices ?? {};
+  const isReplaced = (place) =>
+    Object.keys(own).some((key) => key === "*" || key === place || place.startsWith(`${key}-`));
+  const others = Object.keys(prices).filter((place) => !isReplaced(place));
+  return Math.min(...Object.values(own), ...others.map((place) => prices[place]));
 }
 
 /** Baskets and tickets, by the names of their events. */

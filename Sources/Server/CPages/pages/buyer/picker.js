@@ -38,7 +38,9 @@ export function picker(scene, { seatsMax, limit }, hold) {
   function wish() {
     const section = venue.sections[where.value || -1];
     return {
-      quantity, together: together.checked, accessible: accessible.checked,
+      quantity, together: together.checked,
+      // One wheelchair space. The other seats are for companions, beside it.
+      ...(accessible.checked && { accessible: 1 }),
       ...(section && { sections: [section.id] }),
       ...(priceMax.value && { price_max: Number(priceMax.value) }),
     };
@@ -73,8 +75,9 @@ export function picker(scene, { seatsMax, limit }, hold) {
     },
     /** Not so many fit: they may be had apart. */
     refuse(pick, available) {
-      tell(words.fewLeft(available));
-      fill(offer, pick.together && available >= pick.quantity && button(
+      // With `accessible`, the API counts only wheelchair spaces.
+      tell(pick.accessible && available ? words.noCompanions : words.fewLeft(available));
+      fill(offer, pick.together && available >= (pick.accessible ?? pick.quantity) && button(
         words.takeApart, () => ask({ ...pick, together: false }), tell, { id: "apart" }));
     },
   };

@@ -67,6 +67,9 @@ export const extend = (purchase, seconds) =>
   change(purchase, { extend_seconds: seconds }, `extend-${purchase.hold}`);
 export const addSeats = (purchase, seats) => change(purchase, { add_seat_ids: seats });
 export const dropSeat = (purchase, seat) => change(purchase, { release_seat_ids: [seat] });
+export const setType = (purchase, seat, type) => change(purchase, { tickets: { [seat]: type } });
+/** Not in the commit, which the browser has to store, and which can't remove a holder. */
+export const setHolder = (purchase, holder) => change(purchase, { holder });
 
 export async function drop(purchase) {
   await ask("DELETE", `/reservations/${purchase.hold}`);

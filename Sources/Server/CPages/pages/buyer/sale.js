@@ -58,7 +58,7 @@ export class Sale {
     this.venueLoading ??= call("GET", `/venues/${this.event.venue_id}`);
     const { body } = await this.venueLoading;
     this.place.textContent = body.name;
-    this.venue ??= new Venue(body.sections, this.event.prices);
+    this.venue ??= new Venue(body.sections, this.event);
   }
 
   async #sell({ until }) {
@@ -117,7 +117,8 @@ export class Sale {
   }
 
   async #eventChanged(event) {
-    if (JSON.stringify(event.prices) !== JSON.stringify(this.event.prices)) reopen();
+    const prices = (one) => JSON.stringify([one.prices, one.ticket_types ?? []]);
+    if (prices(event) !== prices(this.event)) reopen();
     this.event = event;
     if (this.#until) this.#until = await endOfTurn(event.event_id, this.#until);
   }

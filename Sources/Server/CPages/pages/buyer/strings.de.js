@@ -36,7 +36,7 @@ export default {
   priceMax: "Höchstpreis pro Platz",
   anyPrice: "Alle Preise",
   together: "Plätze nebeneinander",
-  accessible: "Mit Rollstuhlplatz",
+  accessible: "Ein Rollstuhlplatz, mit Begleitplätzen daneben",
   find: (count) => (count === 1 ? "Besten Platz reservieren"
     : `Die besten ${seats(count)} reservieren`),
   noRisk: "Sie sehen den Gesamtpreis, bevor Sie bezahlen.",
@@ -80,6 +80,8 @@ export default {
     ? `So viele Plätze nebeneinander gibt es nicht mehr. Insgesamt noch frei: ${count}.`
     : "Keine passenden Plätze frei. Bitte wählen Sie einen anderen Preis oder Bereich."),
   allTaken: "Zurzeit ausverkauft. Zurückgegebene Plätze erscheinen sofort hier.",
+  noCompanions: "Es gibt keinen Rollstuhlplatz mit so vielen Plätzen daneben. Versuchen Sie es "
+    + "mit weniger Plätzen, einem anderen Preis oder Bereich.",
   takeApart: "Getrennte Plätze nah beieinander reservieren",
   // Der Warenkorb
   basket: "Ihre Plätze",
@@ -88,6 +90,13 @@ export default {
     `Sie haben noch ${minutes === 1 ? "1 Minute" : `${minutes} Minuten`}, um zu bezahlen`,
   total: "Summe",
   totalFor: (count) => `Summe für ${seats(count)}`,
+  ticketType: (seat) => `Ticketart für ${seat}`,
+  holder: "Name und E-Mail (optional)",
+  holderName: "Name",
+  holderEmail: "E-Mail",
+  holderHint: "Ihr Name steht auf dem Ticket. Tickets werden nicht per E-Mail verschickt, aber "
+    + "Sie erhalten eventuell einen Zahlungsbeleg.",
+  emailInvalid: "Bitte prüfen Sie Ihre E-Mail-Adresse oder lassen Sie das Feld leer.",
   extend: "Ich brauche mehr Zeit",
   extended: "Sie haben jetzt mehr Zeit zum Bezahlen.",
   drop: "Plätze freigeben",
@@ -164,6 +173,14 @@ export default {
   orderPending: "Ihre Zahlung wird noch bearbeitet. Sobald sie abgeschlossen ist, sehen Sie es "
     + "hier.",
   orderCancelled: "Diese Bestellung wurde storniert.",
+  exchanged: "Ihre Plätze wurden umgetauscht. Hier sind Ihre neuen Plätze.",
+  partlyExchanged: "Ein Teil Ihrer Plätze wurde umgetauscht. Die neuen Plätze stehen unten in "
+    + "einer eigenen Bestellung.",
+  exchangedAway: "Die Plätze dieser Bestellung wurden umgetauscht, daher gilt sie nicht mehr am "
+    + "Einlass. Bitte fragen Sie an der Kasse nach den neuen Plätzen.",
+  restCancelled: "Diese Plätze wurden zurückgegeben. Die umgetauschten Plätze sind nicht "
+    + "betroffen.",
+  toNewSeats: "Aktuelle Plätze anzeigen",
   orderFailed: "Diese Bestellung wurde nicht bezahlt.",
   atTheDoor: "Zeigen Sie dieses Ticket am Einlass, auf dem Handy oder ausgedruckt. In diesem "
     + "Browser finden Sie es unter „Alle Veranstaltungen“ wieder.",

@@ -35,7 +35,7 @@ export default {
   priceMax: "Maximum price per seat",
   anyPrice: "Any price",
   together: "Seats together",
-  accessible: "Include a wheelchair space",
+  accessible: "One wheelchair space, with companion seats beside it",
   find: (count) => `Reserve the best ${count === 1 ? "seat" : seats(count)}`,
   noRisk: "You’ll see the total before you pay.",
   loading: "Loading seats …",
@@ -78,6 +78,8 @@ export default {
     ? `There aren’t that many seats left together. Seats left in total: ${count}.`
     : "No seats match. Try another price or section."),
   allTaken: "Sold out right now. Returned seats appear here immediately.",
+  noCompanions: "There’s no wheelchair space with that many seats beside it. Try fewer seats, "
+    + "or another price or section.",
   takeApart: "Reserve separate seats near each other",
   // The basket
   basket: "Your seats",
@@ -86,6 +88,13 @@ export default {
     `You have ${minutes === 1 ? "1 minute" : `${minutes} minutes`} left to pay for your seats`,
   total: "Total",
   totalFor: (count) => `Total for ${seats(count)}`,
+  ticketType: (seat) => `Ticket type for ${seat}`,
+  holder: "Name and email (optional)",
+  holderName: "Name",
+  holderEmail: "Email",
+  holderHint: "Your name appears on the ticket. Tickets aren’t sent by email, but you may get "
+    + "a payment receipt.",
+  emailInvalid: "Please check your email address, or leave it empty.",
   extend: "I need more time",
   extended: "You have more time to pay now.",
   drop: "Release these seats",
@@ -156,6 +165,13 @@ export default {
   order: "Order",
   orderPending: "Your payment is still being processed. This page updates when it’s done.",
   orderCancelled: "This order has been cancelled.",
+  exchanged: "Your seats were exchanged. Here are your new ones.",
+  partlyExchanged: "Some of your seats were exchanged. The new ones are in a separate order "
+    + "below.",
+  exchangedAway: "The seats of this order were exchanged, so it is no longer valid for entry. "
+    + "Please ask the box office about the new seats.",
+  restCancelled: "These seats were returned. The exchanged ones aren’t affected.",
+  toNewSeats: "Show the latest seats",
   orderFailed: "This order wasn’t paid.",
   atTheDoor: "Show this ticket at the entrance, on your phone or printed. You can find it again in "
     + "this browser under “All events”.",

@@ -38,7 +38,7 @@ const words = {
   priceMax: "Precio máximo por entrada",
   anyPrice: "Cualquier precio",
   together: "Asientos juntos",
-  accessible: "Con espacio para silla de ruedas",
+  accessible: "Un espacio para silla de ruedas, con los acompañantes al lado",
   find: (count) => (count === 1 ? "Reservar el mejor asiento"
     : `Reservar los ${count} mejores asientos`),
   noRisk: "Verás el total antes de pagar.",
@@ -82,6 +82,8 @@ const words = {
     ? `Ya no quedan tantos asientos juntos. Entradas disponibles en total: ${count}.`
     : "No hay asientos con esos criterios. Prueba con otro precio u otra zona."),
   allTaken: "Agotado en este momento. Si se devuelven entradas, aparecerán aquí al instante.",
+  noCompanions: "No hay ningún espacio para silla de ruedas con tantos asientos al lado. Prueba "
+    + "con menos asientos, otro precio u otra zona.",
   takeApart: "Reservar asientos separados pero cercanos",
   // La cesta
   basket: "Tus asientos",
@@ -90,6 +92,13 @@ const words = {
     `Te ${minutes === 1 ? "queda 1 minuto" : `quedan ${minutes} minutos`} para pagar tus asientos`,
   total: "Total",
   totalFor: (count) => `Total por ${seats(count)}`,
+  ticketType: (seat) => `Tipo de entrada para ${seat}`,
+  holder: "Nombre y correo (opcional)",
+  holderName: "Nombre",
+  holderEmail: "Correo electrónico",
+  holderHint: "Tu nombre aparece en la entrada. Las entradas no se envían por correo, pero "
+    + "puede que recibas un recibo del pago.",
+  emailInvalid: "Revisa tu dirección de correo o deja el campo vacío.",
   extend: "Necesito más tiempo",
   extended: "Ahora tienes más tiempo para pagar.",
   drop: "Liberar estos asientos",
@@ -162,6 +171,13 @@ const words = {
   order: "Pedido",
   orderPending: "Tu pago aún se está procesando. Esta página se actualizará cuando termine.",
   orderCancelled: "Este pedido se ha cancelado.",
+  exchanged: "Tus asientos se han cambiado. Estos son los nuevos.",
+  partlyExchanged: "Algunos de tus asientos se han cambiado. Los nuevos aparecen abajo, en otro "
+    + "pedido.",
+  exchangedAway: "Los asientos de este pedido se han cambiado, así que ya no sirve para entrar. "
+    + "Pregunta en taquilla por los nuevos asientos.",
+  restCancelled: "Estos asientos se han devuelto. Esto no afecta a los que se cambiaron.",
+  toNewSeats: "Ver los asientos actuales",
   orderFailed: "Este pedido no se ha pagado.",
   atTheDoor: "Enseña esta entrada en la puerta, en el móvil o impresa. Puedes volver a encontrarla "
     + "en este navegador, en «Todos los eventos».",

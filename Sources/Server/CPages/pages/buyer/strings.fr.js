@@ -37,7 +37,7 @@ const words = {
   priceMax: "Prix maximum par place",
   anyPrice: "Tous les prix",
   together: "Places côte à côte",
-  accessible: "Avec un emplacement fauteuil roulant",
+  accessible: "Un emplacement fauteuil roulant, avec les accompagnateurs à côté",
   find: (count) => (count === 1 ? "Réserver la meilleure place"
     : `Réserver les ${count} meilleures places`),
   noRisk: "Vous verrez le total avant de payer.",
@@ -82,6 +82,8 @@ const words = {
     ? `Il n’y a plus autant de places côte à côte. Places restantes en tout\u00a0: ${count}.`
     : "Aucune place ne correspond. Essayez un autre prix ou une autre zone."),
   allTaken: "Complet pour le moment. Les places remises en vente apparaissent ici aussitôt.",
+  noCompanions: "Aucun emplacement fauteuil roulant n’a autant de places à côté. Essayez "
+    + "avec moins de places, un autre prix ou une autre zone.",
   takeApart: "Réserver des places séparées mais proches",
   // Le panier
   basket: "Vos places",
@@ -90,6 +92,13 @@ const words = {
     `Il vous reste ${minutes === 1 ? "1 minute" : `${minutes} minutes`} pour payer vos places`,
   total: "Total",
   totalFor: (count) => `Total pour ${seats(count)}`,
+  ticketType: (seat) => `Tarif pour ${seat}`,
+  holder: "Nom et e-mail (facultatif)",
+  holderName: "Nom",
+  holderEmail: "E-mail",
+  holderHint: "Votre nom figure sur le billet. Les billets ne sont pas envoyés par e-mail, mais "
+    + "vous recevrez peut-être un reçu de paiement.",
+  emailInvalid: "Vérifiez votre adresse e-mail ou laissez le champ vide.",
   extend: "J’ai besoin de plus de temps",
   extended: "Vous avez maintenant plus de temps pour payer.",
   drop: "Libérer ces places",
@@ -164,6 +173,13 @@ const words = {
   orderPending: "Votre paiement est encore en cours de traitement. Cette page se met à jour dès "
     + "qu’il est terminé.",
   orderCancelled: "Cette commande a été annulée.",
+  exchanged: "Vos places ont été échangées. Voici vos nouvelles places.",
+  partlyExchanged: "Certaines de vos places ont été échangées. Les nouvelles figurent "
+    + "ci-dessous dans une autre commande.",
+  exchangedAway: "Les places de cette commande ont été échangées, elle n’est donc plus "
+    + "valable à l’entrée. Renseignez-vous à la billetterie sur les nouvelles places.",
+  restCancelled: "Ces places ont été rendues. Les places échangées ne sont pas concernées.",
+  toNewSeats: "Voir les places actuelles",
   orderFailed: "Cette commande n’a pas été payée.",
   atTheDoor: "Présentez ce billet à l’entrée, sur votre téléphone ou imprimé. Vous le retrouverez "
     + "dans ce navigateur sous « Tous les événements ».",

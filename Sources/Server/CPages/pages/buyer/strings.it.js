@@ -36,7 +36,7 @@ const words = {
   priceMax: "Prezzo massimo per posto",
   anyPrice: "Qualsiasi prezzo",
   together: "Posti vicini",
-  accessible: "Con uno spazio per sedia a rotelle",
+  accessible: "Uno spazio per sedia a rotelle, con gli accompagnatori accanto",
   find: (count) => (count === 1 ? "Riserva il posto migliore"
     : `Riserva i ${count} posti migliori`),
   noRisk: "Vedrai il totale prima di pagare.",
@@ -80,6 +80,8 @@ const words = {
     ? `Non ci sono più così tanti posti vicini. Posti rimasti in totale: ${count}.`
     : "Nessun posto corrisponde. Prova un altro prezzo o un altro settore."),
   allTaken: "Al momento è tutto esaurito. I posti restituiti compaiono subito qui.",
+  noCompanions: "Non c’è uno spazio per sedia a rotelle con così tanti posti accanto. Prova "
+    + "con meno posti, un altro prezzo o un altro settore.",
   takeApart: "Riserva posti separati ma poco distanti",
   // Il carrello
   basket: "I tuoi posti",
@@ -88,6 +90,13 @@ const words = {
     `Hai ancora ${minutes === 1 ? "1 minuto" : `${minutes} minuti`} per pagare i tuoi posti`,
   total: "Totale",
   totalFor: (count) => `Totale per ${seats(count)}`,
+  ticketType: (seat) => `Tipo di biglietto per ${seat}`,
+  holder: "Nome ed email (facoltativi)",
+  holderName: "Nome",
+  holderEmail: "Email",
+  holderHint: "Il tuo nome compare sul biglietto. I biglietti non vengono inviati per email, ma "
+    + "potresti ricevere una ricevuta di pagamento.",
+  emailInvalid: "Controlla il tuo indirizzo email o lascia vuoto il campo.",
   extend: "Mi serve più tempo",
   extended: "Ora hai più tempo per pagare.",
   drop: "Libera questi posti",
@@ -161,6 +170,13 @@ const words = {
   orderPending: "Il pagamento è ancora in elaborazione. Questa pagina si aggiorna quando è "
     + "concluso.",
   orderCancelled: "Questo ordine è stato annullato.",
+  exchanged: "I tuoi posti sono stati cambiati. Ecco quelli nuovi.",
+  partlyExchanged: "Alcuni dei tuoi posti sono stati cambiati. Quelli nuovi sono qui sotto, in "
+    + "un altro ordine.",
+  exchangedAway: "I posti di questo ordine sono stati cambiati, quindi non è più valido per "
+    + "l’ingresso. Chiedi i nuovi posti in biglietteria.",
+  restCancelled: "Questi posti sono stati restituiti. Quelli cambiati restano invariati.",
+  toNewSeats: "Mostra i posti attuali",
   orderFailed: "Questo ordine non è stato pagato.",
   atTheDoor: "Mostra questo biglietto all’ingresso, sul telefono o stampato. Lo ritrovi in questo "
     + "browser, in «Tutti gli eventi».",

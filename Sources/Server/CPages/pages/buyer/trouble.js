@@ -9,6 +9,7 @@ export class Explained extends Error {}
 export function explain(error) {
   if (error instanceof Explained) return error.message;
   if (error instanceof NoAnswer) return words.noAnswer;
+  if (error.problem?.errors?.[0]?.field === "holder.email") return words.emailInvalid;
   switch (error.code) {
     case "rate_limited": case "overloaded": return words.tooFast;
     case "payment_declined": return words.reasons[error.problem.reason] ?? words.declined;

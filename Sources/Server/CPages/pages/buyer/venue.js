@@ -2,9 +2,16 @@
 // streams speak of seats by number, holds by id, people by section, row and seat.
 import { alone, words } from "./words.js";
 
+/** A row's price comes before its section's, and that before `*`. */
+function priceIn(prices, section, row) {
+  const ofRow = row && prices[section.id ? `${section.id}-${row.id}` : row.id];
+  return ofRow ?? prices[section.id] ?? prices["*"];
+}
+
 export class Venue {
-  /** @param layout the sections of `GET /venues/{id}`; @param prices those of the event */
-  constructor(layout, prices) {
+  /** @param layout the sections of `GET /venues/{id}`; @param event has the prices */
+  constructor(layout, event) {
+    this.event = event;
     this.sections = [];
     this.labels = [];
     /** Numbers of the seats for people who need an accessible one. */
@@ -27,7 +34,7 @@ export class Venue {
     this.sectionOf = new Uint16Array(this.count);
     this.sections.forEach((one, index) =>
       this.sectionOf.fill(index, one.first, one.first + one.count));
-    this.#setPrices(prices);
+    this.#setPrices(event.ticket_types?.[0]);
   }
 
   #add(seat) {
@@ -36,15 +43,27 @@ export class Venue {
     return number;
   }
 
-  /** A row's price comes before its section's, and that before `*`. */
-  #setPrices(prices) {
+  /** A ticket type's price comes before the event's. */
+  #priceAt(section, row, type) {
+    return priceIn(type?.prices ?? {}, section, row) ?? priceIn(this.event.prices, section, row)
+      ?? 0;
+  }
+
+  /** What a seat costs as one of the event's `ticket_types`. */
+  priceAs(seat, type) {
+    const { section, row } = this.find(seat);
+    return this.#priceAt(section, row, type);
+  }
+
+  /** The map and the picker show the prices of the default ticket type. */
+  #setPrices(type) {
     this.price = new Float64Array(this.count);
     for (const section of this.sections) {
-      const usual = prices[section.id] ?? prices["*"] ?? 0;
+      const usual = this.#priceAt(section, undefined, type);
       this.price.fill(usual, section.first, section.first + section.count);
       for (const row of section.rows) {
-        const own = prices[section.id ? `${section.id}-${row.id}` : row.id];
-        if (own !== undefined) for (const seat of row.seats) this.price[seat] = own;
+        const own = this.#priceAt(section, row, type);
+        if (own !== usual) for (const seat of row.seats) this.price[seat] = own;
       }
       const all = this.price.subarray(section.first, section.first + section.count);
       section.lowest = all.reduce((low, price) => Math.min(low, price), Infinity);

@@ -1,4 +1,5 @@
 // The reader's language: what is written, and how numbers, money and times look in it.
+import { localTime } from "../common/times.js";
 
 const languages = {
   en: () => import("./strings.en.js"),
@@ -45,10 +46,14 @@ export function money(amount, currency) {
 const plain = format({});
 export const number = (value) => plain.format(value);
 
-export const day = (time) => new Intl.DateTimeFormat(locale, {
+const day = (span) => localTime(span, locale, {
   weekday: "long", day: "numeric", month: "long", year: "numeric", hour: "numeric",
-  minute: "2-digit",
-}).format(new Date(time));
+  minute: "2-digit", timeZoneName: "long",
+});
+
+/** When an event begins and, if it has an end, when it ends. */
+export const showTime = ({ starts_at: from, ends_at: until, time_zone: zone }) =>
+  day({ from, until, zone });
 
 const marks = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 const fromTheRight = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/;
@@ -66,13 +71,15 @@ export function alone(name) {
  * Why seats can't be bought at that time, or nothing. Events of earlier versions have no status:
  * they are on sale.
  */
-export function whyNotOnSale({ status, on_sale_at: from, off_sale_at: until }, now) {
+export function whyNotOnSale(event, now) {
+  const { status, on_sale_at: from, off_sale_at: until, time_zone: zone } = event;
   if (status === "cancelled") return words.cancelled;
   if (status === "paused") return words.paused;
   if (status === "ended" || (until && Date.parse(until) < now)) return words.ended;
-  return from && Date.parse(from) > now ? words.onSaleFrom(day(from)) : "";
+  return from && Date.parse(from) > now ? words.onSaleFrom(day({ from, zone })) : "";
 }
 
+/** The buyer's own deadlines are on the buyer's own clock. */
 export const clockTime = (time) => new Intl.DateTimeFormat(locale, {
   hour: "numeric", minute: "2-digit",
 }).format(new Date(time));

@@ -4,7 +4,7 @@ import { call, pause } from "../common/api.js";
 import { byID, figures, list, make, write } from "./dom.js";
 import { follow } from "./live.js";
 import { key, why } from "./session.js";
-import { day, words } from "./words.js";
+import { showTime, words } from "./words.js";
 
 const states = ["booked", "held", "available", "blocked"];
 
@@ -38,7 +38,8 @@ export async function showEvents({ changed, queueIs }) {
   // An event that only the address named has its name once a key opens the list.
   list(select, events, (event) => event.event_id,
     ({ event_id: value }) => make("option", { value }),
-    (option, { name, starts_at: at }) => write(option, at ? `${name}, ${day(at)}` : name));
+    (option, event) =>
+      write(option, event.starts_at ? `${event.name}, ${showTime(event)}` : event.name));
   // The list begins with events that are over.
   const next = events.find((event) => Date.parse(event.ends_at ?? event.starts_at) > Date.now());
   if (!followed) select.value = named || next?.event_id;

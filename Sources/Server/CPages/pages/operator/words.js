@@ -1,5 +1,7 @@
 // The page's language, its words, and how it writes numbers and times.
 
+import { localTime } from "../common/times.js";
+
 const wanted = new URLSearchParams(location.search).get("lang") ?? navigator.language;
 const language = wanted.startsWith("de") ? "de" : "en";
 /** With its country, if the browser says one: it decides how dates look. */
@@ -23,8 +25,15 @@ export const number = (value, digits = 0) =>
   value.toLocaleString(locale, { maximumFractionDigits: digits });
 
 export const clock = (at) => new Date(at).toLocaleTimeString(locale, { hour12: false });
-export const day = (at) => new Date(at).toLocaleDateString(locale, { dateStyle: "medium" });
+const day = (at) => new Date(at).toLocaleDateString(locale, { dateStyle: "medium" });
 export const moment = (at) => `${day(at)}, ${clock(at)}`;
+
+/** When an event begins and ends, at its venue. */
+export const showTime = ({ starts_at: from, ends_at: until, time_zone: zone }) =>
+  localTime({ from, until, zone }, locale, {
+    day: "numeric", month: "short", year: "numeric", hour: "2-digit", minute: "2-digit",
+    hourCycle: "h23", timeZoneName: "short",
+  });
 
 /** 1.2 s, 350 ms */
 export const duration = (seconds) =>

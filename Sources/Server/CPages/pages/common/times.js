@@ -1,0 +1,38 @@
+// The times of a show, as the clocks at its venue show them.
+
+/**
+ * @typedef {object} Span
+ * @property {string} from
+ * @property {string | null | undefined} [until]
+ * @property {string | null | undefined} [zone] the event's `time_zone`
+ */
+
+/**
+ * Writes a time or a span in the venue's zone, and names the zone unless it is the reader's own.
+ * If the venue's zone isn't known, the time is the reader's, and the text names that zone.
+ * @param {Span} span
+ * @param {string} locale
+ * @param {Intl.DateTimeFormatOptions} look with the `timeZoneName` to use if one is needed
+ */
+export function localTime({ from, until, zone }, locale, look) {
+  const timeZone = zone ? knownZone(zone) : undefined;
+  const isReaders = timeZone === knownZone(undefined);
+  const format = new Intl.DateTimeFormat(locale, {
+    ...look, timeZone, timeZoneName: isReaders ? undefined : look.timeZoneName,
+  });
+  return until ? format.formatRange(new Date(from), new Date(until))
+    : format.format(new Date(from));
+}
+
+/**
+ * The browser's name for a zone, which may differ from the server's. Undefined if the zone is newer
+ * than the browser.
+ * @param {string | undefined} timeZone undefined for the reader's own
+ */
+function knownZone(timeZone) {
+  try {
+    return new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,199 @@
+"""What a ticket says: the show's local time, each seat's type, a name, and exchanged seats."""
+
+import datetime
+import re
+import uuid
+
+from playwright.sync_api import expect
+from try_buyer import HALL, NO_ROOM, PRICES, choose, open_event, see_seats, see_ticket
+from visit import check_accessibility, visit
+
+TYPES = [{"id": "adult", "name": "Adult", "prices": {"STALLS-A": 5000, "PIT": 2500}},
+         {"id": "child", "name": "Under 14", "prices": {"STALLS": 2000}},
+         {"id": "companion", "name": "Companion", "prices": {"*": 0}}]
+# 19:00 on a Friday in New York is 1:00 on Saturday in Berlin.
+FRIDAY_NIGHT = "2031-01-18T00:00:00Z"
+NEW_YORK, BERLIN = "America/New_York", "Europe/Berlin"
+
+
+def make_show(cluster, name, zone=NEW_YORK, hall=HALL, **fields):
+    venue = cluster.ask("POST", "/venues", {"name": "The Hall", "sections": hall}
+                        | ({"time_zone": zone} if zone else {}))["venue_id"]
+    return cluster.make_event(name, hall, PRICES, **{
+        "venue_id": venue, "starts_at": FRIDAY_NIGHT} | fields)
+
+
+def sell(cluster, event, *seats, replacing=None, user="ann"):
+    """Sells seats of row A. `replacing` is an order, followed by seats of it. Returns the order."""
+    def ids(numbers):
+        return [f"STALLS-A-{number}" for number in numbers]
+
+    wish = {"client_reservation_id": uuid.uuid4().hex, "user_id": user, "seat_ids": ids(seats)}
+    if replacing:
+        wish["exchange"] = {"order_id": replacing[0], "seat_ids": ids(replacing[1:])}
+    hold = cluster.ask("POST", f"/events/{event}/reservations", wish)["hold_id"]
+    payment = {} if replacing else {"payment_token": "tok_visa"}
+    return cluster.ask("POST", f"/reservations/{hold}/commit", payment)["order_id"]
+
+
+def read_local_times(browser, cluster):
+    event = make_show(cluster, "Broadway")
+    later = make_show(cluster, "Broadway Late", ends_at="2031-01-18T03:00:00Z",
+                      on_sale_at="2030-12-02T15:00:00Z")
+    nowhere = make_show(cluster, "Broadway Nowhere", zone=None)
+    order, friday = sell(cluster, event, 1), r"Friday,? 17 January 2031"
+    for zone, name in ((BERLIN, " Eastern Standard Time"), (NEW_YORK, "")):
+        with visit(browser, cluster.url, refusals=[NO_ROOM], timezone_id=zone) as page:
+            page.get_by_label("Search events").fill("broadway")
+            for view in ("", f"event/{event}", f"order/{order}"):
+                if view:
+                    page.goto(f"{cluster.url}/#{view}")
+                    page.get_by_role("heading", name="Broadway", level=1).wait_for()
+                see(page, rf"{friday} at 19:00{name}(?! )")
+            page.goto(f"{cluster.url}/#event/{later}")
+            see(page, rf"On sale from Monday,? 2 December 2030 at 10:00{name}\.")
+            see(page, rf"{friday}\D+19:00\s?–\s?22:00" + (r" \w" if name else r"(?! )"))
+    with open_event(browser, cluster, nowhere, timezone_id=BERLIN) as page:
+        see(page, "Saturday,? 18 January 2031 at 0?1:00 Central European Standard Time")
+    with visit(browser, f"{cluster.url}/operate#{later}", refusals=[NO_ROOM],
+               timezone_id=BERLIN) as page:
+        expect(page.locator(f"option[value={later}]")).to_have_text(
+            re.compile(r"17 Jan 2031, 19:00\s?–\s?22:00 (GMT-5|EST)"))
+
+
+def see(page, pattern):
+    expect(page.locator("main")).to_contain_text(re.compile(pattern), use_inner_text=True)
+
+
+def find_running_show(browser, cluster):
+    def in_hours(hours):
+        time = datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=hours)
+        return f"{time:%Y-%m-%dT%H:%M:%SZ}"
+
+    make_show(cluster, "Festival Running", starts_at=in_hours(-48), ends_at=in_hours(24))
+    make_show(cluster, "Festival Over", starts_at=in_hours(-3), ends_at=in_hours(-1))
+    with visit(browser, cluster.url) as page:
+        page.get_by_label("Search events").fill("festival")
+        expect(page.locator(".events h2")).to_have_text(["Festival Running"])
+
+
+def buy_for_a_family(browser, cluster):
+    for phone in (False, True):
+        make_show(cluster, f"Family {phone}", ticket_types=TYPES)
+        with visit(browser, cluster.url, phone=phone, refusals=[NO_ROOM, 402]) as page:
+            page.get_by_label("Search events").fill(f"family {phone}")
+            page.get_by_role("link", name=f"Family {phone}").get_by_text("from €25").click()
+            choose(page, 1, 2, 3)
+            page.get_by_role("button", name="Reserve 3 seats · €150").click()
+            choose_types(page)
+            pay_with_name(page)
+            see_ticket(page, 1, 2, 3)
+            expect(page.locator(".ticket .type")).to_have_text(["Adult", "Under 14", "Companion"])
+            expect(page.locator(".ticket .price")).to_have_text(["€50", "€20", "€0"])
+            expect(page.locator(".ticket .name")).to_have_text("Zoë <b>Ng</b>")
+            check_accessibility(page, "the family's ticket")
+            order = cluster.ask("GET", f"/orders/{page.url.split('/')[-1]}")
+            assert (order["amount"], order["holder"]) == (7000, {"name": "Zoë <b>Ng</b>"}), order
+            assert "Zoë" not in page.evaluate("JSON.stringify(localStorage)")
+
+
+def choose_types(page):
+    second, third = (page.get_by_label(f"Ticket type for Stalls, row A, seat {n}") for n in (2, 3))
+    expect(second.locator("option")).to_have_text(
+        ["Adult · €50", "Under 14 · €20", "Companion · €0"])
+    # The first change is held up, so the others and the payment have to wait for it.
+    held_up = []
+    page.route("**/reservations/*", lambda route: held_up.append(route), times=1)
+    second.select_option("child")
+    third.focus()
+    page.keyboard.press("ArrowDown")
+    page.keyboard.press("ArrowDown")
+    page.get_by_role("button", name="Pay €150").dispatch_event("click")
+    held_up[0].continue_()
+    page.get_by_role("button", name="Pay €70").wait_for()
+    expect(third).to_be_focused()
+    page.reload()
+    see_seats(page, 1, 2, 3)
+    expect(third).to_have_value("companion")
+
+
+def pay_with_name(page):
+    """A mistyped email stops the payment. After a declined card, the buyer takes it back."""
+    pay, email = page.get_by_role("button", name="Pay €70"), page.get_by_label("Email", exact=True)
+    page.get_by_text("Name and email (optional)").click()
+    page.get_by_label("Name", exact=True).fill("Zoë <b>Ng</b>")
+    email.fill("zoe@example")
+    pay.click()
+    page.get_by_text("Please check your email address").wait_for()
+    expect(email).to_be_focused()
+    check_accessibility(page, "the basket with ticket types and a name")
+    email.fill("zoe@example.com")
+    page.get_by_label("Test card that is declined").check()
+    pay.click()
+    page.get_by_text("Your payment was declined").wait_for()
+    page.reload()
+    expect(email).to_have_value("zoe@example.com")
+    email.fill("")
+    pay.click()
+
+
+def follow_exchanges(browser, cluster):
+    friday, sunday = make_show(cluster, "Friday Show"), make_show(cluster, "Sunday Show")
+    first = sell(cluster, friday, 1, 2)
+    with visit(browser, f"{cluster.url}/#order/{first}") as page:
+        def see_now(note, shows, *seats):
+            page.reload()
+            page.get_by_text(note).wait_for()
+            expect(page.locator(".ticket h1")).to_have_text(shows)
+            expect(page.locator(".ticket .seats strong")).to_have_text(
+                [f"Stalls, row A, seat {seat}" for seat in seats])
+            expect(page.locator("main")).not_to_contain_text("cancel")
+            check_accessibility(page, f"an exchanged order with {len(shows)} tickets")
+
+        second = sell(cluster, friday, 5, 6, replacing=(first, 1, 2))
+        see_now("Your seats were exchanged", ["Friday Show"], 5, 6)
+        third = sell(cluster, sunday, 7, 8, replacing=(second, 5, 6))
+        see_now("Your seats were exchanged", ["Sunday Show"], 7, 8)
+        page.goto(f"{cluster.url}/#order/{third}")
+        sell(cluster, friday, 9, replacing=(third, 8))
+        see_now("Some of your seats were exchanged", ["Sunday Show", "Friday Show"], 7, 9)
+        cluster.ask("POST", f"/orders/{third}/cancel", {})
+        see_now("These seats were returned", ["Sunday Show", "Friday Show"], 7, 9)
+        given = sell(cluster, friday, 11)
+        page.goto(f"{cluster.url}/#order/{given}")
+        sell(cluster, friday, 12, replacing=(given, 11), user="ben")
+        see_now("no longer valid for entry", [])
+
+
+def come_with_companions(browser, cluster):
+    """There are two wheelchair spaces side by side, and a party needs only one of them."""
+    spaces = [{"id": "1", "accessible": True}, {"id": "2", "accessible": True}]
+    hall = [{"id": "STALLS", "name": "Stalls", "rows": [{"id": "A", "seats": [*spaces, "3", "4"]}]},
+            HALL[1]]
+    event = make_show(cluster, "Access", hall=hall)
+    with open_event(browser, cluster, event, refusals=[409]) as page:
+        page.get_by_text("Price, section and more").click()
+        page.get_by_label("One wheelchair space").check()
+        for _ in range(3):
+            page.get_by_role("button", name="One more seat").click()
+        page.get_by_role("button", name="Reserve the best 5 seats").click()
+        page.get_by_text("no wheelchair space with that many seats").wait_for()
+        for _ in range(2):
+            page.get_by_role("button", name="One fewer seat").click()
+        page.get_by_role("button", name="Reserve the best 3 seats").click()
+        see_seats(page, 2, 3, 4)
+
+
+def read_every_language(browser, cluster):
+    with visit(browser, cluster.url) as page:
+        keys = page.evaluate("""() => Promise.all(["en", "de", "fr", "es", "it"].map(async (tag) =>
+            Object.keys((await import(`/pages/buyer/strings.${tag}.js`)).default).sort()))""")
+        assert all(one == keys[0] for one in keys), [set(one) ^ set(keys[0]) for one in keys]
+
+
+def run(browser, cluster):
+    expect.set_options(timeout=20_000)
+    for part in (read_local_times, find_running_show, buy_for_a_family, follow_exchanges,
+                 read_every_language, come_with_companions):
+        print(part.__name__.replace("_", " "), flush=True)
+        part(browser, cluster)
