@@ -178,7 +178,7 @@ def sell_with_names(driver, cluster, base_port):
         expect(shop.do("cancel", old, ["S-A-2"], 0), refunded=500, seat_ids=["S-A-1"])
         hold = shop.do("hold", event, "swap", {"user_id": "dora", "seat_ids": ["S-B-1"],
                        "exchange": {"order_id": old, "seat_ids": ["S-A-1"]}})["hold_id"]
-        new = shop.do("buy", hold, "pay-1", {})["order_id"]
+        new = shop.do("buy", hold, "pay-2", {})["order_id"]
         moved = shop.do("call", "GET", f"/orders/{old}?consistency=linearizable", {})["json"]
         expect(moved, moved_to=new, reason="exchanged")
     print("ticket types, names and partial refunds arrive", flush=True)
