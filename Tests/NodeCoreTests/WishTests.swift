@@ -98,12 +98,27 @@ import Testing
             var hold = NewHold(
                 event: cluster.openSale().event, user: "u", key: "k", seats: ["A-1"],
                 ttlSeconds: nil, wishes: NewWishes(), holdBits: 1)
-            hold.wishes?.reference = "Order 17"
+            hold.wishes?.annotations = Annotations(reference: "Order 17")
             let answer = cluster.answer(to: .hold(hold))
-            #expect(answer.word == "held" && answer?.hold?.terms?.reference == reference)
-            hold.wishes = nil
+            #expect(
+                answer.word == "held" && answer?.hold?.terms?.annotations.reference == reference)
             #expect(cluster.answer(to: .hold(hold)).word == "held again")
+            hold.wishes = nil
+            let word = reference == nil ? "held again" : "key reused"
+            #expect(cluster.answer(to: .hold(hold)).word == word)
         }
+    }
+
+    @Test func olderMembersRefuseOnlyWhatTheyCannotRead() {
+        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .chosenSeats }
+        let sale = cluster.openSale()
+        let pick = Self.hold(sale, key: "k") { $0.pick = SeatPick(quantity: 2, accessibleCount: 1) }
+        #expect(cluster.answer(to: pick).word == "membersAreOlder")
+        var change = AmendEvent(event: sale.event)
+        (change.name, change.endsAt, change.ticketTypes) = ("Sent back", .some(nil), [])
+        #expect(cluster.answer(to: .amendEvent(change)).word == "event")
+        change.ticketTypes = [TicketType(id: "adult", name: "Adult")]
+        #expect(cluster.answer(to: .amendEvent(change)).word == "membersAreOlder")
     }
 
     /// A member that is not updated yet could not read these commands.
