@@ -20,7 +20,7 @@ extension CommandSamples {
             },
             "with a reference and a pick": {
                 $0.wishes = HoldWishes(pick: SeatPick(quantity: 4))
-                $0.wishes?.reference = "r"
+                $0.wishes?.annotations = Annotations(reference: "r")
             },
         ]),
     ]
