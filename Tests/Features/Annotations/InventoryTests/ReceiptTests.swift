@@ -1,0 +1,27 @@
+import Inventory
+import Primitives
+import Testing
+
+/// What the payment provider learns about a buyer.
+struct ReceiptTests {
+    @Test func anOpenPaymentHasTheEmailUntilItIsErased() throws {
+        let (start, event) = World.withEvent()
+        var world = start
+        var wishes = HoldWishes()
+        wishes.annotations = Annotations(
+            reference: "basket-7", holder: TicketHolder(email: "ann@example.com"))
+        let command = HoldSeats(
+            event: event, hold: HoldID(shard: event.shard, bits: world.bits()), user: "ann",
+            key: "once", seats: [SeatIndex(0)], ttlSeconds: nil, wishes: wishes)
+        let hold = try #require(world.apply(.shard(event.shard, .hold(command))).hold)
+        let payment = try world.begun(hold.id)
+        #expect(payment.shopReference == "basket-7")
+        #expect(payment.receiptAddress == "ann@example.com")
+        while let step = try world.restored().nextStep(of: ErasePersonalData(user: "ann")) {
+            world.apply(step)
+        }
+        let later = try #require(world.inventory.payment(payment.id))
+        #expect(later.shopReference == "basket-7")
+        #expect(later.receiptAddress == nil)
+    }
+}
