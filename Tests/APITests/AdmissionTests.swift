@@ -32,13 +32,13 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     ),
     ([.listUserHolds], [401, 200, 200, 200, 403, 403, 200]),
     (
-        [.settlePayment, .listChanges, .cancelOrder, .listEventOrders, .payOutRefund],
+        [.settlePayment, .listChanges, .cancelOrder, .listEventOrders, .payOutRefund, .amendOrder],
         [401, 403, 200, 200, 403, 403, 200]
     ),
     (
         [
             .createVenue, .createEvent, .amendEvent, .setBlocked, .readEventLog,
-            .listEventPayments, .amendOrder, .readSeatHistory, .listVenues, .amendVenue,
+            .listEventPayments, .readSeatHistory, .listVenues, .amendVenue,
             .erasePersonalData,
         ], [401, 403, 403, 200, 403, 403, 200]
     ),

@@ -106,7 +106,7 @@ import Testing
 
     @Test(arguments: [
         #""refund":false"#, #""amount":1500"#, #""refundAmount":"15.00""#, #""no_refund":true"#,
-        #""refund":"none""#, #""refund":15.5"#,
+        #""refund":"none""#, #""refund":15.5"#, #""cancellation_fee":500"#,
     ])
     func anotherRefundIsNotTakenForAFullOne(_ field: String) throws {
         #expect(try refusal(Self.cancel, field)?.blamed.count == 1)

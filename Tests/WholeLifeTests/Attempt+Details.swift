@@ -87,7 +87,7 @@ extension Attempt {
                 let order = known.order
                 let pledge = MoveStep.Action.pledge(
                     seats: Array(order.seats.prefix(1)), holder: MoveSource.digest(of: order.user),
-                    changesHands: false)
+                    taker: 7)
                 let hold = HoldID(shard: ShardID(1), bits: order.id.bits)
                 return ([pledge] + actions).map {
                     ShardCommand.moveStep(MoveStep(order: order.id, hold: hold, $0))

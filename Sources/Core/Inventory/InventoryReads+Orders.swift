@@ -21,7 +21,10 @@ package struct OrderedSeat: Hashable, Sendable {
     /// forgotten.
     package var price: Int64?
     package var isCancelled: Bool
-    package init(index: SeatIndex, price: Int64?, isCancelled: Bool) {
+    /// The part of its price that wasn't refunded.
+    package var fee: Int64
+    package init(index: SeatIndex, price: Int64?, isCancelled: Bool, fee: Int64 = 0) {
+        self.fee = fee
         self.index = index
         self.price = price
         self.isCancelled = isCancelled
@@ -117,7 +120,8 @@ extension EventShard {
             (seats, isCancelled) in
             seats.map {
                 OrderedSeat(
-                    index: $0, price: isKnown ? price([$0]) : nil, isCancelled: isCancelled)
+                    index: $0, price: isKnown ? price([$0]) : nil, isCancelled: isCancelled,
+                    fee: row.terms?.fees.price(of: [$0]) ?? 0)
             }
         }
     }

@@ -62,7 +62,7 @@ extension CommandSamples {
             sample(
                 "cancelSeats for less",
                 .cancelSeats(CancelSeats(order: id(9), seats: seats, refund: id(10), amount: 15))),
-            step("pledge", .pledge(seats: seats, holder: 11, changesHands: true)),
+            step("pledge", .pledge(seats: seats, holder: 11, taker: 12)),
             step("release", .release), step("finish", .finish(successor: otherOrder, credit: 900)),
             step("refund", .refund(number: 4, amount: 300)),
             sample("publishVenue with a time zone", system: .publishVenue(publication)),

@@ -105,9 +105,9 @@ struct LedgerRow {
 
 extension OrderMoney {
     var ledgerRows: [LedgerRow] {
-        order.payments.filter(\.isMoney).flatMap { payment in
-            [LedgerRow(order: order, refund: nil, payment: payment)]
-                + refunds.filter { $0.payment == payment.id }.map {
+        order.payments.flatMap { payment in
+            (payment.isMoney ? [LedgerRow(order: order, refund: nil, payment: payment)] : [])
+                + refunds.filter { $0.payment == payment.id && !$0.isPassedOn }.map {
                     LedgerRow(order: order, refund: $0, payment: payment)
                 }
         }

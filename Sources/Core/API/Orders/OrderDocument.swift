@@ -141,8 +141,8 @@ extension PaymentView {
 
     var isDisputed: Bool { disputes.contains { $0.status == .open } }
 
-    /// Whether there was anything to pay.
-    var isMoney: Bool { !provider.isEmpty }
+    /// Whether there was anything to pay, and no other event's payment has the money.
+    var isMoney: Bool { !provider.isEmpty && provider != PaymentRow.moved }
 }
 
 extension OrderStatus {

@@ -13,13 +13,17 @@ extension RouteGroup {
                 try request.read(.order(try request.id(.order)), normally: .linearizable)
             },
             Route(
-                .amendOrder, .patch, "/orders/{id}", [.id(OrderID.self)], for: .organizer,
+                .amendOrder, .patch, "/orders/{id}", [.id(OrderID.self)], for: .seller,
                 "Hand an order over, or change its annotations", body: .json(.newHolder),
                 answers: [.json(.ok, .order)],
                 refusals: [.paymentPending, .holdReleased]
             ) { request, _ throws(Problem) in
                 let order: OrderID = try request.id(.order)
                 let change = try request.body(OrderChangeBody())
+                guard change.user == nil || request.exchange.isByOrganizer else {
+                    throw Problem(
+                        .forbidden, field: "user_id", "requires a key with role organizer or admin")
+                }
                 return .write(
                     .giveOrder(
                         GiveOrder(
@@ -160,7 +164,9 @@ private struct CancellationBody: RequestBody {
         case .string(let text) where text.first?.isNumber != true: break
         case _:
             let text = name.text.lowercased()
-            if text.contains("refund") || text.contains("amount") { otherRefund = name.text }
+            if ["refund", "amount", "fee"].contains(where: { text.contains($0) }) {
+                otherRefund = name.text
+            }
         }
     }
 

@@ -68,13 +68,6 @@ extension OrderMoney {
         let annotations = order.terms?.annotations ?? Annotations()
         let holder = [annotations.holder?.name ?? "", annotations.holder?.email ?? ""]
         let metadata = annotations.metadataText
-        // The seller may have refunded only a part, which the first cancelled seats then get.
-        var refunds: [SeatIndex: Int64] = [:]
-        var rest = order.refunded
-        for seat in seats where seat.isCancelled {
-            refunds[seat.index] = min(rest, seat.price ?? 0)
-            rest -= refunds[seat.index] ?? 0
-        }
         return wanted.map { seat in
             let place = event.layout.place(of: seat.index)
             let price = seat.price.map { "\($0)" } ?? ""
@@ -82,7 +75,7 @@ extension OrderMoney {
                 order.id.text, (seat.isCancelled ? .cancelled : order.status).word, order.user,
                 event.layout.seatName(seat.index), place.section.id, place.row.id, place.label,
                 price, event.event.currency, order.confirmedAt.map { Timestamp($0).text } ?? "",
-                seat.isCancelled && price.isEmpty ? "" : "\(refunds[seat.index] ?? 0)",
+                seat.isCancelled ? seat.price.map { "\($0 - seat.fee)" } ?? "" : "0",
                 annotations.reference ?? "",
                 order.terms?.fares.first { $0.seat == seat.index }?.type ?? "",
             ] + holder + [metadata]

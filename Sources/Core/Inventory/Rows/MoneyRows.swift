@@ -153,6 +153,9 @@ extension OrderRow: ExtensibleRow {
         var retained = terms?.retained == 0 ? nil : terms?.retained
         try visitor.added("retained", &retained)
         if let retained { terms?.retained = retained }
+        var fees = terms?.fees ?? []
+        try visitor.added("fees", &fees)
+        if !fees.isEmpty { terms?.fees = fees }
         var moves = moves
         try visitor.added("moves", &moves)
         if !moves.isEmpty { terms?.moves = moves }

@@ -100,6 +100,8 @@ package struct OrderTerms: Hashable, Sendable {
     package var past: [PastMoment] = []
     /// Money that its own payments hold for cancelled seats, and that isn't refunded.
     package var retained: Int64 = 0
+    /// The part of each cancelled seat's price that was retained, whichever payment holds it.
+    package var fees: [Fare] = []
     /// Finished moves, oldest first, and then pledges.
     package var moves: [Move] = []
     package init() {}

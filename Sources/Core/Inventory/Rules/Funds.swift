@@ -80,6 +80,7 @@ extension EventShard {
         _ funds: [Fund], upTo amount: Int64?, ofOrder index: Int, for seats: ReturnedSeats,
         as id: RefundID, at now: WallTime
     ) {
+        if let amount { noteFees(for: seats.seats, refunding: amount, ofOrder: index) }
         var rest = amount ?? .max
         for (place, fund) in funds.enumerated() {
             let part = Fund(payment: fund.payment, amount: min(rest, fund.amount))
@@ -94,6 +95,20 @@ extension EventShard {
                 }
             }
         }
+    }
+
+    /// The refund goes to the first seats, and the others make up the fee.
+    private mutating func noteFees(
+        for seats: [SeatIndex], refunding amount: Int64, ofOrder index: Int
+    ) {
+        let row = orders[index].row
+        var rest = amount
+        let fees = seats.map { seat in
+            let price = price(of: [seat], ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+            defer { rest = max(0, rest - price) }
+            return Fare(seat: seat, amount: max(0, price - rest))
+        }.filter { $0.amount > 0 }
+        if !fees.isEmpty { updateOrder(index) { $0.changeTerms { $0.fees += fees } } }
     }
 
     /// Makes part of a payment due back for seats of an order, which may not be the order that was

@@ -89,12 +89,12 @@ enum KeyDigest {
         }
         if !amendment.fares.isEmpty { writer.u64(amendment.fares.fieldsDigest) }
         // Older members ignore annotations beside other changes, and a retry may follow an upgrade.
-        // Only the reference counts, because this digest outlives an erasure.
+        // This digest outlives an erasure, so it gets too few bits to confirm a guessed name.
         let isAnnotation =
             amendment.extendSeconds == nil && amendment.releaseSeats.isEmpty
             && amendment.addSeats.isEmpty
-        if isAnnotation, let reference = amendment.annotations?.reference {
-            writer.string(reference)
+        if isAnnotation, let annotations = amendment.annotations {
+            writer.u16(UInt16(truncatingIfNeeded: annotations.fieldsDigest))
         }
         return SHA256.first128(writer.bytes)
     }

@@ -44,9 +44,10 @@ extension EventContent {
 
     /// The seat's current price for the type at this place in `ticketTypes`. If there is no such
     /// type, this is the event's price.
-    package func price(of seat: SeatIndex, asType place: Int) -> Int64 {
-        ownPrices(ofType: place)?.price(of: seat, in: layout)
-            ?? prices.price(of: seat, in: layout) ?? 0
+    /// - Parameter number: the hold's. The event's price is the one from the hold's creation.
+    package func price(of seat: SeatIndex, asType place: Int, atHold number: UInt64 = .max) -> Int64
+    {
+        ownPrices(ofType: place)?.price(of: seat, in: layout) ?? price(ofOne: seat, atHold: number)
     }
 
     func ownPrices(ofType place: Int) -> SeatPrices? {

@@ -34,15 +34,24 @@ extension EventShard {
 
     /// A new order keeps the shop's reference. If its user is the same, it also keeps the rest.
     func annotations(inheritedFrom order: OrderRow, by user: String) -> Annotations {
-        let all = annotations(ofHold: order.holdNumber)
-        return order.holder.hasSameUTF8(as: user) ? all : Annotations(reference: all.reference)
+        var all = annotations(ofHold: order.holdNumber)
+        guard order.holder.hasSameUTF8(as: user) else {
+            return Annotations(reference: all.reference)
+        }
+        // A former user's erasure wouldn't find the copy.
+        if holdTerms[order.holdNumber]?.subjects?.users.count ?? 0 > 1 { all.metadata = nil }
+        return all
     }
 
     /// Whether the order still has the seats that the hold should replace, and still has the same
     /// holder. Seats of another event stay pledged until the hold ends.
     func canExchange(for hold: HoldRow) -> Bool {
         guard !holdTerms.isEmpty, let terms = holdTerms[hold.number] else { return true }
-        guard terms.exchangedOrder > 0 else { return terms.moveSource == nil || hold.status.isLive }
+        guard terms.exchangedOrder > 0 else {
+            // The buyer must not give up seats for a show that won't take place.
+            return terms.moveSource == nil
+                || hold.status.isLive && !events[Int(hold.eventNumber) - 1].isCancelled
+        }
         let order = Int(terms.exchangedOrder) - 1
         return orders.contains(order) && orders[order].row.status == .confirmed
             && terms.exchangedSeats.allSatisfy(orders[order].row.seats.contains)

@@ -66,8 +66,8 @@ extension MoveSource: FieldValue {
 package struct Move: Hashable, Sendable {
     package var hold: RemoteID<HoldKind>
     package var seats: [SeatIndex]
-    /// Whether the hold belongs to another user.
-    package var changesHands: Bool
+    /// The digest of the hold's user.
+    package var taker: UInt128
     /// The key that sent the hold's commit. Nil if a buyer did.
     var signer: String?
     /// The hold's order. Nil while the seats are only pledged.
@@ -82,13 +82,13 @@ package struct Move: Hashable, Sendable {
 }
 
 extension Move: FieldValue {
-    package static var blank: Self { Move(hold: .blank, seats: [], changesHands: false) }
+    package static var blank: Self { Move(hold: .blank, seats: [], taker: 0) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("hold_id", &hold)
         try visitor.seats("seats", &seats)
-        try visitor.field("changes_hands", &changesHands)
+        try visitor.field("user", &taker)
         try visitor.field("key", &signer)
         try visitor.field("moved_to", &successor)
         try visitor.field("moved_at", &movedAt)
@@ -112,8 +112,8 @@ extension OrderCredit: FieldValue {
 package struct MoveStep: Hashable, Sendable {
     package enum Action: Hashable, Sendable {
         /// Keeps the seats for the hold, so that it can be paid for. `holder` is the digest of the
-        /// user who must still have them.
-        case pledge(seats: [SeatIndex], holder: UInt128, changesHands: Bool)
+        /// user who must still have them, and `taker` is that of the hold's user.
+        case pledge(seats: [SeatIndex], holder: UInt128, taker: UInt128)
         /// The hold has ended unpaid.
         case release
         /// The hold was booked. `credit` pays for its seats, and the rest is refunded.
@@ -150,14 +150,14 @@ extension MoveStep: CommandRecord {
         try visitor.field("new_hold_id", &remote)
         hold = remote.id
         if kind == .pledgeSeats {
-            var (seats, holder, changesHands): ([SeatIndex], UInt128, Bool) = ([], 0, false)
-            if case .pledge(let list, let user, let flag) = action {
-                (seats, holder, changesHands) = (list, user, flag)
+            var (seats, holder, taker): ([SeatIndex], UInt128, UInt128) = ([], 0, 0)
+            if case .pledge(let list, let user, let other) = action {
+                (seats, holder, taker) = (list, user, other)
             }
             try visitor.seats("seat_ids", &seats)
             try visitor.field("", &holder)
-            try visitor.field("", &changesHands)
-            action = .pledge(seats: seats, holder: holder, changesHands: changesHands)
+            try visitor.field("", &taker)
+            action = .pledge(seats: seats, holder: holder, taker: taker)
         } else if kind == .finishMove {
             var (successor, credit): (RemoteID<OrderKind>, Int64) = (.blank, 0)
             if case .finish(let id, let amount) = action { (successor.id, credit) = (id, amount) }

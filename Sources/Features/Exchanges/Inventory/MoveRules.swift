@@ -37,9 +37,9 @@ extension EventShard {
         _ step: MoveStep, _ plan: (order: Int, move: Int), at now: WallTime
     ) -> Outcome {
         switch step.action {
-        case .pledge(let seats, _, let changesHands):
+        case .pledge(let seats, _, let taker):
             let move = Move(
-                hold: RemoteID(step.hold), seats: seats, changesHands: changesHands, signer: signer)
+                hold: RemoteID(step.hold), seats: seats, taker: taker, signer: signer)
             updateMoves(ofOrder: plan.order) { $0.append(move) }
             endVainExchanges(ofOrder: plan.order, at: now)
         case .release:

@@ -62,7 +62,7 @@ extension Inventory {
             order: source.order.id, hold: id,
             .pledge(
                 seats: source.seats, holder: source.holder,
-                changesHands: source.holder != KeyDigest.of(.holder, hold.user)))
+                taker: KeyDigest.of(.holder, hold.user)))
     }
 
     /// The step that ends one of the order's pledges. Nil while their holds can still be paid for.

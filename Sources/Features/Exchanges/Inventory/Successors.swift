@@ -68,7 +68,9 @@ extension EventShard {
         case .moved(let place):
             let moves = orders[index].row.moves
             guard place < moves.count, let order = moves[place].successor else { return nil }
-            return Successor(order: order.id, changesHands: moves[place].changesHands)
+            return Successor(
+                order: order.id,
+                changesHands: moves[place].taker != KeyDigest.of(.holder, orders[index].row.holder))
         }
     }
 }

@@ -15,13 +15,18 @@ extension EventShard {
         return payment.flatMap { payments[$0].row.seller }
     }
 
-    /// The key that has sold the order, and also all exchanged seats whose money it has.
+    /// The key that has sold the order, and also all seats that were exchanged for it.
     func onlySeller(ofOrder index: Int) -> String? {
         guard let seller = seller(ofOrder: index) else { return nil }
-        let isOnly = (orders[index].row.terms?.credits ?? []).allSatisfy {
-            payments[Int($0.paymentNumber) - 1].row.seller?.hasSameUTF8(as: seller) ?? false
+        var order = index
+        while let former = formerOrder(ofHold: orders[order].row.holdNumber) {
+            guard orders.contains(former),
+                self.seller(ofOrder: former)?.hasSameUTF8(as: seller) == true
+            else { return nil }
+            order = former
         }
-        return isOnly ? seller : nil
+        guard let source = moveSource(ofHold: orders[order].row.holdNumber) else { return seller }
+        return source.seller?.hasSameUTF8(as: seller) == true ? seller : nil
     }
 }
 

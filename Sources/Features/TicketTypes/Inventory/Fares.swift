@@ -75,7 +75,7 @@ extension EventShard {
                 (fares[place].amount, fares[place].isSetBySeller) = (amount, true)
             }
         }
-        try content.choose(choices, in: &fares, held: plan.seats)
+        try content.choose(choices, in: &fares, held: plan.seats, atHold: .max)
         plan.terms = plan.terms ?? WishedTerms(HoldWishes())
         plan.terms?.fares = fares
     }
@@ -89,16 +89,20 @@ extension EventShard {
         let isGrowing = !seats.allSatisfy(hold.seats.contains)
         guard !choices.isEmpty || !stored.isEmpty || isGrowing && !content.ticketTypes.isEmpty
         else { return nil }
-        // A seat that the hold was created with keeps its fare if it is released and added again.
-        let first = hold.firstSeats
+        // Seats that the hold was created with, or that a seller has priced, keep their fares if they
+        // are released and added again.
         let known = ownFares(ofHold: hold.number)
-        var fares = (first + seats.filter { !first.contains($0) }).map { seat in
+        var all = hold.firstSeats
+        for seat in known.filter(\.isSetBySeller).map(\.seat) + seats where !all.contains(seat) {
+            all.append(seat)
+        }
+        var fares = all.map { seat in
             if let fare = known.first(where: { $0.seat == seat }) { return fare }
             return hold.seats.contains(seat)
                 ? Fare(seat: seat, amount: content.price(of: [seat], atHold: hold.number))
                 : content.usualFare(of: seat, atHold: hold.number)
         }
-        try content.choose(choices, in: &fares, held: seats)
+        try content.choose(choices, in: &fares, held: seats, atHold: hold.number)
         return fares.fieldsDigest == stored.fieldsDigest ? nil : fares
     }
 
@@ -116,12 +120,12 @@ extension EventContent {
         guard let type = ticketTypes.first else {
             return Fare(seat: seat, amount: price(of: [seat], atHold: number))
         }
-        return Fare(seat: seat, amount: price(of: seat, asType: 0), type: type.id)
+        return Fare(seat: seat, amount: price(of: seat, asType: 0, atHold: number), type: type.id)
     }
 
     /// A seat that gets another type costs that type's current price.
     fileprivate func choose(
-        _ choices: [FareChoice], in fares: inout [Fare], held: [SeatIndex]
+        _ choices: [FareChoice], in fares: inout [Fare], held: [SeatIndex], atHold number: UInt64
     ) throws(Refusal) {
         for choice in choices {
             guard choice.seat.rawValue < layout.seatCount else { throw .unknownSeat(choice.seat) }
@@ -135,7 +139,7 @@ extension EventContent {
                 }
                 fares[place].type = id
                 if !fares[place].isSetBySeller {
-                    fares[place].amount = price(of: choice.seat, asType: type)
+                    fares[place].amount = price(of: choice.seat, asType: type, atHold: number)
                 }
             }
             guard let amount = choice.amount else { continue }

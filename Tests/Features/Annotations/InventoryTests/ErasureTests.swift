@@ -96,6 +96,13 @@ struct ErasureTests {
         #expect(annotations(new) == Annotations(reference: "17"))
     }
 
+    @Test mutating func aFormerUsersMetadataDoesNotFollowAnExchange() throws {
+        let exchange = SeatExchange(order: try order(0), seats: [SeatIndex(0)])
+        change(exchange.order, user: "v")
+        let hold = world.hold(event, seats: [1], user: "v", exchange: exchange).hold
+        #expect(hold?.terms?.annotations == Annotations(reference: "17"))
+    }
+
     @Test mutating func aKeyStandsForItsAnnotations() {
         #expect(
             [hold(0), hold(0), hold(0, Annotations(reference: "18"))].map(\.tag) == [

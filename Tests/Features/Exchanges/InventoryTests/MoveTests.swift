@@ -140,6 +140,40 @@ struct MoveTests {
         #expect(try pledge(second) == "done")
     }
 
+    @Test mutating func aPaymentForACancelledShowLeavesTheOldSeats() throws {
+        let hold = try hold([10])
+        try pledge(hold)
+        let payment = try world.begun(hold.id, key: "slow")
+        world.change(events[1]) { $0.status = .cancelled }
+        _ = world.observe(payment, .succeeded)
+        try settle()
+        #expect(refunds == [400] && world.state(events[0], 0) == .booked)
+        try expectBalance(sold: 1_000)
+    }
+
+    @Test mutating func anOrdersNextUserDoesNotLearnWhereSeatsHaveMoved() throws {
+        _ = try move([2])
+        #expect(world.inventory.order(former.id)?.successor?.changesHands == false)
+        world.apply(.shard(former.id.shard, .giveOrder(GiveOrder(order: former.id, user: "v"))))
+        #expect(world.inventory.order(former.id)?.successor?.changesHands == true)
+    }
+
+    @Test mutating func eachSeatRemembersItsFee() throws {
+        for (seat, amount) in [(1, 500), (0, 100)] as [(UInt32, Int64)] {
+            let part = CancelSeats(
+                order: former.id, seats: [SeatIndex(seat)],
+                refund: RefundID(shard: former.id.shard, bits: 1), amount: amount)
+            world.apply(.shard(former.id.shard, .cancelSeats(part)))
+        }
+        let page = try world.restored().orders(
+            ofEvent: events[0], skipping: 0, status: nil, limit: 1)
+        #expect(
+            page?.orders.first?.seats.map { [Int64($0.index.rawValue), $0.fee] } == [
+                [0, 400], [1, 0],
+            ])
+        try expectBalance(sold: 0, retained: 400)
+    }
+
     @Test mutating func seatsThatAreGoneCanNotBePledged() throws {
         let hold = try hold([10])
         _ = world.cancel(former.id, seats: [0])

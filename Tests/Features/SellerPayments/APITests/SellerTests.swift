@@ -250,7 +250,7 @@ func theFeedsParameters(_ query: String, _ isTaken: Bool) throws {
         "GET", "/events/\(Sample.eventText)/orders", headers: [("Accept", "text/csv")])
     #expect(exchange.wantsTable)
     var page = Sample.eventOrders
-    page.orders[0].order.refunded = 700
+    page.orders[0].seats[1].fee = 200
     let table = exchange.rows(of: page, isFirst: true)
     let rows = String(decoding: table, as: UTF8.self).split(separator: "\r\n")
     let columns = "order_id,status,user_id,seat_id,section,row,seat,price,currency,confirmed_at"

@@ -80,6 +80,17 @@ struct FareTests {
         #expect(change(id, choice(0, nil, 0)).hold?.amount == 200)
     }
 
+    @Test mutating func addedSeatsCostWhatTheEventSaidThen() throws {
+        let id = try #require(hold([0]).hold).id
+        world.change(event) { $0.prices = [SectionPrice(section: "*", amount: 3_000)] }
+        #expect(
+            fares(change(id, choice(2, nil, 5_000), adding: [1, 2])) == [
+                "adult 500", "adult 500", "adult 5000",
+            ])
+        _ = world.amend(id, drop: [2])
+        #expect(change(id, adding: [2]).hold?.amount == 6_000)
+    }
+
     @Test mutating func wrongChoicesChangeNothing() throws {
         #expect(
             hold([0], choice(0, "dog")).refusal
