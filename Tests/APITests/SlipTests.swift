@@ -88,7 +88,7 @@ import Testing
         // The value has another type, or there is none.
         (commit, #""paid_at":"x","payment_date":"x""#),
         (eventChange, #""published_at":"x","status_id":1"#),
-        (hold, #""reference_id":"r","queue_time":3,"folder":2,"ttl":null"#),
+        (hold, #""reference_id":"r","queue_time":3,"folder":2,"tickets":2,"ttl":null"#),
         (cancel, #""refund":"full","refund_reason":"ill""#),
         // A document that was sent back.
         (holdChange, #""ttl_seconds":600,"seat_ids":["P-A-2"],"revision":3"#),

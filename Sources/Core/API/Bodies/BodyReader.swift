@@ -76,6 +76,12 @@ struct BodyReader: FieldVisitor {
         if let error { throw error }
     }
 
+    /// The next value, without reading it.
+    func peek() throws(JSONError) -> JSONValue {
+        var ahead = json
+        return try ahead.value()
+    }
+
     /// Notes that the value that was read last isn't allowed.
     mutating func note(_ problem: Problem) { fault = fault ?? problem }
 

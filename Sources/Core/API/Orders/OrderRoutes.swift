@@ -114,8 +114,7 @@ private struct RefundKind: FieldKind {
     var schema: Schema { .count }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Int64? {
-        var ahead = body.json
-        switch try ahead.value() {
+        switch try body.peek() {
         case .boolean(true), .string("full"):
             try body.json.skipValue()
             return nil

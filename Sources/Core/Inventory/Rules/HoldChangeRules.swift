@@ -60,7 +60,10 @@ extension EventShard {
         }
         let row = holds.row(at: place)
         if let record, let earlier = row.amendments.first(where: { $0.keyHash == record.keyHash }) {
-            return earlier == record
+            // Older members ignored fares, and a retry may follow an upgrade.
+            var plain = command
+            plain.fares = []
+            return earlier == record || earlier.bodyHash == KeyDigest.ofBody(plain)
                 ? .answer(.hold(view(ofHold: place, at: now), .replayed))
                 : .refuse(.idempotencyKeyReused)
         }

@@ -122,7 +122,7 @@ extension EventShard {
         // If the cluster chose the seats, they were not part of the request.
         guard command.wishes?.pick != nil || row.firstSeats == command.seats,
             row.requestedTTLSeconds == command.ttlSeconds,
-            row.wishesDigest == command.wishes?.digest,
+            row.wishesDigest == command.wishes?.digest || hasIgnoredFares(row, of: command),
             isPriced(row, as: command, level), isAnnotated(row, as: command)
         else { return .refused(.idempotencyKeyReused) }
         switch row.status(at: now) {

@@ -146,6 +146,13 @@ extension NodeCore {
         let command = Command.shard(id.shard, command)
         // Usually, all members have the same version.
         if members.featureLevel == .current { return .propose(command) }
+        // An older leader may have carried out the request, and ignored its new fields.
+        if members.featureLevel < command.featureLevel, let outcome = judge(command) {
+            switch outcome {
+            case .order(_, .replayed), .event(_, .replayed): return .answer(.outcome(outcome))
+            case _: break
+            }
+        }
         return ifAllKnow(.propose(command), command.featureLevel)
     }
 

@@ -2,17 +2,17 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// `reference`, `metadata` and `holder` in a request's body.
+/// `reference`, `metadata` and `holder` in a request's body. Released versions ignored these fields,
+/// and shops sent them in many shapes. So every shape that can be stored without loss is accepted.
 struct AnnotationFields {
     private var reference: String??
     private var metadata: [MetadataEntry]??
     private var holder: HolderBody??
 
     mutating func visit(_ fields: inout some FieldVisitor) {
-        fields.settable(
-            "reference", &reference, .id.saying("Your own id for the hold and its order."))
+        fields.settable("reference", &reference, ReferenceKind())
         fields.settable("metadata", &metadata, MetadataKind())
-        fields.settable("holder", &holder, .object(HolderBody(), .holder))
+        fields.settable("holder", &holder, HolderKind())
     }
 
     static var synonyms: Synonyms { [("holder", ["holder_name", "holder_email"])] }
@@ -42,6 +42,41 @@ extension [StaticString] {
     }
 }
 
+private struct ReferenceKind: FieldKind {
+    var remark: StaticString? = "Your own id for the hold and its order."
+    var schema: Schema { .text(bytesMin: 0) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> String {
+        guard case .integer(let number) = try body.peek() else {
+            return try IDKind.idOrEmpty.read(&body)
+        }
+        try body.json.skipValue()
+        return "\(number)"
+    }
+}
+
+private struct HolderKind: FieldKind {
+    var remark: StaticString?
+    var schema: Schema { .named(.holder) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> HolderBody {
+        guard case .string = try body.peek() else {
+            return try ObjectKind(empty: HolderBody(), name: .holder).read(&body)
+        }
+        return HolderBody(name: try HolderNameKind().read(&body))
+    }
+}
+
+/// A form that was left empty sends an empty name.
+private struct HolderNameKind: FieldKind {
+    var remark: StaticString?
+    var schema: Schema { .text(bytesMin: 0, bytesMax: FieldRule.nameBytesMax) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> String {
+        try body.peek() == .string("") ? body.json.string() : NameKind().read(&body)
+    }
+}
+
 private struct MetadataKind: FieldKind {
     var remark: StaticString? = "Up to 20 texts of your own, 2 KiB in all. Only sellers see them."
     var schema: Schema { .map(to: .word).with("maxProperties", .integer(Int64(Self.countMax))) }
@@ -50,12 +85,24 @@ private struct MetadataKind: FieldKind {
     private static let bytesMax = 2_048
 
     func read(_ body: inout BodyReader) throws(JSONError) -> [MetadataEntry] {
+        // PHP writes an empty map as a list.
+        if try body.peek() == .array([]) {
+            try body.json.skipValue()
+            return []
+        }
         var values: [String: String] = [:]
         try body.json.beginObject()
         while let key = try body.json.nextKey() {
             let key = key.text
             try body.json.refuseDuplicate(values[key])
-            values[key] = try body.json.string()
+            switch try body.peek() {
+            case .null: try body.json.skipValue()
+            case .string, .object, .array: values[key] = try body.json.string()
+            case .integer, .number, .boolean:
+                var text: [UInt8] = []
+                try body.json.value().appendJSON(to: &text)
+                values[key] = String(decoding: text, as: UTF8.self)
+            }
             guard !key.isPrintable(bytesMax: FieldRule.idBytesMax) else { continue }
             body.note(
                 .invalid(
@@ -80,15 +127,15 @@ private struct MetadataKind: FieldKind {
 
 /// `"holder": {"name", "email"}`
 private struct HolderBody: RequestBody {
-    private var name: String?
-    private var email: String?
+    var name: String?
+    var email: String?
 
     /// RFC 5321 §4.5.3.1.3, less the angle brackets.
     private static let emailBytesMax = 254
 
     mutating func visitFields(_ fields: inout some FieldVisitor) {
-        fields.nullable("name", &name, .name)
-        fields.nullable("email", &email, .text(.text(bytesMin: 3, bytesMax: Self.emailBytesMax)))
+        fields.nullable("name", &name, HolderNameKind())
+        fields.nullable("email", &email, .text(.text(bytesMin: 0, bytesMax: Self.emailBytesMax)))
     }
 
     var synonyms: Synonyms {
@@ -98,11 +145,13 @@ private struct HolderBody: RequestBody {
         ]
     }
 
-    var holder: TicketHolder { TicketHolder(name: name?.visible, email: email?.normalized) }
+    var holder: TicketHolder {
+        TicketHolder(name: name?.visible.nilIfEmpty, email: email?.normalized.nilIfEmpty)
+    }
 
     /// Payment providers reject a payment whose receipt would go to a malformed address.
     func check() throws(Problem) {
-        guard let email = email?.normalized else { return }
+        guard let email = holder.email else { return }
         let parts = email.utf8.split(separator: UInt8(ascii: "@"), omittingEmptySubsequences: false)
         let labels = parts.last?.split(
             separator: UInt8(ascii: "."), omittingEmptySubsequences: false)

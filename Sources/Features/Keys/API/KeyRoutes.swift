@@ -64,6 +64,7 @@ private struct KeyBody: RequestBody {
     private var role = KeyRole.buyer
     private var organization: String?
     private var expiresAt: WallTime?
+    private var unknown: String?
 
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         let roles = KeyRole.allCases.map { (word: $0.rawValue, value: $0) }
@@ -75,7 +76,21 @@ private struct KeyBody: RequestBody {
         fields.nullable("expires_at", &expiresAt, .time)
     }
 
-    /// If one of these were ignored, the key would allow more than was meant.
+    /// An unknown field may be meant to restrict the key. If it were ignored, the key would allow
+    /// more than that.
+    mutating func readOther(
+        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
+    ) throws(JSONError) {
+        unknown = unknown ?? name.text
+        try reader.skipValue(of: name, besides: known)
+    }
+
+    func check() throws(Problem) {
+        if let unknown {
+            throw .invalid(unknown, "is unknown; use role, organization or expires_at")
+        }
+    }
+
     var synonyms: Synonyms {
         [
             ("organization", ["org", "organisation", "org_id", "organization_id", "tenant"]),

@@ -52,6 +52,18 @@ extension RequestHandler {
         return true
     }
 
+    /// A key may be revoked between a request's head and its body. The core doesn't check the keys
+    /// of operators' calls.
+    func refusesLostKey(_ exchange: Exchange, from origin: Origin, since start: MonotonicTime)
+        -> Bool
+    {
+        guard let key = exchange.issued?.issuedKey,
+            keys.keyring[key]?.isValid(at: loop.instant.wall) != true
+        else { return false }
+        admitAgain(PendingRequest(exchange: exchange, origin: origin, body: [], startedAt: start))
+        return true
+    }
+
     private func admitAgain(_ request: PendingRequest) {
         let known = knownKeys(areCurrent: true)
         switch decoder.admit(

@@ -15,6 +15,17 @@ extension NodeCore {
         case .payOutRefund(let refund, _):
             isOwn = inventory.wasTaken(refund, by: requester.owner)
             if isOwn == nil { return .notFound(.refund) }
+        // With prices of its own, an exchange could refund any order in full. Keys from the
+        // configuration could always do that.
+        case .hold(let hold) where hold.amounts != nil && requester.issuedKey != nil:
+            isOwn =
+                hold.wishes?.exchange.flatMap { inventory.wasSold($0.order, by: requester.owner) }
+                ?? true
+        case .amendHold(let change) where !change.amounts.isEmpty && requester.issuedKey != nil:
+            let terms = inventory.hold(change.hold)?.terms
+            let former = terms?.exchange?.order ?? terms?.move?.order
+            isOwn = former.flatMap { inventory.wasSold($0, by: requester.owner) } ?? true
+        case .remembered(let inner, _): return refusal(of: inner, toSeller: requester)
         case _: return nil
         }
         return isOwn == true ? nil : .feature(.soldByAnother)

@@ -12,6 +12,11 @@ struct TicketsKind: FieldKind {
     }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> [String: String] {
+        // Shops have sent their number of tickets, which released versions ignored.
+        if case .integer = try body.peek() {
+            try body.json.skipValue()
+            return [:]
+        }
         var tickets: [String: String] = [:]
         try body.json.beginObject()
         while let seat = try body.json.nextKey() {

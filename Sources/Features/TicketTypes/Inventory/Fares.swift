@@ -106,6 +106,13 @@ extension EventShard {
         return fares.fieldsDigest == stored.fieldsDigest ? nil : fares
     }
 
+    /// Whether older members made the hold from this request, and left out its ticket types.
+    func hasIgnoredFares(_ hold: HoldRow, of command: HoldSeats) -> Bool {
+        var wishes = command.wishes
+        wishes?.fares = []
+        return hold.wishesDigest == wishes?.digest && holdTerms[hold.number]?.fares.isEmpty ?? true
+    }
+
     /// Empty if the hold's seats cost what the event said when it was created.
     func ownFares(ofHold number: UInt64) -> [Fare] {
         if !holdTerms.isEmpty, let fares = holdTerms[number]?.fares, !fares.isEmpty { return fares }

@@ -132,6 +132,7 @@ package final class RequestHandler {
         _ exchange: consuming Exchange, _ body: [UInt8], from origin: Origin,
         since start: MonotonicTime, isRepeated: Bool = false
     ) {
+        if exchange.issued != nil, refusesLostKey(exchange, from: origin, since: start) { return }
         let now = loop.instant.wall
         guard !readsAside(exchange, body, from: origin, at: now, isRepeated: isRepeated) else {
             return

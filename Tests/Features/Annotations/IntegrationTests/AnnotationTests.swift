@@ -51,9 +51,17 @@ extension ClusterTests {
                 try cluster.expect(200, .patch, path, #"{"reference":"R"\#(Self.person)}"#)
                 let removed = try cluster.expect(200, .patch, path, #"{"metadata":null}"#)
                 #expect(removed["metadata"] == nil && removed["holder"] != nil)
+                let loose = try cluster.expect(
+                    200, .patch, path,
+                    #"{"reference":17,"holder":"N","metadata":{"a":1.5,"b":true,"c":null}}"#)
+                let stored =
+                    #""reference":"17","metadata":{"a":"1.5","b":"true"},"holder":{"name":"N"}"#
+                #expect(loose.text.contains(stored))
+                let empty = #"{"reference":"R","metadata":[],"holder":{"name":"","email":""}}"#
+                #expect(try cluster.expect(200, .patch, path, empty)["holder"] == nil)
                 let many = (0...20).map { #""k\#($0)":"v""# }.joined(separator: ",")
                 for (status, body) in [
-                    (422, #"{"metadata":{\#(many)}}"#), (400, #"{"metadata":{"n":1}}"#),
+                    (422, #"{"metadata":{\#(many)}}"#), (400, #"{"metadata":{"n":[1]}}"#),
                     (422, #"{"metadata":{"k":"\#(String(repeating: "v", count: 2_048))"}}"#),
                     (400, #"{"holder":{"email":"nobody"}}"#), (400, #"{"holder_name":"N"}"#),
                 ] { try cluster.expect(status, .patch, path, body) }

@@ -31,6 +31,19 @@ extension ClusterTests {
                     .get(event + "/payments"), .get(event + "/log"),
                     Call(.patch, "/orders/\(moved)", #"{"user_id":"v"}"#),
                 ] { try globe.ask(call, as: shop).expect(403) }
+
+                let other = try globe.sell(6, as: till)
+                let name = Call(.patch, "/orders/\(other)", #"{"holder":{"name":"N"}}"#)
+                try globe.ask(name, as: shop).expect(403)
+                try globe.ask(name, as: till).expect(200)
+                // An exchange for nothing would refund the order.
+                var free = globe.hold(7, exchanging: (other, 6))
+                let hold = try globe.text("hold_id", free, as: shop)
+                let amounts = #""amounts":{"S-A-7":0}}"#
+                try globe.ask(Call(.patch, "/reservations/\(hold)", "{" + amounts), as: shop)
+                    .expect(403)
+                free.body = free.body.dropLast() + ("," + amounts).utf8
+                try globe.ask(free, as: shop).expect(403)
             }
         }
     }

@@ -109,6 +109,13 @@ struct FareTests {
         #expect(world.amend(id, drop: [0]).hold?.amount == 50)
     }
 
+    /// Older members have left out the ticket types of the first request.
+    @Test mutating func aRetryAfterAnUpgradeFindsItsHold() {
+        world.change(event) { $0.ticketTypes = [] }
+        #expect(hold([0]).tag == "hold held")
+        #expect(hold([0], choice(0, "child")).tag == "hold held again")
+    }
+
     @Test mutating func aHoldKeepsATypeThatIsRemoved() throws {
         let id = try #require(hold([0], choice(0, "child")).hold).id
         world.change(event) { $0.ticketTypes = [] }
