@@ -1,3 +1,4 @@
+import HTTPConnections
 import HTTPProtocol
 import Inventory
 import NodeCore
