@@ -39,8 +39,8 @@ extension ClusterTests {
                 let id = try #require(made["venue_id"]?.text)
                 let hash = try #require(made["layout_hash"]?.text)
                 let text =
-                    #"{"venue_id":"\#(id)","name":"Hall","layout_hash":"\#(hash)","#
-                    + #""sections":\#(Self.sections)}"#
+                    #"{"venue_id":"\#(id)","name":"Hall","time_zone":null,"#
+                    + #""layout_hash":"\#(hash)","sections":\#(Self.sections)}"#
                 #expect(made.text == text)
                 #expect(made.header("Location") == "/venues/\(id)")
                 #expect(try cluster.send(.get("/venues/\(id)"), to: 1).text == text)
@@ -88,7 +88,7 @@ extension ClusterTests {
                 #expect(made.status == 201, "\(made.text)")
                 let id = try #require(made["event_id"]?.text)
                 let text =
-                    #"{"event_id":"\#(id)","name":"Show","venue_id":"\#(venue)","#
+                    #"{"event_id":"\#(id)","name":"Show","venue_id":"\#(venue)","time_zone":null,"#
                     + #""starts_at":"2030-01-01T20:00:00.000Z","on_sale_at":null,"#
                     + #""currency":"EUR","prices":{"*":900},"#
                     + #""hold_ttl_seconds":{"min":1,"default":600,"max":900},"#

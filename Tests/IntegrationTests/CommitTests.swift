@@ -34,7 +34,10 @@ extension ClusterTests {
                 let confirmedAt = try #require(paid["confirmed_at"]?.text)
                 let common =
                     #"{"order_id":"\#(order)","hold_id":"\#(hold)","event_id":"\#(sale.event)","#
-                    + #""user_id":"ann","seat_ids":["S-A-1","S-A-2"],"status":"confirmed","#
+                    + #""user_id":"ann","seat_ids":["S-A-1","S-A-2"],"seats":["#
+                    + #"{"seat_id":"S-A-1","amount":5000,"ticket_type":null},"#
+                    + #"{"seat_id":"S-A-2","amount":5000,"ticket_type":null}],"#
+                    + #""status":"confirmed","#
                     + #""amount":10000,"currency":"EUR","refunded":0,"#
                     + #""confirmed_at":"\#(confirmedAt)","#
                     + #""payment":{"payment_id":"\#(payment)","provider":"simulated","#

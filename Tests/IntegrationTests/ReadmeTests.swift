@@ -40,7 +40,7 @@ extension ClusterTests {
         func sellASeatThoughTheLeaderDies() throws {
             let result = try type(try blocks("sh", of: "README.md").prefix(2).joined())
             #expect(result.exitCode == 0, "\(result.output)\(result.errors)")
-            let answer = #""seat_ids":["STALLS-A-1"],"status":"confirmed""#
+            let answer = #""STALLS-A-1","amount":4500,"ticket_type":null}],"status":"confirmed""#
             #expect(result.output.contains(answer), "\(result.output)\(result.errors)")
         }
 

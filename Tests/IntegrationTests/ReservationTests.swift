@@ -52,6 +52,8 @@ extension ClusterTests {
                     made.text
                         == #"{"hold_id":"\#(id)","event_id":"\#(sale.event)","user_id":"ann","#
                         + #""client_reservation_id":"k","seat_ids":["S-A-2","S-A-1"],"#
+                        + #""seats":[{"seat_id":"S-A-2","amount":5000,"ticket_type":null},"#
+                        + #"{"seat_id":"S-A-1","amount":5000,"ticket_type":null}],"#
                         + #""status":"held","created_at":"\#(times[0])","#
                         + #""expires_at":"\#(times[1])","ttl_seconds":600,"amount":10000,"#
                         + #""currency":"EUR","revision":1}"#)

@@ -154,6 +154,11 @@ package struct HoldView: Sendable {
     package var amount: Int64 { row.amount }
     /// Decides which of the event's prices apply.
     package var number: UInt64 { row.number }
+
+    /// Lends the UTF-8 bytes of `user` and `key`.
+    package func withStrings(_ use: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Void) {
+        row.withStrings(use)
+    }
 }
 
 /// An event with the layout that names its seats. `content` is immutable and shared.

@@ -36,12 +36,13 @@ extension HoldView {
         let content = event.content
         hold.field("hold_id", id)
         hold.field("event_id", content.event.event)
-        hold.field("user_id", user)
-        hold.field("client_reservation_id", key)
+        withStrings { user, key in
+            hold.field("user_id", LentText(bytes: user))
+            hold.field("client_reservation_id", LentText(bytes: key))
+        }
         let (seats, terms) = (seats, terms)
-        hold.field("seat_ids", SeatNames(seats: seats, layout: content.layout))
         hold.field(
-            "seats",
+            "seat_ids",
             PricedSeats(seats: seats, event: content, hold: number, own: terms?.fares ?? []))
         hold.field("status", status.word)
         hold.field("created_at", Timestamp(createdAt))
@@ -53,6 +54,15 @@ extension HoldView {
         if status == .booked, let order { hold.field("order_id", order) }
         if let allotment = terms?.allotment { hold.field("allotment", allotment) }
         terms?.writeTerms(to: &hold, content.layout, isForSeller: isForSeller)
+    }
+}
+
+/// UTF-8 that is written without creating a `String`.
+private struct LentText: JSONEncodable {
+    let bytes: UnsafeRawBufferPointer
+
+    func appendJSON(to json: inout [UInt8]) {
+        bytes.withMemoryRebound(to: UInt8.self) { json.appendJSONString($0) }
     }
 }
 

@@ -55,9 +55,8 @@ extension OrderView {
         order.field("hold_id", hold)
         order.field("event_id", content.event.event)
         order.field("user_id", user)
-        order.field("seat_ids", SeatNames(seats: seats, layout: content.layout))
         order.field(
-            "seats",
+            "seat_ids",
             PricedSeats(seats: seats, event: content, hold: holdNumber, own: terms?.fares ?? []))
         order.field("status", status.word)
         order.field("amount", amount)

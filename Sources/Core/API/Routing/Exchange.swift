@@ -97,7 +97,7 @@ package struct Exchange: Sendable {
         _ write: (inout JSONObjectWriter) -> Void
     ) -> HTTPResponse {
         var body: [UInt8] = []
-        body.reserveCapacity(512)
+        body.reserveCapacity(960)
         body.appendJSONObject(write)
         return response(status, body) { headers in
             headers.add("Content-Type", "application/json")

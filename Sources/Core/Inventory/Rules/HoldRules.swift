@@ -63,7 +63,7 @@ extension EventShard {
         }
         try checkSeatLimit(of: command.user, plan, content, at: now, level)
         if plan.terms != nil || !content.ticketTypes.isEmpty {
-            try addFares(of: command, to: &plan, content)
+            try content.addFares(of: command, to: &plan)
         }
     }
 

@@ -2,8 +2,8 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// `reference`, `metadata` and `holder` in a request's body. Released versions ignored these fields,
-/// and shops sent them in many shapes. So every shape that can be stored without loss is accepted.
+/// `reference`, `metadata` and `holder` in a request's body. Released versions ignored these
+/// fields, and shops sent them in many shapes. Every shape that can be stored whole is accepted.
 struct AnnotationFields {
     private var reference: String??
     private var metadata: [MetadataEntry]??

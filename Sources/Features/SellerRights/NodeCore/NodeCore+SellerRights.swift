@@ -1,7 +1,7 @@
 import Inventory
 
 extension NodeCore {
-    /// Unlike organizers, sellers may only change or undo their own sales. Nil if the write is allowed.
+    /// Sellers may only change or undo their own sales. Nil if the write is allowed.
     func refusal(of operation: WriteOperation, toSeller requester: Requester) -> Refusal? {
         guard !requester.mayOrganize else { return nil }
         let isOwn: Bool?

@@ -40,7 +40,7 @@ extension NamedSchema {
         ])
 }
 
-/// The seats of a hold or an order, each with its fare.
+/// The seats of a hold or an order: the value of `seat_ids`, followed by the member `seats`.
 struct PricedSeats: JSONEncodable {
     let seats: [SeatIndex]
     let event: EventContent
@@ -48,24 +48,51 @@ struct PricedSeats: JSONEncodable {
     let hold: UInt64?
     let own: [Fare]
 
-    /// Every hold's answer has this list, so the constant parts are written in one piece.
+    /// Every hold's answer has these lists, so names are looked up once, and copied from the first
+    /// list to the second.
     func appendJSON(to bytes: inout [UInt8]) {
-        bytes.append(UInt8(ascii: "["))
-        for (place, seat) in seats.enumerated() {
-            let fare = hold.map { event.fare(of: seat, atHold: $0, own: own) }
-            bytes.append(place == 0 ? #"{"seat_id":"# : #",{"seat_id":"# as StaticString)
-            SeatName(seat: seat, layout: event.layout).appendJSON(to: &bytes)
-            bytes.append(#","amount":"# as StaticString)
-            fare?.amount.appendJSON(to: &bytes) ?? bytes.append("null" as StaticString)
-            guard let type = fare?.type else {
-                bytes.append(#","ticket_type":null}"# as StaticString)
-                continue
+        withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: seats.count) { names in
+            bytes.append(UInt8(ascii: "["))
+            for (place, seat) in seats.enumerated() {
+                if place > 0 { bytes.append(UInt8(ascii: ",")) }
+                let start = bytes.count
+                SeatName(seat: seat, layout: event.layout).appendJSON(to: &bytes)
+                names.initializeElement(at: place, to: start..<bytes.count)
             }
-            bytes.append(#","ticket_type":"# as StaticString)
-            type.appendJSON(to: &bytes)
-            bytes.append(UInt8(ascii: "}"))
+            bytes.appendLiteral(#"],"seats":["#)
+            for (place, seat) in seats.enumerated() {
+                if place > 0 { bytes.append(UInt8(ascii: ",")) }
+                append(seat, named: names[place], to: &bytes)
+            }
+            bytes.append(UInt8(ascii: "]"))
         }
-        bytes.append(UInt8(ascii: "]"))
+    }
+
+    /// - Parameter name: where `bytes` has the seat's name already.
+    private func append(_ seat: SeatIndex, named name: Range<Int>, to bytes: inout [UInt8]) {
+        let (before, after): (StaticString, StaticString) = (#"{"seat_id":"#, #","amount":"#)
+        let gap = bytes.count + before.utf8CodeUnitCount
+        let count = before.utf8CodeUnitCount + name.count + after.utf8CodeUnitCount
+        bytes.appendText(count: count) { text in
+            text.put(before, at: 0)
+            text.put(after, at: count - after.utf8CodeUnitCount)
+        }
+        bytes.withUnsafeMutableBufferPointer { all in
+            all.put(UnsafeBufferPointer(rebasing: all[name]), at: gap)
+        }
+        guard let hold else { return bytes.appendLiteral(#"null,"ticket_type":null}"#) }
+        let fare = event.fare(of: seat, atHold: hold, own: own)
+        bytes.appendDecimal(fare.amount)
+        guard let type = fare.type else { return bytes.appendLiteral(#","ticket_type":null}"#) }
+        bytes.appendLiteral(#","ticket_type":"#)
+        type.appendJSON(to: &bytes)
+        bytes.append(UInt8(ascii: "}"))
+    }
+}
+
+extension [UInt8] {
+    @inline(__always) fileprivate mutating func appendLiteral(_ text: StaticString) {
+        appendText(count: text.utf8CodeUnitCount) { $0.put(text, at: 0) }
     }
 }
 

@@ -62,24 +62,6 @@ package enum FareFault: Hashable, Sendable {
 /// A hold remembers its fares if its event has ticket types, or if its prices were changed. For all
 /// other holds, they follow from the event's prices or from the seller's first `amounts`.
 extension EventShard {
-    /// Gives a new hold its fares, if it has to remember any.
-    func addFares(
-        of command: HoldSeats, to plan: inout HoldPlan, _ content: EventContent
-    ) throws(Refusal) {
-        let choices = command.wishes?.fares ?? []
-        guard !content.ticketTypes.isEmpty || !choices.isEmpty else { return }
-        var fares = plan.seats.map { content.usualFare(of: $0, atHold: .max) }
-        // `amounts` has a price for every seat. If there are choices, they have the seller's own.
-        if let amounts = command.amounts, choices.isEmpty {
-            for (place, amount) in zip(fares.indices, amounts) {
-                (fares[place].amount, fares[place].isSetBySeller) = (amount, true)
-            }
-        }
-        try content.choose(choices, in: &fares, held: plan.seats, atHold: .max)
-        plan.terms = plan.terms ?? WishedTerms(HoldWishes())
-        plan.terms?.fares = fares
-    }
-
     /// The hold's fares once it has these seats. Nil if it needn't remember anything new.
     func fares(
         of hold: HoldRow, having seats: [SeatIndex], _ choices: [FareChoice]
@@ -89,8 +71,8 @@ extension EventShard {
         let isGrowing = !seats.allSatisfy(hold.seats.contains)
         guard !choices.isEmpty || !stored.isEmpty || isGrowing && !content.ticketTypes.isEmpty
         else { return nil }
-        // Seats that the hold was created with, or that a seller has priced, keep their fares if they
-        // are released and added again.
+        // Seats that the hold was created with, or that a seller has priced, keep their fares if
+        // they are released and added again.
         let known = ownFares(ofHold: hold.number)
         var all = hold.firstSeats
         for seat in known.filter(\.isSetBySeller).map(\.seat) + seats where !all.contains(seat) {
@@ -122,6 +104,24 @@ extension EventShard {
 }
 
 extension EventContent {
+    /// Gives a new hold its fares, if it has to remember any.
+    func addFares(
+        of command: HoldSeats, to plan: inout EventShard.HoldPlan
+    ) throws(Refusal) {
+        let choices = command.wishes?.fares ?? []
+        guard !ticketTypes.isEmpty || !choices.isEmpty else { return }
+        var fares = plan.seats.map { usualFare(of: $0, atHold: .max) }
+        // `amounts` has a price for every seat. If there are choices, they have the seller's own.
+        if let amounts = command.amounts, choices.isEmpty {
+            for (place, amount) in zip(fares.indices, amounts) {
+                (fares[place].amount, fares[place].isSetBySeller) = (amount, true)
+            }
+        }
+        try choose(choices, in: &fares, held: plan.seats, atHold: .max)
+        plan.terms = plan.terms ?? WishedTerms(HoldWishes())
+        plan.terms?.fares = fares
+    }
+
     /// The fare of a seat for which nobody has chosen anything.
     fileprivate func usualFare(of seat: SeatIndex, atHold number: UInt64) -> Fare {
         guard let type = ticketTypes.first else {

@@ -93,11 +93,13 @@ enum EventCommand {
     private static func show(_ arguments: CommandWords) throws {
         let client = try OrganizerClient(arguments)
         let answer = try client.read(path("/events", arguments.words[0]))
+        // A cached map may not show what the organizer has just done.
+        let seats = "/seatmap?include=availability&consistency=linearizable"
         // Of an event that is long past there is no map any more.
         let map =
             arguments.form == .json
             ? nil
-            : try? client.read(path("/events", arguments.words[0], "/seatmap?include=availability"))
+            : try? client.read(path("/events", arguments.words[0], seats))
         printEvent(answer, arguments, map?.document?["availability"]?["counts"])
     }
 

@@ -10,6 +10,7 @@ extension ClusterTests {
 
         @Test func showsAndErasesWhatAShopKnows() throws {
             try withCluster(.one) { cluster in
+                try cluster.startProvider()
                 let sales = try ["a", "b", "c"].map { try Sale(in: cluster, key: $0) }
                 let orders = try sales.map { try $0.buy("S-A-1", Self.person) }
                 try cluster.expect(200, .patch, orders[0], #"{"reference":"R-1"}"#)

@@ -10,6 +10,7 @@ extension ClusterTests {
 
         @Test func theOldLinkLeadsToTheNewSeats() throws {
             try withCluster(.one) { cluster in
+                try cluster.startProvider()
                 let (friday, saturday) = (
                     try Sale(in: cluster), try Sale(in: cluster, key: "other")
                 )
@@ -53,6 +54,7 @@ extension ClusterTests {
 
         @Test func theLedgerKeepsWhoPaid() throws {
             try withCluster(.one) { cluster in
+                try cluster.startProvider()
                 let sale = try Sale(in: cluster)
                 let order = try sale.buy("S-A-1")
                 try cluster.expect(200, .patch, order, #"{"user_id":"heir"}"#)

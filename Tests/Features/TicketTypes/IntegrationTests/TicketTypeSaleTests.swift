@@ -5,6 +5,7 @@ extension ClusterTests {
     @Suite struct SellingTicketTypes {
         @Test func saysWhatEachSeatCosts() throws {
             try withCluster(.one) { cluster in
+                try cluster.startProvider()
                 let types =
                     #"[{"id":"adult","name":"Adult"},"#
                     + #"{"id":"child","name":"Child","prices":{"S":2000}}]"#
