@@ -22,6 +22,11 @@ extension NodeCluster {
         schedule(event, after: draw(timings.linkMicroseconds))
     }
 
+    /// Whether the leader's members don't include the node.
+    func hasRemoved(_ id: NodeID) -> Bool {
+        leader.map { core($0).raft.membership[id] == nil } ?? false
+    }
+
     /// Asks for a node to vote again, in the place of another one if that is named.
     mutating func readmit(_ id: NodeID, inPlaceOf other: NodeID? = nil) {
         // Whoever was away may have missed an upgrade: its operator sees to that first.

@@ -137,6 +137,8 @@ package struct SimulationRun {
         switch cluster[node].halted {
         case .entryLost(let index)?:
             cluster.safety.violate(.durability, "node \(node) has lost entry \(index)")
+        // The level rises once an old node is removed, and that node still gets entries for a while.
+        case .unreadableEntry? where cluster.hasRemoved(node): break
         case .stateDiverged?, .unreadableEntry?:
             cluster.safety.violate(
                 .equalDigests, "node \(node) ended: \(cluster[node].halted as Any)")
