@@ -71,7 +71,7 @@
             Regression(mutant: .exchangedTwice, seed: 5),
             Regression(mutant: .differenceKept, seed: 5),
             Regression(mutant: .refusalNotConfirmed, seed: 268),
-            Regression(mutant: .refusalOutlivesTerm, seed: 2834),
+            Regression(mutant: .refusalOutlivesTerm, seed: 31253),
             Regression(mutant: .readNotConfirmed, seed: 1),
             Regression(mutant: .unknownToldAsRefused, seed: 4),
             Regression(mutant: .rowsBeforeLog, seed: 4),
@@ -98,6 +98,14 @@
             let result = try SimulationProcess.run(arguments)
             #expect(result.exitCode == 0, "\(result)")
             #expect(result.output.contains("1 of 1 planted bugs are caught."), "\(result)")
+        }
+
+        /// These seeds once failed: a leader's feature level fell while its first entry of that
+        /// level was under way, and a removed node of an old version stopped.
+        @Test(arguments: ["5726", "10707"])
+        func formerFindingsPass(seed: String) throws {
+            let result = try SimulationProcess.run(["run", seed])
+            #expect(result.exitCode == 0, "\(result)")
         }
 
         @Test func theProductCarriesNone() {

@@ -49,9 +49,9 @@ extension EventShard {
         try command.checkTTL(within: content.event.ttl)
         try command.checkAmounts()
         try command.checkPick()
-        try checkAllotment(of: command, &plan, level)
+        if plan.terms != nil { try checkAllotment(of: command, &plan, level) }
         try checkOpening(of: command.seats, for: plan.group, ofEvent: plan.eventIndex, at: now)
-        try checkExchange(of: command, &plan, level)
+        if plan.terms != nil { try checkExchange(of: command, &plan, level) }
         if content.isClosed(at: now), !content.isOpenAtTill(isBySeller: command.isBySeller, level),
             !Mutant.closedEventSold.isPlanted
         {

@@ -11,7 +11,7 @@ struct MembersState: Sendable {
     /// The highest level that all members support, and so the level of the entries that this node
     /// would write.
     fileprivate(set) var featureLevel = FeatureLevel.first
-    /// The level of the log's last entry when this node began to lead.
+    /// The level of the log's last entry when this node began to lead, or last proposed an entry.
     fileprivate var levelInLog = FeatureLevel.first
     /// Nil if nothing has been sent yet.
     fileprivate var lastGossipAt: MonotonicTime?
@@ -30,6 +30,11 @@ struct MembersState: Sendable {
     fileprivate(set) var requestedChanges: [RequestedChange] = []
 
     init(changes: Int) { followedChanges = changes }
+
+    /// The entry may not be applied for a while, and no later one may have a lower level.
+    mutating func noteProposal() {
+        if featureLevel.isStored { levelInLog = featureLevel }
+    }
 
     /// Uses each member's last report. A member that is down may return with its old program,
     /// unless that program can't read the log.

@@ -199,6 +199,7 @@ extension NodeCore {
                 let position = try raft.propose(batch.encoded(), effects: &raftEffects)
                 _ = consume batch
                 proposals.proposed(at: position, count: count)
+                members.noteProposal()
             } catch {
                 // Raft's limit is reached, or this leader is handing over. The commands wait for a
                 // later turn. If leadership is lost instead, `followRole` answers all of them.
