@@ -137,7 +137,7 @@ package struct SimulationRun {
         switch cluster[node].halted {
         case .entryLost(let index)?:
             cluster.safety.violate(.durability, "node \(node) has lost entry \(index)")
-        // The level rises once an old node is removed, and that node still gets entries for a while.
+        // The level rises once an old node is removed, but that node still gets some entries.
         case .unreadableEntry? where cluster.hasRemoved(node): break
         case .stateDiverged?, .unreadableEntry?:
             cluster.safety.violate(

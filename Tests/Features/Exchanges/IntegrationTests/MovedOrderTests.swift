@@ -41,9 +41,9 @@ extension ClusterTests {
                 #expect(
                     ledger?[1]?["amount"]?.integer == 1_500 && ledger?[1]?["user_id"]?.text == "ann"
                 )
-                #expect(
-                    try cluster.expect(200, .get, "/events/\(saturday.event)/payments")["data"]?[0]
-                        == nil)
+                // Its only payment is the difference, which was nothing.
+                let other = try cluster.expect(200, .get, "/events/\(saturday.event)/payments")
+                #expect(other["data"]?[0]?["amount"]?.integer == 0 && other["data"]?[1] == nil)
                 _ = try eventually("the provider has refunded") {
                     try cluster.metric(#"holdfast_money{kind="refunded"}"#, of: 1) == 1_500
                         ? true : nil
