@@ -120,7 +120,9 @@ class Theatre(Organization):
 
         def offer(sale: Sale, **fields: object) -> Sale:
             kinds = [kind for kind, _ in sale.seats.values()]
-            return self.hold(till, new, sale.user, kinds, sale, seat_ids=list(sale.seats), **fields)
+            # The till didn't sell these orders, so it can't set their new prices.
+            by = self.office if "amounts" in fields else till
+            return self.hold(by, new, sale.user, kinds, sale, seat_ids=list(sale.seats), **fields)
 
         # This move waits for a surcharge, so at least one is half done when the leader dies.
         waiting = offer(first, amounts=dict.fromkeys(first.seats, 5500))
