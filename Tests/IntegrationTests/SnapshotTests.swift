@@ -66,6 +66,8 @@ extension ClusterTests {
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
                 #expect(try cluster.persist(sale.hold(["S-A-1"], key: "a")).status == 201)
+                // Waits for the feature level that keys need. It can't rise while a node is away.
+                _ = try cluster.issue("first", "seller")
                 let away = cluster.followers(of: leader)[0]
                 try cluster.kill([away])
                 let others = cluster.nodes.filter { $0 != away }
