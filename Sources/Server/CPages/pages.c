@@ -21,115 +21,115 @@ static const unsigned char page_3[] = {
 };
 
 static const unsigned char page_4[] = {
-#embed "pages/buyer/dom.js"
-};
-
-static const unsigned char page_5[] = {
 #embed "pages/buyer/event.js"
 };
 
-static const unsigned char page_6[] = {
+static const unsigned char page_5[] = {
 #embed "pages/buyer/gestures.js"
 };
 
-static const unsigned char page_7[] = {
+static const unsigned char page_6[] = {
 #embed "pages/buyer/hall.js"
 };
 
-static const unsigned char page_8[] = {
+static const unsigned char page_7[] = {
 #embed "pages/buyer/holder.js"
 };
 
-static const unsigned char page_9[] = {
+static const unsigned char page_8[] = {
 #embed "pages/buyer/home.js"
 };
 
-static const unsigned char page_10[] = {
+static const unsigned char page_9[] = {
 #embed "pages/buyer/index.html"
 };
 
-static const unsigned char page_11[] = {
+static const unsigned char page_10[] = {
 #embed "pages/buyer/list.js"
 };
 
-static const unsigned char page_12[] = {
+static const unsigned char page_11[] = {
 #embed "pages/buyer/map.js"
 };
 
-static const unsigned char page_13[] = {
+static const unsigned char page_12[] = {
 #embed "pages/buyer/memory.js"
 };
 
-static const unsigned char page_14[] = {
+static const unsigned char page_13[] = {
 #embed "pages/buyer/order.js"
 };
 
-static const unsigned char page_15[] = {
+static const unsigned char page_14[] = {
 #embed "pages/buyer/paint.js"
 };
 
-static const unsigned char page_16[] = {
+static const unsigned char page_15[] = {
 #embed "pages/buyer/picker.js"
 };
 
-static const unsigned char page_17[] = {
+static const unsigned char page_16[] = {
 #embed "pages/buyer/plan.js"
 };
 
-static const unsigned char page_18[] = {
+static const unsigned char page_17[] = {
 #embed "pages/buyer/purchase.js"
 };
 
-static const unsigned char page_19[] = {
+static const unsigned char page_18[] = {
 #embed "pages/buyer/queue.js"
 };
 
-static const unsigned char page_20[] = {
+static const unsigned char page_19[] = {
 #embed "pages/buyer/sale.js"
 };
 
-static const unsigned char page_21[] = {
+static const unsigned char page_20[] = {
 #embed "pages/buyer/seats.js"
 };
 
-static const unsigned char page_22[] = {
+static const unsigned char page_21[] = {
 #embed "pages/buyer/strings.de.js"
 };
 
-static const unsigned char page_23[] = {
+static const unsigned char page_22[] = {
 #embed "pages/buyer/strings.en.js"
 };
 
-static const unsigned char page_24[] = {
+static const unsigned char page_23[] = {
 #embed "pages/buyer/strings.es.js"
 };
 
-static const unsigned char page_25[] = {
+static const unsigned char page_24[] = {
 #embed "pages/buyer/strings.fr.js"
 };
 
-static const unsigned char page_26[] = {
+static const unsigned char page_25[] = {
 #embed "pages/buyer/strings.it.js"
 };
 
-static const unsigned char page_27[] = {
+static const unsigned char page_26[] = {
 #embed "pages/buyer/style.css"
 };
 
-static const unsigned char page_28[] = {
+static const unsigned char page_27[] = {
 #embed "pages/buyer/trouble.js"
 };
 
-static const unsigned char page_29[] = {
+static const unsigned char page_28[] = {
 #embed "pages/buyer/venue.js"
 };
 
-static const unsigned char page_30[] = {
+static const unsigned char page_29[] = {
 #embed "pages/buyer/words.js"
 };
 
-static const unsigned char page_31[] = {
+static const unsigned char page_30[] = {
 #embed "pages/common/api.js"
+};
+
+static const unsigned char page_31[] = {
+#embed "pages/common/dom.js"
 };
 
 static const unsigned char page_32[] = {
@@ -257,34 +257,34 @@ static const struct holdfast_page pages[] = {
     {"buyer/basket.js", page_1, sizeof page_1},
     {"buyer/choice.js", page_2, sizeof page_2},
     {"buyer/clock.js", page_3, sizeof page_3},
-    {"buyer/dom.js", page_4, sizeof page_4},
-    {"buyer/event.js", page_5, sizeof page_5},
-    {"buyer/gestures.js", page_6, sizeof page_6},
-    {"buyer/hall.js", page_7, sizeof page_7},
-    {"buyer/holder.js", page_8, sizeof page_8},
-    {"buyer/home.js", page_9, sizeof page_9},
-    {"buyer/index.html", page_10, sizeof page_10},
-    {"buyer/list.js", page_11, sizeof page_11},
-    {"buyer/map.js", page_12, sizeof page_12},
-    {"buyer/memory.js", page_13, sizeof page_13},
-    {"buyer/order.js", page_14, sizeof page_14},
-    {"buyer/paint.js", page_15, sizeof page_15},
-    {"buyer/picker.js", page_16, sizeof page_16},
-    {"buyer/plan.js", page_17, sizeof page_17},
-    {"buyer/purchase.js", page_18, sizeof page_18},
-    {"buyer/queue.js", page_19, sizeof page_19},
-    {"buyer/sale.js", page_20, sizeof page_20},
-    {"buyer/seats.js", page_21, sizeof page_21},
-    {"buyer/strings.de.js", page_22, sizeof page_22},
-    {"buyer/strings.en.js", page_23, sizeof page_23},
-    {"buyer/strings.es.js", page_24, sizeof page_24},
-    {"buyer/strings.fr.js", page_25, sizeof page_25},
-    {"buyer/strings.it.js", page_26, sizeof page_26},
-    {"buyer/style.css", page_27, sizeof page_27},
-    {"buyer/trouble.js", page_28, sizeof page_28},
-    {"buyer/venue.js", page_29, sizeof page_29},
-    {"buyer/words.js", page_30, sizeof page_30},
-    {"common/api.js", page_31, sizeof page_31},
+    {"buyer/event.js", page_4, sizeof page_4},
+    {"buyer/gestures.js", page_5, sizeof page_5},
+    {"buyer/hall.js", page_6, sizeof page_6},
+    {"buyer/holder.js", page_7, sizeof page_7},
+    {"buyer/home.js", page_8, sizeof page_8},
+    {"buyer/index.html", page_9, sizeof page_9},
+    {"buyer/list.js", page_10, sizeof page_10},
+    {"buyer/map.js", page_11, sizeof page_11},
+    {"buyer/memory.js", page_12, sizeof page_12},
+    {"buyer/order.js", page_13, sizeof page_13},
+    {"buyer/paint.js", page_14, sizeof page_14},
+    {"buyer/picker.js", page_15, sizeof page_15},
+    {"buyer/plan.js", page_16, sizeof page_16},
+    {"buyer/purchase.js", page_17, sizeof page_17},
+    {"buyer/queue.js", page_18, sizeof page_18},
+    {"buyer/sale.js", page_19, sizeof page_19},
+    {"buyer/seats.js", page_20, sizeof page_20},
+    {"buyer/strings.de.js", page_21, sizeof page_21},
+    {"buyer/strings.en.js", page_22, sizeof page_22},
+    {"buyer/strings.es.js", page_23, sizeof page_23},
+    {"buyer/strings.fr.js", page_24, sizeof page_24},
+    {"buyer/strings.it.js", page_25, sizeof page_25},
+    {"buyer/style.css", page_26, sizeof page_26},
+    {"buyer/trouble.js", page_27, sizeof page_27},
+    {"buyer/venue.js", page_28, sizeof page_28},
+    {"buyer/words.js", page_29, sizeof page_29},
+    {"common/api.js", page_30, sizeof page_30},
+    {"common/dom.js", page_31, sizeof page_31},
     {"common/times.js", page_32, sizeof page_32},
     {"operator/app.js", page_33, sizeof page_33},
     {"operator/ask.js", page_34, sizeof page_34},

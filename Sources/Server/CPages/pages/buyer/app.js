@@ -1,5 +1,5 @@
 // Which view is shown: the address has it, so that a reload and the back button find it again.
-import { fill, make } from "./dom.js";
+import { fill, make } from "../common/dom.js";
 import { lastPaid } from "./memory.js";
 import { explain } from "./trouble.js";
 import { language, words } from "./words.js";

@@ -2,7 +2,7 @@
 import { Refusal } from "../common/api.js";
 import { PaymentForm } from "../payment/form.js";
 import { countdown, everySecond, secondsUntil } from "./clock.js";
-import { announce, fill, make } from "./dom.js";
+import { announce, fill, make } from "../common/dom.js";
 import { HolderForm } from "./holder.js";
 import { catchUp } from "./memory.js";
 import {

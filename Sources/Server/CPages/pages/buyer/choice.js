@@ -1,5 +1,5 @@
 // Seats that the buyer has pointed at. Nothing is his before the server has said so.
-import { announce, fill, make } from "./dom.js";
+import { announce, fill, make } from "../common/dom.js";
 import { choiceOf, keepChoice } from "./memory.js";
 import { free } from "./seats.js";
 import { alertBox, button } from "./trouble.js";

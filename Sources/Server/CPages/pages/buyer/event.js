@@ -1,7 +1,7 @@
 // The view of an event: what, when, and its sale.
 import { call } from "../common/api.js";
 import { countdown, everySecond, learnTime, secondsUntil, serverTime } from "./clock.js";
-import { fill, make } from "./dom.js";
+import { fill, make } from "../common/dom.js";
 import { Sale } from "./sale.js";
 import { showTime, whyNotOnSale, words } from "./words.js";
 // What the sale is made of, by name: on a phone it takes long to learn of one module from another.

@@ -1,5 +1,5 @@
 // Where seats are chosen by hand: the map, what its signs mean, and the same seats as a list.
-import { fill, make } from "./dom.js";
+import { fill, make } from "../common/dom.js";
 import { describe, describeSection, SeatList } from "./list.js";
 import { SeatMap } from "./map.js";
 import { priceClass } from "./paint.js";

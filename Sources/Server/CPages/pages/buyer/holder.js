@@ -1,5 +1,5 @@
 // The buyer's name and email at checkout. Both are optional, and only the server stores them.
-import { make } from "./dom.js";
+import { make } from "../common/dom.js";
 import { alertBox } from "./trouble.js";
 import { words } from "./words.js";
 

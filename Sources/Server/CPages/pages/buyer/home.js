@@ -1,6 +1,6 @@
 // What is on, and what this browser has bought or still holds.
 import { call } from "../common/api.js";
-import { fill, make } from "./dom.js";
+import { fill, make } from "../common/dom.js";
 import { purchases } from "./memory.js";
 import { money, showTime, whyNotOnSale, words } from "./words.js";
 

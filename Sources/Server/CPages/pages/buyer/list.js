@@ -1,5 +1,5 @@
 // The seats as buttons, by section and row: for keyboards, screen readers, and whoever likes lists.
-import { fill, make } from "./dom.js";
+import { fill, make } from "../common/dom.js";
 import { priceClass } from "./paint.js";
 import { free } from "./seats.js";
 import { money, number, words } from "./words.js";

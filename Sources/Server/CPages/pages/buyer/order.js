@@ -1,7 +1,7 @@
 // The order, which is the ticket: what the buyer shows at the door. If seats were exchanged, the
 // old order's address shows the new ones.
 import { call, pause } from "../common/api.js";
-import { fill, make } from "./dom.js";
+import { fill, make } from "../common/dom.js";
 import { ticketShown } from "./memory.js";
 import { Venue } from "./venue.js";
 import { money, showTime, words } from "./words.js";

@@ -1,5 +1,5 @@
 // Seats that the server chooses: how many, and what the buyer wishes. Nobody loses a race for them.
-import { fill, make } from "./dom.js";
+import { fill, make } from "../common/dom.js";
 import { alertBox, button } from "./trouble.js";
 import { money, words } from "./words.js";
 

@@ -1,6 +1,6 @@
 // The waiting room. The server keeps each place; the page asks no more often than that takes.
 import { call, pause, Refusal } from "../common/api.js";
-import { fill, make } from "./dom.js";
+import { fill, make } from "../common/dom.js";
 import { keepTicket, ticketOf, userID } from "./memory.js";
 import { alertBox, button } from "./trouble.js";
 import { number, words } from "./words.js";

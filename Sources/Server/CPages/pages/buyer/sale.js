@@ -4,7 +4,7 @@ import { call, NoAnswer } from "../common/api.js";
 import { Basket } from "./basket.js";
 import { Choice } from "./choice.js";
 import { everySecond, serverTime } from "./clock.js";
-import { announce, fill, make } from "./dom.js";
+import { announce, fill, make } from "../common/dom.js";
 import { Hall } from "./hall.js";
 import { isPaidHere, onOtherTab, purchases } from "./memory.js";
 import { picker } from "./picker.js";

@@ -1,6 +1,6 @@
 // When a call doesn't do what was asked for: what the buyer reads, and a button that tells it.
 import { NoAnswer } from "../common/api.js";
-import { make } from "./dom.js";
+import { make } from "../common/dom.js";
 import { words } from "./words.js";
 
 /** An error whose message is written for the buyer. */

@@ -1,6 +1,6 @@
 // The form in which buyers pay. `GET /payment-form` says whose it is, and each provider has a
 // module beside this one.
-import { fill, make } from "../buyer/dom.js";
+import { fill, make } from "../common/dom.js";
 import { button, Explained } from "../buyer/trouble.js";
 import { words } from "../buyer/words.js";
 import { call } from "../common/api.js";

@@ -1,7 +1,7 @@
 // Razorpay's window over the page (razorpay.com/docs/payments/payment-gateway/web-integration). The
 // buyer pays there first, and the next commit carries what the window has given.
 import { secondsUntil } from "../buyer/clock.js";
-import { fill, make } from "../buyer/dom.js";
+import { fill, make } from "../common/dom.js";
 import { alertBox, button } from "../buyer/trouble.js";
 import { clockTime, words } from "../buyer/words.js";
 import { loadScript } from "./script.js";

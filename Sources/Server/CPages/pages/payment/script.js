@@ -1,6 +1,6 @@
 // Scripts of payment providers. They have to come from the provider itself, and are loaded when
 // somebody is about to pay.
-import { make } from "../buyer/dom.js";
+import { make } from "../common/dom.js";
 
 /** @type {Map<string, Promise<void>>} */
 const scripts = new Map();

@@ -1,5 +1,5 @@
 // The provider that comes with Holdfast. No money moves: the buyer chooses how the payment ends.
-import { fill, make } from "../buyer/dom.js";
+import { fill, make } from "../common/dom.js";
 import { words } from "../buyer/words.js";
 
 /** @type {import("./form.js").Provider} */

@@ -1,6 +1,6 @@
 // Stripe's Payment Element (docs.stripe.com/payments/finalize-payments-on-the-server). The card's
 // number stays in Stripe's frame: the page gets a confirmation token, which pays once.
-import { make } from "../buyer/dom.js";
+import { make } from "../common/dom.js";
 import { Explained } from "../buyer/trouble.js";
 import { language, words } from "../buyer/words.js";
 import { loadScript } from "./script.js";
