@@ -233,22 +233,54 @@ static const unsigned char page_56[] = {
 };
 
 static const unsigned char page_57[] = {
-#embed "pages/payment/form.js"
+#embed "pages/organizer/app.js"
 };
 
 static const unsigned char page_58[] = {
-#embed "pages/payment/razorpay.js"
+#embed "pages/organizer/controls.js"
 };
 
 static const unsigned char page_59[] = {
-#embed "pages/payment/script.js"
+#embed "pages/organizer/halls.js"
 };
 
 static const unsigned char page_60[] = {
-#embed "pages/payment/simulated.js"
+#embed "pages/organizer/index.html"
 };
 
 static const unsigned char page_61[] = {
+#embed "pages/organizer/session.js"
+};
+
+static const unsigned char page_62[] = {
+#embed "pages/organizer/signin.js"
+};
+
+static const unsigned char page_63[] = {
+#embed "pages/organizer/style.css"
+};
+
+static const unsigned char page_64[] = {
+#embed "pages/organizer/types.js"
+};
+
+static const unsigned char page_65[] = {
+#embed "pages/payment/form.js"
+};
+
+static const unsigned char page_66[] = {
+#embed "pages/payment/razorpay.js"
+};
+
+static const unsigned char page_67[] = {
+#embed "pages/payment/script.js"
+};
+
+static const unsigned char page_68[] = {
+#embed "pages/payment/simulated.js"
+};
+
+static const unsigned char page_69[] = {
 #embed "pages/payment/stripe.js"
 };
 
@@ -310,11 +342,19 @@ static const struct holdfast_page pages[] = {
     {"operator/verdict.js", page_54, sizeof page_54},
     {"operator/watch.js", page_55, sizeof page_55},
     {"operator/words.js", page_56, sizeof page_56},
-    {"payment/form.js", page_57, sizeof page_57},
-    {"payment/razorpay.js", page_58, sizeof page_58},
-    {"payment/script.js", page_59, sizeof page_59},
-    {"payment/simulated.js", page_60, sizeof page_60},
-    {"payment/stripe.js", page_61, sizeof page_61},
+    {"organizer/app.js", page_57, sizeof page_57},
+    {"organizer/controls.js", page_58, sizeof page_58},
+    {"organizer/halls.js", page_59, sizeof page_59},
+    {"organizer/index.html", page_60, sizeof page_60},
+    {"organizer/session.js", page_61, sizeof page_61},
+    {"organizer/signin.js", page_62, sizeof page_62},
+    {"organizer/style.css", page_63, sizeof page_63},
+    {"organizer/types.js", page_64, sizeof page_64},
+    {"payment/form.js", page_65, sizeof page_65},
+    {"payment/razorpay.js", page_66, sizeof page_66},
+    {"payment/script.js", page_67, sizeof page_67},
+    {"payment/simulated.js", page_68, sizeof page_68},
+    {"payment/stripe.js", page_69, sizeof page_69},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -1,0 +1,212 @@
+// Fields, buttons, forms and questions, and what they say when something goes wrong.
+import { NoAnswer, Refusal } from "../common/api.js";
+import { make } from "../common/dom.js";
+
+const toastMs = 6_000;
+
+/** Something that the user can correct. */
+export class Mistake extends Error {
+  /**
+   * @param {string} message
+   * @param {HTMLElement} [input] where to correct it
+   */
+  constructor(message, input) {
+    super(message);
+    this.input = input;
+  }
+}
+
+/** @type {Record<string, string>} */
+const refusals = {
+  not_found: "This doesn’t exist, or your key can’t see it.",
+  forbidden: "Your key isn’t allowed to do this.",
+  event_archived: "This show is archived, so it can’t be changed any more.",
+  not_on_sale: "This show isn’t on sale, so nothing was changed.",
+  seats_unavailable: "Some of these seats were just taken. Please choose again.",
+  payment_pending: "A payment for these seats is under way. Try again when it has finished.",
+  hold_expired: "The seats were reserved for too long. Please choose them again.",
+  hold_released: "The order was changed in the meantime. Please start again.",
+  revision_mismatch: "A colleague has just changed this show, so nothing was saved. "
+    + "Reload the page to see their changes.",
+  rate_limited: "There are too many requests right now. Try again in a moment.",
+};
+
+/** @param {unknown} error */
+export function explain(error) {
+  if (error instanceof Mistake) return error.message;
+  if (error instanceof NoAnswer) return "Holdfast doesn’t answer. It’s safe to try again.";
+  if (error instanceof Refusal) return refusals[error.code] ?? error.message;
+  reportError(error);
+  return "Something went wrong on this page. Please reload it.";
+}
+
+let toastTimer = 0;
+
+/**
+ * Says briefly that something is done. The text outlasts a change of the view.
+ * @param {string} text
+ */
+export function toast(text) {
+  const element = /** @type {HTMLElement} */ (document.getElementById("toast"));
+  element.textContent = text;
+  clearTimeout(toastTimer);
+  toastTimer = setTimeout(() => element.replaceChildren(), toastMs);
+}
+
+let entryCount = 0;
+
+/**
+ * An input with its label.
+ * @param {string} label
+ * @param {HTMLElement} input
+ * @param {string | Node} [hint]
+ */
+export function entry(label, input, hint) {
+  entryCount += 1;
+  input.id ||= `entry-${entryCount}`;
+  if (hint) input.setAttribute("aria-describedby", `${input.id}-hint`);
+  return make("div.entry", {}, make("label", { htmlFor: input.id }, label), input,
+    hint && make("p.hint", { id: `${input.id}-hint` }, hint));
+}
+
+/**
+ * @param {object} [properties]
+ * @returns {HTMLInputElement}
+ */
+export const input = (properties) => make("input", { autocomplete: "off", ...properties });
+
+/**
+ * @param {string[][]} options each a value and its text
+ * @param {string | null} [value]
+ * @returns {HTMLSelectElement}
+ */
+export const select = (options, value) => make("select", {}, options.map(([one, text]) =>
+  make("option", { value: one, selected: one === value }, text)));
+
+/**
+ * A checkbox or radio button with its label.
+ * @param {string} label
+ * @param {HTMLInputElement} box
+ */
+export const choice = (label, box) => make("label.choice", {}, box, label);
+
+/** @param {string | Node} text */
+export const hint = (text) => make("p.hint", {}, text);
+
+/**
+ * @param {string} text
+ * @param {string} href
+ * @param {string} [kind] more classes, such as `.primary`
+ */
+export const link = (text, href, kind = "") =>
+  make(`a.act${kind}`, { href, target: href.startsWith("#") ? undefined : "_blank" }, text);
+
+/**
+ * Runs `work` unless it is running already, so a double click does nothing twice.
+ * @param {HTMLElement} element
+ * @param {() => unknown} work
+ * @param {(error: unknown) => void} fail
+ */
+async function runOnce(element, work, fail) {
+  if (element.ariaBusy) return;
+  element.ariaBusy = "true";
+  try {
+    await work();
+  } catch (error) {
+    if (!(error instanceof DOMException && error.name === "AbortError")) fail(error);
+  } finally {
+    element.removeAttribute("aria-busy");
+  }
+}
+
+/**
+ * @param {string} text
+ * @param {() => unknown} work
+ * @param {string} [kind] more classes, such as `.primary`
+ * @returns {HTMLButtonElement}
+ */
+export function button(text, work, kind = "") {
+  const element = make(`button.act${kind}`, {
+    type: "button", onclick: () => runOnce(element, work, (error) => toast(explain(error))),
+  }, text);
+  return element;
+}
+
+/**
+ * @typedef {object} Action
+ * @property {string} label of the form's main button
+ * @property {() => unknown} work may throw a `Mistake`
+ * @property {string} [kind] more classes for the button
+ * @property {unknown[]} [beside] other buttons
+ */
+
+/**
+ * A form that shows why its work failed, and leads to the field that is wrong.
+ * @param {unknown[]} inside
+ * @param {Action} action
+ * @returns {HTMLFormElement}
+ */
+export function form(inside, { label, work, kind = "", beside = [] }) {
+  const submit = make(`button.act.primary${kind}`, { type: "submit" }, label);
+  const problem = make("p.alert", { role: "alert", hidden: true });
+  const element = make("form.stack", {}, ...inside, problem,
+    make("div.actions", {}, submit, beside));
+  element.addEventListener("submit", (/** @type {Event} */ event) => {
+    event.preventDefault();
+    problem.hidden = true;
+    element.querySelector("[aria-invalid]")?.removeAttribute("aria-invalid");
+    runOnce(submit, work, (error) => {
+      Object.assign(problem, { textContent: explain(error), hidden: false });
+      problem.scrollIntoView({ block: "nearest" });
+      if (!(error instanceof Mistake && error.input)) return;
+      error.input.ariaInvalid = "true";
+      error.input.focus({ preventScroll: true });
+    });
+  });
+  return element;
+}
+
+/**
+ * A form in a dialog, which closes when the work is done.
+ * @param {string} title
+ * @param {unknown[]} inside
+ * @param {Action} action
+ */
+export function question(title, inside, action) {
+  const close = () => dialog.close();
+  /** @type {HTMLDialogElement} */
+  const dialog = make("dialog.question", { "aria-label": title, onclose: () => dialog.remove() },
+    form([make("h2", { tabIndex: -1, autofocus: true }, title), ...inside], {
+      ...action, beside: [button("Go back", close)],
+      work: async () => {
+        await action.work();
+        close();
+      },
+    }));
+  document.getElementById("main")?.append(dialog);
+  dialog.showModal();
+}
+
+/**
+ * A view's heading, which also names the tab, with its buttons.
+ * @param {string} text
+ * @param {unknown[]} actions
+ */
+export function title(text, ...actions) {
+  document.title = `${text} · Holdfast`;
+  return make("div.title", {}, make("h1", {}, text), make("div.actions", {}, actions));
+}
+
+/**
+ * @param {string} heading
+ * @param {unknown[]} inside
+ */
+export const card = (heading, ...inside) =>
+  make("section.card", {}, make("h2", {}, heading), ...inside);
+
+/**
+ * @param {number} count
+ * @param {string} noun whose plural ends in s
+ */
+export const counted = (count, noun) =>
+  `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;

@@ -1,0 +1,54 @@
+// The list of halls, their names and time zones, and the place of the editor.
+import { fill, make } from "../common/dom.js";
+import {
+  button, counted, entry, hint, input, link, question, select, title, toast,
+} from "./controls.js";
+import { ask, key, readAll, refresh } from "./session.js";
+
+/** @typedef {import("./types.js").Hall} Hall */
+
+/** @type {import("./app.js").View} */
+export async function showHalls(main, _, signal) {
+  /** @type {Hall[]} */
+  const halls = await readAll("/venues", signal);
+  fill(main, title("Halls", link("New hall", "#hall/new", ".primary")),
+    halls.length === 0 && hint("You have no halls yet. Draw one, and use it for all its shows."),
+    make("ul.lines", {}, halls.map((hall) => make("li", {}, make("div", {},
+      make("div.about", {}, make("strong", {}, hall.name),
+        hint(`${counted(hall.seat_count, "seat")} · ${hall.time_zone ?? "no time zone"}`)),
+      make("div.actions", {}, link("Edit drawing", `#hall/${hall.venue_id}`),
+        button("Name and time zone", () => rename(hall)),
+        link("New show", `#new/${hall.venue_id}`)))))));
+}
+
+/** @param {Hall} hall */
+function rename(hall) {
+  const name = input({ value: hall.name, required: true, maxLength: 256 });
+  const current = hall.time_zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const known = new Set([current, .../** @type {any} */ (Intl).supportedValuesOf("timeZone")]);
+  const zone = select([...known].sort().map((id) => [id, id.replaceAll("_", " ")]), current);
+  question("Name and time zone", [entry("Name", name), entry("Time zone", zone,
+    "If you change the zone, check the times of this hall’s shows afterwards.")], {
+    label: "Save",
+    async work() {
+      const body = { name: name.value.trim(), time_zone: zone.value };
+      await ask("PATCH", `/venues/${hall.venue_id}`, { body });
+      toast("Saved.");
+      refresh();
+    },
+  });
+}
+
+/** @type {import("./app.js").View} */
+export async function showEditor(main, [id], signal) {
+  const editor = await import("../editor/editor.js");
+  const venueId = id === "new" ? undefined : id;
+  document.title = `${venueId ? "Edit drawing" : "New hall"} · Holdfast`;
+  await editor.show(main, {
+    key: key() ?? "", venueId, signal,
+    onSaved(/** @type {Hall} */ hall) {
+      toast(`${hall.name} is saved.`);
+      location.hash = "#halls";
+    },
+  });
+}

@@ -1,0 +1,104 @@
+// The organizer's key, which stays in this tab, and the calls that are made with it.
+import { call, Refusal } from "../common/api.js";
+
+const keyPlace = "holdfast-organizer-key";
+
+export const key = () => sessionStorage.getItem(keyPlace) ?? undefined;
+
+/** Shows the view of the address again, with what the cluster has now. */
+export const refresh = () => dispatchEvent(new HashChangeEvent("hashchange"));
+
+/** @param {string} text */
+export function signIn(text) {
+  sessionStorage.setItem(keyPlace, text);
+  refresh();
+}
+
+/**
+ * Forgets the key and everything that was begun with it.
+ * @param {string} [reason] for the sign-in form to show
+ */
+export function signOut(reason) {
+  sessionStorage.clear();
+  keep("signed-out", reason);
+  refresh();
+}
+
+/**
+ * Remembers a value over a reload of this tab.
+ * @param {string} name
+ * @param {unknown} value undefined to forget it
+ */
+export function keep(name, value) {
+  if (value === undefined) sessionStorage.removeItem(`holdfast-${name}`);
+  else sessionStorage.setItem(`holdfast-${name}`, JSON.stringify(value));
+}
+
+/** @param {string} name */
+export const kept = (name) =>
+  JSON.parse(sessionStorage.getItem(`holdfast-${name}`) ?? "null") ?? undefined;
+
+/**
+ * @typedef {object} Options
+ * @property {unknown} [body]
+ * @property {string} [idempotencyKey]
+ * @property {Record<string, string>} [headers]
+ * @property {AbortSignal} [signal]
+ */
+
+/**
+ * @param {string} method
+ * @param {string} path
+ * @param {Options} [options]
+ * @returns {Promise<{status: number, body: any, headers: Headers}>}
+ */
+export async function ask(method, path, options) {
+  try {
+    return await call(method, path, /** @type {any} */ ({ ...options, key: key() }));
+  } catch (error) {
+    if (isRefusal(error, "unauthenticated") && key()) {
+      signOut("Your key has expired or was revoked. Ask your admin for a new one.");
+    }
+    throw error;
+  }
+}
+
+/**
+ * @param {unknown} error
+ * @param {string[]} codes
+ */
+export const isRefusal = (error, ...codes) =>
+  error instanceof Refusal && codes.includes(error.code);
+
+/**
+ * Adds a query to a path. Reads are linearizable, so a view shows what was saved just before it.
+ * @param {string} path
+ * @param {Record<string, string>} [query]
+ */
+export const newest = (path, query) =>
+  `${path}?${new URLSearchParams({ ...query, consistency: "linearizable" })}`;
+
+/**
+ * @param {string} path
+ * @param {AbortSignal} [signal]
+ * @param {Record<string, string>} [query]
+ */
+export const read = async (path, signal, query) =>
+  (await ask("GET", newest(path, query), { signal })).body;
+
+/**
+ * Reads a list page by page, until it ends or has at least `countMax` entries.
+ * @param {string} path
+ * @param {AbortSignal} [signal]
+ * @param {Record<string, string>} [query]
+ * @returns {Promise<any[]>}
+ */
+export async function readAll(path, signal, query, countMax = Infinity) {
+  let page = await read(path, signal, query);
+  const all = page.data;
+  while (page.has_more && all.length < countMax) {
+    page = await read(path, signal, { ...query, cursor: page.next_cursor });
+    all.push(...page.data);
+  }
+  return all;
+}

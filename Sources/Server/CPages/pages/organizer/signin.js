@@ -1,0 +1,34 @@
+// The form that asks for the key.
+import { call } from "../common/api.js";
+import { fill, make } from "../common/dom.js";
+import { entry, form, input, Mistake, title } from "./controls.js";
+import { isRefusal, keep, kept, signIn } from "./session.js";
+
+const unknown = "This key is wrong, has expired or was revoked. Check that you copied all of it.";
+const tooWeak = "This key isn’t allowed to manage shows. You need an organizer’s or admin’s key.";
+
+/** @param {HTMLElement} main */
+export function showSignIn(main) {
+  const key = input({ type: "password", required: true, autocomplete: "current-password" });
+  async function work() {
+    const text = key.value.trim();
+    // Browsers refuse to send other characters in a header.
+    if (!/^[ -~]+$/.test(text)) throw new Mistake(unknown, key);
+    try {
+      // Only organizers and admins may list venues.
+      await call("GET", "/venues?limit=1", /** @type {any} */ ({ key: text }));
+    } catch (error) {
+      if (isRefusal(error, "unauthenticated")) throw new Mistake(unknown, key);
+      throw isRefusal(error, "forbidden") ? new Mistake(tooWeak, key) : error;
+    }
+    keep("signed-out", undefined);
+    signIn(text);
+  }
+  const reason = kept("signed-out");
+  fill(main, make("div.card.narrow", {}, title("Sign in"),
+    reason && make("p.note", { role: "alert" }, reason),
+    form([entry("Your key", key,
+      "You get it from the person who runs Holdfast. It’s forgotten when you close this tab.")],
+    { label: "Sign in", work })));
+  key.focus();
+}

@@ -1,0 +1,64 @@
+// What the API answers, as far as this page reads it. Sources/Core/API/README.md explains it.
+
+/**
+ * @typedef {Record<string, number>} Prices by section or row, in the currency's minor unit
+ * @typedef {{id: string, name: string, prices?: Prices}} TicketType
+ *
+ * @typedef {object} Show an event of the API
+ * @property {string} event_id
+ * @property {string} name
+ * @property {string} venue_id
+ * @property {string | null} time_zone
+ * @property {string} starts_at
+ * @property {string | null} ends_at
+ * @property {string | null} on_sale_at
+ * @property {string | null} off_sale_at
+ * @property {string} currency
+ * @property {Prices} prices
+ * @property {TicketType[]} ticket_types
+ * @property {{min: number, default: number, max: number}} hold_ttl_seconds
+ * @property {number | null} max_seats_per_user
+ * @property {"on_sale" | "paused" | "ended" | "cancelled"} status
+ * @property {boolean} listed
+ * @property {{due: number, done: number}} [refunds]
+ *
+ * @typedef {object} Hall a venue of the API
+ * @property {string} venue_id
+ * @property {string} name
+ * @property {string | null} time_zone
+ * @property {number} seat_count only in lists
+ * @property {{id: string, name: string, rows?: {id: string}[]}[]} sections not in lists
+ *
+ * @typedef {{seat_id: string, amount: number, ticket_type: string | null}} PricedSeat
+ *
+ * @typedef {object} Order
+ * @property {string} order_id
+ * @property {string} event_id
+ * @property {string} user_id
+ * @property {"pending" | "confirmed" | "failed" | "cancelled"} status
+ * @property {string[]} seat_ids
+ * @property {PricedSeat[]} seats
+ * @property {{seat_id: string, code: string}[]} [tickets]
+ * @property {number} amount
+ * @property {number} refunded
+ * @property {string} currency
+ * @property {string | null} confirmed_at
+ * @property {{provider: string, method?: string} | null} payment
+ * @property {{name?: string, email?: string}} [holder]
+ * @property {string} [reference]
+ * @property {string} [reason]
+ * @property {string} [moved_to]
+ * @property {{order_id: string, seat_ids: string[]}} [exchange]
+ * @property {boolean} [disputed]
+ *
+ * @typedef {object} Transfer a payment or a refund
+ * @property {"payment" | "refund"} type
+ * @property {string} order_id
+ * @property {string} [refund_id]
+ * @property {string} provider
+ * @property {string} [method]
+ * @property {string} status
+ * @property {number} amount
+ */
+
+export {};
