@@ -10,7 +10,9 @@ export class Seats {
   /** What the stream calls the state of these seats. */
   #place = "";
 
-  constructor(event, venue) {
+  /** @param {string} [key] for staff, whose pages also work where sales aren't open */
+  constructor(event, venue, key) {
+    this.authorization = key ? { Authorization: `Bearer ${key}` } : {};
     this.event = event;
     this.venue = venue;
   }
@@ -22,7 +24,8 @@ export class Seats {
     let response;
     while (!response?.ok) {
       response = await fetchAnywhere(path, {
-        headers: { Accept: "application/octet-stream" }, cache: "no-cache", signal,
+        headers: { ...this.authorization, Accept: "application/octet-stream" },
+        cache: "no-cache", signal,
       }).catch(() => signal.throwIfAborted());
       if (response?.status < 500 && !response.ok) {
         throw new Refusal(response.status, await response.json());
@@ -51,7 +54,8 @@ export class Seats {
       const visit = await whileVisible(signal);
       try {
         const response = await fetchAnywhere(`/events/${this.event}/stream`, {
-          headers: { "Last-Event-ID": this.#place }, signal: visit, cache: "no-store",
+          headers: { ...this.authorization, "Last-Event-ID": this.#place },
+          signal: visit, cache: "no-store",
         });
         if (response.ok) await this.#read(response.body, tell);
         // As many follow events as may at this node: look now and then, and try again.

@@ -9,12 +9,14 @@ const languages = {
   it: () => import("./strings.it.js"),
 };
 
-const wanted = navigator.languages.map((tag) => tag.slice(0, 2)).find((tag) => tag in languages);
+// Staff pages that borrow the seat map are in one language, and name it in `data-language`.
+const wanted = document.documentElement.dataset.language
+  ?? navigator.languages.map((tag) => tag.slice(0, 2)).find((tag) => tag in languages);
 export const language = wanted ?? "en";
 export const words = (await languages[language]()).default;
 
 // British dates and German numbers: as the browser is set, if that is the page's language.
-const locale = navigator.languages.find((tag) => tag.startsWith(language)) ?? language;
+export const locale = navigator.languages.find((tag) => tag.startsWith(language)) ?? language;
 
 // Formats are slow to make, and the map writes hundreds of prices in a frame.
 const formats = new Map();
@@ -33,9 +35,11 @@ const decimalsByCurrency = {
   CLF: 4, UYW: 4,
 };
 
+export const decimalsOf = (currency) => decimalsByCurrency[currency] ?? 2;
+
 /** Prices are whole numbers in the currency's minor unit: 4500 is €45, in yen ¥4,500. */
 export function money(amount, currency) {
-  const decimals = decimalsByCurrency[currency] ?? 2;
+  const decimals = decimalsOf(currency);
   const value = amount / 10 ** decimals;
   const shown = Number.isInteger(value) ? 0 : decimals;
   return format({
