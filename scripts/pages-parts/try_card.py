@@ -119,7 +119,7 @@ def pay_by_ideal(browser, shop):
             see_ticket(other, 1)
             route.continue_()
 
-        page.route("**/pages/buyer/event.js", wait_for_other)
+        page.route(f"**/events/{event}", wait_for_other)
         page.get_by_role("link", name="Authorize test payment").click()
         see_ticket(page, 1)
         see_ticket(other, 1)

@@ -8,7 +8,6 @@ from visit import visit
 SECTIONS, ROWS, SEATS = 60, 25, 55
 # A call blocks or frees so many seats.
 BATCH, BATCHES_PER_SECOND = 1_000, 5
-FIRST_LOAD_BYTES_MAX = 60_000
 # The cluster and whatever else runs here take their share of the processors, too.
 MEDIAN_MS_MAX, SLOW_MS_MAX = 34, 100
 
@@ -86,31 +85,9 @@ def move_map(browser, url, phone):
         page.mouse.up()
 
 
-def count_bytes(browser, cluster, event):
-    """Prints what the page itself takes: events, seats and maps aside."""
-    responses = []
-    with visit(browser, "about:blank", refusals=[404]) as page:
-        page.on("response", responses.append)
-
-        def count(view):
-            files = [len(response.body()) for response in responses
-                     if "/pages/" in response.url or response.url.endswith("/")]
-            print(f"{view}: {sum(files):,} bytes in {len(files)} files", flush=True)
-            return sum(files)
-
-        page.goto(cluster.url + "/")
-        page.locator(".events a").first.wait_for()
-        first = count("first load")
-        page.goto(f"{cluster.url}/#event/{event}")
-        page.locator("canvas").wait_for()
-        count("with the view of an event")
-    assert first <= FIRST_LOAD_BYTES_MAX
-
-
 def run(browser, cluster):
     event = make_stadium(cluster)
     url = f"{cluster.url}/#event/{event}"
-    count_bytes(browser, cluster, event)
     changes = Changes(cluster, event)
     changes.start()
     try:

@@ -1,8 +1,11 @@
 // Which view is shown: the address has it, so that a reload and the back button find it again.
 import { fill, make } from "../common/dom.js";
+import { show as showEvent } from "./event.js";
+import { show as showHome } from "./home.js";
 import { lastPaid } from "./memory.js";
+import { show as showOrder } from "./order.js";
 import { explain } from "./trouble.js";
-import { language, words } from "./words.js";
+import { words } from "./words.js";
 
 /**
  * Banks send the buyer back with the payment's secret in the address. It stays neither there nor in
@@ -16,14 +19,8 @@ function comeBack() {
   history.replaceState(null, "", `${location.pathname}#${view}`);
 }
 
-// Each is loaded when it is first needed.
-const views = {
-  "": () => import("./home.js"),
-  event: () => import("./event.js"),
-  order: () => import("./order.js"),
-  // From a bank, to a browser that knows of no payment.
-  back: () => import("./home.js"),
-};
+// `back` is for a buyer who returns from a bank to a browser that knows of no payment.
+const views = new Map([["event", showEvent], ["order", showOrder], ["back", showHome]]);
 
 let leave = new AbortController();
 
@@ -33,22 +30,22 @@ async function show() {
   const { signal } = leave;
   const [name, id] = location.hash.slice(1).split("/");
   const main = document.getElementById("main");
-  fill(main);
   document.title = words.title;
-  document.getElementById("home").textContent = name in views && name ? words.back : words.title;
+  document.getElementById("home").textContent = views.has(name) ? words.back : words.title;
   try {
-    const view = await (views[name] ?? views[""])();
-    if (!signal.aborted) await view.show(main, id, signal);
+    await (views.get(name) ?? showHome)(main, id, signal);
   } catch (error) {
     if (signal.aborted) return;
-    fill(main, make("p.note", { role: "alert" }, explain(error)),
-      error.code !== "not_found" && make("button.quiet", { onclick: show }, words.again));
+    const isFinal = error.status === 404 || error.status === 410;
+    fill(main, main.querySelector("h1") ?? undefined,
+      make("p.note", { role: "alert" }, explain(error)),
+      !isFinal && make("button.quiet", { onclick: show }, words.again));
   }
 }
 
-document.documentElement.lang = language;
 addEventListener("hashchange", async () => {
   scrollTo(0, 0);
+  fill(document.getElementById("main"));
   await show();
   document.getElementById("main").focus({ preventScroll: true });
 });

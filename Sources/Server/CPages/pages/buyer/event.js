@@ -4,19 +4,9 @@ import { countdown, everySecond, learnTime, secondsUntil, serverTime } from "./c
 import { fill, make } from "../common/dom.js";
 import { Sale } from "./sale.js";
 import { showTime, whyNotOnSale, words } from "./words.js";
-// What the sale is made of, by name: on a phone it takes long to learn of one module from another.
-// And the other views, which this page's node may be unable to give later.
-import "../payment/form.js"; import "../payment/razorpay.js"; import "../payment/script.js";
-import "../payment/simulated.js"; import "../payment/stripe.js";
-import "./basket.js"; import "./choice.js"; import "./gestures.js";
-import "./hall.js"; import "./holder.js"; import "./home.js"; import "./list.js"; import "./map.js";
-import "./memory.js"; import "./order.js"; import "./paint.js"; import "./picker.js";
-import "./plan.js"; import "./purchase.js"; import "./queue.js"; import "./seats.js";
-import "./venue.js";
 
 export async function show(main, id, signal) {
-  const sentAt = performance.now();
-  const { body: event, headers } = await call("GET", `/events/${id}`, { signal });
+  const { body: event, headers, sentAt } = await call("GET", `/events/${id}`, { signal });
   learnTime(headers, sentAt);
   document.title = event.name;
   const reason = make("span", { role: "status" }), time = make("strong", { role: "timer" });

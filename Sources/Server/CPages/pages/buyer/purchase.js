@@ -7,9 +7,8 @@ import {
 } from "./memory.js";
 
 async function ask(method, path, options) {
-  const sentAt = performance.now();
   const answer = await call(method, path, options);
-  learnTime(answer.headers, sentAt);
+  learnTime(answer.headers, answer.sentAt);
   return answer;
 }
 

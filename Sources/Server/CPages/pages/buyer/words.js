@@ -1,19 +1,9 @@
 // The reader's language: what is written, and how numbers, money and times look in it.
 import { localTime } from "../common/times.js";
 
-const languages = {
-  en: () => import("./strings.en.js"),
-  de: () => import("./strings.de.js"),
-  fr: () => import("./strings.fr.js"),
-  es: () => import("./strings.es.js"),
-  it: () => import("./strings.it.js"),
-};
-
-// Staff pages that borrow the seat map are in one language, and name it in `data-language`.
-const wanted = document.documentElement.dataset.language
-  ?? navigator.languages.map((tag) => tag.slice(0, 2)).find((tag) => tag in languages);
-export const language = wanted ?? "en";
-export const words = (await languages[language]()).default;
+// first.js has chosen the buyer's language, and is loading its strings. Staff pages are in English.
+export const language = document.documentElement.lang;
+export const words = (await import(`./strings.${language}.js`)).default;
 
 // British dates and German numbers: as the browser is set, if that is the page's language.
 export const locale = navigator.languages.find((tag) => tag.startsWith(language)) ?? language;

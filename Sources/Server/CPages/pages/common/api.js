@@ -31,38 +31,50 @@ export async function fetchAnywhere(path, options) {
   }
 }
 
-const patienceMs = 20_000;
 const pausesMs = [100, 200, 500, 1_000, 2_000];
 
 /**
- * Makes a call, and makes it again as long as nobody can say what became of it. So give every write
- * its key before the first try, as the API asks for: in the body, or as `idempotencyKey`.
- * Returns `{status, body, headers}`; throws a `Refusal`, or `NoAnswer`.
+ * Makes a call, and makes it again as long as nobody can say what became of it, for `patienceMs` at
+ * most. So give every write its key before the first try, as the API asks for: in the body, or as
+ * `idempotencyKey`. Returns `{status, body, headers, sentAt}`; throws a `Refusal`, or `NoAnswer`.
  */
-export async function call(method, path, { body, key, idempotencyKey, headers, signal } = {}) {
+export async function call(method, path, {
+  body, key, idempotencyKey, headers, signal, patienceMs = 20_000,
+} = {}) {
   const sent = { ...headers };
   if (body !== undefined) sent["Content-Type"] = "application/json";
   if (key) sent["Authorization"] = `Bearer ${key}`;
   if (idempotencyKey) sent["Idempotency-Key"] = idempotencyKey;
   const until = performance.now() + patienceMs;
   for (let round = 0; ; round += 1) {
-    let response;
-    try {
-      response = await fetchAnywhere(path, {
+    const { response, sentAt } = takeFirstCall(path) ?? {
+      sentAt: performance.now(),
+      response: fetchAnywhere(path, {
         method, headers: sent, body: body === undefined ? undefined : JSON.stringify(body), signal,
         cache: "no-cache",
-      });
+      }),
+    };
+    let failure = new NoAnswer(path);
+    try {
+      const answer = await read(await response);
+      signal?.throwIfAborted();
+      return { ...answer, sentAt };
     } catch (error) {
       if (signal?.aborted) throw error;
+      if (error.status === 503) failure = error;
+      // 502 is from a proxy that has lost its node.
+      else if (error instanceof Refusal && ![502, 504].includes(error.status)) throw error;
     }
-    const mayBeAskedAgain = !response || response.status === 503 || response.status === 504;
-    if (!mayBeAskedAgain) return await read(response);
-    if (performance.now() > until) {
-      if (response?.status === 503) return await read(response);
-      throw new NoAnswer(path);
-    }
+    if (performance.now() > until) throw failure;
     await pause(pausesMs[Math.min(round, pausesMs.length - 1)]);
   }
+}
+
+/** The read that buyer/first.js began before this module had arrived, if it is for this path. */
+function takeFirstCall(path) {
+  const first = globalThis.firstCall;
+  delete globalThis.firstCall;
+  return first?.path === path ? first : undefined;
 }
 
 async function read(response) {

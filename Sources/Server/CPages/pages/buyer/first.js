@@ -1,0 +1,52 @@
+// The first words. This small script arrives first and imports nothing, so it can ask for the
+// buyer's language and the address's events while the rest of the page is still loading. It shows
+// their names, and the views in app.js then take over.
+"use strict";
+{
+  const languages = ["en", "de", "fr", "es", "it"];
+  const language = navigator.languages.map((tag) => tag.slice(0, 2))
+    .find((tag) => languages.includes(tag)) ?? "en";
+  document.documentElement.lang = language;
+  import(`/pages/buyer/strings.${language}.js`);
+
+  /**
+   * Makes the call that a view begins with. If the view asks for the same path, `call` in
+   * common/api.js takes this answer.
+   * @param {string} path
+   * @param {(body: any) => HTMLElement} draw
+   */
+  const begin = async (path, draw) => {
+    const shared = /** @type {any} */ (window);
+    const response = fetch(path, { cache: "no-cache" });
+    shared.firstCall = { path, response, sentAt: performance.now() };
+    try {
+      const answer = (await response).clone();
+      const body = await answer.json();
+      const main = document.getElementById("main");
+      if (answer.ok && shared.firstCall && !main?.firstChild) main?.append(draw(body));
+    } catch {
+      // The view asks again, and explains what is wrong.
+    }
+  };
+
+  /** @type {(tag: string, properties: object, ...inside: (Node | string)[]) => HTMLElement} */
+  const make = (tag, properties, ...inside) => {
+    const element = Object.assign(document.createElement(tag), properties);
+    element.append(...inside);
+    return element;
+  };
+
+  /** @param {{data: {event_id: string, name: string, ends_at?: string}[]}} page */
+  const list = ({ data }) => make("ul", { className: "events first" }, ...data
+    .filter(({ ends_at: end }) => !end || Date.parse(end) >= Date.now())
+    .map(({ event_id: id, name }) => make("li", {},
+      make("a", { className: "card", href: `#event/${id}` }, make("h2", {}, name)))));
+
+  const [view, id] = location.hash.slice(1).split("/");
+  if (view === "event") {
+    begin(`/events/${id}`, ({ name }) => make("h1", {}, name));
+  } else if (!view && !location.search.includes("payment_intent")) {
+    const hour = 3_600_000, from = new Date((Math.floor(Date.now() / hour) - 6) * hour);
+    begin(`/events?limit=20&from=${encodeURIComponent(from.toISOString())}`, list);
+  }
+}
