@@ -29,262 +29,270 @@ static const unsigned char page_5[] = {
 };
 
 static const unsigned char page_6[] = {
-#embed "pages/buyer/gestures.js"
+#embed "pages/buyer/geometry.js"
 };
 
 static const unsigned char page_7[] = {
-#embed "pages/buyer/hall.js"
+#embed "pages/buyer/gestures.js"
 };
 
 static const unsigned char page_8[] = {
-#embed "pages/buyer/holder.js"
+#embed "pages/buyer/hall.js"
 };
 
 static const unsigned char page_9[] = {
-#embed "pages/buyer/home.js"
+#embed "pages/buyer/holder.js"
 };
 
 static const unsigned char page_10[] = {
-#embed "pages/buyer/index.html"
+#embed "pages/buyer/home.js"
 };
 
 static const unsigned char page_11[] = {
-#embed "pages/buyer/list.js"
+#embed "pages/buyer/index.html"
 };
 
 static const unsigned char page_12[] = {
-#embed "pages/buyer/map.js"
+#embed "pages/buyer/lettering.js"
 };
 
 static const unsigned char page_13[] = {
-#embed "pages/buyer/memory.js"
+#embed "pages/buyer/list.js"
 };
 
 static const unsigned char page_14[] = {
-#embed "pages/buyer/order.js"
+#embed "pages/buyer/map.js"
 };
 
 static const unsigned char page_15[] = {
-#embed "pages/buyer/paint.js"
+#embed "pages/buyer/memory.js"
 };
 
 static const unsigned char page_16[] = {
-#embed "pages/buyer/picker.js"
+#embed "pages/buyer/order.js"
 };
 
 static const unsigned char page_17[] = {
-#embed "pages/buyer/plan.js"
+#embed "pages/buyer/paint.js"
 };
 
 static const unsigned char page_18[] = {
-#embed "pages/buyer/purchase.js"
+#embed "pages/buyer/picker.js"
 };
 
 static const unsigned char page_19[] = {
-#embed "pages/buyer/queue.js"
+#embed "pages/buyer/plan.js"
 };
 
 static const unsigned char page_20[] = {
-#embed "pages/buyer/sale.js"
+#embed "pages/buyer/purchase.js"
 };
 
 static const unsigned char page_21[] = {
-#embed "pages/buyer/seats.js"
+#embed "pages/buyer/queue.js"
 };
 
 static const unsigned char page_22[] = {
-#embed "pages/buyer/strings.de.js"
+#embed "pages/buyer/sale.js"
 };
 
 static const unsigned char page_23[] = {
-#embed "pages/buyer/strings.en.js"
+#embed "pages/buyer/seats.js"
 };
 
 static const unsigned char page_24[] = {
-#embed "pages/buyer/strings.es.js"
+#embed "pages/buyer/strings.de.js"
 };
 
 static const unsigned char page_25[] = {
-#embed "pages/buyer/strings.fr.js"
+#embed "pages/buyer/strings.en.js"
 };
 
 static const unsigned char page_26[] = {
-#embed "pages/buyer/strings.it.js"
+#embed "pages/buyer/strings.es.js"
 };
 
 static const unsigned char page_27[] = {
-#embed "pages/buyer/style.css"
+#embed "pages/buyer/strings.fr.js"
 };
 
 static const unsigned char page_28[] = {
-#embed "pages/buyer/trouble.js"
+#embed "pages/buyer/strings.it.js"
 };
 
 static const unsigned char page_29[] = {
-#embed "pages/buyer/venue.js"
+#embed "pages/buyer/style.css"
 };
 
 static const unsigned char page_30[] = {
-#embed "pages/buyer/words.js"
+#embed "pages/buyer/trouble.js"
 };
 
 static const unsigned char page_31[] = {
-#embed "pages/common/api.js"
+#embed "pages/buyer/venue.js"
 };
 
 static const unsigned char page_32[] = {
-#embed "pages/common/dom.js"
+#embed "pages/buyer/words.js"
 };
 
 static const unsigned char page_33[] = {
-#embed "pages/common/times.js"
+#embed "pages/common/api.js"
 };
 
 static const unsigned char page_34[] = {
-#embed "pages/operator/app.js"
+#embed "pages/common/dom.js"
 };
 
 static const unsigned char page_35[] = {
-#embed "pages/operator/ask.js"
+#embed "pages/common/times.js"
 };
 
 static const unsigned char page_36[] = {
-#embed "pages/operator/audit.js"
+#embed "pages/operator/app.js"
 };
 
 static const unsigned char page_37[] = {
-#embed "pages/operator/charts.js"
+#embed "pages/operator/ask.js"
 };
 
 static const unsigned char page_38[] = {
-#embed "pages/operator/dom.js"
+#embed "pages/operator/audit.js"
 };
 
 static const unsigned char page_39[] = {
-#embed "pages/operator/event.js"
+#embed "pages/operator/charts.js"
 };
 
 static const unsigned char page_40[] = {
-#embed "pages/operator/history.js"
+#embed "pages/operator/dom.js"
 };
 
 static const unsigned char page_41[] = {
-#embed "pages/operator/index.html"
+#embed "pages/operator/event.js"
 };
 
 static const unsigned char page_42[] = {
-#embed "pages/operator/live.js"
+#embed "pages/operator/history.js"
 };
 
 static const unsigned char page_43[] = {
-#embed "pages/operator/members.js"
+#embed "pages/operator/index.html"
 };
 
 static const unsigned char page_44[] = {
-#embed "pages/operator/metrics.js"
+#embed "pages/operator/live.js"
 };
 
 static const unsigned char page_45[] = {
-#embed "pages/operator/nodes.js"
+#embed "pages/operator/members.js"
 };
 
 static const unsigned char page_46[] = {
-#embed "pages/operator/overview.js"
+#embed "pages/operator/metrics.js"
 };
 
 static const unsigned char page_47[] = {
-#embed "pages/operator/queue.js"
+#embed "pages/operator/nodes.js"
 };
 
 static const unsigned char page_48[] = {
-#embed "pages/operator/rates.js"
+#embed "pages/operator/overview.js"
 };
 
 static const unsigned char page_49[] = {
-#embed "pages/operator/runbook.js"
+#embed "pages/operator/queue.js"
 };
 
 static const unsigned char page_50[] = {
-#embed "pages/operator/runbook.txt"
+#embed "pages/operator/rates.js"
 };
 
 static const unsigned char page_51[] = {
-#embed "pages/operator/session.js"
+#embed "pages/operator/runbook.js"
 };
 
 static const unsigned char page_52[] = {
-#embed "pages/operator/strings.de.js"
+#embed "pages/operator/runbook.txt"
 };
 
 static const unsigned char page_53[] = {
-#embed "pages/operator/strings.en.js"
+#embed "pages/operator/session.js"
 };
 
 static const unsigned char page_54[] = {
-#embed "pages/operator/style.css"
+#embed "pages/operator/strings.de.js"
 };
 
 static const unsigned char page_55[] = {
-#embed "pages/operator/verdict.js"
+#embed "pages/operator/strings.en.js"
 };
 
 static const unsigned char page_56[] = {
-#embed "pages/operator/watch.js"
+#embed "pages/operator/style.css"
 };
 
 static const unsigned char page_57[] = {
-#embed "pages/operator/words.js"
+#embed "pages/operator/verdict.js"
 };
 
 static const unsigned char page_58[] = {
-#embed "pages/organizer/app.js"
+#embed "pages/operator/watch.js"
 };
 
 static const unsigned char page_59[] = {
-#embed "pages/organizer/controls.js"
+#embed "pages/operator/words.js"
 };
 
 static const unsigned char page_60[] = {
-#embed "pages/organizer/halls.js"
+#embed "pages/organizer/app.js"
 };
 
 static const unsigned char page_61[] = {
-#embed "pages/organizer/index.html"
+#embed "pages/organizer/controls.js"
 };
 
 static const unsigned char page_62[] = {
-#embed "pages/organizer/session.js"
+#embed "pages/organizer/halls.js"
 };
 
 static const unsigned char page_63[] = {
-#embed "pages/organizer/signin.js"
+#embed "pages/organizer/index.html"
 };
 
 static const unsigned char page_64[] = {
-#embed "pages/organizer/style.css"
+#embed "pages/organizer/session.js"
 };
 
 static const unsigned char page_65[] = {
-#embed "pages/organizer/types.js"
+#embed "pages/organizer/signin.js"
 };
 
 static const unsigned char page_66[] = {
-#embed "pages/payment/form.js"
+#embed "pages/organizer/style.css"
 };
 
 static const unsigned char page_67[] = {
-#embed "pages/payment/razorpay.js"
+#embed "pages/organizer/types.js"
 };
 
 static const unsigned char page_68[] = {
-#embed "pages/payment/script.js"
+#embed "pages/payment/form.js"
 };
 
 static const unsigned char page_69[] = {
-#embed "pages/payment/simulated.js"
+#embed "pages/payment/razorpay.js"
 };
 
 static const unsigned char page_70[] = {
+#embed "pages/payment/script.js"
+};
+
+static const unsigned char page_71[] = {
+#embed "pages/payment/simulated.js"
+};
+
+static const unsigned char page_72[] = {
 #embed "pages/payment/stripe.js"
 };
 
@@ -295,71 +303,73 @@ static const struct holdfast_page pages[] = {
     {"buyer/clock.js", page_3, sizeof page_3},
     {"buyer/event.js", page_4, sizeof page_4},
     {"buyer/first.js", page_5, sizeof page_5},
-    {"buyer/gestures.js", page_6, sizeof page_6},
-    {"buyer/hall.js", page_7, sizeof page_7},
-    {"buyer/holder.js", page_8, sizeof page_8},
-    {"buyer/home.js", page_9, sizeof page_9},
-    {"buyer/index.html", page_10, sizeof page_10},
-    {"buyer/list.js", page_11, sizeof page_11},
-    {"buyer/map.js", page_12, sizeof page_12},
-    {"buyer/memory.js", page_13, sizeof page_13},
-    {"buyer/order.js", page_14, sizeof page_14},
-    {"buyer/paint.js", page_15, sizeof page_15},
-    {"buyer/picker.js", page_16, sizeof page_16},
-    {"buyer/plan.js", page_17, sizeof page_17},
-    {"buyer/purchase.js", page_18, sizeof page_18},
-    {"buyer/queue.js", page_19, sizeof page_19},
-    {"buyer/sale.js", page_20, sizeof page_20},
-    {"buyer/seats.js", page_21, sizeof page_21},
-    {"buyer/strings.de.js", page_22, sizeof page_22},
-    {"buyer/strings.en.js", page_23, sizeof page_23},
-    {"buyer/strings.es.js", page_24, sizeof page_24},
-    {"buyer/strings.fr.js", page_25, sizeof page_25},
-    {"buyer/strings.it.js", page_26, sizeof page_26},
-    {"buyer/style.css", page_27, sizeof page_27},
-    {"buyer/trouble.js", page_28, sizeof page_28},
-    {"buyer/venue.js", page_29, sizeof page_29},
-    {"buyer/words.js", page_30, sizeof page_30},
-    {"common/api.js", page_31, sizeof page_31},
-    {"common/dom.js", page_32, sizeof page_32},
-    {"common/times.js", page_33, sizeof page_33},
-    {"operator/app.js", page_34, sizeof page_34},
-    {"operator/ask.js", page_35, sizeof page_35},
-    {"operator/audit.js", page_36, sizeof page_36},
-    {"operator/charts.js", page_37, sizeof page_37},
-    {"operator/dom.js", page_38, sizeof page_38},
-    {"operator/event.js", page_39, sizeof page_39},
-    {"operator/history.js", page_40, sizeof page_40},
-    {"operator/index.html", page_41, sizeof page_41},
-    {"operator/live.js", page_42, sizeof page_42},
-    {"operator/members.js", page_43, sizeof page_43},
-    {"operator/metrics.js", page_44, sizeof page_44},
-    {"operator/nodes.js", page_45, sizeof page_45},
-    {"operator/overview.js", page_46, sizeof page_46},
-    {"operator/queue.js", page_47, sizeof page_47},
-    {"operator/rates.js", page_48, sizeof page_48},
-    {"operator/runbook.js", page_49, sizeof page_49},
-    {"operator/runbook.txt", page_50, sizeof page_50},
-    {"operator/session.js", page_51, sizeof page_51},
-    {"operator/strings.de.js", page_52, sizeof page_52},
-    {"operator/strings.en.js", page_53, sizeof page_53},
-    {"operator/style.css", page_54, sizeof page_54},
-    {"operator/verdict.js", page_55, sizeof page_55},
-    {"operator/watch.js", page_56, sizeof page_56},
-    {"operator/words.js", page_57, sizeof page_57},
-    {"organizer/app.js", page_58, sizeof page_58},
-    {"organizer/controls.js", page_59, sizeof page_59},
-    {"organizer/halls.js", page_60, sizeof page_60},
-    {"organizer/index.html", page_61, sizeof page_61},
-    {"organizer/session.js", page_62, sizeof page_62},
-    {"organizer/signin.js", page_63, sizeof page_63},
-    {"organizer/style.css", page_64, sizeof page_64},
-    {"organizer/types.js", page_65, sizeof page_65},
-    {"payment/form.js", page_66, sizeof page_66},
-    {"payment/razorpay.js", page_67, sizeof page_67},
-    {"payment/script.js", page_68, sizeof page_68},
-    {"payment/simulated.js", page_69, sizeof page_69},
-    {"payment/stripe.js", page_70, sizeof page_70},
+    {"buyer/geometry.js", page_6, sizeof page_6},
+    {"buyer/gestures.js", page_7, sizeof page_7},
+    {"buyer/hall.js", page_8, sizeof page_8},
+    {"buyer/holder.js", page_9, sizeof page_9},
+    {"buyer/home.js", page_10, sizeof page_10},
+    {"buyer/index.html", page_11, sizeof page_11},
+    {"buyer/lettering.js", page_12, sizeof page_12},
+    {"buyer/list.js", page_13, sizeof page_13},
+    {"buyer/map.js", page_14, sizeof page_14},
+    {"buyer/memory.js", page_15, sizeof page_15},
+    {"buyer/order.js", page_16, sizeof page_16},
+    {"buyer/paint.js", page_17, sizeof page_17},
+    {"buyer/picker.js", page_18, sizeof page_18},
+    {"buyer/plan.js", page_19, sizeof page_19},
+    {"buyer/purchase.js", page_20, sizeof page_20},
+    {"buyer/queue.js", page_21, sizeof page_21},
+    {"buyer/sale.js", page_22, sizeof page_22},
+    {"buyer/seats.js", page_23, sizeof page_23},
+    {"buyer/strings.de.js", page_24, sizeof page_24},
+    {"buyer/strings.en.js", page_25, sizeof page_25},
+    {"buyer/strings.es.js", page_26, sizeof page_26},
+    {"buyer/strings.fr.js", page_27, sizeof page_27},
+    {"buyer/strings.it.js", page_28, sizeof page_28},
+    {"buyer/style.css", page_29, sizeof page_29},
+    {"buyer/trouble.js", page_30, sizeof page_30},
+    {"buyer/venue.js", page_31, sizeof page_31},
+    {"buyer/words.js", page_32, sizeof page_32},
+    {"common/api.js", page_33, sizeof page_33},
+    {"common/dom.js", page_34, sizeof page_34},
+    {"common/times.js", page_35, sizeof page_35},
+    {"operator/app.js", page_36, sizeof page_36},
+    {"operator/ask.js", page_37, sizeof page_37},
+    {"operator/audit.js", page_38, sizeof page_38},
+    {"operator/charts.js", page_39, sizeof page_39},
+    {"operator/dom.js", page_40, sizeof page_40},
+    {"operator/event.js", page_41, sizeof page_41},
+    {"operator/history.js", page_42, sizeof page_42},
+    {"operator/index.html", page_43, sizeof page_43},
+    {"operator/live.js", page_44, sizeof page_44},
+    {"operator/members.js", page_45, sizeof page_45},
+    {"operator/metrics.js", page_46, sizeof page_46},
+    {"operator/nodes.js", page_47, sizeof page_47},
+    {"operator/overview.js", page_48, sizeof page_48},
+    {"operator/queue.js", page_49, sizeof page_49},
+    {"operator/rates.js", page_50, sizeof page_50},
+    {"operator/runbook.js", page_51, sizeof page_51},
+    {"operator/runbook.txt", page_52, sizeof page_52},
+    {"operator/session.js", page_53, sizeof page_53},
+    {"operator/strings.de.js", page_54, sizeof page_54},
+    {"operator/strings.en.js", page_55, sizeof page_55},
+    {"operator/style.css", page_56, sizeof page_56},
+    {"operator/verdict.js", page_57, sizeof page_57},
+    {"operator/watch.js", page_58, sizeof page_58},
+    {"operator/words.js", page_59, sizeof page_59},
+    {"organizer/app.js", page_60, sizeof page_60},
+    {"organizer/controls.js", page_61, sizeof page_61},
+    {"organizer/halls.js", page_62, sizeof page_62},
+    {"organizer/index.html", page_63, sizeof page_63},
+    {"organizer/session.js", page_64, sizeof page_64},
+    {"organizer/signin.js", page_65, sizeof page_65},
+    {"organizer/style.css", page_66, sizeof page_66},
+    {"organizer/types.js", page_67, sizeof page_67},
+    {"payment/form.js", page_68, sizeof page_68},
+    {"payment/razorpay.js", page_69, sizeof page_69},
+    {"payment/script.js", page_70, sizeof page_70},
+    {"payment/simulated.js", page_71, sizeof page_71},
+    {"payment/stripe.js", page_72, sizeof page_72},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

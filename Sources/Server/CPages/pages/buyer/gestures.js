@@ -2,10 +2,13 @@
 
 const slackPixels = 8;
 
-/** Calls `move(dx, dy)`, `zoom(factor, x, y)`, `tap(x, y, isFinger)` and `hover(x, y)`. */
-export function listen(canvas, { move, zoom, tap, hover }) {
+/**
+ * Calls `move(dx, dy)`, `zoom(factor, x, y)`, `tap(x, y, isFinger)`, `hover(x, y)`, and
+ * `twice(x, y)` for the second click of a double click.
+ */
+export function listen(canvas, { move, zoom, tap, twice, hover }) {
   const pointers = new Map();
-  let travelled = 0;
+  let travelled = 0, isMouse = false;
 
   const at = (event) => {
     const box = canvas.getBoundingClientRect();
@@ -20,6 +23,8 @@ export function listen(canvas, { move, zoom, tap, hover }) {
   };
 
   canvas.addEventListener("pointerdown", (event) => {
+    if (event.button !== 0) return;
+    isMouse = event.pointerType === "mouse";
     canvas.setPointerCapture(event.pointerId);
     if (pointers.size === 0) travelled = 0;
     pointers.set(event.pointerId, at(event));
@@ -44,9 +49,12 @@ export function listen(canvas, { move, zoom, tap, hover }) {
   });
   canvas.addEventListener("pointerup", (event) => {
     const { x, y } = at(event);
-    if (pointers.delete(event.pointerId) && travelled <= slackPixels) {
-      tap(x, y, event.pointerType !== "mouse");
-    }
+    if (pointers.delete(event.pointerId) && travelled <= slackPixels && !isMouse) tap(x, y, true);
+  });
+  // Only this event counts clicks as the buyer's system does.
+  canvas.addEventListener("click", (event) => {
+    const { x, y } = at(event);
+    if (isMouse && travelled <= slackPixels) (event.detail % 2 ? tap : twice)(x, y);
   });
   // The browser has taken the finger, to scroll the page.
   canvas.addEventListener("pointercancel", (event) => pointers.delete(event.pointerId));
@@ -54,10 +62,12 @@ export function listen(canvas, { move, zoom, tap, hover }) {
     if (event.pointerType === "mouse") hover(Infinity, Infinity);
   });
   canvas.addEventListener("wheel", (event) => {
+    // The wheel alone scrolls the page. A pinch on a touchpad arrives as Ctrl and the wheel.
+    if (!event.ctrlKey && !event.metaKey) return;
     event.preventDefault();
     const { x, y } = at(event);
-    // Lines or pixels, as the mouse has it; a pinch on a touchpad comes as a wheel, too.
-    const pixels = event.deltaY * (event.deltaMode ? 20 : 1) * (event.ctrlKey ? 5 : 1);
-    zoom(Math.exp(-pixels / 500), x, y);
+    // A touchpad sends many small steps, and a mouse a few large ones, in pixels or in lines.
+    const pixels = Math.min(Math.max(event.deltaY * (event.deltaMode ? 20 : 1), -25), 25);
+    zoom(Math.exp(-pixels / 100), x, y);
   }, { passive: false });
 }

@@ -3,50 +3,79 @@ import { fill, make } from "../common/dom.js";
 import { describe, describeSection, SeatList } from "./list.js";
 import { SeatMap } from "./map.js";
 import { priceClass } from "./paint.js";
+import { layOut } from "./plan.js";
 import { money, words } from "./words.js";
+
+/** If the drawing takes longer, buyers get blocks until it arrives. */
+const drawingPatienceMs = 4_000;
 
 export class Hall {
   #title = make("h2");
   #tip = make("p.tip", { hidden: true });
   #here = make("p.here", { hidden: true });
+  #picture = make("div.picture", {},
+    make("div.map.loading", {}, make("p.hint", { role: "status" }, words.loading)));
+  #hasBasket = false;
 
-  constructor(element, scene, { choose, enter }, signal) {
-    this.scene = scene;
-    const canvas = make("canvas", { role: "img", "aria-label": words.mapLabel });
+  /** `scene.drawing` is the promise of `loadDrawing`. The list works without waiting for it. */
+  constructor(element, scene, actions, signal) {
+    Object.assign(this, { scene, actions, signal });
+    scene.plan = layOut(scene.venue);
     this.list = new SeatList(scene, {
-      choose, enter, open: (section) => this.map.showSection(section),
+      ...actions, open: (section) => this.map?.showSection(section),
     });
-    const tool = (sign, label, onclick) =>
-      make("button.round", { type: "button", "aria-label": label, title: label, onclick }, sign);
-    const frame = make("div.map", {}, canvas, this.#here, this.#tip);
-    // A flat hall needs less height.
-    frame.style.aspectRatio = `${scene.plan.width} / ${scene.plan.height}`;
-    fill(element, make("div.tools", {},
-      make("div", {}, this.#title, make("p.hint", {}, words.mapHint)),
-      tool("+", words.zoomIn, () => this.map.zoom(1.6)),
-      tool("−", words.zoomOut, () => this.map.zoom(1 / 1.6)),
-      tool("⤢", words.wholeHall, () => this.map.showAll())),
-      frame, this.#legend(), this.list.element);
-    this.map = new SeatMap(canvas, scene, {
-      choose, enter, point: (found, x, y) => this.#describe(found, x, y),
-      pass: (section) => {
-        this.#here.hidden = !section;
-        this.#here.textContent = section?.name ?? "";
-      },
-    }, signal);
+    fill(element, this.#picture, this.#legend(), this.list.element);
     signal.addEventListener("abort", () => this.list.close());
+    const impatience = setTimeout(() => this.#show(), drawingPatienceMs);
+    scene.drawing.then((drawing) => {
+      clearTimeout(impatience);
+      if (drawing) scene.plan = layOut(scene.venue, drawing);
+      if (drawing || !this.map) this.#show();
+    });
   }
 
-  /** The numbers of the seats that have changed, or null for any. */
-  update(seats) {
-    this.map.update(seats);
+  #show() {
+    if (this.signal.aborted) return;
+    const { venue: { isDrawn }, plan: { box } } = this.scene;
+    const canvas = make("canvas",
+      { role: "img", "aria-label": isDrawn ? words.mapLabel : words.blocksLabel });
+    const tool = (sign, label, onclick) =>
+      make("button.round", { type: "button", "aria-label": label, title: label, onclick }, sign);
+    const tools = [tool("+", words.zoomIn, () => this.map.zoom(1.6)),
+      tool("−", words.zoomOut, () => this.map.zoom(1 / 1.6)),
+      tool("⤢", words.wholeHall, () => this.map.showAll())];
+    const hint = matchMedia("(pointer: coarse)").matches ? words.touchHint
+      : words.mouseHint(/Mac/.test(navigator.platform) ? "⌘" : words.controlKey);
+    const frame = make("div.map", {}, canvas, this.#here, this.#tip);
+    // A flat hall needs less height.
+    frame.style.aspectRatio = `${box.right - box.left} / ${box.bottom - box.top}`;
+    fill(this.#picture,
+      make("div.tools", {}, make("div", {}, this.#title, make("p.hint", {}, hint)), tools),
+      !isDrawn && make("p.blocks", {}, words.notAPlan), frame);
+    this.map = new SeatMap(canvas, this.scene, {
+      ...this.actions, point: (found, x, y) => this.#describe(found, x, y),
+      moved: ({ section, isWhole, isNearest }) => {
+        this.#here.hidden = !section;
+        if (section && this.#here.textContent !== section.name) fill(this.#here, section.name);
+        [isNearest, isWhole, isWhole].forEach((isOff, index) =>
+          tools[index].classList.toggle("spent", isOff));
+      },
+    }, this.signal);
+    this.redraw(this.#hasBasket);
+  }
+
+  /** After seats have changed. */
+  update() {
+    this.map?.update();
     this.list.update();
   }
 
   /** After a choice of the buyer's. */
   redraw(hasBasket) {
-    this.#title.textContent = hasBasket ? words.addSeats : words.chooseYourself;
-    this.map.redraw();
+    this.#hasBasket = hasBasket;
+    this.#title.textContent = hasBasket ? words.addSeats
+      : this.scene.venue.isDrawn ? words.chooseOnMap : words.chooseYourself;
+    this.map?.redraw();
     this.list.refresh();
   }
 
@@ -71,7 +100,9 @@ export class Hall {
       : describe(this.scene, seat);
     this.#tip.style.left = `${x}px`;
     this.#tip.style.top = `${y}px`;
-    // At the right edge it would be cut off.
-    this.#tip.classList.toggle("left", x > this.#tip.parentElement.clientWidth / 2);
+    // The tip opens towards the middle, because an edge would cut it off.
+    const { clientWidth, clientHeight } = this.#tip.parentElement;
+    this.#tip.classList.toggle("left", x > clientWidth / 2);
+    this.#tip.classList.toggle("above", y > clientHeight / 2);
   }
 }

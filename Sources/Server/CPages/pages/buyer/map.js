@@ -1,35 +1,42 @@
-// The map: what of the plan is in view, and what is under a finger.
+// The map: which part of the plan is in view, and what is under a finger or the mouse.
+import { between, boxAround, corners } from "./geometry.js";
 import { listen } from "./gestures.js";
 import { Painter } from "./paint.js";
 import { free } from "./seats.js";
 
-/** Pixels between neighbours: from here on seats are shown, from there on a finger finds them. */
-const seatsFrom = 8, fingerFrom = 20, scaleMax = 60;
+/** Pixels between neighbours from which a mouse can hit a seat, and from which a finger can. */
+const mouseFrom = 8, fingerFrom = 20, scaleMax = 60;
+/** A drawn hall of so few seats shows them even when they are only dots. */
+const fewSeatsMax = 5_000, dotsFrom = 2.5;
 const flightMs = 300;
-/** Counts on sections needn't follow each of thousands of changes. */
-const countsEveryMs = 500;
+/** The picture needn't follow each of thousands of changes in a second. */
+const updateEveryMs = 300;
 
 export class SeatMap {
-  #view = { x: 0, y: 0, scale: 1, ratio: 1, hasSeats: false, isRepainting: false };
-  #size = { width: 1, height: 1 };
+  /** The middle of the view, and the pixels between neighbours. */
+  #camera = { x: 0, y: 0, scale: 0 };
+  #size = { width: 1, height: 1, ratio: 1 };
   #isWhole = true;
   #frame = 0;
-  #countsTimer = 0;
+  #updateTimer = 0;
   #flight = null;
+  #pointed = {};
+  #tapped = {};
 
   /**
    * Calls `choose(seat)`, `enter(section)` for places without seats, `point(found, x, y)` with what
-   * is under the mouse, and `pass(section)` with one whose name is out of view.
+   * is under the mouse, and after each frame `moved({section, isWhole, isNearest})`, where
+   * `section` is in the middle of the view and its name isn't.
    */
-  constructor(canvas, scene, { choose, enter, point, pass }, signal) {
-    Object.assign(this, { canvas, scene, choose, enter, point, pass });
-    for (const section of scene.venue.sections) addShape(section);
+  constructor(canvas, scene, { choose, enter, point, moved }, signal) {
+    Object.assign(this, { canvas, scene, choose, enter, point, moved });
     this.painter = new Painter(canvas, scene);
     listen(canvas, {
       move: (dx, dy) => this.#move(dx, dy),
-      zoom: (factor, x, y) => this.zoom(factor, x, y),
+      zoom: (factor, x, y) => this.zoom(factor, x, y, 0),
       tap: (x, y, isFinger) => this.#tap(x, y, isFinger),
-      hover: (x, y) => this.point(this.#find(x, y), x, y),
+      twice: (x, y) => this.#twice(x, y),
+      hover: (x, y) => this.#point(this.#find(x, y), x, y),
     });
     const resizing = new ResizeObserver(() => this.#resize());
     resizing.observe(canvas);
@@ -40,190 +47,172 @@ export class SeatMap {
     }, { signal });
   }
 
-  /** The seats that have changed, or null for any: those in view are painted, and no others. */
-  update(seats) {
-    if (this.#view.hasSeats && seats && !this.#frame) {
-      this.#view.isRepainting = true;
-      for (const seat of seats) this.painter.paintSeat(seat, this.#view);
-      this.#view.isRepainting = false;
-    } else {
-      this.#countsTimer ||= setTimeout(() => {
-        this.#countsTimer = 0;
-        this.redraw();
-      }, countsEveryMs);
-    }
+  /** After seats have changed. */
+  update() {
+    this.#updateTimer ||= setTimeout(() => {
+      this.#updateTimer = 0;
+      this.redraw();
+    }, updateEveryMs);
   }
 
   redraw() {
     this.#frame ||= requestAnimationFrame((now) => {
       this.#frame = 0;
       this.#fly(now);
-      this.#view.hasSeats = this.#view.scale >= seatsFrom;
-      // While all of it is in view, one finger scrolls the page.
-      this.canvas.classList.toggle("whole", this.#isWhole);
-      this.painter.paint(this.#view);
-      const { width, height } = this.#size;
-      const middle = this.#sectionAt(width / 2, height / 2);
-      // Its name stands before its first row, if that is in view.
-      this.pass(middle?.title?.[1] > this.#view.y || this.#isWhole ? undefined : middle);
+      this.#paint();
+    });
+  }
+
+  #paint() {
+    const { venue, plan } = this.scene, { scale } = this.#camera, isWhole = this.#isWhole;
+    if (!scale) return;
+    const hasSeats = scale >= (venue.isDrawn && venue.count <= fewSeatsMax ? dotsFrom : mouseFrom);
+    const [x, y] = this.#inPlan(0, 0);
+    const named = this.painter.paint({ x, y, scale, hasSeats, ratio: this.#size.ratio },
+      this.#pointed);
+    // While all of the hall is in view, one finger scrolls the page.
+    this.canvas.classList.toggle("whole", isWhole);
+    const floor = this.#floorAt([this.#camera.x, this.#camera.y], 3);
+    const isNameless = hasSeats && !isWhole && plan.floors.length > 1 && !named.includes(floor);
+    this.moved({
+      section: isNameless ? floor?.section : undefined, isWhole, isNearest: scale >= scaleMax,
     });
   }
 
   #resize() {
     const { width, height } = this.canvas.getBoundingClientRect();
     if (!width) return;
-    this.#size = { width, height };
-    this.#view.ratio = Math.min(devicePixelRatio, 2);
-    this.canvas.width = Math.round(width * this.#view.ratio);
-    this.canvas.height = Math.round(height * this.#view.ratio);
-    if (this.#isWhole) this.#show(this.scene.plan, 0);
-    this.redraw();
+    const ratio = Math.min(devicePixelRatio, 2);
+    this.#size = { width, height, ratio };
+    this.canvas.width = Math.round(width * ratio);
+    this.canvas.height = Math.round(height * ratio);
+    this.#go({ ...this.#camera, ...this.#isWhole && { scale: 0 } }, 0);
+    // A canvas is black after a change of size.
+    this.#paint();
   }
 
-  #wholeScale() {
-    const { width, height } = this.scene.plan;
-    return Math.min(this.#size.width / width, this.#size.height / height, scaleMax);
+  /** The point of the plan at a pixel of the canvas. */
+  #inPlan(x, y) {
+    const camera = this.#camera, { width, height } = this.#size;
+    return [camera.x + (x - width / 2) / camera.scale, camera.y + (y - height / 2) / camera.scale];
   }
 
-  showAll() {
-    this.#show(this.scene.plan, flightMs);
-    this.#isWhole = true;
+  /** The camera that has all of a box in view. */
+  #facing({ left, top, right, bottom }) {
+    const { width, height } = this.#size;
+    const scale = Math.min((width - 16) / (right - left), (height - 16) / (bottom - top), 40);
+    return { x: (left + right) / 2, y: (top + bottom) / 2, scale };
   }
 
-  /** @param section its seats can be seen afterwards, all of them if there is room */
-  showSection(section) {
-    const { left, top, right, bottom } = section.box;
-    // With its name above, and the rows' at the side.
-    this.#show({ left: left - 2, top: top - 2, width: right - left + 4, height: bottom - top + 3 },
-      flightMs, section.standing ? 0 : seatsFrom * 1.2);
-    this.#isWhole = false;
-  }
-
-  showSeat(seat) {
-    const { x, y } = this.scene.venue;
-    const side = this.#size.width / Math.max(this.#view.scale, fingerFrom * 1.5);
-    this.#show({ left: x[seat] - side / 2, top: y[seat] - side / 2, width: side, height: side },
-      flightMs, fingerFrom);
-    this.#isWhole = false;
-  }
-
-  #show({ left, top, width, height }, ms, scaleMin = 0) {
-    const size = this.#size;
-    const fitting = Math.min(size.width / width, size.height / height, scaleMax);
-    const scale = Math.max(fitting, scaleMin);
-    const to = {
-      scale, x: left + width / 2 - size.width / scale / 2,
-      y: top + height / 2 - size.height / scale / 2,
+  /** The nearest camera that shows as much of a box as its scale allows. */
+  #within({ left, top, right, bottom }, { x, y, scale }, slackPixels) {
+    const keep = (value, from, to, pixels) => {
+      const play = Math.max(to - from - pixels / scale, 0) / 2 + slackPixels / scale;
+      return Math.min(Math.max(value, (from + to) / 2 - play), (from + to) / 2 + play);
     };
-    if (ms && !matchMedia("(prefers-reduced-motion: reduce)").matches) {
-      this.#flight = { from: { ...this.#view }, to, start: performance.now(), ms };
-    } else {
-      this.#flight = null;
-      Object.assign(this.#view, to);
-    }
+    const { width, height } = this.#size;
+    return { x: keep(x, left, right, width), y: keep(y, top, bottom, height), scale };
+  }
+
+  /** Moves the camera, as far as the hall stays in view. */
+  #go(wanted, ms) {
+    const { box } = this.scene.plan, whole = this.#facing(box);
+    const scale = Math.min(Math.max(wanted.scale, whole.scale), scaleMax);
+    this.#isWhole = scale < whole.scale * 1.01;
+    // The slack lets a seat at the edge come out from under a tag.
+    const to = this.#isWhole ? whole : this.#within(box, { ...wanted, scale }, 60);
+    const isFlight = ms > 0 && !matchMedia("(prefers-reduced-motion: reduce)").matches;
+    this.#flight = isFlight ? { from: this.#camera, to, start: performance.now() } : null;
+    if (!isFlight) this.#camera = to;
+    this.#point({});
     this.redraw();
   }
 
   #fly(now) {
     if (!this.#flight) return;
-    const { from, to, start, ms } = this.#flight;
-    const part = Math.min(Math.max((now - start) / ms, 0), 1);
-    const eased = 1 - (1 - part) ** 3;
-    const { width, height } = this.#size;
-    const scale = from.scale * (to.scale / from.scale) ** eased;
-    const middle = (one, side) => one + side / 2;
-    const between = (one, other) => one + (other - one) * eased;
-    this.#view.x = between(middle(from.x, width / from.scale), middle(to.x, width / to.scale))
-      - width / scale / 2;
-    this.#view.y = between(middle(from.y, height / from.scale), middle(to.y, height / to.scale))
-      - height / scale / 2;
-    this.#view.scale = scale;
-    if (part === 1) this.#flight = null;
-    else this.redraw();
+    const { from, to, start } = this.#flight;
+    const part = Math.min(Math.max((now - start) / flightMs, 0), 1);
+    const [x, y, span] = between([from.x, from.y, 1 / from.scale], [to.x, to.y, 1 / to.scale],
+      1 - (1 - part) ** 3);
+    this.#camera = part < 1 ? { x, y, scale: 1 / span } : to;
+    if (part < 1) this.redraw();
+    else this.#flight = null;
+  }
+
+  showAll() {
+    this.#go({ scale: 0 }, flightMs);
+  }
+
+  /** Shows all of a section if its seats are then large enough, or else those around a point. */
+  showSection(section, point, isFinger) {
+    const { area } = this.scene.plan.floors.find((floor) => floor.section === section) ?? {};
+    if (!area || !this.#camera.scale) return;
+    const box = boxAround(corners(area.box), 2), [x, y] = point ?? area.spot.middle;
+    const least = section.standing ? 0 : isFinger ? fingerFrom * 1.1 : mouseFrom * 1.4;
+    const scale = Math.max(this.#facing(box).scale, least);
+    this.#go(this.#within(box, { x, y, scale }, 0), flightMs);
   }
 
   #move(dx, dy) {
-    this.point({});
-    this.#flight = null;
-    const { left, top, width, height } = this.scene.plan;
-    const view = this.#view;
-    // The middle of the view stays on the plan.
-    const keep = (value, from, length, side) =>
-      Math.min(Math.max(value, from - side / 2), from + length - side / 2);
-    view.x = keep(view.x - dx / view.scale, left, width, this.#size.width / view.scale);
-    view.y = keep(view.y - dy / view.scale, top, height, this.#size.height / view.scale);
-    this.redraw();
+    const { x, y, scale } = this.#camera;
+    this.#go({ x: x - dx / scale, y: y - dy / scale, scale }, 0);
   }
 
-  zoom(factor, x = this.#size.width / 2, y = this.#size.height / 2) {
-    const view = this.#view;
-    const scale = Math.min(Math.max(view.scale * factor, this.#wholeScale()), scaleMax);
-    view.x += x / view.scale - x / scale;
-    view.y += y / view.scale - y / scale;
-    view.scale = scale;
-    this.#isWhole = scale <= this.#wholeScale();
-    if (this.#isWhole) this.#show(this.scene.plan, 0);
-    else this.#move(0, 0);
+  /** What is at this pixel stays there. */
+  zoom(factor, x = this.#size.width / 2, y = this.#size.height / 2, ms = flightMs) {
+    const camera = this.#camera;
+    const scale = Math.min((this.#flight?.to ?? camera).scale * factor, scaleMax);
+    const middle = between(this.#inPlan(x, y), [camera.x, camera.y], camera.scale / scale);
+    this.#go({ x: middle[0], y: middle[1], scale }, ms);
   }
 
   #tap(x, y, isFinger) {
-    const { scale, hasSeats } = this.#view;
-    const seat = hasSeats ? this.#seatAt(x, y) : -1;
-    if (seat >= 0) {
-      // Too small for a finger: the first tap comes nearer, the second one chooses.
-      if (isFinger && scale < fingerFrom) return this.showSeat(seat);
-      this.choose(seat);
-      // What a finger has chosen is told below, where no other seat is covered.
-      const isTold = isFinger && this.scene.seats.states[seat] === free;
-      return this.point(isTold ? {} : { seat }, x, y);
+    const { seat, floor } = this.#tapped = this.#find(x, y), at = this.#inPlan(x, y);
+    if (floor?.section.standing) return this.enter(floor.section);
+    if (floor) return this.showSection(floor.section, at, isFinger);
+    if (seat === undefined) return this.#point({});
+    // Too small for a finger: the first tap zooms in, and the second one chooses.
+    if (isFinger && this.#camera.scale < fingerFrom) {
+      return this.#go({ x: at[0], y: at[1], scale: fingerFrom * 1.5 }, flightMs);
     }
-    const section = this.#sectionAt(x, y);
-    if (!section) return undefined;
-    if (section.standing) return this.enter(section);
-    return hasSeats ? undefined : this.showSection(section);
+    this.choose(seat);
+    // A finger's choice is listed below the map, where it covers no other seat.
+    return this.#point(isFinger && this.scene.seats.states[seat] === free ? {} : { seat }, x, y);
   }
 
-  /** What a point shows: `{seat}`, or a `{section}` whose seats are too small. */
+  /** A double click only zooms, so it undoes the choice that its first click made. */
+  #twice(x, y) {
+    const { seat, floor } = this.#tapped;
+    if (seat !== undefined) this.choose(seat);
+    if (!floor) this.zoom(2, x, y);
+  }
+
+  #point(found, x, y) {
+    const { seat, floor } = found, { seats, chosen, mine } = this.scene;
+    const isOpen = seat === undefined ? Boolean(floor)
+      : chosen.has(seat) || (seats.states[seat] === free && !mine.has(seat));
+    const pointed = isOpen ? found : {};
+    if (pointed.seat !== this.#pointed.seat || pointed.floor !== this.#pointed.floor) this.redraw();
+    this.#pointed = pointed;
+    this.canvas.classList.toggle("pointing", isOpen);
+    this.point({ seat, section: floor?.section }, x, y);
+  }
+
+  /** What a pixel shows: a `{seat}`, or the `{floor}` of a section without seats to hit. */
   #find(x, y) {
-    const seat = this.#view.hasSeats ? this.#seatAt(x, y) : -1;
-    if (seat >= 0) return { seat };
-    const section = this.#sectionAt(x, y);
-    return section?.standing || !this.#view.hasSeats ? { section } : {};
+    if (!Number.isFinite(x)) return {};
+    const at = this.#inPlan(x, y), { scale } = this.#camera;
+    if (scale < mouseFrom) return { floor: this.#floorAt(at, Math.min(8 / scale, 10)) };
+    const seat = this.scene.plan.grid.nearest(at, 0.65), floor = this.#floorAt(at, 0);
+    return seat === undefined && floor?.section.standing ? { floor } : { seat };
   }
 
-  /** The section under a point of the canvas, or nothing. */
-  #sectionAt(x, y) {
-    const { context } = this.painter;
-    const { scale } = this.#view;
-    context.setTransform(1, 0, 0, 1, 0, 0);
-    return this.scene.venue.sections.find((one) => one.shape && context.isPointInPath(
-      one.shape, this.#view.x + x / scale, this.#view.y + y / scale));
+  /** The floor under a point, or that of a seat within reach. */
+  #floorAt(point, reach) {
+    const { venue, plan: { floors, grid } } = this.scene;
+    const index = venue.sectionOf[grid.nearest(point, reach)];
+    return floors.find(({ area, section }) => section.standing && area.has(point))
+      ?? floors.find((floor) => floor.index === index)
+      ?? floors.find(({ area }) => area.has(point));
   }
-
-  /** The seat that is nearest to a point of the canvas, or -1 where there is none. */
-  #seatAt(x, y) {
-    const { venue } = this.scene;
-    let best = -1, least = 0.8;
-    const atX = this.#view.x + x / this.#view.scale, atY = this.#view.y + y / this.#view.scale;
-    for (const { box, standing, first, count } of venue.sections) {
-      if (!box || standing || atX < box.left || atX > box.right) continue;
-      if (atY < box.top || atY > box.bottom) continue;
-      for (let seat = first; seat < first + count; seat += 1) {
-        const distance = (venue.x[seat] - atX) ** 2 + (venue.y[seat] - atY) ** 2;
-        if (distance < least) [best, least] = [seat, distance];
-      }
-    }
-    return best;
-  }
-}
-
-function addShape(section) {
-  if (!section.outline) return;
-  section.shape = new Path2D();
-  for (const [x, y] of section.outline) section.shape.lineTo(x, y);
-  section.shape.closePath();
-  const xs = section.outline.map(([x]) => x), ys = section.outline.map(([, y]) => y);
-  section.box = {
-    left: Math.min(...xs), right: Math.max(...xs), top: Math.min(...ys), bottom: Math.max(...ys),
-  };
 }

@@ -1,11 +1,17 @@
-// How sections and seats look on the map. State is told by shape, price by colour and in words.
+// How the hall looks on the canvas. State is told by shape, price by colour and in words.
+import { between, isIn, overlap } from "./geometry.js";
+import { Lettering } from "./lettering.js";
 import { free, held } from "./seats.js";
-import { money, number, words } from "./words.js";
 
 const coloursMax = 6;
 // In the order of their pictures: free seats of each colour, accessible ones, then these.
 const heldPicture = 2 * coloursMax, takenPicture = heldPicture + 1, chosenPicture = heldPicture + 2;
-const minePicture = heldPicture + 3, emptyPicture = heldPicture + 4;
+const minePicture = heldPicture + 3;
+/** Pixels between neighbours from which seats have their numbers. */
+const numbersFrom = 19;
+/** The wheelchair sign, in a square of 24. */
+const wheelchair = new Path2D(
+  "M10 5v.1M10 8v5.5h5l2 4.5h1.5M10 10.5h4M7.5 11a4.2 4.2 0 1 0 6.3 5.2");
 
 /** Where there are more prices than colours, neighbours share one. */
 const colourIndex = ({ prices }, price) => prices.length <= coloursMax ? prices.indexOf(price)
@@ -13,6 +19,17 @@ const colourIndex = ({ prices }, price) => prices.length <= coloursMax ? prices.
 
 /** The class of a price has its colour, in the legend and here. */
 export const priceClass = (venue, price) => `price-${colourIndex(venue, price)}`;
+
+/** Red, green and blue of `#rgb` or `#rrggbb`. */
+const channels = (colour) => colour.match(colour.length > 4 ? /\w\w/g : /\w/g)
+  .map((digits) => parseInt(digits.padEnd(2, digits), 16));
+
+/** The contrast ratio of WCAG 2, from 1 to 21. Text needs 4.5. */
+function contrast(...pair) {
+  const [one, other] = pair.map((colour) => colour.reduce((sum, value, index) =>
+    sum + [0.2126, 0.7152, 0.0722][index] * (value / 255) ** 2.2, 0.05));
+  return Math.max(one / other, other / one);
+}
 
 export class Painter {
   #colours = {};
@@ -24,152 +41,140 @@ export class Painter {
     this.canvas = canvas;
     this.scene = scene;
     this.context = canvas.getContext("2d", { alpha: false });
+    this.lettering = new Lettering(this.context, scene, this.#colours);
     this.readColours();
-    const { venue } = scene;
+    const { venue, plan } = scene;
     /** The picture of each seat while it is free. */
     this.freePictures = Uint8Array.from(venue.price, (price, seat) =>
       colourIndex(venue, price) + (venue.accessible.has(seat) ? coloursMax : 0));
+    /** Names that the drawing has already. */
+    this.texts = new Set(plan.shapes.map(({ text }) => text?.toLowerCase()));
   }
 
   /** They are the style sheet's, so that the map is dark when the page is. */
   readColours() {
     const style = getComputedStyle(this.canvas);
-    const names = ["floor", "map", "ink", "taken", "chosen", "on-chosen", "on-price", "stage"];
-    for (const name of names) this.#colours[name] = style.getPropertyValue(`--${name}`);
+    const names = ["floor", "map", "ink", "soft", "taken", "chosen", "on-chosen",
+      "on-price", "stage"];
+    for (const name of names) this.#colours[name] = style.getPropertyValue(`--${name}`).trim();
     this.#colours.prices = Array.from({ length: coloursMax }, (_, index) =>
       style.getPropertyValue(`--price-${index}`));
-    this.font = style.fontFamily;
+    this.#colours.font = style.fontFamily;
     this.#side = 0;
+    this.#colourShapes();
   }
 
-  #colourOf(price) {
-    return this.#colours.prices[colourIndex(this.scene.venue, price)];
-  }
-
-  /** Everything. `view` is `{x, y, scale, ratio, hasSeats}`: the point at the left upper corner. */
-  paint(view) {
-    const { context, canvas, scene } = this;
-    const { x, y, scale, ratio } = view;
-    context.setTransform(1, 0, 0, 1, 0, 0);
-    context.fillStyle = this.#colours.map;
-    context.fillRect(0, 0, canvas.width, canvas.height);
-    const zoom = scale * ratio;
-    const toWorld = () => context.setTransform(zoom, 0, 0, zoom, -x * zoom, -y * zoom);
-    toWorld();
-    this.#paintStage(view);
-    if (view.hasSeats) this.#drawPictures(zoom);
-    const right = x + canvas.width / zoom, bottom = y + canvas.height / zoom;
-    scene.venue.sections.forEach((section, index) => {
-      const box = section.box;
-      if (!box || box.left > right || box.right < x || box.top > bottom || box.bottom < y) return;
-      const showsSeats = view.hasSeats && !section.standing;
-      const left = scene.seats.free[index];
-      toWorld();
-      context.fillStyle = showsSeats ? this.#colours.floor
-        : left ? this.#colourOf(section.lowest) : this.#colours.taken;
-      context.fill(section.shape);
-      context.setTransform(1, 0, 0, 1, 0, 0);
-      if (showsSeats) {
-        this.#paintRows(section, view);
-        for (let seat = section.first; seat < section.first + section.count; seat += 1) {
-          this.paintSeat(seat, view);
-        }
-      } else {
-        this.#paintLabel(section, left, view);
-      }
+  /**
+   * An organizer chooses colours for white paper. They are toned down under seats and on a dark
+   * page, and text keeps its colour only if it is readable on what lies below it.
+   */
+  #colourShapes() {
+    const [map, ink, stage] = ["floor", "ink", "stage"].map((one) => channels(this.#colours[one]));
+    const black = [0, 0, 0], white = [255, 255, 255], below = [];
+    const isDark = contrast(map, white) > contrast(map, black);
+    this.shapes = this.scene.plan.shapes.map((shape) => {
+      const { points, area, color } = shape, own = color && channels(color);
+      const isPolygon = points.length > 2;
+      const strength = area.seats.length ? 0.25 : isDark && own ? 0.4 : 1;
+      const ground = isPolygon ? between(map, own || stage, strength)
+        : below.findLast((one) => one.area.has(points[0]))?.ground ?? map;
+      if (isPolygon) below.push({ area, ground });
+      const pen = [!isPolygon && own, ink, white, black].find((colour) =>
+        colour && contrast(colour, ground) >= 4.5) ?? black;
+      return { shape, fill: isPolygon && `rgb(${ground})`, pen: `rgb(${pen})` };
     });
   }
 
-  #paintStage(view) {
+  /**
+   * Paints everything, and returns the floors whose names are in view.
+   * @param view `{x, y, scale, ratio, hasSeats}`: x and y are at the upper left corner
+   * @param pointed the `{seat}` or `{floor}` under the mouse
+   */
+  paint(view, pointed) {
+    const { context, canvas, lettering } = this;
+    const { x, y, scale, ratio, hasSeats } = view, zoom = scale * ratio;
+    const box = { left: x, top: y, right: x + canvas.width / zoom, bottom: y + canvas.height / zoom };
+    const near = { left: x - 4, top: y - 4, right: box.right + 4, bottom: box.bottom + 4 };
+    const floors = this.scene.plan.floors.filter(({ area }) => overlap(area.box, near));
+    const shapes = this.shapes.filter(({ shape }) => overlap(shape.area.box, near));
+    const open = floors.filter(({ section }) => hasSeats && !section.standing);
+    const closed = floors.filter((floor) => !open.includes(floor));
+    context.resetTransform();
+    context.fillStyle = this.#colours[this.scene.venue.isDrawn ? "floor" : "map"];
+    context.fillRect(0, 0, canvas.width, canvas.height);
+    context.setTransform(zoom, 0, 0, zoom, -x * zoom, -y * zoom);
+    context.fillStyle = this.#colours.floor;
+    for (const { area, heading } of open) if (heading) context.fill(area.path);
+    for (const shape of shapes) this.#paintShape(shape, scale);
+    for (const floor of closed) this.#paintFloor(floor);
+    context.resetTransform();
+    const seats = hasSeats ? this.#paintSeats(open, near, view) : [];
+    context.setTransform(zoom, 0, 0, zoom, -x * zoom, -y * zoom);
+    this.#highlight(pointed, scale);
+
+    context.setTransform(ratio, 0, 0, ratio, 0, 0);
+    lettering.begin({ scale, box, hasSeats });
+    if (scale >= numbersFrom) this.#number(seats, scale);
+    for (const floor of closed) lettering.summary(floor);
+    for (const { shape, pen } of shapes) if (shape.text) lettering.shapeText(shape, pen);
+    for (const floor of open) lettering.rowLetters(floor);
+    return open.filter((floor) =>
+      !this.texts.has(floor.section.name.toLowerCase()) && lettering.name(floor));
+  }
+
+  #paintShape({ shape: { points, area }, fill, pen }, scale) {
     const { context } = this;
-    const { radius, angle } = this.scene.plan.stage;
-    context.fillStyle = this.#colours.stage;
+    if (points.length === 1) return;
+    context.fillStyle = fill;
+    if (fill) context.fill(area.path);
+    // The outline keeps a white shape visible on a white floor.
+    context.strokeStyle = fill ? this.#colours.stage : pen;
+    context.lineWidth = (fill ? 1 : 1.5) / scale;
+    context.stroke(area.path);
+  }
+
+  #paintFloor({ section, index, area }) {
+    const { venue, seats } = this.scene;
+    this.context.fillStyle = seats.free[index]
+      ? this.#colours.prices[colourIndex(venue, section.lowest)] : this.#colours.taken;
+    this.context.fill(area.path);
+  }
+
+  /** Returns the seats in view. */
+  #paintSeats(floors, box, view) {
+    const { x, y } = this.scene.venue, zoom = view.scale * view.ratio;
+    this.#drawPictures(zoom);
+    const side = this.#side, seats = [];
+    for (const { section: { first, count } } of floors) {
+      for (let seat = first; seat < first + count; seat += 1) {
+        if (!isIn(box, [x[seat], y[seat]])) continue;
+        seats.push(seat);
+        this.context.drawImage(this.#pictures, this.#pictureOf(seat) * side, 0, side, side,
+          Math.round((x[seat] - view.x) * zoom - side / 2),
+          Math.round((y[seat] - view.y) * zoom - side / 2), side, side);
+      }
+    }
+    return seats;
+  }
+
+  #number(seats, scale) {
+    const { labels, x, y } = this.scene.venue, colour = this.#colours["on-price"];
+    for (const seat of seats) {
+      const size = Math.min(scale * 0.44, 15, (scale * 1.1) / labels[seat].length);
+      if (this.#pictureOf(seat) >= coloursMax || size < 7) continue;
+      this.lettering.draw([labels[seat]], [x[seat], y[seat]], { size, colour });
+    }
+  }
+
+  #highlight({ seat, floor }, scale) {
+    const { context, scene: { venue } } = this;
+    context.strokeStyle = this.#colours.chosen;
+    context.lineWidth = 2 / scale;
+    if (floor) context.stroke(floor.area.path);
+    if (seat === undefined) return;
     context.beginPath();
-    const isRound = angle > Math.PI;
-    const from = Math.PI / 2 - angle * 0.4, to = Math.PI / 2 + angle * 0.4;
-    if (isRound) {
-      context.arc(0, 0, radius * 0.9, 0, 2 * Math.PI);
-    } else {
-      context.arc(0, 0, radius, from, to);
-      context.arc(0, 0, radius * 0.87, to, from, true);
-    }
-    context.fill();
-    context.setTransform(1, 0, 0, 1, 0, 0);
-    // In a small picture the name of the first section is near.
-    const at = isRound ? 0 : Math.min(radius * 0.935, radius + 1 - 20 / view.scale);
-    this.#write(words.stage, 0, at, view, 13, this.#colours.ink);
-  }
-
-  /** Centred text of so many pixels, at a point of the plan. */
-  #write(text, x, y, view, size, colour, weight = 600) {
-    const { context } = this;
-    const zoom = view.scale * view.ratio;
-    context.font = `${weight} ${size * view.ratio}px ${this.font}`;
-    context.textAlign = "center";
-    context.textBaseline = "middle";
-    context.fillStyle = colour;
-    context.fillText(text, (x - view.x) * zoom, (y - view.y) * zoom);
-  }
-
-  #priceOf({ lowest, isOnePrice }) {
-    const amount = money(lowest, this.scene.currency);
-    return isOnePrice ? amount : words.from(amount);
-  }
-
-  /** As much of name, price and free seats as there is room for. */
-  #paintLabel(section, left, view) {
-    const { context } = this;
-    const [x, y] = section.middle;
-    const price = this.#priceOf(section);
-    const count = left ? words.free(number(left)) : words.soldOut;
-    const { name, id } = section;
-    const labels = [[name, price, count], [name, price], [id, price], [name], [id]];
-    // A small name that touches the section's edge is better than none.
-    for (const [size, part, choice] of [[13, 1, labels], [10, 0.7, [[id]]]]) {
-      context.font = `600 ${size * view.ratio}px ${this.font}`;
-      const line = (size * 1.3) / view.scale;
-      const width = (texts) => Math.max(...texts.map((text) => context.measureText(text).width))
-        / view.ratio / view.scale;
-      const lines = choice.find((texts) =>
-        section.hasRoom(width(texts) * part, texts.length * line * part));
-      lines?.forEach((text, index) => this.#write(text, x,
-        y + (index - (lines.length - 1) / 2) * line, view, size, this.#colours["on-price"],
-        index ? 400 : 600));
-      if (lines) return;
-    }
-  }
-
-  #paintRows(section, view) {
-    if (section.title) {
-      // With its price, for those who can't tell the colours apart, if the seats leave room.
-      const text = `${section.name} · ${this.#priceOf(section)}`;
-      this.context.font = `600 ${13 * view.ratio}px ${this.font}`;
-      const width = this.context.measureText(text).width / view.ratio / view.scale;
-      const hasRoom = view.scale > 11 && width < section.box.right - section.box.left;
-      this.#write(hasRoom ? text : section.name, ...section.title, view, 13, this.#colours.ink);
-    }
-    if (view.scale < 13) return;
-    for (const row of section.rows) {
-      this.#write(row.id, ...row.start, view, 11, this.#colours.ink, 400);
-    }
-  }
-
-  /** One seat, over what was there. */
-  paintSeat(seat, view) {
-    const { venue } = this.scene;
-    const zoom = view.scale * view.ratio, side = this.#side;
-    const x = Math.round((venue.x[seat] - view.x) * zoom - side / 2);
-    const y = Math.round((venue.y[seat] - view.y) * zoom - side / 2);
-    const { canvas, context } = this;
-    if (x < -side || y < -side || x > canvas.width || y > canvas.height) return;
-    const picture = this.#pictureOf(seat);
-    if (view.isRepainting) {
-      context.drawImage(this.#pictures, emptyPicture * side, 0, side, side, x, y, side, side);
-    }
-    context.drawImage(this.#pictures, picture * side, 0, side, side, x, y, side, side);
-    if (view.scale < 22 || picture >= heldPicture) return;
-    this.#write(venue.labels[seat], venue.x[seat], venue.y[seat], view,
-      Math.min(view.scale * 0.4, 14), this.#colours["on-price"]);
+    context.arc(venue.x[seat], venue.y[seat], 0.48 + 2 / scale, 0, 2 * Math.PI);
+    context.stroke();
   }
 
   #pictureOf(seat) {
@@ -186,7 +191,7 @@ export class Painter {
     const side = Math.ceil(zoom);
     if (side === this.#side) return;
     this.#side = side;
-    this.#pictures.width = side * (emptyPicture + 1);
+    this.#pictures.width = side * (minePicture + 1);
     this.#pictures.height = side;
     const context = this.#pictures.getContext("2d");
     const middle = side / 2, size = side * 0.42;
@@ -196,23 +201,27 @@ export class Painter {
     };
     const square = (picture) => {
       context.beginPath();
-      context.rect(picture * side + middle - size, middle - size, 2 * size, 2 * size);
+      context.roundRect(picture * side + middle - size, middle - size, 2 * size, 2 * size, size / 4);
+      context.fill();
+      if (side < 12) return;
+      context.save();
+      context.setTransform(side / 26, 0, 0, side / 26, (picture + 0.05) * side, side * 0.04);
+      Object.assign(context,
+        { strokeStyle: this.#colours["on-price"], lineWidth: 2, lineCap: "round" });
+      context.stroke(wheelchair);
+      context.restore();
     };
     this.#colours.prices.forEach((colour, index) => {
       context.fillStyle = colour;
       circle(index, size);
       context.fill();
       square(coloursMax + index);
-      context.fill();
     });
     context.strokeStyle = context.fillStyle = this.#colours.taken;
     context.lineWidth = side * 0.08;
     circle(heldPicture, side * 0.26);
     context.stroke();
     circle(takenPicture, side * 0.14);
-    context.fill();
-    context.fillStyle = this.#colours.floor;
-    circle(emptyPicture, side * 0.48);
     context.fill();
     for (const picture of [chosenPicture, minePicture]) {
       context.fillStyle = this.#colours.chosen;

@@ -1,113 +1,140 @@
-// Where sections and seats are drawn. A layout has no coordinates, so its sections are laid around
-// a stage: in its order, from left to right, in as many rings as they need. The unit is the
-// distance between neighbours; the stage's middle is 0, 0; y grows towards the back.
-
-const rowDistance = 1.2;
-const gap = 2.5;
-
-/** Sets `x` and `y` of each seat, the `outline` of each section; returns the plan's size. */
-export function layOut(venue) {
-  const blocks = venue.sections.filter((section) => section.count > 0).map(measure);
-  // A hall lies before its stage, an arena around it: whichever fits a screen best.
-  const plans = blocks.length < 16
-    ? [arrange(blocks, 1.1, true), ...[1.6, 2, 2.4, 2.8].map((angle) => arrange(blocks, angle))]
-    : [3.6, 3.9, 4.2, 4.5].map((angle) => arrange(blocks, angle));
-  const { rings, stage } = plans.sort((one, other) => one.misfit - other.misfit)[0];
-  venue.x = new Float32Array(venue.count);
-  venue.y = new Float32Array(venue.count);
-  for (const { radius, angle, members } of rings) {
-    let from = -angle / 2;
-    for (const block of members) {
-      const share = (block.width + gap) / radius;
-      place(venue, block, radius, from + share / 2);
-      from += share;
-    }
-  }
-  return { stage, ...frame(venue.sections, stage) };
-}
-
-const depthOf = ({ members }) => Math.max(...members.map((member) => member.depth));
+// Where everything is drawn: as in the venue's drawing or, without one, in plain blocks. The unit is
+// the usual distance between neighbouring seats, and y grows downwards.
+import { call } from "../common/api.js";
+import { Area, boxAround, boxAt, corners, distance, outlines, SeatGrid } from "./geometry.js";
 
 /**
- * Puts blocks into rings around the stage. In a hall each wide one has a ring of its own, stalls
- * before the balcony, with boxes at its sides; otherwise rings are filled from left to right.
+ * @typedef {import("./geometry.js").Point} Point
+ * @typedef {{id: string, places: number[], seats: number[]}} Row
+ * @typedef {{id: string, name: string, first: number, count: number, standing: number,
+ *   rows: Row[], lowest: number, isOnePrice: boolean}} Section
+ * @typedef {{sections: Section[], count: number, x: Float32Array, y: Float32Array,
+ *   isDrawn: boolean}} Venue
+ * @typedef {{points: Point[], text?: string, color?: string, section?: string}} DrawnShape
+ * @typedef {{size: number[], seats: Record<string, Record<string, Point[]>>,
+ *   shapes?: DrawnShape[]}} Drawing
+ * @typedef {DrawnShape & {area: Area}} Shape
+ * @typedef {{section: Section, index: number, area: Area, heading?: Area}} Floor a section's place
+ * @typedef {ReturnType<typeof layOut>} Plan
  */
-function arrange(blocks, angleMax, isHall = false) {
-  const widest = Math.max(...blocks.map((block) => block.width)) + gap;
-  const area = blocks.reduce((sum, { width, depth }) => sum + (width + gap) * (depth + gap), 0);
-  const first = Math.max(widest / Math.min(angleMax, 1.2),
-    isHall ? 0 : Math.sqrt(area / angleMax) * 0.4);
-  const isWide = (block) => isHall && block.width > widest * 0.4;
-  const rings = [];
-  let radius = first, ring;
-  for (const block of blocks) {
-    const angle = (block.width + gap) / radius;
-    const isFull = ring && (ring.angle + angle > angleMax * (isHall ? 1.7 : 1)
-      || (isWide(block) && ring.members.some(isWide)));
-    if (!ring || isFull) {
-      if (ring) radius += depthOf(ring) + gap;
-      rings.push(ring = { radius, angle: 0, members: [] });
-    }
-    // Boxes come to the left and to the right in turn.
-    if (isHall && ring.members.length % 2 === 1) ring.members.unshift(block);
-    else ring.members.push(block);
-    ring.angle += (block.width + gap) / radius;
+
+const rowDistance = 1.2, blockGap = 1, headingHeight = 2.4;
+
+/**
+ * The venue's drawing, or nothing if it has none or the call fails: seats sell without it.
+ * @param {string} venue @param {AbortSignal} signal @returns {Promise<Drawing | undefined>}
+ */
+export const loadDrawing = (venue, signal) =>
+  call("GET", `/venues/${venue}/drawing`, { signal }).then(({ body }) => body, () => undefined);
+
+/** Sets `x`, `y` and `isDrawn` of the venue. @param {Venue} venue @param {Drawing} [drawing] */
+export function layOut(venue, drawing) {
+  venue.x = new Float32Array(venue.count);
+  venue.y = new Float32Array(venue.count);
+  venue.isDrawn = Boolean(drawing);
+  const seated = venue.sections.flatMap(seatsOf);
+  const { floors, shapes } = drawing ? follow(venue, drawing, seated) : stack(venue);
+  const grid = new SeatGrid(venue.x, venue.y, seated);
+  for (const { area } of shapes) {
+    area.seats = grid.within(area.box).map((seat) => grid.at(seat)).filter((at) => area.has(at));
   }
-  const width = Math.max(...rings.map((one) =>
-    2 * (one.radius + depthOf(one)) * Math.sin(Math.min(one.angle, Math.PI) / 2)));
-  const shape = width / (radius + depthOf(ring) - first * Math.cos(rings[0].angle / 2));
-  // A last ring that is nearly empty looks forgotten.
-  const emptiness = isHall ? 0 : 1 - ring.angle / angleMax;
-  const misfit = Math.abs(Math.log(shape / 1.4)) + emptiness;
-  return { rings, misfit, stage: { radius: first - gap, angle: angleMax } };
-}
-
-function measure(section) {
-  if (section.standing) {
-    const side = Math.sqrt(section.standing);
-    return { section, width: Math.max(side * 1.6, 8), depth: Math.max(side * 0.7, 4) };
+  for (const { section: { standing, first }, area } of floors.filter((one) => one.section.standing)) {
+    venue.x.fill(area.spot.middle[0], first, first + standing);
+    venue.y.fill(area.spot.middle[1], first, first + standing);
   }
-  const width = section.rows.reduce((most, row) => Math.max(most, row.places.length), 1);
-  return { section, width, depth: section.rows.length * rowDistance };
+  // The drawing's `size` is the sheet, which is often much larger than the hall on it.
+  const box = boxAround([...floors, ...shapes].flatMap(({ area }) => corners(area.box)),
+    drawing ? 2 : blockGap);
+  return { floors, shapes, grid, box };
 }
 
-/** A point so far from the stage, so far to the side of the block's middle. */
-function point(radius, angle, aside) {
-  const turned = angle + aside / radius;
-  return [radius * Math.sin(turned), radius * Math.cos(turned)];
-}
+/** @param {Section} section */
+const seatsOf = (section) => section.rows.flatMap((row) => row.seats);
 
-function place(venue, { section, width, depth }, radius, angle) {
-  const rows = section.standing
-    ? [[radius, width / 2], [radius + depth - rowDistance, width / 2]]
-    : section.rows.map((row, index) => [radius + index * rowDistance, row.places.length / 2 + 0.3]);
-  section.rows.forEach((row, index) => {
-    const [at, half] = [rows[index][0], (row.places.length - 1) / 2];
-    row.places.forEach((seat, slot) => {
-      if (seat >= 0) [venue.x[seat], venue.y[seat]] = point(at, angle, slot - half);
-    });
-    row.start = point(at, angle, -half - 1.1);
+/** @param {Venue} venue @param {Drawing} drawing @param {number[]} seated */
+function follow({ sections, x, y }, drawing, seated) {
+  const points = sections.flatMap(({ id, rows }) =>
+    rows.flatMap((row) => (row.seats.length ? drawing.seats[id][row.id] : [])));
+  // A few seats that stand far apart must not grow as large as the stage.
+  const unit = Math.min(usualDistance(points), Math.max(...drawing.size) / (points[1] ? 12 : 30));
+  seated.forEach((seat, index) => {
+    x[seat] = points[index][0] / unit;
+    y[seat] = points[index][1] / unit;
   });
-  // Around the seats: the front from left to right, the right ends of the rows, and back again.
-  const arc = ([at, half], beside) => Array.from({ length: 13 }, (_, step) =>
-    point(at + beside, angle, half * (step / 6 - 1)));
-  const ends = (side) => rows.map(([at, half]) => point(at, angle, side * half));
-  section.outline = [
-    ...arc(rows[0], -0.7), ...ends(1), ...arc(rows.at(-1), 0.7).reverse(), ...ends(-1).reverse(),
-  ];
-  section.middle = point(radius + (depth - rowDistance) / 2, angle, 0);
-  // Words are level: at the sides of the stage there is no room for them before the first row.
-  const cosine = Math.abs(Math.cos(angle)), sine = Math.abs(Math.sin(angle));
-  section.title = sine < 0.3 ? point(radius - 1.5, angle, 0) : undefined;
-  section.hasRoom = (wide, high) =>
-    wide * cosine + high * sine <= width && wide * sine + high * cosine <= depth;
+  const shapes = (drawing.shapes ?? []).map((shape) => {
+    const scaled = shape.points.map((point) => point.map((value) => value / unit));
+    return { ...shape, points: scaled, area: new Area([scaled]) };
+  });
+  /** @type {Floor[]} */
+  const floors = sections.flatMap((section, index) => {
+    const area = section.standing ? shapes.find((shape) => shape.section === section.id)?.area
+      : section.count && new Area(outlines(seatsOf(section).map((seat) => [x[seat], y[seat]])));
+    return area ? [{ section, index, area }] : [];
+  });
+  return { floors, shapes: shapes.filter((shape) => typeof shape.section !== "string") };
 }
 
-/** What the whole plan takes, stage included. */
-function frame(sections, { radius, angle }) {
-  const points = sections.flatMap((section) => section.outline ?? []);
-  points.push([0, angle > Math.PI ? -radius : radius * 0.8]);
-  const xs = points.map(([x]) => x), ys = points.map(([, y]) => y);
-  const left = Math.min(...xs) - 2, top = Math.min(...ys) - 2;
-  return { left, top, width: Math.max(...xs) + 2 - left, height: Math.max(...ys) + 2 - top };
+/** How far a seat is from the next, in a sample. Most seats have at least so much room. */
+function usualDistance(/** @type {Point[]} */ points) {
+  const length = Math.min(points.length, 40);
+  const distances = Array.from({ length }, (_, index) => {
+    // Steps of the golden ratio don't keep hitting the same place of each row.
+    const from = points[Math.floor(((index * 0.618034) % 1) * points.length)];
+    let least = Infinity;
+    for (const to of points) {
+      if (Math.abs(to[0] - from[0]) >= least || Math.abs(to[1] - from[1]) >= least) continue;
+      least = Math.min(least, distance(from, to) || Infinity);
+    }
+    return least;
+  });
+  return distances.sort((one, other) => one - other)[length >> 2] ?? Infinity;
+}
+
+/** One block for each section, in the layout's order, like words on a page. @param {Venue} venue */
+function stack({ sections, x, y }) {
+  const blocks = sections.map(measure).filter(({ section }) => section.count > 0);
+  const surface = blocks.reduce((sum, { width, height }) => sum + width * height, 0);
+  const pageWidth = Math.max(Math.sqrt(surface * 1.7), ...blocks.map(({ width }) => width));
+  /** @type {(typeof blocks)[]} */
+  const lines = [[]];
+  const widthOf = (/** @type {typeof blocks} */ line) =>
+    line.reduce((sum, { width }) => sum + width + blockGap, 0);
+  for (const block of blocks) {
+    if (widthOf(lines[lines.length - 1]) + block.width > pageWidth) lines.push([]);
+    lines[lines.length - 1].push(block);
+  }
+  const widest = Math.max(...lines.map(widthOf));
+  /** @type {Floor[]} */
+  const floors = [];
+  let top = 0;
+  for (const line of lines) {
+    const height = Math.max(...line.map((block) => block.height));
+    let left = 0;
+    for (const { section, index, width: own } of line) {
+      // All lines are equally long, so that the blocks look like a table and not like a hall.
+      const width = own + (widest - widthOf(line)) / line.length, middle = left + width / 2;
+      section.rows.forEach(({ places }, row) => places.forEach((seat, place) => {
+        if (seat < 0) return;
+        x[seat] = middle + place - (places.length - 1) / 2;
+        y[seat] = top + headingHeight + 0.5 + row * rowDistance;
+      }));
+      const part = (/** @type {number} */ high, inset = 0) =>
+        new Area([corners(boxAt([middle, top + high / 2], width - inset, high))]);
+      floors.push({ section, index, area: part(height), heading: part(headingHeight, 1) });
+      left += width + blockGap;
+    }
+    top += height + blockGap;
+  }
+  return { floors, shapes: /** @type {Shape[]} */ ([]) };
+}
+
+/** A block has room for its seats, row letters and name. @param {Section} section */
+function measure(section, /** @type {number} */ index) {
+  const { rows, standing, name } = section;
+  const side = Math.sqrt(standing);
+  const widths = rows.map(({ id, places }) => places.length + 2 + id.length * 1.2);
+  return {
+    section, index, width: Math.max(side * 1.4, ...widths, Math.min(name.length * 0.6 + 4, 20)),
+    height: standing ? Math.max(side * 0.5, 5) : headingHeight + rows.length * rowDistance + 0.5,
+  };
 }

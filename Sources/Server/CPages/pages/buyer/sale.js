@@ -8,7 +8,7 @@ import { announce, fill, make } from "../common/dom.js";
 import { Hall } from "./hall.js";
 import { isPaidHere, onOtherTab, purchases } from "./memory.js";
 import { picker } from "./picker.js";
-import { layOut } from "./plan.js";
+import { loadDrawing } from "./plan.js";
 import { addSeats, begin, restore } from "./purchase.js";
 import { endOfTurn, waitForTurn } from "./queue.js";
 import { nearest, Seats } from "./seats.js";
@@ -63,12 +63,13 @@ export class Sale {
 
   async #sell({ until }) {
     fill(this.hall, make("p.hint", { role: "status" }, words.loading));
+    const drawing = loadDrawing(this.event.venue_id, this.signal);
     await this.#loadVenue();
     const { event, venue, signal } = this;
     const seats = new Seats(event.event_id, venue);
     await seats.load(signal);
     this.scene = {
-      venue, seats, plan: layOut(venue), currency: event.currency, chosen: new Set(),
+      venue, seats, drawing, currency: event.currency, chosen: new Set(),
       mine: new Set(),
     };
     this.choice = new Choice(this.scene, event, (numbers) => this.#hold(numbers),
@@ -89,7 +90,7 @@ export class Sale {
     }
     seats.follow((what, data) => {
       if (what === "seats") {
-        view.update(data);
+        view.update();
         this.picker.update();
       }
       if (what === "event") this.#eventChanged(data).catch(() => {});
@@ -222,7 +223,7 @@ export class Sale {
     const { venue, seats } = this.scene;
     // What is offered instead has to be free: the map may be a moment behind.
     await seats.load(this.signal, true);
-    this.view.update(null);
+    this.view.update();
     const lost = venue.numbers(error.problem.conflicts.map((conflict) => conflict.seat_id));
     const kept = venue.numbers(request.seat_ids).filter((seat) => !lost.includes(seat));
     return this.choice.refuse(lost, kept, nearest(lost, kept, venue, seats.states));

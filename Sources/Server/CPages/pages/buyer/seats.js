@@ -149,8 +149,7 @@ export function nearest(lost, kept, venue, states) {
     for (let other = 0; other < venue.count; other += 1) {
       if (states[other] !== free || venue.price[other] !== venue.price[seat]) continue;
       if (taken.has(other) || venue.accessible.has(other) !== venue.accessible.has(seat)) continue;
-      const distance =
-        (venue.x[other] - venue.x[seat]) ** 2 + (venue.y[other] - venue.y[seat]) ** 2;
+      const distance = venue.distance(seat, other);
       if (distance < least) [best, least] = [other, distance];
     }
     if (best < 0) return null;

@@ -79,6 +79,16 @@ export class Venue {
     return { section, row: section.rows.findLast((one) => one.seats[0] <= seat) };
   }
 
+  /**
+   * How far apart two seats are, in seats, once `layOut` has placed them. Without a drawing nobody
+   * knows where sections are, so any seat of the same section is nearer than those of the next one.
+   */
+  distance(one, other) {
+    const apart = Math.abs(this.sectionOf[one] - this.sectionOf[other]);
+    if (apart && !this.isDrawn) return (apart + 1) * this.count + other;
+    return Math.hypot(this.x[one] - this.x[other], this.y[one] - this.y[other]);
+  }
+
   id(seat) {
     const { section, row } = this.find(seat);
     return [section.id, row?.id, this.labels[seat]].filter(Boolean).join("-");

@@ -1,0 +1,274 @@
+// The text on the map: the drawing's own, row letters and section names. Text keeps a readable size
+// at any zoom, so each frame decides what fits. If two texts collide, the earlier one stays.
+import { between, boxAt, corners, distance, isIn, overlap, room } from "./geometry.js";
+import { money, number, words } from "./words.js";
+
+/**
+ * @typedef {import("./geometry.js").Point} Point
+ * @typedef {import("./geometry.js").Box} Box
+ * @typedef {import("./geometry.js").Spot} Spot
+ * @typedef {import("./plan.js").Floor} Floor
+ * @typedef {{scale: number, box: Box, hasSeats: boolean}} View
+ * @typedef {{size: number, colour: string, ground?: string, boldLines?: number,
+ *   isUpright?: boolean}} Look `ground` is the colour of a tag behind the text
+ */
+
+const lineHeight = 1.25, smallestPixels = 8;
+/** Pixels between neighbours from which rows have their letters. */
+const rowLettersFrom = 8;
+/** Where a section's name may stand, the best side first. */
+const sides = [[0, -1], [0, 1], [-1, 0], [1, 0], [-1, -1], [1, -1], [-1, 1], [1, 1]];
+
+/** The text in one, two and three lines of about the same length. @param {string} text */
+function wrappings(text) {
+  return [1, 2, 3].map((count) => {
+    const lines = [""];
+    for (const word of text.trim().split(/\s+/)) {
+      const line = lines[lines.length - 1];
+      if (line && line.length + word.length / 2 > text.length / count) lines.push(word);
+      else lines[lines.length - 1] = `${line} ${word}`.trim();
+    }
+    return lines;
+  });
+}
+
+export class Lettering {
+  /** @type {Map<string, number>} */
+  #widths = new Map();
+  /** @type {Box[]} */
+  #written = [];
+  /** @type {View} */
+  #view = { scale: 1, box: boxAt([0, 0], 0, 0), hasSeats: false };
+  /** @type {Map<string, Point | undefined>} */
+  #namePlaces = new Map();
+  #font = "";
+
+  /**
+   * @param {CanvasRenderingContext2D} context its unit is a CSS pixel
+   * @param {{plan: import("./plan.js").Plan, seats: {free: number[]}, currency: string}} scene
+   * @param {Record<string, string>} colours the style sheet's, and `font`
+   */
+  constructor(context, scene, colours) {
+    this.context = context;
+    this.scene = scene;
+    this.colours = colours;
+  }
+
+  /** @param {View} view */
+  begin(view) {
+    this.#view = view;
+    this.#written = [];
+    this.#font = "";
+    this.context.textAlign = "center";
+    this.context.textBaseline = "middle";
+  }
+
+  /** @param {number} size */
+  #setFont(size, isBold = true) {
+    // Whole sizes, because browsers render the letters anew for each size.
+    const font = `${isBold ? 600 : 400} ${Math.floor(size)}px ${this.colours.font}`;
+    if (font !== this.#font) this.context.font = this.#font = font;
+  }
+
+  /** Width and height in the plan's unit. @param {string[]} lines @param {number} size */
+  #measure(lines, size) {
+    const widths = lines.map((line) => {
+      if (!this.#widths.has(line)) {
+        this.#setFont(20);
+        this.#widths.set(line, this.context.measureText(line).width / 20);
+      }
+      return this.#widths.get(line) ?? 0;
+    });
+    const unit = size / this.#view.scale;
+    return [(Math.max(...widths) + 0.3) * unit, lines.length * lineHeight * unit];
+  }
+
+  /** Draws the text wherever it is. @param {string[]} lines @param {Point} at @param {Look} look */
+  draw(lines, at, { size, colour, ground, boldLines = lines.length, isUpright }) {
+    const { context } = this, { scale, box } = this.#view;
+    let x = (at[0] - box.left) * scale, y = (at[1] - box.top) * scale;
+    if (isUpright) {
+      context.save();
+      context.transform(0, -1, 1, 0, x, y);
+      x = y = 0;
+    }
+    if (ground) {
+      const [width, height] = this.#measure(lines, size).map((side) => side * scale + 4);
+      context.fillStyle = ground;
+      context.beginPath();
+      // @ts-ignore: TypeScript 4.8 doesn't know `roundRect`.
+      context.roundRect(x - width / 2 - 2, y - height / 2, width + 4, height, 4);
+      context.fill();
+    }
+    context.fillStyle = colour;
+    lines.forEach((line, index) => {
+      this.#setFont(size, index < boldLines);
+      context.fillText(line, x, y + (index - (lines.length - 1) / 2) * size * lineHeight + 0.5);
+    });
+    if (!isUpright) return;
+    context.restore();
+    this.#font = "";
+  }
+
+  /** Draws the text if its place is free. @type {(...all: Parameters<this["draw"]>) => boolean} */
+  #write(lines, at, look) {
+    const [width, height] = this.#measure(lines, look.size * 0.85);
+    const box = look.isUpright ? boxAt(at, height, width) : boxAt(at, width, height);
+    if (this.#written.some((other) => overlap(box, other))) return false;
+    this.#written.push(box);
+    if (overlap(box, this.#view.box)) this.draw(lines, at, look);
+    return true;
+  }
+
+  /**
+   * Writes the first of the choices that fits at nearly the full size, or else in small print.
+   * @param {string[][]} choices @param {Spot} spot @param {Look} look
+   */
+  #fit(choices, spot, look) {
+    const sizes = choices.map((lines) => {
+      const [width, height] = this.#measure(lines, 1);
+      return look.isUpright ? room(spot, height, width) : room(spot, width, height);
+    });
+    let best = sizes.findIndex((size) => size >= Math.min(look.size, 11));
+    if (best < 0) best = sizes.findIndex((size) => size >= smallestPixels);
+    const lines = choices[best];
+    return best >= 0 && this.#write(lines, spot.middle, {
+      ...look, size: Math.min(sizes[best], look.size),
+      // Prices and counts follow a name.
+      boldLines: lines.filter((line) => choices[0][0].includes(line)).length,
+    });
+  }
+
+  /** @param {import("./plan.js").Shape} shape @param {string} colour */
+  shapeText({ text = "", points, area }, colour) {
+    const look = { size: Math.min(Math.max(this.#view.scale * 0.9, 11), 18), colour };
+    const choices = wrappings(text.replace(/\s+/g, " "));
+    const isPolygon = points.length > 2;
+    const middle = between(points[0], points[points.length - 1], 0.5);
+    const { grid } = this.scene.plan, reach = this.#measure(choices[0], look.size)[0] + 1;
+    const spot = isPolygon ? area.spot : {
+      middle, obstacles: grid.within(boxAt(middle, reach, reach)).map((seat) => grid.at(seat)),
+    };
+    return this.#fit(choices, spot, look) || this.#fit(choices, spot, { ...look, isUpright: true });
+  }
+
+  /** @param {Floor} floor */
+  #price({ section: { lowest, isOnePrice } }) {
+    const amount = money(lowest, this.scene.currency);
+    return isOnePrice ? amount : words.from(amount);
+  }
+
+  /** As much of name, price and free seats as fits on a section's colour. @param {Floor} floor */
+  summary(floor) {
+    const { name, id } = floor.section, left = this.scene.seats.free[floor.index];
+    const price = left ? this.#price(floor) : words.soldOut, names = wrappings(name);
+    const details = [[price, words.free(number(left))].slice(0, left ? 2 : 1), [price], []];
+    const choices = details.flatMap((more) => names.map((lines) => [...lines, ...more]));
+    const look = { size: 13, colour: this.colours["on-price"] }, { spot } = floor.area;
+    return this.#fit(choices, spot, look) || this.#fit([[name]], spot, { ...look, isUpright: true })
+      || this.#fit([[id]], spot, look);
+  }
+
+  /**
+   * A section's name beside its seats, with the price for those who can't tell the colours apart.
+   * Returns whether the name is in view.
+   * @param {Floor} floor
+   */
+  name(floor) {
+    const { section: { name }, heading } = floor, { scale, box } = this.#view;
+    const look = { size: scale < rowLettersFrom ? 10 : 13, colour: this.colours.ink };
+    const choices = [[`${name} · ${this.#price(floor)}`], ...wrappings(name)];
+    if (heading) return this.#fit(choices, heading.spot, look) && isIn(box, heading.spot.middle);
+    for (const size of [look.size, 10]) {
+      for (const side of sides) {
+        for (const lines of choices) {
+          const [width, height] = this.#measure(lines, size);
+          const at = this.#beside(floor, side, width, height);
+          const isOnPaper = at && [box, this.scene.plan.box].some((paper) =>
+            corners(boxAt(at, width, height)).every((corner) => isIn(paper, corner)));
+          if (isOnPaper && this.#write(lines, at, { ...look, size })) return isIn(box, at);
+        }
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Slides a text from the section's middle to one side, until it has left the section's seats.
+   * Returns that place, unless something else is there.
+   * @param {Floor} floor @param {Point} side @param {number[]} size
+   */
+  #beside({ section: { first, count }, index, area }, side, ...size) {
+    // Rounded, so that most frames of a zoom find the place in the cache.
+    const [width, height] = size.map((length) => 1.1 ** Math.ceil(Math.log(length) * 10.5) + 0.9);
+    const key = [index, side, width, height].join();
+    if (this.#namePlaces.has(key)) return this.#namePlaces.get(key);
+    const { grid, shapes, floors } = this.scene.plan, { middle } = area.spot;
+    const reach = [width / 2 + 0.1, height / 2 + 0.1];
+    let steps = 0;
+    for (let seat = first; seat < first + count; seat += 1) {
+      // The steps after which the text begins and ceases to cover this seat, on each axis.
+      const [x, y] = grid.at(seat).map((value, axis) => [-1, 1].map((end) =>
+        ((value - middle[axis]) * (side[axis] || 1) + end * reach[axis]) / Math.abs(side[axis])));
+      if (Math.max(x[0], y[0]) < Math.min(x[1], y[1])) steps = Math.max(steps, Math.min(x[1], y[1]));
+    }
+    const at = middle.map((value, axis) => value + side[axis] * steps);
+    const points = [-0.4, 0, 0.4].flatMap((x) =>
+      [-0.2, 0.2].map((y) => [at[0] + x * width, at[1] + y * height]));
+    const solids = [...shapes.filter((shape) => !shape.area.seats.length),
+      ...floors.filter((floor) => floor.section.standing)];
+    const isFree = !grid.within(boxAt(at, width, height)).length
+      && !solids.some((solid) => points.some((point) => solid.area.has(point)));
+    this.#namePlaces.set(key, isFree ? at : undefined);
+    return this.#namePlaces.get(key);
+  }
+
+  /** A row's letter stands at both ends, or in the middle of a round table. @param {Floor} floor */
+  rowLetters({ section }) {
+    const { scale, box } = this.#view, { grid } = this.scene.plan;
+    if (scale < rowLettersFrom) return;
+    const look = { size: Math.min(8 + scale / 7, 13), colour: this.colours.soft, boldLines: 0 };
+    for (const { id, seats } of section.rows.filter((row) => row.id && row.seats.length)) {
+      const points = seats.map((seat) => grid.at(seat));
+      const [width, height] = this.#measure([id], look.size);
+      const put = (/** @type {Point} */ at) => isIn(box, at)
+        && !grid.within(boxAt(at, width + 0.4, height * 0.6 + 0.4)).length
+        && this.#write([id], at, look);
+      const first = points[0], last = points[points.length - 1], far = points[points.length >> 1];
+      if (points.length > 3 && distance(first, last) < distance(first, far) * 0.9) {
+        put([0, 1].map((axis) => points.reduce((sum, at) => sum + at[axis], 0) / points.length));
+        continue;
+      }
+      // From the left or from the top.
+      if (first[0] + first[1] / 2 > last[0] + last[1] / 2) points.reverse();
+      const ways = [points, [...points].reverse()];
+      const shown = ways.map(([end, inner], way) => {
+        const from = inner ?? [end[0] + (way ? -1 : 1), end[1]], step = distance(from, end) || 1;
+        const isLevel = Math.abs(end[0] - from[0]) > Math.abs(end[1] - from[1]);
+        return put(between(from, end, 1 + (0.6 + (isLevel ? width : height) / 2) / step));
+      });
+      if (!shown.includes(true)) ways.some((way) => this.#pin(id, way, look));
+    }
+  }
+
+  /**
+   * If a row's ends are out of view, its letter is a tag where the row enters the view.
+   * @param {string} id @param {Point[]} points @param {Look} look
+   */
+  #pin(id, points, look) {
+    const { scale, box } = this.#view;
+    const [x, y] = this.#measure([id], look.size).map((side) => side / 2 + 5 / scale);
+    const inner = { left: box.left + x, top: box.top + y, right: box.right - x,
+      bottom: box.bottom - y };
+    const index = points.findIndex((point) => isIn(inner, point));
+    if (index < 1) return false;
+    let outside = points[index - 1], inside = points[index];
+    for (let round = 0; round < 8; round += 1) {
+      const half = between(outside, inside, 0.5);
+      if (isIn(inner, half)) inside = half;
+      else outside = half;
+    }
+    const { ink, stage } = this.colours;
+    return this.#write([id], inside, { size: look.size, colour: ink, ground: stage });
+  }
+}
