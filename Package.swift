@@ -389,6 +389,8 @@ let features: [(name: String, targets: [String])] = [
     ),
     ("ChosenSeats", ["API", "Inventory", "InventoryTests"]),
     ("Disputes", ["Inventory", "InventoryTests"]),
+    ("Door", ["API", "Inventory", "NodeCore", "Storage"]),
+    ("Drawings", ["API", "Inventory", "NodeCore", "Storage"]),
     (
         "EventChanges",
         [
@@ -415,6 +417,7 @@ let features: [(name: String, targets: [String])] = [
             "InventoryTests", "SeatStoreTests", "WholeLifeTests", "WireTests",
         ]
     ),
+    ("OrderSearch", ["Inventory"]),
     ("Organizations", ["API", "Inventory", "NodeCore", "IntegrationTests"]),
     ("Presales", ["IntegrationTests", "InventoryTests"]),
     ("SeatHistory", ["API", "Inventory", "NodeCore", "InventoryTests"]),

@@ -7,6 +7,7 @@ import Primitives
 package enum FeatureCommand: Hashable, Sendable {
     case allotments(SetAllotment)
     case waitingRoom(WaitingRoomCommand)
+    case door(DoorCommand)
 }
 
 /// The outcome of a feature's command, or the result of a read.
@@ -14,11 +15,14 @@ package enum FeatureOutcome: Sendable {
     case allotments(AllotmentView)
     case waitingRoom(WaitingRoomOutcome)
     case key(KeyRow)
+    case drawing(Drawing)
+    case door(DoorOutcome)
 }
 
 package enum FeatureRefusal: Hashable, Sendable {
     case waitingRoom(WaitingRoomRefusal)
     case keys(KeyRefusal)
+    case drawing(DrawingRefusal)
     /// A seller wants to undo a sale that another key has made.
     case soldByAnother
 }
@@ -39,6 +43,7 @@ extension FeatureCommand {
         switch self {
         case .allotments(let command): command.traits
         case .waitingRoom(let command): command.traits
+        case .door(let command): command.traits
         }
     }
 
@@ -46,6 +51,7 @@ extension FeatureCommand {
         switch self {
         case .allotments(let command): visitor.visit(command, shard)
         case .waitingRoom(let command): command.visit(&visitor, shard)
+        case .door(let command): command.visit(&visitor, shard)
         }
     }
 }
@@ -55,8 +61,10 @@ package struct FeatureChanges: Sendable {
     package var allotments = AllotmentChanges()
     package var queues = QueueChanges()
     package var eventLogs = EventLogChanges()
+    package var checkIns: [CheckInRow] = []
     /// Only in the system shard.
     package var keys = KeyChanges()
+    package var drawings: [DrawingChange] = []
     package init() {}
 
     var count: Int {
@@ -64,7 +72,9 @@ package struct FeatureChanges: Sendable {
         count += allotments.count
         count += queues.count
         count += eventLogs.count
+        count += checkIns.count
         count += keys.count
+        count += drawings.count
         return count
     }
 }
@@ -75,8 +85,12 @@ package struct FeatureImage: Sendable {
     package var queues = QueueImage()
     /// Sorted by event number, then by number.
     package var eventLogs: [EventLogRow] = []
+    /// Sorted by event number, then by seat.
+    package var checkIns: [CheckInRow] = []
     /// Only in the system shard. Oldest first.
     package var keys: [KeyRow] = []
+    /// Only in the system shard. Sorted by venue, hash and number.
+    package var drawings: [DrawingPart] = []
     package init() {}
 
     /// The rows that belong to events.
@@ -85,6 +99,7 @@ package struct FeatureImage: Sendable {
         count += allotments.count
         count += queues.count
         count += eventLogs.count
+        count += checkIns.count
         return count
     }
 
@@ -93,6 +108,7 @@ package struct FeatureImage: Sendable {
         digest &+= allotments.digest
         digest &+= queues.digest
         for row in eventLogs { digest &+= row.hash }
+        for row in checkIns { digest &+= row.hash }
         return digest
     }
 
@@ -102,6 +118,8 @@ package struct FeatureImage: Sendable {
         queues.applyQueueChanges(changes)
         changes.features.eventLogs.apply(to: &eventLogs)
         changes.features.keys.apply(to: &keys)
+        checkIns.applyCheckIns(changes)
+        for change in changes.features.drawings { change.apply(to: &drawings) }
     }
 }
 
@@ -117,6 +135,7 @@ extension EventShard {
         switch command {
         case .allotments(let command): decideAllotment(command, level).answer
         case .waitingRoom(let command): judge(command, at: now, level)
+        case .door(let command): judge(command, at: now)
         }
     }
 
@@ -127,6 +146,7 @@ extension EventShard {
         case .allotments(let command):
             perform(decideAllotment(command, level)) { $0.performAllotment($1) }
         case .waitingRoom(let command): apply(command, at: now, level)
+        case .door(let command): apply(command, at: now)
         }
     }
 }
@@ -137,6 +157,7 @@ extension EventShard {
         try loadAllotments(image.features.allotments)
         try loadQueues(image.features.queues)
         try loadEventLogs(image.features.eventLogs)
+        try loadCheckIns(image.features.checkIns)
     }
 
     /// The lowest feature level at which the features' rows can have been written.
@@ -177,6 +198,7 @@ extension EventShard {
         forgetAllotments(ofEvent: index)
         events[index].vacancies = []
         forgetQueue(ofEvent: index)
+        forgetDoor(ofEvent: index)
     }
 
     /// The event has lost its last order, and is being deleted.

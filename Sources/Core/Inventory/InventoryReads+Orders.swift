@@ -59,13 +59,14 @@ extension Inventory {
     ///   table.
     package func orders(
         ofEvent id: EventID, skipping skipped: Int, status: OrderStatus?, limit: Int,
-        hasSeats: Bool = true
+        hasSeats: Bool = true, matching search: OrderSearch? = nil
     ) -> (orders: [OrderMoney], next: Int?)? {
         guard id.shard.rawValue < shardCount else { return nil }
         let place = Int(id.shard.rawValue)
         guard let event = eventShards[place].eventIndex(id) else { return nil }
         return eventShards[place].orders(
-            ofEvent: event, skipping: skipped, status: status, limit: limit, hasSeats: hasSeats)
+            ofEvent: event, skipping: skipped, status: status, limit: limit, hasSeats: hasSeats,
+            matching: search)
     }
 }
 
@@ -84,7 +85,8 @@ extension EventShard {
 
     /// See `Inventory.orders`.
     fileprivate func orders(
-        ofEvent event: Int, skipping skipped: Int, status: OrderStatus?, limit: Int, hasSeats: Bool
+        ofEvent event: Int, skipping skipped: Int, status: OrderStatus?, limit: Int, hasSeats: Bool,
+        matching search: OrderSearch?
     ) -> (orders: [OrderMoney], next: Int?) {
         let numbers = events[event].orders
         var found: [OrderMoney] = []
@@ -93,10 +95,12 @@ extension EventShard {
         let end = min(numbers.count, next + max(limit, Self.ordersLookedAtMax))
         // A row for a seat costs as much as ten seats that are only named.
         var partsLeft = hasSeats ? Inventory.partsShownMax / 10 : Inventory.partsShownMax
-        while next < end, found.count < limit, partsLeft > 0 {
+        var pass = search?.pass(overEvent: event, in: self)
+        while next < end, found.count < limit, partsLeft > 0, pass?.effortLeft ?? 1 > 0 {
             let index = Int(numbers[next]) - 1
             next += 1
             if let status, orders[index].row.status != status { continue }
+            if pass?.finds(order: index, in: self) == false { continue }
             let order = money(withViewOfOrder: index, hasSeats: hasSeats)
             partsLeft -= order.order.seats.count + order.order.payments.count
             found.append(order)

@@ -175,7 +175,8 @@ extension Inventory {
     ///   - rest: called with the last event that was looked at, if there are more.
     package func events(
         from: WallTime?, to: WallTime?, words: [String], in organization: String? = nil,
-        after: (startsAt: WallTime, event: EventID)?, limit: Int, lookingAt countMax: Int = .max,
+        withUnlisted: Bool = false, after: (startsAt: WallTime, event: EventID)?, limit: Int,
+        lookingAt countMax: Int = .max,
         rest: ((startsAt: WallTime, event: EventID)) -> Void = { _ in }
     ) -> [EventView] {
         var page: [EventView] = []
@@ -183,7 +184,7 @@ extension Inventory {
             from: from, to: to, words: words, after: after, lookingAt: countMax
         ) { id in
             if page.count >= limit { return .stop }
-            if let view = event(id), view.content.isListed,
+            if let view = event(id), view.content.isListed || withUnlisted,
                 Owner.isVisible(view.content.event.owner, to: organization)
             {
                 page.append(view)

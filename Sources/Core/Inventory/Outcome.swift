@@ -328,6 +328,8 @@ package struct OrderView: Sendable {
     /// earlier version has forgotten them.
     package var holdNumber: UInt64? = .max
     package var successor: Successor?
+    /// Its number in its shard.
+    package var number: UInt64 = 0
     package init(
         id: OrderID, hold: HoldID, event: EventView, user: String, seats: [SeatIndex],
         status: OrderStatus, amount: Int64, createdAt: WallTime, confirmedAt: WallTime?,

@@ -11,6 +11,8 @@ package enum FeatureRead: Sendable {
     case waitingRoom(WaitingRoomRead)
     case eventLog(EventID, after: UInt64, limit: Int)
     case keys(KeyRead)
+    case drawing(VenueID)
+    case door(EventID, DoorRead)
 
     /// Whether this read is for buyers, not for organizers.
     var isForBuyers: Bool {
@@ -19,7 +21,8 @@ package enum FeatureRead: Sendable {
         case .seatHistory: false
         case .venues: false
         case .eventLog, .keys(.list): false
-        case .keys(.catchUp): true
+        case .keys(.catchUp), .drawing: true
+        case .door: false
         case .waitingRoom(let operation): operation.isForBuyers
         }
     }
@@ -34,6 +37,8 @@ package enum FeatureAnswer: Sendable {
     case drawEntries(DrawEntries)
     case eventLog(EventLogPage)
     case keys([KeyRow], hasMore: Bool)
+    case attendance(Attendance)
+    case tickets(TicketPage)
 }
 
 extension NodeCore {
@@ -47,6 +52,8 @@ extension NodeCore {
         case .eventLog(let event, let number, let limit):
             read(logOf: event, after: number, limit: limit)
         case .keys(let operation): read(operation, in: organization)
+        case .drawing(let venue): read(drawingOf: venue)
+        case .door(let event, let operation): read(operation, at: event)
         }
     }
 

@@ -18,7 +18,7 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in .write(try request.newVenue()) },
             Route(
                 .readVenue, .get, "/venues/{id}", [.id(VenueID.self)], for: .buyer, "Read a venue",
-                [.read, .long, .tagged], answers: [.json(.ok, .venue)]
+                [.read, .long, .tagged, .forDoor], answers: [.json(.ok, .venue)]
             ) { request, _ throws(Problem) in
                 try request.read(.venue(try request.id(.venue)))
             },
@@ -42,22 +42,34 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in .write(try request.newEvent()) },
             Route(
                 .listEvents, .get, "/events", for: .buyer, "List events by start time",
-                [.read, .long, .tagged],
+                [.read, .long, .tagged, .forDoor],
                 query: [
                     DescribedParameter("from", .time),
                     DescribedParameter("to", .time),
                     DescribedParameter(
                         "q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)),
+                    DescribedParameter("listed", .oneOf(["any"])),
                     .limit(QueryParameters.eventCounts), .cursor,
                 ],
-                answers: [.json(.ok, .eventPage)]
+                answers: [.json(.ok, .eventPage)], refusals: [.forbidden]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
-                return try request.read(.events(try query.eventQuery()), query)
+                var events = try query.eventQuery()
+                // Releases ignored this parameter, so other values still mean nothing.
+                events.hasUnlisted = (try? query.text("listed")) == "any"
+                guard events.hasUnlisted else { return try request.read(.events(events), query) }
+                guard request.exchange.role?.permits(.door) == true else {
+                    throw Problem(
+                        .forbidden, field: "listed",
+                        "requires a key with role organizer, door or admin")
+                }
+                // No cache keeps a linearizable read.
+                request.exchange.consistency = .linearizable
+                return .submit(.read(.events(events), .linearizable))
             },
             Route(
                 .readEvent, .get, "/events/{id}", for: .buyer, "Read an event",
-                [.read, .long, .tagged], answers: [.json(.ok, .event)]
+                [.read, .long, .tagged, .forDoor], answers: [.json(.ok, .event)]
             ) { request, _ throws(Problem) in
                 try request.read(.event(try request.id(.event)))
             },
@@ -83,7 +95,8 @@ extension QueryParameters {
     /// Each word is compared with every event's name.
     private static let wordsMax = 8
 
-    func eventQuery() throws(Problem) -> EventQuery {
+    /// The parameter `q`, and its words.
+    func search() throws(Problem) -> (text: String, words: [String]) {
         let text = try text("q") ?? ""
         guard text.utf8.count <= Self.searchBytesMax else {
             throw .invalid("q", "must have at most \(Self.searchBytesMax) bytes")
@@ -92,6 +105,11 @@ extension QueryParameters {
         guard words.count <= Self.wordsMax else {
             throw .invalid("q", "must have at most \(Self.wordsMax) words")
         }
+        return (text, words)
+    }
+
+    func eventQuery() throws(Problem) -> EventQuery {
+        let words = try search().words
         return EventQuery(
             from: try time("from"), to: try time("to"), words: words,
             after: try cursor(EventCursor.position), limit: try limit(Self.eventCounts) ?? 50)

@@ -8,6 +8,8 @@ package enum KeyRole: String, CaseIterable, Sendable {
     case seller
     /// Includes all that sellers may do.
     case organizer
+    /// For a scanner: admits guests, and reads events and venues.
+    case door
     /// The cluster's own calls, but none of the sale's.
     case `operator`
     /// Only metrics and the cluster's status.
@@ -54,6 +56,7 @@ package enum Access: Hashable, Sendable {
     case organizer
     /// For actions that both an event's organizer and an operator may need in a rush.
     case organizerOrOperator
+    case door
     case `operator`
     case admin
 }
@@ -68,7 +71,9 @@ extension KeyRole {
         case (.organizer, .buyer), (.organizer, .seller), (.organizer, .organizer): true
         case (.organizer, .organizerOrOperator), (.operator, .organizerOrOperator): true
         case (.operator, .operator), (.operator, .monitoring), (.monitoring, .monitoring): true
+        case (.door, .door), (.organizer, .door): true
         case (.buyer, _), (.seller, _), (.organizer, _), (.operator, _), (.monitoring, _): false
+        case (.door, _): false
         }
     }
 }

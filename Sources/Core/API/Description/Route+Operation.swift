@@ -25,6 +25,7 @@ extension Route {
         case .buyer, .keyedBuyer: "buyers"
         case .seller: "sellers"
         case .organizer, .organizerOrOperator: "organizers"
+        case .door: "door"
         case .admin: "administrators"
         case .operator: "operators"
         case .monitoring: "monitoring"
@@ -35,7 +36,7 @@ extension Route {
 
     private func roles(_ configuration: APIConfiguration) -> String {
         guard configuration.needsKey(for: access) else { return "No key required." }
-        let roles = KeyRole.allCases.filter { $0.permits(access) }.map(\.rawValue)
+        let roles = KeyRole.allCases.filter(isOpen).map(\.rawValue)
         return "Requires a key with role \(roles.joined(separator: ", "))."
     }
 

@@ -14,6 +14,7 @@ extension NamedSchema {
             .always("order_id", .id(OrderID.self)), .always("hold_id", .id(HoldID.self)),
             .always("event_id", .id(EventID.self)), .always("user_id", .word),
             .always("seat_ids", .list(of: .word)), .always("seats", .list(of: .named(.pricedSeat))),
+            .always("tickets", .list(of: .named(.seatTicket))),
             .always("status", .oneOf(OrderStatus.all.map(\.word))),
             .always("amount", .count), .always("currency", .currency), .always("refunded", .count),
             .always("confirmed_at", .time.orNull), .maybe("disputed", .flag),
@@ -58,6 +59,7 @@ extension OrderView {
         order.field(
             "seat_ids",
             PricedSeats(seats: seats, event: content, hold: holdNumber, own: terms?.fares ?? []))
+        writeTickets(to: &order)
         order.field("status", status.word)
         order.field("amount", amount)
         order.field("currency", content.event.currency)

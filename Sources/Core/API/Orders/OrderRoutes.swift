@@ -80,6 +80,7 @@ extension RouteGroup {
 
     private static let eventOrderParameters = [
         DescribedParameter("status", .oneOf(OrderStatus.all.map(\.word))),
+        DescribedParameter("q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)),
         .limit(QueryParameters.orderCounts), .cursor,
     ]
 }
@@ -190,6 +191,8 @@ extension Exchange {
             status: try parameters.orderStatus(),
             limit: try parameters.limit(QueryParameters.orderCounts) ?? 1_000)
         query.isTable = wantsTable
+        let search = try parameters.search()
+        if !search.words.isEmpty { query.search = OrderSearch(search.text) }
         return query
     }
 }

@@ -13,6 +13,14 @@ extension RouteGroup {
                 [.tagged], answers: [.other("text/html")]
             ) { _, _ in .page },
             Route(
+                .readOrganizerPage, .get, "/organize", for: .open, "Load the page for organizers",
+                [.tagged], answers: [.other("text/html")]
+            ) { _, _ in .page },
+            Route(
+                .readDoorPage, .get, "/door", for: .open, "Load the page that scans tickets",
+                [.tagged], answers: [.other("text/html")]
+            ) { _, _ in .page },
+            Route(
                 .readPageFile, .get, "/pages/{folder}/{file}",
                 [.text().such(as: "buyer"), .text().such(as: "app.js")], for: .open,
                 "Load a part of these pages", [.long, .tagged],

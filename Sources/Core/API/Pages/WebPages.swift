@@ -105,6 +105,8 @@ package struct WebPages: Sendable {
             headers.add("Cache-Control", "no-cache")
             headers.add("Content-Security-Policy", policy(of: path))
             headers.add("X-Content-Type-Options", "nosniff")
+            // Otherwise the scanner's service worker could only serve pages in its own folder.
+            if path.starts(with: "door/") { headers.add("Service-Worker-Allowed", "/door") }
             // Some providers accept payments only from websites that they know. Some forms open the
             // bank's page in another window, and wait for its result.
             let isAlone = path != Self.buyerPath || !hasForm
@@ -161,6 +163,8 @@ extension Exchange {
         switch endpoint {
         case .readBuyerPage: WebPages.buyerPath
         case .readOperatorPage: WebPages.operatorPath
+        case .readOrganizerPage: "organizer/index.html"
+        case .readDoorPage: "door/index.html"
         case _: parameter
         }
     }

@@ -16,6 +16,7 @@ extension NamedSchema {
             .always("request_id", .word), .maybe("errors", .list(of: .named(.fieldError))),
             .maybe("conflicts", .list(of: .named(.conflict))),
             .maybe("reason", .oneOf(DeclineCause.allCases.map(\.rawValue))),
+            .maybe("seat_id", .word), .maybe("admitted_at", .time), .maybe("gate", .word.orNull),
         ])
 
     private static let fieldError = NamedSchema(
@@ -61,6 +62,7 @@ extension Problem {
             document.field("request_id", requestID.text)
             if let available { document.field("available", available) }
             if let reason { document.field("reason", reason) }
+            for member in members { document.field(key: member.key, member.value) }
             if !errors.isEmpty {
                 document.array("errors") { array in
                     for error in errors {

@@ -42,6 +42,8 @@ package struct Problem: Error, Hashable, Sendable {
     package var available: Int?
     /// Why a payment was declined.
     package var reason: String?
+    /// Further members of the document, which only one code has.
+    package var members: [JSONValue.Member] = []
     package var hint = Hint.none
 
     package init(_ code: ProblemCode, _ detail: String, available: Int? = nil) {

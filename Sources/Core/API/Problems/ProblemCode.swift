@@ -20,9 +20,12 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case paymentPending = "payment_pending"
     case holdCommitted = "hold_committed"
     case notOnSale = "not_on_sale"
+    case alreadyAdmitted = "already_admitted"
     case holdExpired = "hold_expired"
     case holdReleased = "hold_released"
     case eventArchived = "event_archived"
+    /// The ticket was refunded or exchanged, or its event is cancelled.
+    case ticketCancelled = "ticket_cancelled"
     /// Somebody has changed the event since the caller read it.
     case revisionMismatch = "revision_mismatch"
     case contentTooLarge = "content_too_large"
@@ -76,6 +79,8 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
         case .paymentPending: (.conflict, "Payment pending")
         case .holdCommitted: (.conflict, "Hold committed")
         case .notOnSale: (.conflict, "Not on sale")
+        case .alreadyAdmitted: (.conflict, "Already admitted")
+        case .ticketCancelled: (.gone, "Ticket cancelled")
         case .holdExpired: (.gone, "Hold expired")
         case .holdReleased: (.gone, "Hold released")
         case .eventArchived: (.gone, "Event archived")

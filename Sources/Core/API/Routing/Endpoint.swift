@@ -4,7 +4,7 @@ package import HTTPProtocol
 /// route's index in metrics.
 package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case createVenue, readVenue, readLayout, createEvent, listEvents, readEvent, amendEvent
-    case listVenues, amendVenue
+    case listVenues, amendVenue, setDrawing, readDrawing
     case setBlocked, readSeatHistory, readSeatMap, followEvent
     case setAllotment, listAllotments
     case setQueue, readQueue, joinQueue, readTicket, listDrawEntries
@@ -14,12 +14,13 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case webhook
     case readOrder, amendOrder, cancelOrder, listUserOrders, listEventOrders, listEventPayments
     case erasePersonalData
+    case admitGuests, letOut, readAttendance, listTickets
     case listChanges, readEventLog
     case issueKey, listKeys, revokeKey
     case health, readiness, leadership, metrics, readDescription
     case clusterStatus, addMember, removeMember, transferLeadership, flush, beginSnapshot, backup
     case killNode
-    case readBuyerPage, readOperatorPage, readPageFile
+    case readBuyerPage, readOperatorPage, readOrganizerPage, readDoorPage, readPageFile
 
     var route: Route { Route.all[rawValue] }
 

@@ -58,8 +58,8 @@ indirect enum OriginSharing: Hashable, Sendable {
         "ETag", "Holdfast-Revision", "Holdfast-Staleness-Ms", "Idempotent-Replayed", "Location",
         "RateLimit", "RateLimit-Policy", "Request-Id", "Retry-After")
     private static let requestHeaders = list(
-        "Authorization", "Content-Type", "Idempotency-Key", "If-None-Match", "Last-Event-ID",
-        "Queue-Ticket", "X-Request-Id")
+        "Authorization", "Content-Type", "Idempotency-Key", "If-Match", "If-None-Match",
+        "Last-Event-ID", "Queue-Ticket", "X-Request-Id")
 
     private static func list(_ names: String...) -> HTTPHeaderValue {
         HTTPHeaderValue(names.joined(separator: ", ")) ?? ""
@@ -71,7 +71,8 @@ extension APIConfiguration {
     /// If a member's node has stopped, its page may continue with another member.
     func sharing(of route: Route, with head: RequestHead) -> OriginSharing? {
         let isForBuyers = route.access == .buyer || route.traits.contains(.forBuyersPages)
-        guard isForBuyers || route.traits.contains(.forOperatorsPage) else { return nil }
+        let isForStaff = route.limit == .backOffice || route.traits.contains(.forOperatorsPage)
+        guard isForBuyers || isForStaff else { return nil }
         let origin = head.fields.text("origin")
         let isNamed = isForBuyers && corsOrigins.contains { $0.text == origin }
         if let origin, isNamed || members.contains(where: { $0.httpURL == origin }),

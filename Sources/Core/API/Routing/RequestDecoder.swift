@@ -1,4 +1,5 @@
 package import HTTPProtocol
+import Inventory
 package import NodeCore
 import Primitives
 
@@ -120,7 +121,11 @@ package final class RequestDecoder: Sendable {
     }
 
     private func bodyBytesMax(of endpoint: Endpoint) -> Int {
-        endpoint == .createVenue ? configuration.venueBodyBytesMax : configuration.bodyBytesMax
+        switch endpoint {
+        case .createVenue, .setDrawing: configuration.venueBodyBytesMax
+        case .admitGuests: max(configuration.bodyBytesMax, AdmitGuests.scansMax * 512)
+        case _: configuration.bodyBytesMax
+        }
     }
 
     private func exchange(
@@ -172,7 +177,7 @@ package final class RequestDecoder: Sendable {
             found = try issuedCredential(authorization.bearerToken ?? [], of: head, keys())
             if found.isUnconfirmed { return found }
         }
-        guard !needsKey || found.role?.permits(route.access) == true else {
+        guard !needsKey || found.role.map(route.isOpen) == true else {
             throw Problem(.forbidden, "The API key's role doesn't permit this call.")
         }
         guard found.issued?.organization == nil || route.endpoint.scope != .cluster else {
@@ -226,7 +231,7 @@ extension APIConfiguration {
         case .open: false
         case .monitoring: !openMonitoring
         case .buyer: !openSales
-        case .keyedBuyer, .seller, .organizer, .organizerOrOperator, .operator, .admin: true
+        case .keyedBuyer, .seller, .organizer, .organizerOrOperator, .door, .operator, .admin: true
         }
     }
 }

@@ -51,6 +51,8 @@ final class Route: Sendable {
         static let forBuyersPages = Traits(rawValue: 32)
         /// The operator's page calls it on each member.
         static let forOperatorsPage = Traits(rawValue: 64)
+        /// A scanner needs it, too.
+        static let forDoor = Traits(rawValue: 128)
     }
 
     /// How a request's body is read.
@@ -92,6 +94,10 @@ final class Route: Sendable {
 extension Route {
     var isRead: Bool { traits.contains(.read) }
 
+    func isOpen(to role: KeyRole) -> Bool {
+        role.permits(access) || role == .door && traits.contains(.forDoor)
+    }
+
     /// Whether a node that isn't the leader may redirect the client.
     var isForLeader: Bool { method != .get && !traits.contains(.anyNode) }
 
@@ -113,7 +119,7 @@ extension Access {
     fileprivate var usualLimit: CallClass? {
         switch self {
         case .buyer, .keyedBuyer: .reads
-        case .seller, .organizer, .organizerOrOperator, .admin: .backOffice
+        case .seller, .organizer, .organizerOrOperator, .door, .admin: .backOffice
         case .open, .monitoring, .operator: nil
         }
     }

@@ -19,6 +19,7 @@ struct RouteGroup: Sendable {
     static let all: [RouteGroup] = [
         .catalog, .seatMaps,
         .venueChanges,
+        .drawings,
         .allotments,
         .seatHistory,
         .waitingRoom,
@@ -26,6 +27,7 @@ struct RouteGroup: Sendable {
         .sellerPayments,
         .orders,
         .personalData,
+        .door,
         .changes,
         .eventLog,
         .keys,

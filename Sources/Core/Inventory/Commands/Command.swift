@@ -17,6 +17,7 @@ package indirect enum SystemCommand: Hashable, Sendable {
     case importVenuePart(ImportVenuePart)
     case publishVenue(PublishVenue)
     case amendVenue(AmendVenue)
+    case drawingPart(DrawingPart)
     /// A provider's message that matches no payment. It is kept for 30 days, and operators are
     /// alerted.
     case keepWebhook(KeepWebhook)

@@ -11,6 +11,7 @@ package enum CommandKind: UInt8, Sendable {
     case amendVenue = 7
     /// `publishVenue` with a time zone.
     case publishZonedVenue = 8
+    case drawingPart = 9
     // Commands of event shards.
     case createEvent = 16
     case setBlocked = 17
@@ -84,6 +85,8 @@ package enum CommandKind: UInt8, Sendable {
     case releasePledge = 81
     case finishMove = 82
     case refundMove = 83
+    case admitGuests = 84
+    case letOut = 85
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 

@@ -25,6 +25,7 @@ extension Command {
         case .system(.importVenuePart(let part)): visitor.visit(part, .system)
         case .system(.publishVenue(let venue)): visitor.visit(venue, .system)
         case .system(.amendVenue(let change)): visitor.visit(change, .system)
+        case .system(.drawingPart(let part)): visitor.visit(part, .system)
         case .system(.keepWebhook(let webhook)): visitor.visit(webhook, .system)
         case .system(.expireDue(let step)): visitor.visit(step, as: .expireSystem, .system)
         case .system(.keys(let command)): command.visit(&visitor)
@@ -71,6 +72,7 @@ extension SystemCommand {
         case .importVenuePart: self = .importVenuePart(try reader.read(kind))
         case .publishVenue, .publishZonedVenue: self = .publishVenue(try reader.read(kind))
         case .amendVenue: self = .amendVenue(try reader.read(kind))
+        case .drawingPart: self = .drawingPart(try reader.read(kind))
         case .keepWebhook: self = .keepWebhook(try reader.read(kind))
         case .issueKey: self = .keys(.issue(try reader.read(kind)))
         case .revokeKey: self = .keys(.revoke(try reader.read(kind)))
@@ -89,6 +91,8 @@ extension ShardCommand {
         case .amendEvent, .amendShow: self = .amendEvent(try reader.read(kind))
         case .setBlocked, .allotSeats: self = .setBlocked(try reader.read(kind))
         case .setAllotment: self = .feature(.allotments(try reader.read(kind)))
+        case .admitGuests: self = .feature(.door(.admit(try reader.read(kind))))
+        case .letOut: self = .feature(.door(.letOut(try reader.read(kind))))
         case .setQueue, .setDraw, .joinQueue, .admitNext:
             self = .feature(.waitingRoom(try WaitingRoomCommand(kind, from: &reader)))
         case .hold, .pricedHold, .admittedHold, .wishedHold, .handoverHold, .detailedHold:
@@ -114,7 +118,7 @@ extension ShardCommand {
         case .archiveEvent: self = .archiveEvent(try reader.read(kind))
         case .purgeEvent: self = .purgeEvent(try reader.read(kind, isOwnKind: false))
         case .bySeller, .signed, .importVenuePart, .publishVenue, .keepWebhook, .expireSystem,
-            .issueKey, .revokeKey, .amendVenue, .publishZonedVenue:
+            .issueKey, .revokeKey, .amendVenue, .publishZonedVenue, .drawingPart:
             invariantFailure("\(kind) is not a command of an event shard")
         }
     }

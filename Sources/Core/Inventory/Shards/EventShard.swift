@@ -51,6 +51,7 @@ struct EventShard: Sendable {
     var waitingRooms = WaitingRooms()
     /// By event number.
     var eventLogs: [UInt32: EventLog] = [:]
+    var doors: [UInt32: Door] = [:]
     /// By rising event number.
     var cancellations: [Cancellation] = []
     /// The number of `events`, without purged ones.

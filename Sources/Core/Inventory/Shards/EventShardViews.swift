@@ -148,7 +148,7 @@ extension EventShard {
             let moved = terms.moves.flatMap(\.funds).filter { isOwn($0, ofOrder: index) }
             view.paidElsewhere = terms.credits.total - terms.lent - terms.retained - moved.total
         }
-        view.buyer = row.user
+        (view.buyer, view.number) = (row.user, row.number)
         let isSettled = row.confirmedAt != nil && view.terms == nil
         let event = Int(row.eventNumber) - 1
         let isForgotten =

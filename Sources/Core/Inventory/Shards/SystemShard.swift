@@ -32,6 +32,7 @@ struct SystemShard: Sendable {
     /// Oldest first.
     private(set) var formerHistories: [FormerHistory] = []
     private(set) var keyring = Keyring()
+    private(set) var drawings = Drawings()
     var changes = RowChanges()
 
     init() {}
@@ -97,6 +98,8 @@ struct SystemShard: Sendable {
         case .amendVenue(let command): decideVenueChange(command).answer
         case .keepWebhook(let command): decideWebhook(command).answer
         case .keys(let command): keyring.judge(command)
+        case .drawingPart(let part):
+            venues[part.venue] == nil ? .refused(.notFound(.venue)) : drawings.judge(part)
         case .expireDue: nextDue().map { $0 <= now } == true ? nil : .done
         }
     }
@@ -122,6 +125,11 @@ struct SystemShard: Sendable {
             digest &-= keyring.digest
             defer { digest &+= keyring.digest }
             return keyring.apply(command, at: now, &changes.features.keys)
+        case .drawingPart(let part):
+            guard venues[part.venue] != nil else { return .refused(.notFound(.venue)) }
+            digest &-= drawings.digest
+            defer { digest &+= drawings.digest }
+            return drawings.apply(part, &changes.features.drawings)
         }
     }
 
@@ -219,7 +227,8 @@ struct SystemShard: Sendable {
         if let members = image.members { keep(members: members) }
         if let level = image.level { reach(level) }
         keyring = Keyring(image.features.keys)
-        digest &+= keyring.digest
+        drawings = try Drawings(image.features.drawings)
+        digest &+= keyring.digest &+ drawings.digest
         for row in image.formerHistories { keep(row) }
         for row in image.webhooks where !webhookHashes.contains(row.content.bodyHash) { keep(row) }
         changes = RowChanges()

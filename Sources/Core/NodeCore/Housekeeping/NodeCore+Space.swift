@@ -138,7 +138,7 @@ extension Command {
     fileprivate var beginsSomething: Bool {
         switch self {
         case .system(.importVenuePart), .system(.publishVenue), .shard(_, .createEvent),
-            .shard(_, .hold), .system(.keys(.issue)):
+            .shard(_, .hold), .system(.keys(.issue)), .system(.drawingPart):
             true
         case .signed: unsigned.beginsSomething
         case .shard(_, .feature(let command)): command.traits.user != nil

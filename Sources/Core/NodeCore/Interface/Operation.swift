@@ -41,6 +41,7 @@ package enum Consistency: Sendable {
 package indirect enum WriteOperation: Sendable {
     case createVenue(NewVenue)
     case amendVenue(AmendVenue)
+    case setDrawing(NewDrawing)
     case createEvent(CreateEvent)
     case amendEvent(AmendEvent, seenIn: SeenHistory = .any)
     case setBlocked(
@@ -259,6 +260,7 @@ package struct EventOrderQuery: Sendable {
     package var limit: Int
     /// Whether each seat and each payment needs a row of its own.
     package var isTable = false
+    package var search: OrderSearch?
     package init(event: EventID, skipped: Int, status: OrderStatus?, limit: Int) {
         self.event = event
         self.skipped = skipped
@@ -307,6 +309,7 @@ package struct EventQuery: Sendable {
     package var after: EventPosition?
     /// 1…200.
     package var limit: Int
+    package var hasUnlisted = false
     /// Events already found for this page, if `after` is a position within it.
     var found: [EventView] = []
     package init(

@@ -40,7 +40,7 @@ extension WriteOperation {
         // It must be possible to stop a sale even during its greatest rush.
         case .amendEvent: .payment
         case .createVenue, .createEvent, .setBlocked, .cancelOrder, .giveOrder, .payOutRefund,
-            .amendVenue, .erasePersonalData:
+            .amendVenue, .setDrawing, .erasePersonalData:
             .backOffice
         case .feature(let command): command.traits.isUrgent ? .payment : .backOffice
         case .hold, .amendHold: .sale

@@ -16,7 +16,7 @@ extension NodeCore {
             .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),
             .shard(_, .releaseHold), .system(.importVenuePart), .system(.publishVenue),
             .shard(_, .observeDispute), .shard(_, .feature), .shard(_, .erasePersonalData),
-            .system(.amendVenue), .system(.keys):
+            .system(.amendVenue), .system(.keys), .system(.drawingPart):
             break
         case .shard(let shard, .moveStep):
             features.moves.stepped()
@@ -171,7 +171,7 @@ extension NodeCore {
         case .by(_, let operation): heed(operation)
         case .createVenue, .createEvent, .amendEvent, .setBlocked, .hold, .amendHold, .giveOrder,
             .releaseHold, .cancelOrder, .settlePayment, .payOutRefund, .remembered, .feature,
-            .amendVenue, .erasePersonalData, .keys:
+            .amendVenue, .erasePersonalData, .keys, .setDrawing:
             break
         }
     }

@@ -7,7 +7,7 @@ import Wire
 enum Plan {
     /// Propose the command, unless its outcome is already known.
     case propose(Command)
-    /// Propose a venue's parts, and finally the command whose outcome is the answer.
+    /// Propose the parts of a venue or a drawing. The last command's outcome is the answer.
     case importVenue([Command])
     /// The write names something that applied state doesn't have, or asks for nothing new.
     case answer(Answer)
@@ -28,6 +28,7 @@ extension NodeCore {
             .refuse(.notFound(.venue))
         case .amendVenue(let change):
             ifAllKnow(.propose(.system(.amendVenue(change))), .wholeLives)
+        case .setDrawing(let drawing): plan(drawing)
         case .createEvent(let event):
             proposal(
                 .createEvent(

@@ -116,7 +116,7 @@ extension NodeCore {
             found(query.event, .event) {
                 inventory.orders(
                     ofEvent: query.event, skipping: query.skipped, status: query.status,
-                    limit: query.limit, hasSeats: query.isTable
+                    limit: query.limit, hasSeats: query.isTable, matching: query.search
                 ).map { .eventOrders(EventOrderPage(orders: $0.orders, next: $0.next)) }
             }
         case .changes(let query): changes(query, in: organization)
@@ -159,7 +159,7 @@ extension NodeCore {
         var rest: EventPosition?
         query.found += inventory.events(
             from: query.from, to: query.to, words: query.words, in: organization,
-            after: query.after.map { ($0.startsAt, $0.event) },
+            withUnlisted: query.hasUnlisted, after: query.after.map { ($0.startsAt, $0.event) },
             limit: query.limit + 1 - query.found.count, lookingAt: Self.eventsLookedAtMax
         ) { rest = EventPosition(startsAt: $0.startsAt, event: $0.event) }
         if let rest {

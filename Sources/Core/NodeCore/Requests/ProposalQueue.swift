@@ -250,8 +250,11 @@ package struct ProposalQueue: Sendable {
 }
 
 extension Command {
-    /// Whether the command is useless without the one that publishes its venue.
+    /// Whether the command is useless without the one that publishes its venue or drawing.
     fileprivate var isPart: Bool {
-        if case .system(.importVenuePart) = self { true } else { false }
+        switch self {
+        case .system(.importVenuePart), .system(.drawingPart): true
+        case _: false
+        }
     }
 }

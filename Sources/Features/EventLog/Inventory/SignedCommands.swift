@@ -15,7 +15,7 @@ extension ShardCommand {
         case .moveStep(let step): step.kind == .pledgeSeats
         case .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)), .amendHold,
             .releaseHold, .trackPayment, .observePayment, .observeDispute, .expireDue,
-            .archiveEvent, .purgeEvent, .erasePersonalData:
+            .archiveEvent, .purgeEvent, .erasePersonalData, .feature(.door):
             false
         }
     }
@@ -117,7 +117,7 @@ extension EventShard {
         case .beginPayment, .bookPaid, .settlePayment, .feature(.waitingRoom(.join)),
             .feature(.waitingRoom(.admit)), .amendHold, .releaseHold, .trackPayment,
             .observePayment, .observeDispute, .expireDue, .archiveEvent, .purgeEvent,
-            .erasePersonalData:
+            .erasePersonalData, .feature(.door):
             break
         }
     }

@@ -107,7 +107,7 @@ private struct KeyBody: RequestBody {
         guard key.isVisible(to: own) else {
             throw Problem(.forbidden, field: "organization", "must be your own organization")
         }
-        guard key.organization == nil || role.permits(.buyer) else {
+        guard key.organization == nil || role.permits(.buyer) || role == .door else {
             throw .unprocessable(
                 "role", "is for the whole cluster, so it can't have an organization")
         }

@@ -17,13 +17,14 @@ extension Endpoint {
             .hold, .listUserHolds, .readHold, .amendHold, .releaseHold, .purchase, .settlePayment,
             .payOutRefund, .readOrder, .amendOrder, .cancelOrder, .listUserOrders,
             .listEventOrders, .listEventPayments, .listChanges, .readEventLog, .issueKey,
-            .listKeys, .revokeKey, .listVenues, .amendVenue, .erasePersonalData:
+            .listKeys, .revokeKey, .listVenues, .amendVenue, .erasePersonalData, .setDrawing,
+            .readDrawing, .admitGuests, .letOut, .readAttendance, .listTickets:
             .sale
         case .metrics, .clusterStatus, .addMember, .removeMember, .transferLeadership, .flush,
             .beginSnapshot, .backup, .killNode:
             .cluster
         case .readPaymentForm, .webhook, .health, .readiness, .leadership, .readDescription,
-            .readBuyerPage, .readOperatorPage, .readPageFile:
+            .readBuyerPage, .readOperatorPage, .readOrganizerPage, .readDoorPage, .readPageFile:
             .common
         }
     }

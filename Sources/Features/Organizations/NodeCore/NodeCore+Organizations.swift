@@ -13,6 +13,7 @@ extension NodeCore {
         // The venue's owner is the requester.
         case .createVenue: return nil
         case .amendVenue(let change): return unlessOwn(inventory.owner(of: change.venue), .venue)
+        case .setDrawing(let new): return unlessOwn(inventory.owner(of: new.venue), .venue)
         // The command names the organization.
         case .erasePersonalData(let erasure):
             return erasure.organization == organization ? nil : .notFound(.order)
@@ -54,13 +55,14 @@ extension NodeCore {
             Owner.isVisible(owner, to: organization) ? nil : .notFound(missing)
         }
         switch operation {
-        case .venue(let venue): return unlessOwn(inventory.owner(of: venue), .venue)
+        case .venue(let venue), .feature(.drawing(let venue)):
+            return unlessOwn(inventory.owner(of: venue), .venue)
         case .layout(let hash):
             return inventory.hasLayout(hash, in: organization) ? nil : .notFound(.venue)
         case .event(let event), .seatMap(let event, _), .followedSeats(let event),
             .userHolds(_, let event), .feature(.allotments(let event)),
             .feature(.seatHistory(_, let event)), .feature(.eventLog(let event, _, _)),
-            .feature(.waitingRoom(.queue(let event))),
+            .feature(.door(let event, _)), .feature(.waitingRoom(.queue(let event))),
             .feature(.waitingRoom(.ticket(_, let event))),
             .feature(.waitingRoom(.drawEntries(let event, _))):
             return unlessOwn(inventory.owner(of: event), .event)

@@ -39,6 +39,7 @@ extension SystemCommand {
         case .importVenuePart: "import_venue"
         case .publishVenue: "create_venue"
         case .amendVenue: "amend_venue"
+        case .drawingPart: "draw_venue"
         case .keepWebhook: "keep_webhook"
         case .keys(.issue): "create_key"
         case .keys(.revoke): "revoke_key"

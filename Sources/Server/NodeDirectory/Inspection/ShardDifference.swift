@@ -34,6 +34,19 @@ struct ShardDifference {
             Item("key").with("key_id", row.content.id.text).with("name", row.content.name)
                 .with("role", row.content.role).with("organization", row.content.organization)
         }
+        compare(
+            one.features.checkIns, other.features.checkIns,
+            by: { [$0.eventNumber, $0.seat.rawValue] }
+        ) { _, row in
+            Item("admission").with("seat_no", row.seat.rawValue).with("order_no", row.orderNumber)
+                .with("admitted_at", row.inside?.at).with("gate", row.inside?.gate)
+        }
+        compare(
+            one.features.drawings, other.features.drawings,
+            by: { [$0.venue.bits, $0.hash, UInt128($0.number)] }
+        ) { _, row in
+            Item("drawing").with("venue_id", row.venue.text).with("part", row.number)
+        }
         compare(one.terms.holds, other.terms.holds, by: \.holdNumber) { $0.item($1) }
         compare(one.venues, other.venues, by: \.content.venue) { _, row in
             Item("venue").with("venue_id", row.content.venue.text).with("name", row.content.name)

@@ -6,7 +6,7 @@ extension FeatureOutcome {
     var fingerprint: UInt64 {
         switch self {
         case .allotments: AnswerKind.blocked.fingerprint
-        case .key: AnswerKind.done.fingerprint
+        case .key, .drawing, .door: AnswerKind.done.fingerprint
         case .waitingRoom(let outcome): outcome.fingerprint
         }
     }
@@ -16,7 +16,7 @@ extension FeatureCommand {
     /// Random bits that tell it from all others.
     var ownBits: UInt128? {
         switch self {
-        case .allotments: .none
+        case .allotments, .door: .none
         case .waitingRoom(let command): command.ownBits
         }
     }

@@ -51,6 +51,9 @@ package struct FileFormat: Sendable {
                 || changes.venues.contains { $0.content.timeZone != nil }
                 || FeatureTables.areNeeded(since: 13, for: changes.features)
         },
+        Step(events: FeatureTables.schema(since: 14), system: DrawingTable.schema) {
+            FeatureTables.areNeeded(since: 14, for: $0.features)
+        },
     ])
 
     /// To format 9, to format 10, …

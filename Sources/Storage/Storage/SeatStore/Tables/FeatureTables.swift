@@ -8,6 +8,7 @@ struct FeatureTables {
         case 10: QueueTables.schema
         case 12: AllotmentTables.schema
         case 13: EventLogTable.schema
+        case 14: CheckInTable.schema
         case _: ""
         }
     }
@@ -18,6 +19,7 @@ struct FeatureTables {
         case 10: changes.queues.count > 0
         case 12: changes.allotments.count > 0
         case 13: changes.eventLogs.count + changes.keys.count > 0
+        case 14: changes.checkIns.count + changes.drawings.count > 0
         case _: false
         }
     }
@@ -26,12 +28,14 @@ struct FeatureTables {
     private let queues: QueueTables?
     private let allotments: AllotmentTables?
     private let eventLogs: EventLogTable?
+    private let checkIns: CheckInTable?
 
     /// - Parameter format: the file's.
     init(_ connection: Connection, format: Int) throws(StoreError) {
         queues = format >= 10 ? try QueueTables(connection) : nil
         allotments = format >= 12 ? try AllotmentTables(connection) : nil
         eventLogs = format >= 13 ? try EventLogTable(connection) : nil
+        checkIns = format >= 14 ? try CheckInTable(connection) : nil
     }
 
     func saveFeatures(_ changes: FeatureChanges, _ transaction: WriteTransaction) throws(StoreError)
@@ -39,12 +43,14 @@ struct FeatureTables {
         try queues?.saveQueues(changes.queues, transaction)
         try allotments?.saveAllotments(changes.allotments)
         try eventLogs?.saveEventLogs(changes.eventLogs)
+        try checkIns?.saveCheckIns(changes.checkIns)
     }
 
     /// The event's seats are given up.
     func archive(_ row: EventRow) throws(StoreError) {
         try queues?.archive(row)
         try allotments?.archive(row)
+        try checkIns?.archive(row)
     }
 
     static func load(
@@ -54,6 +60,7 @@ struct FeatureTables {
         if format >= 10 { image.queues = try QueueTables.load(connection) }
         if format >= 12 { image.allotments = try AllotmentTables.load(connection) }
         if format >= 13 { image.eventLogs = try EventLogTable.load(connection) }
+        if format >= 14 { image.checkIns = try CheckInTable.load(connection) }
         return image
     }
 }

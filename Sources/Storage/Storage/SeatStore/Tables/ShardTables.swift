@@ -124,6 +124,7 @@ struct SystemShardTables {
     private let formerHistories: FormerHistoryTable?
     private let zones: VenueZoneTable?
     private let keys: KeyTable?
+    private let drawings: DrawingTable?
 
     /// - Parameter format: the file's.
     init(_ connection: Connection, format: Int) throws(StoreError) {
@@ -135,6 +136,7 @@ struct SystemShardTables {
             format > FileFormat.released + 4 ? try FormerHistoryTable(connection) : nil
         zones = format > FileFormat.released + 4 ? try VenueZoneTable(connection) : nil
         keys = format > FileFormat.released + 4 ? try KeyTable(connection) : nil
+        drawings = format >= 14 ? try DrawingTable(connection) : nil
     }
 
     /// Deletes come first within a delta: it may delete a row and bring it again.
@@ -152,6 +154,7 @@ struct SystemShardTables {
             if let level = delta.changes.level { try agreement?.saveLevel(level) }
             for row in delta.changes.formerHistories { try formerHistories?.saveFormerHistory(row) }
             try keys?.saveKeys(delta.changes.features.keys)
+            try drawings?.saveDrawings(delta.changes.features.drawings)
         }
     }
 
@@ -168,6 +171,7 @@ struct SystemShardTables {
             try VenueZoneTable.load(into: &image.venues, connection)
             image.features.keys = try KeyTable.load(connection)
         }
+        if format >= 14 { image.features.drawings = try DrawingTable.load(connection) }
     }
 }
 
@@ -176,6 +180,6 @@ extension RowChanges {
     var systemRowCount: Int {
         venues.count + venueParts.count + webhooks.count + forgottenVenueParts.count
             + forgottenWebhooks.count + members.count + (level == nil ? 0 : 1)
-            + formerHistories.count + features.keys.count
+            + formerHistories.count + features.keys.count + features.drawings.count
     }
 }

@@ -1,0 +1,170 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+
+extension RouteGroup {
+    static let door = RouteGroup(
+        routes: [
+            Route(
+                .admitGuests, .post, "/events/{id}/admissions", for: .door,
+                "Admit a guest, or report those admitted without a network", [.long],
+                headers: [.idempotencyKey], body: .json(.scans), answers: [.json(.ok, .admission)],
+                refusals: [.alreadyAdmitted, .ticketCancelled, .eventArchived, .limitExceeded]
+            ) { request, _ throws(Problem) in
+                let event: EventID = try request.id(.event)
+                let body = try request.body(AdmissionBody())
+                var scan = body.single.scan
+                if scan.id == nil { scan.id = try request.exchange.idempotencyKey()?.text }
+                let command = AdmitGuests(
+                    event: event, scans: body.batch?.map(\.fields.scan) ?? [scan],
+                    isBatch: body.batch != nil)
+                return .write(.feature(.door(.admit(command))))
+            },
+            Route(
+                .letOut, .delete, "/events/{id}/admissions/{code}",
+                [.id(EventID.self), .ticketCode], for: .door,
+                "Let a guest go out and come back", answers: [.empty],
+                refusals: [.ticketCancelled, .eventArchived]
+            ) { request, _ throws(Problem) in
+                let (event, code) = try request.exchange.eventAndName()
+                return .write(.feature(.door(.letOut(LetOut(event: event, code: code.asCode)))))
+            },
+            Route(
+                .readAttendance, .get, "/events/{id}/admissions", for: .door,
+                "Count the guests who are inside", [.read, .long],
+                answers: [.json(.ok, .attendance)], refusals: [.eventArchived]
+            ) { request, _ throws(Problem) in
+                try request.read(
+                    .feature(.door(try request.id(.event), .attendance)), normally: .linearizable)
+            },
+            Route(
+                .listTickets, .get, "/events/{id}/admissions/list", for: .door,
+                "List the digests of an event's valid tickets", [.read, .long],
+                query: [.limit(ticketCounts), .cursor], answers: [.json(.ok, .ticketDigestPage)],
+                refusals: [.eventArchived]
+            ) { request, _ throws(Problem) in
+                let query = try request.query()
+                let page = DoorRead.tickets(
+                    fromSeat: try query.cursor(EventOrderCursor.skipped) ?? 0,
+                    limit: try query.limit(ticketCounts) ?? ticketCounts.upperBound)
+                return try request.read(
+                    .feature(.door(try request.id(.event), page)), query, normally: .linearizable)
+            },
+        ],
+        documents: [
+            .scans, .offlineScan, .admission, .scanConflict, .attendance, .sectionAttendance,
+            .duplicateAdmission, .ticketDigest, .ticketDigestPage, .seatTicket,
+        ],
+        response: { answer, rendering in
+            switch answer {
+            case .outcome(.feature(.door(let outcome))): rendering.door(outcome)
+            case .feature(.attendance(let attendance)): rendering.attendance(attendance)
+            case .feature(.tickets(let page)): rendering.tickets(page)
+            case _: nil
+            }
+        })
+
+    private static let ticketCounts = 1...2_000
+}
+
+/// The fields of one scan.
+private struct ScanFields {
+    /// The limit for a code, a gate's name and a scan's id, so that a whole batch fits an entry.
+    static let bytesMax = 64
+
+    var code: String?
+    var gate: String?
+    var id: String?
+    var admittedAt: WallTime?
+
+    mutating func visit(_ fields: inout some FieldVisitor) {
+        let short = TextKind.text(.text(bytesMin: 0, bytesMax: Self.bytesMax))
+        fields.optional("code", &code, .text(.ticketCode))
+        fields.nullable("gate", &gate, short)
+        fields.nullable("scan_id", &id, short.saying("Repeat it to get the same answer again."))
+        fields.nullable(
+            "admitted_at", &admittedAt, .time.saying("Set if the guest was admitted already."))
+    }
+
+    /// - Parameter path: the beginning of the fields' names.
+    func check(in path: String) throws(Problem) {
+        guard code != nil else { throw .invalid("\(path)code", "is missing") }
+        for case (let name, let text?) in [("gate", gate), ("scan_id", id)] where !text.isEmpty {
+            try FieldRule.requireID(text, path + name)
+            guard text.utf8.count <= Self.bytesMax else {
+                throw .invalid(path + name, "must have at most \(Self.bytesMax) bytes")
+            }
+        }
+    }
+
+    var scan: Scan {
+        Scan(
+            code: code?.asCode ?? "", gate: gate == "" ? nil : gate, id: id == "" ? nil : id,
+            at: admittedAt)
+    }
+}
+
+extension String {
+    /// A camera reads any QR code, so a long text is an unknown ticket rather than a bad request.
+    fileprivate var asCode: String {
+        let text = normalized
+        return text.utf8.count <= ScanFields.bytesMax ? text : ""
+    }
+}
+
+private struct OfflineScan: RequestBody {
+    var fields = ScanFields()
+
+    mutating func visitFields(_ visitor: inout some FieldVisitor) { fields.visit(&visitor) }
+}
+
+/// `POST /events/{id}/admissions`
+private struct AdmissionBody: RequestBody {
+    var single = ScanFields()
+    var batch: [OfflineScan]?
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        single.visit(&fields)
+        fields.optional(
+            "admissions", &batch, .objects(OfflineScan(), .offlineScan, 0...AdmitGuests.scansMax))
+    }
+
+    mutating func check() throws(Problem) {
+        guard let scans = batch else { return try single.check(in: "") }
+        guard single.code == nil else { throw .invalid("code", "can't be sent with admissions") }
+        guard scans.count <= AdmitGuests.scansMax else {
+            throw Problem(
+                .limitExceeded, field: "admissions", "exceeds the limit of \(AdmitGuests.scansMax)")
+        }
+        for index in scans.indices {
+            var fields = scans[index].fields
+            fields.gate = fields.gate ?? single.gate
+            try fields.check(in: "admissions[\(index)].")
+            guard fields.admittedAt != nil else {
+                throw .invalid("admissions[\(index)].admitted_at", "is missing")
+            }
+            batch?[index].fields = fields
+        }
+    }
+}
+
+extension NamedSchema {
+    fileprivate static let scans = NamedSchema(
+        "AdmissionRequest",
+        examples: [
+            ("scan", #"{"code": "7G2KQ9XA41MZC8RT5VW0", "gate": "North"}"#),
+            (
+                "offline",
+                #"""
+                {"admissions": [{"code": "7G2KQ9XA41MZC8RT5VW0", "gate": "North",
+                 "admitted_at": "2027-01-16T18:41:07Z"}]}
+                """#
+            ),
+        ]
+    ) { _ in AdmissionBody().schema.withEither("code", "admissions") }
+
+    fileprivate static let offlineScan = NamedSchema("OfflineAdmission") { _ in
+        OfflineScan().schema.requiring("code").requiring("admitted_at")
+    }
+}

@@ -1,0 +1,121 @@
+package import Primitives
+
+package enum DoorCommand: Hashable, Sendable {
+    case admit(AdmitGuests)
+    case letOut(LetOut)
+
+    var traits: FeatureCommandTraits {
+        // Guests must get in while another event has its rush.
+        switch self {
+        case .admit(let command):
+            FeatureCommandTraits(event: command.event, name: "admit_guests", isUrgent: true)
+        case .letOut(let command):
+            FeatureCommandTraits(event: command.event, name: "let_out", isUrgent: true)
+        }
+    }
+
+    func visit(_ visitor: inout some CommandVisitor, _ shard: ShardID) {
+        switch self {
+        case .admit(let command): visitor.visit(command, shard)
+        case .letOut(let command): visitor.visit(command, shard)
+        }
+    }
+}
+
+/// A scanner has read a code.
+package struct Scan: Hashable, Sendable {
+    /// As it was read or typed.
+    package var code: String
+    package var gate: String?
+    /// Chosen by the scanner, so that it can repeat its request.
+    package var id: String?
+    /// Set if the scanner has already admitted the guest by itself.
+    package var admittedAt: WallTime?
+
+    package init(code: String, gate: String? = nil, id: String? = nil, at time: WallTime? = nil) {
+        self.code = code
+        self.gate = gate
+        self.id = id
+        admittedAt = time
+    }
+}
+
+extension Scan: FieldValue {
+    package static var blank: Scan { Scan(code: "") }
+
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("", &code)
+        try visitor.field("gate", &gate)
+        try visitor.field("scan_id", &id)
+        try visitor.field("admitted_at", &admittedAt)
+    }
+}
+
+package struct AdmitGuests: Hashable, Sendable {
+    /// So many scans fit into an entry.
+    package static let scansMax = 500
+
+    package var event: EventID
+    package var scans: [Scan]
+    /// Whether the request had a list of scans, even of one.
+    package var isBatch: Bool
+
+    package init(event: EventID, scans: [Scan], isBatch: Bool = false) {
+        self.event = event
+        self.scans = scans
+        self.isBatch = isBatch
+    }
+}
+
+extension AdmitGuests: CommandRecord {
+    package var kind: CommandKind { .admitGuests }
+    package static var blank: Self { AdmitGuests(event: .blank, scans: []) }
+
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("event_id", &event)
+        try visitor.field("admissions", &scans)
+        try visitor.field("", &isBatch)
+    }
+}
+
+/// A guest goes out, and may come back with the same ticket.
+package struct LetOut: Hashable, Sendable {
+    package var event: EventID
+    package var code: String
+
+    package init(event: EventID, code: String) {
+        self.event = event
+        self.code = code
+    }
+}
+
+extension LetOut: CommandRecord {
+    package var kind: CommandKind { .letOut }
+    package static var blank: Self { LetOut(event: .blank, code: "") }
+
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("event_id", &event)
+        try visitor.field("", &code)
+    }
+}
+
+/// The answer to one code.
+package enum ScanVerdict: Hashable, Sendable {
+    case admitted(seat: String, CheckIn, ticketType: String?, holder: Annotations)
+    /// Another scan has admitted the ticket.
+    case alreadyAdmitted(seat: String, CheckIn)
+    /// The ticket was refunded or exchanged, or its event is cancelled.
+    case cancelled(seat: String)
+    case unknown
+}
+
+package enum DoorOutcome: Sendable {
+    case verdict(ScanVerdict)
+    case verdicts([(code: String, verdict: ScanVerdict)])
+}

@@ -1,0 +1,162 @@
+import Primitives
+
+/// Each ticket admits one guest at a time, over all gates.
+extension EventShard {
+    /// The answer to a code, and the seat's new row if the code changes it.
+    private typealias Step = (verdict: ScanVerdict, row: CheckInRow?)
+
+    /// The command's answer if it changes nothing.
+    func judge(_ command: DoorCommand, at now: WallTime) -> Outcome? {
+        let decision = decideDoor(of: command.traits.event)
+        guard case .perform(let event) = decision else { return decision.answer }
+        switch command {
+        case .admit(let admission):
+            var verdicts: [ScanVerdict] = []
+            for scan in admission.scans {
+                let step = step(of: scan, event, at: now)
+                guard step.row == nil else { return nil }
+                verdicts.append(step.verdict)
+            }
+            return admission.outcome(verdicts)
+        case .letOut(let exit): return decideExit(exit, event, at: now).answer
+        }
+    }
+
+    mutating func apply(_ command: DoorCommand, at now: WallTime) -> Outcome {
+        let decision = decideDoor(of: command.traits.event)
+        return perform(decision) { shard, event in
+            switch command {
+            case .admit(let admission):
+                var verdicts: [ScanVerdict] = []
+                for scan in admission.scans {
+                    let step = shard.step(of: scan, event, at: now)
+                    if let row = step.row { shard.record(row) }
+                    verdicts.append(step.verdict)
+                }
+                return admission.outcome(verdicts)
+            case .letOut(let exit):
+                return shard.perform(shard.decideExit(exit, event, at: now)) { shard, row in
+                    shard.record(row)
+                    return .done
+                }
+            }
+        }
+    }
+
+    /// The plan is the event's index. A paused or ended sale doesn't close the door.
+    private func decideDoor(of event: EventID) -> Decision<Int> {
+        guard let index = eventIndex(event) else { return .refuse(.notFound(.event)) }
+        return events[index].isArchived ? .refuse(.eventArchived) : .perform(index)
+    }
+
+    private mutating func record(_ row: CheckInRow) {
+        digest &+= put(row)
+        journal.changes.features.checkIns.append(row)
+    }
+
+    private enum Ticket {
+        case valid(CheckInRow)
+        case invalid(ScanVerdict)
+    }
+
+    private func ticket(_ text: String, ofEvent index: Int) -> Ticket {
+        guard let code = TicketCode(text), code.seat.rawValue < events[index].row.seatCount,
+            let order = order(with: code, ofEvent: index)
+        else { return .invalid(.unknown) }
+        // A cancelled event's orders are cancelled step by step, but none of them admits.
+        guard !events[index].isCancelled, self.order(booking: code.seat, ofEvent: index) == order
+        else { return .invalid(.cancelled(seat: name(of: code.seat, ofEvent: index))) }
+        let unused = CheckInRow(
+            eventNumber: events[index].row.number, seat: code.seat,
+            orderNumber: orders[order].row.number)
+        let row = doors[unused.eventNumber]?[code.seat]
+        return .valid(row?.orderNumber == unused.orderNumber ? row ?? unused : unused)
+    }
+
+    private func step(of scan: Scan, _ event: Int, at now: WallTime) -> Step {
+        switch ticket(scan.code, ofEvent: event) {
+        case .invalid(let verdict): (verdict, nil)
+        case .valid(let row): step(of: scan, row, at: now)
+        }
+    }
+
+    private func step(of scan: Scan, _ row: CheckInRow, at now: WallTime) -> Step {
+        let known = row.checkIns.first { $0.isFrom(scan) }
+        if let known, !known.isDuplicate { return (admitted(known, row), nil) }
+        var checkIn = CheckIn(at: scan.admittedAt ?? now, gate: scan.gate, scanID: scan.id)
+        var changed = row
+        // A late report may be about a time before the other guest went out.
+        let other = row.checkIns.first { other in
+            guard !other.isDuplicate, let leftAt = other.leftAt else { return other.isInside }
+            return scan.admittedAt.map { $0 < leftAt } ?? false
+        }
+        guard let other = other ?? known else {
+            changed.append(checkIn)
+            return (admitted(checkIn, changed), changed)
+        }
+        let seat = name(of: row.seat, ofEvent: Int(row.eventNumber) - 1)
+        // If the guest is already in, the gate that admitted them first must learn of it.
+        checkIn.isDuplicate = true
+        changed.append(checkIn)
+        let isNews = scan.admittedAt != nil && known == nil
+        return (.alreadyAdmitted(seat: seat, other), isNews ? changed : nil)
+    }
+
+    private func admitted(_ checkIn: CheckIn, _ row: CheckInRow) -> ScanVerdict {
+        let (event, order) = (Int(row.eventNumber) - 1, Int(row.orderNumber) - 1)
+        return .admitted(
+            seat: name(of: row.seat, ofEvent: event), checkIn,
+            ticketType: ticketType(of: row.seat, inOrder: order),
+            holder: annotations(ofHold: orders[order].row.holdNumber))
+    }
+
+    private func decideExit(
+        _ exit: LetOut, _ event: Int, at now: WallTime
+    ) -> Decision<CheckInRow> {
+        switch ticket(exit.code, ofEvent: event) {
+        case .invalid(let verdict): return .answer(.feature(.door(.verdict(verdict))))
+        case .valid(var row):
+            guard let place = row.checkIns.firstIndex(where: \.isInside) else {
+                return .answer(.done)
+            }
+            row.checkIns[place].leftAt = now
+            return .perform(row)
+        }
+    }
+
+    /// The index of the order that has the seat now.
+    func order(booking seat: SeatIndex, ofEvent index: Int) -> Int? {
+        guard events[index].state(of: seat) == .booked, let slot = events[index].claim(of: seat)
+        else { return nil }
+        return holds.row(at: slot).orderNumber.map { Int($0) - 1 }
+    }
+
+    func ticketType(of seat: SeatIndex, inOrder order: Int) -> String? {
+        let hold = orders[order].row.holdNumber
+        return events[Int(orders[order].row.eventNumber) - 1].content?
+            .fare(of: seat, atHold: hold, own: ownFares(ofHold: hold)).type
+    }
+
+    /// Only answers have the name. The layout may be missing while a node replays its log.
+    private func name(of seat: SeatIndex, ofEvent index: Int) -> String {
+        events[index].content?.layout.seatName(seat) ?? ""
+    }
+}
+
+extension CheckIn {
+    /// Without an id, a report is recognised by its time and its gate.
+    fileprivate func isFrom(_ scan: Scan) -> Bool {
+        if let id = scan.id { return scanID?.hasSameUTF8(as: id) == true }
+        return scan.admittedAt == at && (gate ?? "").hasSameUTF8(as: scan.gate ?? "")
+    }
+}
+
+extension AdmitGuests {
+    fileprivate func outcome(_ verdicts: [ScanVerdict]) -> Outcome {
+        .feature(
+            .door(
+                isBatch
+                    ? .verdicts(zip(scans, verdicts).map { ($0.code, $1) })
+                    : .verdict(verdicts.first ?? .unknown)))
+    }
+}

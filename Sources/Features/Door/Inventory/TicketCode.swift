@@ -1,0 +1,95 @@
+package import Primitives
+
+/// The code on one seat's ticket. It follows from the order and the seat, so a sale stores nothing
+/// for it, and orders of every release have codes. **Printed tickets depend on these bits.**
+///
+/// The first 60 bits are the proof: a hash of the seat and of the order's id, which is random and
+/// secret. The other 40 bits say where to look: the seat, and the low bits of the order's number.
+/// They are mixed with the proof, so that codes don't look alike. The 20 characters fill the
+/// smallest QR code (version 1, level M, alphanumeric).
+package struct TicketCode: Hashable, Sendable {
+    package static let length = 20
+    private static let numberBits: UInt64 = 20
+    /// Orders whose numbers differ by a multiple of this are told apart only by the proof.
+    static let numberPeriod: UInt64 = 1 << numberBits
+
+    private let bits: UInt128
+
+    package init(order: OrderID, number: UInt64, seat: SeatIndex) {
+        var message = ByteWriter(capacity: 32)
+        message.string("ticket")
+        message.u64(order.high)
+        message.u64(order.low)
+        message.u64(UInt64(seat.rawValue))
+        let proof = UInt64(SHA256.first128(message.bytes) >> 68)
+        let place = UInt64(seat.rawValue) << Self.numberBits | number % Self.numberPeriod
+        bits = UInt128(proof) << 40 | UInt128(place ^ Self.mask(of: proof))
+    }
+
+    /// Fibonacci hashing (Knuth, TAOCP §6.4) to 40 bits.
+    private static func mask(of proof: UInt64) -> UInt64 { (proof &* 0x9E37_79B9_7F4A_7C15) >> 24 }
+
+    /// Reads a code as people type it: in any case, with spaces or dashes, and with letters that
+    /// look like 0 and 1.
+    package init?(_ text: String) {
+        let digits = text.lowercased().utf8.compactMap { byte -> UInt8? in
+            switch Unicode.Scalar(byte) {
+            case " ", "-", "\t", "\r", "\n": nil
+            case "o": UInt8(ascii: "0")
+            case "i", "l": UInt8(ascii: "1")
+            case _: byte
+            }
+        }
+        guard digits.count == Self.length, let bits = digits.withUnsafeBufferPointer(Base32.number)
+        else { return nil }
+        self.bits = bits
+    }
+
+    private var place: UInt64 { UInt64(bits % (1 << 40)) ^ Self.mask(of: UInt64(bits >> 40)) }
+    var seat: SeatIndex { SeatIndex(UInt32(place >> Self.numberBits)) }
+    /// The order's number, modulo `numberPeriod`.
+    var orderNumber: UInt64 { place % Self.numberPeriod }
+
+    package var text: String {
+        String(unsafeUninitializedCapacity: Self.length) { buffer in
+            let digits = buffer.extracting(..<Self.length)
+            Base32.writeBase32(bits, to: digits)
+            for place in digits.indices where digits[place] > UInt8(ascii: "9") {
+                digits[place] -= UInt8(ascii: "a") - UInt8(ascii: "A")
+            }
+            return Self.length
+        }
+    }
+
+    /// Lets a scanner recognise the code without knowing it.
+    package var digest: String { Hex.encode(Array(SHA256.digest(Array(text.utf8)).bytes[..<8])) }
+}
+
+extension OrderView {
+    /// The tickets that admit somebody.
+    package var tickets: [(seat: SeatIndex, code: TicketCode)] {
+        guard status == .confirmed, event.content.status != .cancelled else { return [] }
+        return seats.map { ($0, TicketCode(order: id, number: number, seat: $0)) }
+    }
+}
+
+extension EventShard {
+    /// The index of the order for which the code was made, even if the ticket is no longer valid.
+    func order(with code: TicketCode, ofEvent index: Int) -> Int? {
+        guard let first = events[index].orders.first, let last = events[index].orders.last else {
+            return nil
+        }
+        let period = TicketCode.numberPeriod
+        for number in stride(
+            from: first / period * period + code.orderNumber, through: last, by: Int(period))
+        where orders.contains(Int(number) - 1) {
+            let order = Int(number) - 1
+            if orders[order].row.eventNumber == events[index].row.number,
+                TicketCode(order: orders[order].row.id, number: number, seat: code.seat) == code
+            {
+                return order
+            }
+        }
+        return nil
+    }
+}

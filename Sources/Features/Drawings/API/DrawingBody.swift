@@ -1,0 +1,218 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+
+/// `PUT /venues/{id}/drawing`. Numbers are kept as they were written.
+struct DrawingBody: RequestBody {
+    fileprivate static let shapesMax = 2_000
+
+    private var size = JSONValue.null
+    private var seats: [SectionPositions]?
+    private var shapes: [ShapeFields]?
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        fields.required("size", &size, PointKind().saying("The width and the height."))
+        fields.optional("seats", &seats, PositionsKind())
+        fields.optional("shapes", &shapes, .objects(ShapeFields(), .shape, 0...Self.shapesMax))
+    }
+
+    func check() throws(Problem) {
+        guard [size[0], size[1]].allSatisfy({ $0?.coordinate ?? 0 > 0 }) else {
+            throw .unprocessable("size", "must be two positive numbers")
+        }
+        guard shapes?.count ?? 0 <= Self.shapesMax else {
+            throw Problem(.limitExceeded, field: "shapes", "exceeds the limit of \(Self.shapesMax)")
+        }
+        for (index, shape) in (shapes ?? []).enumerated() {
+            try shape.check(as: "shapes[\(index)]")
+        }
+    }
+
+    func drawing(of venue: VenueID, seen: UInt128?) throws(Problem) -> NewDrawing {
+        var positions: [String: [String: Int]] = [:]
+        for section in seats ?? [] {
+            guard positions.updateValue([:], forKey: section.id) == nil else {
+                throw .invalid("seats.\(section.id)", "occurs twice")
+            }
+            for row in section.rows
+            where positions[section.id]?.updateValue(row.points.count, forKey: row.id) != nil {
+                throw .invalid("seats.\(section.id).\(row.id)", "occurs twice")
+            }
+        }
+        let document = document
+        // The leader's thread compares the rows with the layout.
+        guard positions.count <= Layout.sectionCountMax,
+            positions.values.reduce(0, { $0 + $1.count }) <= Layout.rowCountMax,
+            document.count <= ImportVenuePart.layoutBytesMax
+        else { throw Problem(.limitExceeded, field: "seats", "is larger than any venue") }
+        let named = (shapes ?? []).compactMap { $0.section.map { ($0.normalized, 1) } }
+        return NewDrawing(
+            venue: venue, parts: DrawingPart.parts(of: document, for: venue, replacing: seen),
+            positions: positions, shapes: Dictionary(named, uniquingKeysWith: +))
+    }
+
+    private var document: [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.appendJSONObject { drawing in
+            drawing.field("size", size)
+            drawing.object("seats") { sections in
+                for section in seats ?? [] {
+                    sections.object(key: section.id) { rows in
+                        for row in section.rows { rows.field(key: row.id, row.points) }
+                    }
+                }
+            }
+            drawing.array("shapes") { list in
+                for shape in shapes ?? [] { list.object { shape.writeShape(to: &$0) } }
+            }
+        }
+        return bytes
+    }
+}
+
+private struct ShapeFields: RequestBody {
+    private static let pointCounts = 1...500
+    private static let charactersMax = 100
+
+    var points = Points()
+    var text: String?
+    var color: String?
+    var section: String?
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        fields.required(
+            "points", &points,
+            PointsKind().saying("One point is a label, two are a line, and more are a polygon."))
+        fields.nullable("text", &text, .word)
+        fields.nullable("color", &color, .text(.word.such(as: "#cdd3df")))
+        fields.nullable("section", &section, .word.saying("The section that this shape outlines."))
+    }
+
+    func check(as field: String) throws(Problem) {
+        let counts = section == nil ? Self.pointCounts : 3...Self.pointCounts.upperBound
+        guard counts.contains(points.count) else {
+            throw .unprocessable(
+                "\(field).points", "must have \(counts.lowerBound) to \(counts.upperBound) points")
+        }
+        guard text?.unicodeScalars.count ?? 0 <= Self.charactersMax else {
+            throw .unprocessable(
+                "\(field).text", "must have at most \(Self.charactersMax) characters")
+        }
+        guard section?.utf8.count ?? 0 <= FieldRule.idBytesMax else {
+            throw .unprocessable("\(field).section", "is not a section of this venue")
+        }
+        guard let color else { return }
+        guard color.first == "#", [4, 7].contains(color.utf8.count),
+            color.dropFirst().allSatisfy(\.isHexDigit)
+        else { throw .unprocessable("\(field).color", "must be a colour such as #cdd3df") }
+    }
+
+    func writeShape(to shape: inout JSONObjectWriter) {
+        shape.field("points", points)
+        if let text { shape.field("text", text) }
+        if let color { shape.field("color", color) }
+        if let section { shape.field("section", section.normalized) }
+    }
+}
+
+/// A list of points, as JSON without its brackets.
+private struct Points: JSONEncodable {
+    var count = 0
+    var bytes: [UInt8] = []
+
+    func appendJSON(to text: inout [UInt8]) {
+        text += [UInt8(ascii: "[")] + bytes + [UInt8(ascii: "]")]
+    }
+}
+
+private struct SectionPositions {
+    let id: String
+    var rows: [(id: String, points: Points)] = []
+}
+
+private struct PointKind: FieldKind {
+    var remark: StaticString?
+    var schema: Schema { .list(of: Schema("number"), 2...2) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> JSONValue {
+        let point = try body.json.value()
+        let isSound = point[2] == nil && point[0]?.coordinate != nil && point[1]?.coordinate != nil
+        // Finding the path reads the body again, so only the first fault does it.
+        if !isSound, body.fault == nil {
+            body.note(.invalid(body.json.path, "must be two numbers from -1000000 to 1000000"))
+        }
+        return point
+    }
+}
+
+private struct PointsKind: FieldKind {
+    var remark: StaticString?
+    var schema: Schema { .list(of: PointKind().schema) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> Points {
+        var points = Points()
+        try body.json.beginArray()
+        while try body.json.nextElement() {
+            if points.count > 0 { points.bytes.append(UInt8(ascii: ",")) }
+            try PointKind().read(&body).appendJSON(to: &points.bytes)
+            points.count += 1
+        }
+        return points
+    }
+}
+
+private struct PositionsKind: FieldKind {
+    var remark: StaticString? = "By section and row: a point for each seat, without the aisles."
+    var schema: Schema { .map(to: .map(to: PointsKind().schema)) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> [SectionPositions] {
+        var sections: [SectionPositions] = []
+        try body.json.beginObject()
+        while let key = try body.json.nextKey() {
+            var section = SectionPositions(id: Self.id(key))
+            try body.json.beginObject()
+            while let row = try body.json.nextKey() {
+                section.rows.append((Self.id(row), try PointsKind().read(&body)))
+            }
+            sections.append(section)
+        }
+        return sections
+    }
+
+    /// A key that is too long for an id stays too long, but doesn't slow down the leader.
+    private static func id(_ key: JSONKey) -> String {
+        String(decoding: key.text.normalized.utf8.prefix(FieldRule.idBytesMax + 1), as: UTF8.self)
+    }
+}
+
+extension JSONValue {
+    /// In thousandths. Nil unless this is a number that a drawing may have.
+    fileprivate var coordinate: Int64? {
+        let number: Int64? =
+            switch self {
+            case .integer(let number): Int64(Int32(clamping: number)) * 1_000
+            case .number(let text): text.utf8.count <= 32 ? DecimalNumber(text)?.thousandths : nil
+            case .object, .array, .string, .boolean, .null: nil
+            }
+        return number.flatMap { $0.magnitude <= 1_000_000_000 ? $0 : nil }
+    }
+}
+
+extension NamedSchema {
+    static let drawing = NamedSchema(
+        "Drawing",
+        examples: [
+            (
+                "hall",
+                #"""
+                {"size": [400, 300], "seats": {"STALLS": {"A": [[100, 200], [124, 200]]}},
+                 "shapes": [{"points": [[80, 20], [300, 20], [300, 90], [80, 90]],
+                 "text": "Stage", "color": "#cdd3df"}]}
+                """#
+            )
+        ]
+    ) { _ in DrawingBody().schema }
+
+    static let shape = NamedSchema("Shape") { _ in ShapeFields().schema }
+}

@@ -1,0 +1,79 @@
+import Primitives
+
+/// A piece of a venue's drawing. The parts of one drawing follow each other in the log, and the
+/// last one replaces the venue's drawing. The same record is the piece's row.
+package struct DrawingPart: Hashable, Sendable {
+    package var venue: VenueID
+    /// Names the whole drawing.
+    package var hash: UInt128
+    /// From 0 to `count` - 1.
+    package var number: UInt32
+    package var count: UInt32
+    package var bytes: [UInt8]
+    /// The hash of the drawing that the organizer has seen, or `noDrawing`. Nil replaces any
+    /// drawing. Rows don't have it.
+    package var replaces: UInt128?
+
+    package static let noDrawing: UInt128 = 0
+
+    package init(
+        venue: VenueID, hash: UInt128, number: UInt32, count: UInt32, bytes: [UInt8],
+        replaces: UInt128? = nil
+    ) {
+        self.venue = venue
+        self.hash = hash
+        self.number = number
+        self.count = count
+        self.bytes = bytes
+        self.replaces = replaces
+    }
+
+    /// Splits a drawing into parts that fit into entries.
+    package static func parts(
+        of document: [UInt8], for venue: VenueID, replacing seen: UInt128? = nil
+    ) -> [DrawingPart] {
+        let (pieces, hash) = (ImportVenuePart.pieces(of: document), SHA256.first128(document))
+        return pieces.enumerated().map { number, bytes in
+            DrawingPart(
+                venue: venue, hash: hash, number: UInt32(number), count: UInt32(pieces.count),
+                bytes: bytes, replaces: seen)
+        }
+    }
+
+    var rowHash: UInt64 {
+        var row = RowHash.start(72, UInt64(number) << 32 | UInt64(count))
+        row.combine(venue.bits)
+        row.combine(hash)
+        row.combine(bytes)
+        return row.value
+    }
+}
+
+extension DrawingPart: CommandRecord {
+    package var kind: CommandKind { .drawingPart }
+
+    package static var blank: Self {
+        DrawingPart(venue: .blank, hash: 0, number: 0, count: 0, bytes: [])
+    }
+
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("venue_id", &venue)
+        try visitor.field("hash", &hash)
+        try visitor.field("part", &number)
+        try visitor.field("parts", &count)
+        try visitor.field("replaces", &replaces)
+        try visitor.bytes("bytes", &bytes)
+    }
+}
+
+package enum DrawingRefusal: Hashable, Sendable {
+    case notFound
+    /// Somebody else has replaced the drawing since the organizer read it.
+    case replaced
+    case unknownSection(String)
+    case unknownRow(section: String, row: String)
+    case positions(section: String, row: String, given: Int, seats: Int)
+    case standingShapes(section: String, given: Int)
+}

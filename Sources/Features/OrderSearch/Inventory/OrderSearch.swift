@@ -1,0 +1,59 @@
+import Primitives
+
+/// What somebody at the box office types to find an order.
+package struct OrderSearch: Sendable {
+    /// An order's id and a user's id are random, so a shorter text would find them by chance.
+    private static let idPrefixBytesMin = 12
+
+    private let text: String
+    private let words: [SearchableName]
+    private let code: TicketCode?
+
+    package init(_ text: String) {
+        self.text = text.normalized
+        words = Inventory.words(of: text).map { SearchableName([$0]) }
+        code = TicketCode(text)
+    }
+
+    /// The state of a search in one event's orders.
+    struct Pass {
+        let search: OrderSearch
+        let seat: SeatIndex?
+        let orderOfCode: Int?
+        /// How much text may still be folded for this page, in about 50 ns.
+        var effortLeft = 40_000
+    }
+
+    func pass(overEvent index: Int, in shard: borrowing EventShard) -> Pass {
+        let order = if let code { shard.order(with: code, ofEvent: index) } else { Int?.none }
+        return Pass(
+            search: self, seat: shard.events[index].content?.layout.index(ofSeat: text),
+            orderOfCode: order)
+    }
+
+    fileprivate func names(_ id: String) -> Bool {
+        id.utf8.starts(with: text.utf8)
+            && (text.utf8.count >= Self.idPrefixBytesMin || id.utf8.count == text.utf8.count)
+    }
+
+    fileprivate func hasWords(in texts: String) -> Bool {
+        let name = SearchableName(ofEvent: texts)
+        return words.allSatisfy(name.hasWord)
+    }
+}
+
+extension OrderSearch.Pass {
+    mutating func finds(order index: Int, in shard: borrowing EventShard) -> Bool {
+        let row = shard.orders[index].row
+        effortLeft -= 10
+        if index == orderOfCode || search.names(row.holder) || search.names(row.id.text) {
+            return true
+        }
+        if let seat, row.seats.contains(seat) { return true }
+        let notes = shard.annotations(ofHold: row.holdNumber)
+        let texts = [notes.holder?.name, notes.holder?.email, notes.reference].compactMap(\.self)
+            .joined(separator: " ")
+        effortLeft -= texts.utf8.count * (texts.utf8.allSatisfy { $0 < 0x80 } ? 2 : 20)
+        return !texts.isEmpty && search.hasWords(in: texts)
+    }
+}
