@@ -149,150 +149,234 @@ static const unsigned char page_35[] = {
 };
 
 static const unsigned char page_36[] = {
-#embed "pages/operator/app.js"
+#embed "pages/editor/board.js"
 };
 
 static const unsigned char page_37[] = {
-#embed "pages/operator/ask.js"
+#embed "pages/editor/controls.js"
 };
 
 static const unsigned char page_38[] = {
-#embed "pages/operator/audit.js"
+#embed "pages/editor/desk.js"
 };
 
 static const unsigned char page_39[] = {
-#embed "pages/operator/charts.js"
+#embed "pages/editor/dialogs.js"
 };
 
 static const unsigned char page_40[] = {
-#embed "pages/operator/dom.js"
+#embed "pages/editor/editor.js"
 };
 
 static const unsigned char page_41[] = {
-#embed "pages/operator/event.js"
+#embed "pages/editor/edits.js"
 };
 
 static const unsigned char page_42[] = {
-#embed "pages/operator/history.js"
+#embed "pages/editor/faults.js"
 };
 
 static const unsigned char page_43[] = {
-#embed "pages/operator/index.html"
+#embed "pages/editor/geometry.js"
 };
 
 static const unsigned char page_44[] = {
-#embed "pages/operator/live.js"
+#embed "pages/editor/hall.js"
 };
 
 static const unsigned char page_45[] = {
-#embed "pages/operator/members.js"
+#embed "pages/editor/handles.js"
 };
 
 static const unsigned char page_46[] = {
-#embed "pages/operator/metrics.js"
+#embed "pages/editor/keys.js"
 };
 
 static const unsigned char page_47[] = {
-#embed "pages/operator/nodes.js"
+#embed "pages/editor/layout.js"
 };
 
 static const unsigned char page_48[] = {
-#embed "pages/operator/overview.js"
+#embed "pages/editor/numbering.js"
 };
 
 static const unsigned char page_49[] = {
-#embed "pages/operator/queue.js"
+#embed "pages/editor/paint.js"
 };
 
 static const unsigned char page_50[] = {
-#embed "pages/operator/rates.js"
+#embed "pages/editor/panel.js"
 };
 
 static const unsigned char page_51[] = {
-#embed "pages/operator/runbook.js"
+#embed "pages/editor/parts.js"
 };
 
 static const unsigned char page_52[] = {
-#embed "pages/operator/runbook.txt"
+#embed "pages/editor/picking.js"
 };
 
 static const unsigned char page_53[] = {
-#embed "pages/operator/session.js"
+#embed "pages/editor/reading.js"
 };
 
 static const unsigned char page_54[] = {
-#embed "pages/operator/strings.de.js"
+#embed "pages/editor/saving.js"
 };
 
 static const unsigned char page_55[] = {
-#embed "pages/operator/strings.en.js"
+#embed "pages/editor/style.css"
 };
 
 static const unsigned char page_56[] = {
-#embed "pages/operator/style.css"
+#embed "pages/editor/writing.js"
 };
 
 static const unsigned char page_57[] = {
-#embed "pages/operator/verdict.js"
+#embed "pages/operator/app.js"
 };
 
 static const unsigned char page_58[] = {
-#embed "pages/operator/watch.js"
+#embed "pages/operator/ask.js"
 };
 
 static const unsigned char page_59[] = {
-#embed "pages/operator/words.js"
+#embed "pages/operator/audit.js"
 };
 
 static const unsigned char page_60[] = {
-#embed "pages/organizer/app.js"
+#embed "pages/operator/charts.js"
 };
 
 static const unsigned char page_61[] = {
-#embed "pages/organizer/controls.js"
+#embed "pages/operator/dom.js"
 };
 
 static const unsigned char page_62[] = {
-#embed "pages/organizer/halls.js"
+#embed "pages/operator/event.js"
 };
 
 static const unsigned char page_63[] = {
-#embed "pages/organizer/index.html"
+#embed "pages/operator/history.js"
 };
 
 static const unsigned char page_64[] = {
-#embed "pages/organizer/session.js"
+#embed "pages/operator/index.html"
 };
 
 static const unsigned char page_65[] = {
-#embed "pages/organizer/signin.js"
+#embed "pages/operator/live.js"
 };
 
 static const unsigned char page_66[] = {
-#embed "pages/organizer/style.css"
+#embed "pages/operator/members.js"
 };
 
 static const unsigned char page_67[] = {
-#embed "pages/organizer/types.js"
+#embed "pages/operator/metrics.js"
 };
 
 static const unsigned char page_68[] = {
-#embed "pages/payment/form.js"
+#embed "pages/operator/nodes.js"
 };
 
 static const unsigned char page_69[] = {
-#embed "pages/payment/razorpay.js"
+#embed "pages/operator/overview.js"
 };
 
 static const unsigned char page_70[] = {
-#embed "pages/payment/script.js"
+#embed "pages/operator/queue.js"
 };
 
 static const unsigned char page_71[] = {
-#embed "pages/payment/simulated.js"
+#embed "pages/operator/rates.js"
 };
 
 static const unsigned char page_72[] = {
+#embed "pages/operator/runbook.js"
+};
+
+static const unsigned char page_73[] = {
+#embed "pages/operator/runbook.txt"
+};
+
+static const unsigned char page_74[] = {
+#embed "pages/operator/session.js"
+};
+
+static const unsigned char page_75[] = {
+#embed "pages/operator/strings.de.js"
+};
+
+static const unsigned char page_76[] = {
+#embed "pages/operator/strings.en.js"
+};
+
+static const unsigned char page_77[] = {
+#embed "pages/operator/style.css"
+};
+
+static const unsigned char page_78[] = {
+#embed "pages/operator/verdict.js"
+};
+
+static const unsigned char page_79[] = {
+#embed "pages/operator/watch.js"
+};
+
+static const unsigned char page_80[] = {
+#embed "pages/operator/words.js"
+};
+
+static const unsigned char page_81[] = {
+#embed "pages/organizer/app.js"
+};
+
+static const unsigned char page_82[] = {
+#embed "pages/organizer/controls.js"
+};
+
+static const unsigned char page_83[] = {
+#embed "pages/organizer/halls.js"
+};
+
+static const unsigned char page_84[] = {
+#embed "pages/organizer/index.html"
+};
+
+static const unsigned char page_85[] = {
+#embed "pages/organizer/session.js"
+};
+
+static const unsigned char page_86[] = {
+#embed "pages/organizer/signin.js"
+};
+
+static const unsigned char page_87[] = {
+#embed "pages/organizer/style.css"
+};
+
+static const unsigned char page_88[] = {
+#embed "pages/organizer/types.js"
+};
+
+static const unsigned char page_89[] = {
+#embed "pages/payment/form.js"
+};
+
+static const unsigned char page_90[] = {
+#embed "pages/payment/razorpay.js"
+};
+
+static const unsigned char page_91[] = {
+#embed "pages/payment/script.js"
+};
+
+static const unsigned char page_92[] = {
+#embed "pages/payment/simulated.js"
+};
+
+static const unsigned char page_93[] = {
 #embed "pages/payment/stripe.js"
 };
 
@@ -333,43 +417,64 @@ static const struct holdfast_page pages[] = {
     {"common/api.js", page_33, sizeof page_33},
     {"common/dom.js", page_34, sizeof page_34},
     {"common/times.js", page_35, sizeof page_35},
-    {"operator/app.js", page_36, sizeof page_36},
-    {"operator/ask.js", page_37, sizeof page_37},
-    {"operator/audit.js", page_38, sizeof page_38},
-    {"operator/charts.js", page_39, sizeof page_39},
-    {"operator/dom.js", page_40, sizeof page_40},
-    {"operator/event.js", page_41, sizeof page_41},
-    {"operator/history.js", page_42, sizeof page_42},
-    {"operator/index.html", page_43, sizeof page_43},
-    {"operator/live.js", page_44, sizeof page_44},
-    {"operator/members.js", page_45, sizeof page_45},
-    {"operator/metrics.js", page_46, sizeof page_46},
-    {"operator/nodes.js", page_47, sizeof page_47},
-    {"operator/overview.js", page_48, sizeof page_48},
-    {"operator/queue.js", page_49, sizeof page_49},
-    {"operator/rates.js", page_50, sizeof page_50},
-    {"operator/runbook.js", page_51, sizeof page_51},
-    {"operator/runbook.txt", page_52, sizeof page_52},
-    {"operator/session.js", page_53, sizeof page_53},
-    {"operator/strings.de.js", page_54, sizeof page_54},
-    {"operator/strings.en.js", page_55, sizeof page_55},
-    {"operator/style.css", page_56, sizeof page_56},
-    {"operator/verdict.js", page_57, sizeof page_57},
-    {"operator/watch.js", page_58, sizeof page_58},
-    {"operator/words.js", page_59, sizeof page_59},
-    {"organizer/app.js", page_60, sizeof page_60},
-    {"organizer/controls.js", page_61, sizeof page_61},
-    {"organizer/halls.js", page_62, sizeof page_62},
-    {"organizer/index.html", page_63, sizeof page_63},
-    {"organizer/session.js", page_64, sizeof page_64},
-    {"organizer/signin.js", page_65, sizeof page_65},
-    {"organizer/style.css", page_66, sizeof page_66},
-    {"organizer/types.js", page_67, sizeof page_67},
-    {"payment/form.js", page_68, sizeof page_68},
-    {"payment/razorpay.js", page_69, sizeof page_69},
-    {"payment/script.js", page_70, sizeof page_70},
-    {"payment/simulated.js", page_71, sizeof page_71},
-    {"payment/stripe.js", page_72, sizeof page_72},
+    {"editor/board.js", page_36, sizeof page_36},
+    {"editor/controls.js", page_37, sizeof page_37},
+    {"editor/desk.js", page_38, sizeof page_38},
+    {"editor/dialogs.js", page_39, sizeof page_39},
+    {"editor/editor.js", page_40, sizeof page_40},
+    {"editor/edits.js", page_41, sizeof page_41},
+    {"editor/faults.js", page_42, sizeof page_42},
+    {"editor/geometry.js", page_43, sizeof page_43},
+    {"editor/hall.js", page_44, sizeof page_44},
+    {"editor/handles.js", page_45, sizeof page_45},
+    {"editor/keys.js", page_46, sizeof page_46},
+    {"editor/layout.js", page_47, sizeof page_47},
+    {"editor/numbering.js", page_48, sizeof page_48},
+    {"editor/paint.js", page_49, sizeof page_49},
+    {"editor/panel.js", page_50, sizeof page_50},
+    {"editor/parts.js", page_51, sizeof page_51},
+    {"editor/picking.js", page_52, sizeof page_52},
+    {"editor/reading.js", page_53, sizeof page_53},
+    {"editor/saving.js", page_54, sizeof page_54},
+    {"editor/style.css", page_55, sizeof page_55},
+    {"editor/writing.js", page_56, sizeof page_56},
+    {"operator/app.js", page_57, sizeof page_57},
+    {"operator/ask.js", page_58, sizeof page_58},
+    {"operator/audit.js", page_59, sizeof page_59},
+    {"operator/charts.js", page_60, sizeof page_60},
+    {"operator/dom.js", page_61, sizeof page_61},
+    {"operator/event.js", page_62, sizeof page_62},
+    {"operator/history.js", page_63, sizeof page_63},
+    {"operator/index.html", page_64, sizeof page_64},
+    {"operator/live.js", page_65, sizeof page_65},
+    {"operator/members.js", page_66, sizeof page_66},
+    {"operator/metrics.js", page_67, sizeof page_67},
+    {"operator/nodes.js", page_68, sizeof page_68},
+    {"operator/overview.js", page_69, sizeof page_69},
+    {"operator/queue.js", page_70, sizeof page_70},
+    {"operator/rates.js", page_71, sizeof page_71},
+    {"operator/runbook.js", page_72, sizeof page_72},
+    {"operator/runbook.txt", page_73, sizeof page_73},
+    {"operator/session.js", page_74, sizeof page_74},
+    {"operator/strings.de.js", page_75, sizeof page_75},
+    {"operator/strings.en.js", page_76, sizeof page_76},
+    {"operator/style.css", page_77, sizeof page_77},
+    {"operator/verdict.js", page_78, sizeof page_78},
+    {"operator/watch.js", page_79, sizeof page_79},
+    {"operator/words.js", page_80, sizeof page_80},
+    {"organizer/app.js", page_81, sizeof page_81},
+    {"organizer/controls.js", page_82, sizeof page_82},
+    {"organizer/halls.js", page_83, sizeof page_83},
+    {"organizer/index.html", page_84, sizeof page_84},
+    {"organizer/session.js", page_85, sizeof page_85},
+    {"organizer/signin.js", page_86, sizeof page_86},
+    {"organizer/style.css", page_87, sizeof page_87},
+    {"organizer/types.js", page_88, sizeof page_88},
+    {"payment/form.js", page_89, sizeof page_89},
+    {"payment/razorpay.js", page_90, sizeof page_90},
+    {"payment/script.js", page_91, sizeof page_91},
+    {"payment/simulated.js", page_92, sizeof page_92},
+    {"payment/stripe.js", page_93, sizeof page_93},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

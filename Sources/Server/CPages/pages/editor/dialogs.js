@@ -1,0 +1,125 @@
+// The two dialogs of a new hall: one imports seats, and one names the hall before it is saved.
+import { Refusal } from "../common/api.js";
+import { fill, make } from "../common/dom.js";
+import { button, dialog } from "./controls.js";
+import { tooLarge } from "./faults.js";
+import { capacityText, plain, seatCountMax } from "./hall.js";
+import { hallFrom, seatCount } from "./reading.js";
+import { explain } from "./saving.js";
+
+/** @typedef {import("./hall.js").Hall} Hall */
+
+const example = "Section,Row,Seat\nStalls,A,1-20\nStalls,B,\"1-10, aisle, 11-22\"\nBalcony,A,1-30";
+
+/** @type {(label: string, input: HTMLElement) => HTMLElement} */
+const entry = (label, input) => make("label.stacked", {}, make("span", {}, label), input);
+/** @type {(look: string, texts: string[]) => HTMLElement | false} */
+const list = (look, texts) =>
+  texts.length > 0 && make(`ul.${look}`, {}, texts.map((text) => make("li", {}, text)));
+
+/** @param {Hall} hall */
+const summary = (hall) => list("tally", hall.sections.map(({ key, name }) =>
+  `${name}: ${capacityText(hall.items.filter((item) => item.section === key))}`));
+
+/**
+ * Spreadsheets also save UTF-16 and Windows-1252.
+ * @param {File} file
+ */
+async function textOf(file) {
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const marked = { 0xfffe: "utf-16le", 0xfeff: "utf-16be" }[bytes[0] << 8 | bytes[1]];
+  try {
+    return new TextDecoder(marked ?? "utf-8", { fatal: true }).decode(bytes);
+  } catch {
+    return new TextDecoder("windows-1252").decode(bytes);
+  }
+}
+
+/**
+ * @param {HTMLElement} parent 
+ * @param {import("./saving.js").Ask} ask 
+ * @param {import("./desk.js").Desk} desk
+ */
+export function showImport(parent, ask, desk) {
+  /** @type {Hall | undefined} */
+  let found;
+  let round = 0;
+  const result = make("div.result", { role: "status" });
+  const pasted = make("textarea", { rows: 6, placeholder: example, oninput: () => offer() });
+  const file = make("input", { type: "file", onchange: async () => {
+    if (file.files[0]) await read(await textOf(file.files[0]));
+    file.value = "";
+  } });
+  const next = button("Read the table", () => {
+    const hall = found;
+    if (!hall) return read(pasted.value);
+    desk.select([]);
+    desk.apply(({ name, zone }) => ({ ...hall, name: hall.name || name, zone: hall.zone || zone }));
+    element.close();
+  }, "chief");
+  /** @param {Hall} [hall] @param {unknown[]} inside */
+  function offer(hall, ...inside) {
+    found = hall;
+    round += 1;
+    next.textContent = hall ? "Use these seats" : "Read the table";
+    fill(result, inside);
+  }
+  /** @param {string} text */
+  async function read(text) {
+    if (!text.trim()) return offer(undefined, list("wrong", ["Paste a table or open a file."]));
+    offer(undefined, "Reading…");
+    const asked = round;
+    try {
+      const answer = await ask("POST", "/seating-plans", { body: { text } });
+      const { venue, drawing, notes } = answer.body;
+      if (asked !== round) return;
+      const count = seatCount(venue);
+      if (count > seatCountMax) {
+        return offer(undefined, list("wrong", [`${tooLarge(count)} Use “holdfast venue add”.`]));
+      }
+      const hall = hallFrom(venue, drawing, false);
+      offer(hall, make("strong", {}, `Found ${capacityText(hall.items)}`), summary(hall),
+        list("remarks", notes), desk.hall.sections.length > 0
+          && make("p.aside", {}, "These seats replace your drawing. You can undo that."));
+    } catch (error) {
+      if (asked !== round || !element.isConnected) return;
+      /** @type {{message: string}[] | undefined} */
+      const errors = error instanceof Refusal ? error.problem.errors : undefined;
+      offer(undefined, list("wrong", errors?.map((one) => one.message) ?? [explain(error)]));
+    }
+  }
+  const element = dialog(parent, "Import seats", [
+    entry("Paste a table from a spreadsheet", pasted),
+    entry("Or open a table (CSV) or a pretix seating plan (JSON)", file), result,
+  ], [next]);
+}
+
+/**
+ * @param {HTMLElement} parent 
+ * @param {Hall} hall 
+ * @param {string[]} warnings 
+ * @param {(names: {name: string, zone: string}) => void} onDone
+ */
+export function showNaming(parent, hall, warnings, onDone) {
+  const own = hall.zone || Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const zones = new Set([own, .../** @type {any} */ (Intl).supportedValuesOf("timeZone")]);
+  const zone = make("select", {}, [...zones].sort().map((id) =>
+    make("option", { value: id, selected: id === own }, id.replaceAll("_", " "))));
+  const name = make("input", {
+    value: hall.name, required: true, maxLength: 80, autocomplete: "off",
+    onkeydown: (/** @type {KeyboardEvent} */ event) => event.key === "Enter" && finish(event),
+  });
+  /** @param {Event} [event] */
+  function finish(event) {
+    event?.preventDefault();
+    name.value = plain(name.value);
+    if (!name.reportValidity()) return;
+    element.close();
+    onDone({ name: name.value, zone: zone.value });
+  }
+  const element = dialog(parent, "Save this hall", [
+    entry("Name of the hall", name), entry("Time zone", zone), summary(hall),
+    list("remarks", warnings),
+    make("p.aside", {}, "You can move things later, but you can’t add, remove or rename seats."),
+  ], [button("Save hall", finish, "chief")]);
+}
