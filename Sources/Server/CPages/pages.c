@@ -329,54 +329,138 @@ static const unsigned char page_80[] = {
 };
 
 static const unsigned char page_81[] = {
-#embed "pages/organizer/app.js"
+#embed "pages/organizer/admissions.js"
 };
 
 static const unsigned char page_82[] = {
-#embed "pages/organizer/controls.js"
+#embed "pages/organizer/amounts.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "pages/organizer/halls.js"
+#embed "pages/organizer/app.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "pages/organizer/index.html"
+#embed "pages/organizer/booking.js"
 };
 
 static const unsigned char page_85[] = {
-#embed "pages/organizer/session.js"
+#embed "pages/organizer/change.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "pages/organizer/signin.js"
+#embed "pages/organizer/controls.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "pages/organizer/style.css"
+#embed "pages/organizer/details.js"
 };
 
 static const unsigned char page_88[] = {
-#embed "pages/organizer/types.js"
+#embed "pages/organizer/fields.js"
 };
 
 static const unsigned char page_89[] = {
-#embed "pages/payment/form.js"
+#embed "pages/organizer/figures.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "pages/payment/razorpay.js"
+#embed "pages/organizer/halls.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "pages/payment/script.js"
+#embed "pages/organizer/index.html"
 };
 
 static const unsigned char page_92[] = {
-#embed "pages/payment/simulated.js"
+#embed "pages/organizer/lists.js"
 };
 
 static const unsigned char page_93[] = {
+#embed "pages/organizer/order.js"
+};
+
+static const unsigned char page_94[] = {
+#embed "pages/organizer/orders.js"
+};
+
+static const unsigned char page_95[] = {
+#embed "pages/organizer/payouts.js"
+};
+
+static const unsigned char page_96[] = {
+#embed "pages/organizer/presales.js"
+};
+
+static const unsigned char page_97[] = {
+#embed "pages/organizer/prices.js"
+};
+
+static const unsigned char page_98[] = {
+#embed "pages/organizer/queue.js"
+};
+
+static const unsigned char page_99[] = {
+#embed "pages/organizer/sales.js"
+};
+
+static const unsigned char page_100[] = {
+#embed "pages/organizer/seating.js"
+};
+
+static const unsigned char page_101[] = {
+#embed "pages/organizer/session.js"
+};
+
+static const unsigned char page_102[] = {
+#embed "pages/organizer/show.js"
+};
+
+static const unsigned char page_103[] = {
+#embed "pages/organizer/shows.js"
+};
+
+static const unsigned char page_104[] = {
+#embed "pages/organizer/signin.js"
+};
+
+static const unsigned char page_105[] = {
+#embed "pages/organizer/status.js"
+};
+
+static const unsigned char page_106[] = {
+#embed "pages/organizer/style.css"
+};
+
+static const unsigned char page_107[] = {
+#embed "pages/organizer/till.js"
+};
+
+static const unsigned char page_108[] = {
+#embed "pages/organizer/types.js"
+};
+
+static const unsigned char page_109[] = {
+#embed "pages/organizer/zones.js"
+};
+
+static const unsigned char page_110[] = {
+#embed "pages/payment/form.js"
+};
+
+static const unsigned char page_111[] = {
+#embed "pages/payment/razorpay.js"
+};
+
+static const unsigned char page_112[] = {
+#embed "pages/payment/script.js"
+};
+
+static const unsigned char page_113[] = {
+#embed "pages/payment/simulated.js"
+};
+
+static const unsigned char page_114[] = {
 #embed "pages/payment/stripe.js"
 };
 
@@ -462,19 +546,40 @@ static const struct holdfast_page pages[] = {
     {"operator/verdict.js", page_78, sizeof page_78},
     {"operator/watch.js", page_79, sizeof page_79},
     {"operator/words.js", page_80, sizeof page_80},
-    {"organizer/app.js", page_81, sizeof page_81},
-    {"organizer/controls.js", page_82, sizeof page_82},
-    {"organizer/halls.js", page_83, sizeof page_83},
-    {"organizer/index.html", page_84, sizeof page_84},
-    {"organizer/session.js", page_85, sizeof page_85},
-    {"organizer/signin.js", page_86, sizeof page_86},
-    {"organizer/style.css", page_87, sizeof page_87},
-    {"organizer/types.js", page_88, sizeof page_88},
-    {"payment/form.js", page_89, sizeof page_89},
-    {"payment/razorpay.js", page_90, sizeof page_90},
-    {"payment/script.js", page_91, sizeof page_91},
-    {"payment/simulated.js", page_92, sizeof page_92},
-    {"payment/stripe.js", page_93, sizeof page_93},
+    {"organizer/admissions.js", page_81, sizeof page_81},
+    {"organizer/amounts.js", page_82, sizeof page_82},
+    {"organizer/app.js", page_83, sizeof page_83},
+    {"organizer/booking.js", page_84, sizeof page_84},
+    {"organizer/change.js", page_85, sizeof page_85},
+    {"organizer/controls.js", page_86, sizeof page_86},
+    {"organizer/details.js", page_87, sizeof page_87},
+    {"organizer/fields.js", page_88, sizeof page_88},
+    {"organizer/figures.js", page_89, sizeof page_89},
+    {"organizer/halls.js", page_90, sizeof page_90},
+    {"organizer/index.html", page_91, sizeof page_91},
+    {"organizer/lists.js", page_92, sizeof page_92},
+    {"organizer/order.js", page_93, sizeof page_93},
+    {"organizer/orders.js", page_94, sizeof page_94},
+    {"organizer/payouts.js", page_95, sizeof page_95},
+    {"organizer/presales.js", page_96, sizeof page_96},
+    {"organizer/prices.js", page_97, sizeof page_97},
+    {"organizer/queue.js", page_98, sizeof page_98},
+    {"organizer/sales.js", page_99, sizeof page_99},
+    {"organizer/seating.js", page_100, sizeof page_100},
+    {"organizer/session.js", page_101, sizeof page_101},
+    {"organizer/show.js", page_102, sizeof page_102},
+    {"organizer/shows.js", page_103, sizeof page_103},
+    {"organizer/signin.js", page_104, sizeof page_104},
+    {"organizer/status.js", page_105, sizeof page_105},
+    {"organizer/style.css", page_106, sizeof page_106},
+    {"organizer/till.js", page_107, sizeof page_107},
+    {"organizer/types.js", page_108, sizeof page_108},
+    {"organizer/zones.js", page_109, sizeof page_109},
+    {"payment/form.js", page_110, sizeof page_110},
+    {"payment/razorpay.js", page_111, sizeof page_111},
+    {"payment/script.js", page_112, sizeof page_112},
+    {"payment/simulated.js", page_113, sizeof page_113},
+    {"payment/stripe.js", page_114, sizeof page_114},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -1,9 +1,15 @@
 // Which view is shown. The address names it, so a reload and the back button find it again.
 import { fill, make } from "../common/dom.js";
 import { button, explain, title } from "./controls.js";
+import { showNewShow } from "./details.js";
 import { showEditor, showHalls } from "./halls.js";
+import { showOrder } from "./order.js";
+import { showOrders } from "./orders.js";
 import { key, signOut } from "./session.js";
+import { showShow } from "./show.js";
+import { showShows } from "./shows.js";
 import { showSignIn } from "./signin.js";
+import { showExchange } from "./till.js";
 
 /**
  * Fills an element. It gets the parts of the address after its name, and stops with the signal.
@@ -15,6 +21,11 @@ import { showSignIn } from "./signin.js";
  * @type {Map<string, [View, string]>}
  */
 const views = new Map([
+  ["show", [showShow, "#shows"]],
+  ["new", [showNewShow, "#shows"]],
+  ["orders", [showOrders, "#orders"]],
+  ["order", [showOrder, "#orders"]],
+  ["exchange", [showExchange, "#orders"]],
   ["halls", [showHalls, "#halls"]],
   ["hall", [showEditor, "#halls"]],
 ]);
@@ -28,7 +39,7 @@ async function route() {
   leaving = new AbortController();
   const { signal } = leaving;
   const [name, ...parts] = location.hash.slice(1).split("/");
-  const [view, place] = views.get(name) ?? [showHalls, "#halls"];
+  const [view, place] = views.get(name) ?? [showShows, "#shows"];
   places.hidden = !key();
   for (const one of places.querySelectorAll("a")) {
     one.ariaCurrent = one.hash === place ? "page" : null;

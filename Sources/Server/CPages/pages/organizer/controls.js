@@ -8,11 +8,11 @@ const toastMs = 6_000;
 export class Mistake extends Error {
   /**
    * @param {string} message
-   * @param {HTMLElement} [input] where to correct it
+   * @param {HTMLElement | string} [input] where to correct it, or that element's id
    */
   constructor(message, input) {
     super(message);
-    this.input = input;
+    this.input = typeof input === "string" ? document.getElementById(input) : input;
   }
 }
 
@@ -20,14 +20,12 @@ export class Mistake extends Error {
 const refusals = {
   not_found: "This doesn’t exist, or your key can’t see it.",
   forbidden: "Your key isn’t allowed to do this.",
-  event_archived: "This show is archived, so it can’t be changed any more.",
-  not_on_sale: "This show isn’t on sale, so nothing was changed.",
+  event_archived: "This show is archived, so only its sales, orders and lists are left.",
+  not_on_sale: "This show was paused, ended or cancelled in the meantime. Reload the page.",
   seats_unavailable: "Some of these seats were just taken. Please choose again.",
   payment_pending: "A payment for these seats is under way. Try again when it has finished.",
   hold_expired: "The seats were reserved for too long. Please choose them again.",
   hold_released: "The order was changed in the meantime. Please start again.",
-  revision_mismatch: "A colleague has just changed this show, so nothing was saved. "
-    + "Reload the page to see their changes.",
   rate_limited: "There are too many requests right now. Try again in a moment.",
 };
 
@@ -76,6 +74,19 @@ export function entry(label, input, hint) {
 export const input = (properties) => make("input", { autocomplete: "off", ...properties });
 
 /**
+ * An input that shows a field of an object, and writes to it.
+ * @param {Record<string, any>} fields
+ * @param {string} name
+ * @param {Record<string, unknown>} [properties]
+ */
+export function bound(fields, name, properties) {
+  const element = input(properties);
+  const property = element.type === "checkbox" ? "checked" : "value";
+  element.oninput = () => { fields[name] = element[property]; };
+  return Object.assign(element, { [property]: fields[name] ?? "" });
+}
+
+/**
  * @param {string[][]} options each a value and its text
  * @param {string | null} [value]
  * @returns {HTMLSelectElement}
@@ -92,6 +103,9 @@ export const choice = (label, box) => make("label.choice", {}, box, label);
 
 /** @param {string | Node} text */
 export const hint = (text) => make("p.hint", {}, text);
+
+/** @param {string} text */
+export const note = (text) => make("p.note", {}, text);
 
 /**
  * @param {string} text
@@ -159,7 +173,7 @@ export function form(inside, { label, work, kind = "", beside = [] }) {
       Object.assign(problem, { textContent: explain(error), hidden: false });
       problem.scrollIntoView({ block: "nearest" });
       if (!(error instanceof Mistake && error.input)) return;
-      error.input.ariaInvalid = "true";
+      error.input.setAttribute("aria-invalid", "true");
       error.input.focus({ preventScroll: true });
     });
   });

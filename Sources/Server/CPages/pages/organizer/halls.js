@@ -47,8 +47,8 @@ export async function showEditor(main, [id], signal) {
   await editor.show(main, {
     key: key() ?? "", venueId, signal,
     onSaved(/** @type {Hall} */ hall) {
-      toast(`${hall.name} is saved.`);
-      location.hash = "#halls";
+      toast(`${hall.name} is saved.${venueId ? "" : " Now create a show in it."}`);
+      location.hash = venueId ? "#halls" : `#new/${hall.venue_id}`;
     },
   });
 }

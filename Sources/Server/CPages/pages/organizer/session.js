@@ -1,7 +1,8 @@
 // The organizer's key, which stays in this tab, and the calls that are made with it.
-import { call, Refusal } from "../common/api.js";
+import { call, pause, Refusal } from "../common/api.js";
 
 const keyPlace = "holdfast-organizer-key";
+const staleAfterMs = 5_000;
 
 export const key = () => sessionStorage.getItem(keyPlace) ?? undefined;
 
@@ -101,4 +102,25 @@ export async function readAll(path, signal, query, countMax = Infinity) {
     all.push(...page.data);
   }
   return all;
+}
+
+/**
+ * Updates an element now, and then regularly while the tab is visible. The element is marked as
+ * stale while updates fail or hang.
+ * @param {HTMLElement} element
+ * @param {number} everyMs
+ * @param {AbortSignal} signal
+ * @param {() => Promise<void>} update
+ */
+export async function watch(element, everyMs, signal, update) {
+  await update();
+  (async () => {
+    for (await pause(everyMs); !signal.aborted; await pause(everyMs)) {
+      if (document.hidden) continue;
+      const mark = (isStale = true) => element.classList.toggle("stale", isStale);
+      const timer = setTimeout(mark, staleAfterMs);
+      await update().then(() => mark(false), () => mark());
+      clearTimeout(timer);
+    }
+  })();
 }

@@ -1,0 +1,107 @@
+// The door: who is inside, tickets that were admitted twice, and links for the scanners.
+import { fill, make } from "../common/dom.js";
+import { button, card, entry, hint, input, link, question, toast } from "./controls.js";
+import { figures, table } from "./figures.js";
+import { numberOf, venueOf } from "./seating.js";
+import { ask, isRefusal, keep, kept, read, readAll, refresh, watch } from "./session.js";
+import { dayMs, when } from "./zones.js";
+
+/** @typedef {import("./types.js").Show} Show */
+
+const refreshEveryMs = 2_000;
+
+/** @type {import("./show.js").Tab} */
+export async function showAdmissions(panel, opened, signal) {
+  const { show } = opened, venue = venueOf(opened), counts = make("div.stack");
+  fill(panel, counts, await scanners(show, signal));
+  let shown = "";
+  await watch(counts, refreshEveryMs, signal, async () => {
+    const now = await read(`/events/${show.event_id}/admissions`, signal);
+    if (JSON.stringify(now) !== shown) fill(counts, admissions(now, show, venue));
+    shown = JSON.stringify(now);
+  });
+}
+
+/**
+ * @param {{tickets: number, admitted: number, sections: any[], duplicates: any[]}} now
+ * @param {Show} show
+ * @param {any} venue
+ */
+function admissions({ tickets, admitted, sections, duplicates }, show, venue) {
+  const scan = (/** @type {any} */ { admitted_at: time, gate }) =>
+    `${when(time, show.time_zone, {})}${gate ? ` at ${gate}` : ""}`;
+  return [
+    figures({
+      Tickets: tickets, Admitted: admitted, "Still to come": tickets - admitted,
+      "Admitted twice": duplicates.length,
+    }),
+    duplicates.length > 0 && card("Admitted twice",
+      hint("A scanner without a network let these tickets in although they were already used."),
+      table(["Seat", "Scans"], duplicates.map((one) => [venue.name(numberOf(venue, one)),
+        one.admissions.map(scan).join(", then ")]), "")),
+    sections.length > 1 && card("By section", table(["Section", "Tickets", "Admitted"],
+      sections.map((one) => [
+        venue.sections.find((/** @type {any} */ { id }) => id === one.id)?.name ?? one.id,
+        one.tickets, one.admitted]))),
+  ];
+}
+
+/**
+ * @param {Show} show
+ * @param {AbortSignal} signal
+ */
+async function scanners(show, signal) {
+  const address = `${location.origin}/door#event=${show.event_id}`;
+  const keys = await readAll("/keys", signal).catch((error) => {
+    if (!isRefusal(error, "forbidden")) throw error;
+  });
+  const valid = (keys ?? []).filter(({ role, expires_at: end }) =>
+    role === "door" && (!end || Date.parse(end) > Date.now()));
+  // The API shows a key only once, so this tab keeps the newest one.
+  const made = kept(`door-key/${show.event_id}`);
+  const key = valid.some((one) => one.key_id === made?.key_id) ? made.key : undefined;
+  const url = input({ readOnly: true, value: key ? `${address}&key=${key}` : address });
+  async function copy() {
+    url.select();
+    // Pages that don't come by HTTPS have no `navigator.clipboard`.
+    if (navigator.clipboard) await navigator.clipboard.writeText(url.value);
+    else document.execCommand("copy");
+    toast("The link is copied.");
+  }
+  return card("Scanners",
+    entry("Link for the door staff", url, key
+      ? "Open it on each phone. It contains a door key, so send it only to your staff."
+      : `The scanner asks for a door key. ${keys ? "Create one to get a link that includes it."
+        : "Your admin can create one here."}`),
+    make("div.actions", {},
+      keys && button("Create a door key", () => createKey(show), key ? "" : ".primary"),
+      button("Copy link", copy, key ? ".primary" : ""), link("Open scanner", url.value)),
+    make("ul.lines", { ariaLabel: "Door keys" }, valid.map((one) => make("li", {}, make("div", {},
+      make("div.about", {}, make("strong", {}, one.name), hint(one.expires_at
+        ? `Works until ${when(one.expires_at, show.time_zone)}` : "Doesn’t expire")),
+      button("Revoke", () => askToRevoke(one), ".danger"))))));
+}
+
+/** @param {Show} show */
+async function createKey(show) {
+  const end = Math.max(Date.now(), Date.parse(show.ends_at ?? show.starts_at));
+  const { body } = await ask("POST", "/keys", { body: {
+    name: `Door: ${[...show.name].slice(0, 14).join("").trim()}`, role: "door",
+    expires_at: new Date(end + dayMs).toISOString(),
+  } });
+  keep(`door-key/${show.event_id}`, body);
+  refresh();
+}
+
+/** @param {{key_id: string, name: string}} key */
+function askToRevoke({ key_id: id, name }) {
+  question(`Revoke “${name}”?`, [make("p", {}, "Scanners that use it will need a new key.")], {
+    label: "Revoke key", kind: ".danger",
+    async work() {
+      await ask("DELETE", `/keys/${id}`).catch((error) => {
+        if (!isRefusal(error, "not_found")) throw error;
+      });
+      refresh();
+    },
+  });
+}

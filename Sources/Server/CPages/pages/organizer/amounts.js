@@ -1,0 +1,31 @@
+// Money as people type it, such as 12.50, and as the API counts it, such as 1250.
+import { decimalsOf } from "../buyer/words.js";
+import { Mistake } from "./controls.js";
+
+/**
+ * Accepts a point or a comma before the decimals. It rejects thousands separators, because 1,500
+ * means different amounts in different countries.
+ * @param {string} text
+ * @param {string} currency
+ * @param {string} [id] of the input
+ */
+export function parseAmount(text, currency, id) {
+  const decimals = decimalsOf(currency);
+  const [, whole, fraction = ""] = /^(\d{1,9})(?:[.,](\d+))?$/.exec(text.trim()) ?? [];
+  if (whole && fraction.length <= decimals) return Number(whole + fraction.padEnd(decimals, "0"));
+  const example = decimals ? `25 or ${(12.5).toFixed(decimals)}` : "2500";
+  throw new Mistake(`Enter an amount such as ${example}, without thousands separators.`, id);
+}
+
+/**
+ * @param {number} amount
+ * @param {string} currency
+ */
+export function amountText(amount, currency) {
+  const decimals = decimalsOf(currency);
+  const value = amount / 10 ** decimals;
+  return value.toFixed(Number.isInteger(value) ? 0 : decimals);
+}
+
+/** @param {{amount: number}[]} things */
+export const total = (things) => things.reduce((sum, { amount }) => sum + amount, 0);

@@ -1,0 +1,108 @@
+// A show as the texts of its form, and back.
+import { amountText, parseAmount } from "./amounts.js";
+import { Mistake } from "./controls.js";
+import { fromClock, toClock } from "./zones.js";
+
+/**
+ * @typedef {import("./types.js").Hall} Hall
+ * @typedef {import("./types.js").Show} Show
+ * @typedef {Record<string, string>} PriceTexts by the keys of the API's `prices`
+ * @typedef {ReturnType<typeof fieldsOf>} Fields
+ */
+
+/** The API's own limits, for a show that has none yet. */
+const usualHoldSeconds = { min: 1, default: 600, max: 900 };
+
+/**
+ * Everything that can have a price: each section, followed by its rows.
+ * @param {Hall} hall
+ */
+export const priceable = (hall) => hall.sections.flatMap(({ id, name, rows = [] }) => {
+  const ofRows = rows.map((row) => ({
+    key: id ? `${id}-${row.id}` : row.id, label: `${name}, row ${row.id}`, section: id, rows: [],
+  }));
+  return [{ key: id, label: name, section: id, rows: ofRows.map((row) => row.key) }, ...ofRows];
+});
+
+/**
+ * @param {Partial<Show> & {currency: string}} show
+ * @param {Hall} hall
+ */
+export function fieldsOf(show, hall) {
+  /** @returns {PriceTexts} */
+  const texts = (/** @type {import("./types.js").Prices} */ prices = {}) =>
+    Object.fromEntries(priceable(hall).flatMap(({ key, section }) => {
+      const amount = prices[key] ?? (key === section ? prices["*"] : undefined);
+      return amount === undefined ? [] : [[key, amountText(amount, show.currency)]];
+    }));
+  const clock = (/** @type {string | null} */ time = null) => toClock(time, hall.time_zone);
+  const holdSeconds = show.hold_ttl_seconds ?? usualHoldSeconds;
+  return {
+    name: show.name ?? "", currency: show.currency,
+    starts_at: clock(show.starts_at), ends_at: clock(show.ends_at),
+    on_sale_at: clock(show.on_sale_at), off_sale_at: clock(show.off_sale_at),
+    prices: texts(show.prices),
+    types: (show.ticket_types ?? []).map((type) => ({ ...type, prices: texts(type.prices) })),
+    seatsMax: String(show.max_seats_per_user ?? ""),
+    holdMinutes: String(Math.ceil(holdSeconds.default / 60)), holdSeconds,
+    listed: show.listed ?? false,
+  };
+}
+
+/**
+ * The id of a price's input.
+ * @param {string} key
+ * @param {string} [type] the ticket type's id
+ */
+export const priceID = (key, type = "") => `price/${type}/${encodeURIComponent(key)}`;
+
+/**
+ * The fields of the API's event. Throws a `Mistake` if a text can't be read.
+ * @param {Fields} fields
+ * @param {Hall} hall
+ * @returns {Record<string, any>}
+ */
+export function bodyOf(fields, hall) {
+  /** @param {PriceTexts} texts @param {string} [type] */
+  const amounts = (texts, type) => Object.fromEntries(Object.entries(texts)
+    .filter(([, text]) => text.trim())
+    .map(([key, text]) => [key, parseAmount(text, fields.currency, priceID(key, type))]));
+  /** @param {"starts_at" | "ends_at" | "on_sale_at" | "off_sale_at"} name */
+  const time = (name) => fromClock(fields[name], hall.time_zone, name);
+  const { min, max } = fields.holdSeconds, seconds = Number(fields.holdMinutes) * 60;
+  return {
+    name: fields.name.trim(), starts_at: time("starts_at"), ends_at: time("ends_at"),
+    on_sale_at: time("on_sale_at"), off_sale_at: time("off_sale_at"),
+    prices: amounts(fields.prices),
+    ticket_types: fields.types.map(({ id, name, prices: texts }) => {
+      const prices = amounts(texts, id);
+      return { id, name: name.trim(), prices: Object.keys(prices).length ? prices : undefined };
+    }),
+    max_seats_per_user: Number(fields.seatsMax) || null,
+    hold_ttl_seconds:
+      { min: Math.min(min, seconds), default: seconds, max: Math.max(max, seconds) },
+    listed: fields.listed,
+  };
+}
+
+/**
+ * Throws a `Mistake` if the fields contradict each other, or a seat has no price.
+ * @param {Record<string, any>} body
+ * @param {Hall} hall
+ */
+export function checkBody(body, hall) {
+  if (!body.name) throw new Mistake("Give the show a name.", "name");
+  if (body.ends_at && body.ends_at <= body.starts_at) {
+    throw new Mistake("The show has to end after it starts.", "ends_at");
+  }
+  if (body.on_sale_at && body.off_sale_at && body.off_sale_at <= body.on_sale_at) {
+    throw new Mistake("Sales have to close after they open.", "off_sale_at");
+  }
+  const hasPrice = (/** @type {string} */ key) => key in body.prices;
+  const missing = priceable(hall).find(({ key, section, rows }) =>
+    key === section && !hasPrice(key) && !(rows.length > 0 && rows.every(hasPrice)));
+  if (missing) {
+    throw new Mistake(`Enter a price for ${missing.label}, or 0 if it’s free.`,
+      priceID(missing.key));
+  }
+}

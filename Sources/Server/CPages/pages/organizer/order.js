@@ -1,0 +1,193 @@
+// One order: whose it is, its seats, and the ways to refund or exchange them.
+import { money } from "../buyer/words.js";
+import { fill, make } from "../common/dom.js";
+import { parseAmount, total } from "./amounts.js";
+import {
+  button, card, choice, counted, entry, hint, input, link, Mistake, question, title, toast,
+} from "./controls.js";
+import { orderBadge } from "./orders.js";
+import { buyerOf, payouts } from "./payouts.js";
+import { numberOf, venueOf } from "./seating.js";
+import { ask, isRefusal, keep, read, readAll, refresh } from "./session.js";
+import { when } from "./zones.js";
+
+/**
+ * @typedef {import("./types.js").Order} Order
+ * @typedef {import("./types.js").PricedSeat} PricedSeat
+ * @typedef {import("./types.js").Show} Show
+ */
+
+/**
+ * The order, and the earlier ones that it was exchanged from. Money stays with the order that took
+ * it, so their payments are the ones that a refund goes back to.
+ * @param {Order} order
+ * @param {AbortSignal} signal
+ * @returns {Promise<Order[]>}
+ */
+export async function withOrigins(order, signal) {
+  const origin = order.exchange && await read(`/orders/${order.exchange.order_id}`, signal)
+    .catch((error) => { if (!isRefusal(error, "not_found")) throw error; });
+  return [order, ...origin ? await withOrigins(origin, signal) : []];
+}
+
+/**
+ * Says how much the buyer gets back, and how.
+ * @param {number} amount
+ * @param {Order[]} orders from `withOrigins`
+ */
+export const moneyBack = (amount, orders) => [
+  make("strong", {}, `The buyer gets ${money(amount, orders[0].currency)} back. `), wayBack(orders),
+];
+
+/** @param {Order[]} orders */
+function wayBack(orders) {
+  const providers = orders.flatMap(({ payment }) => (payment ? [payment.provider] : []));
+  if (!providers.includes("external")) return "It goes back to the buyer’s card or account.";
+  return providers.every((one) => one === "external")
+    ? "You pay it out yourself, because you took the money."
+    : "The part that was paid online goes back automatically, and you pay out the rest.";
+}
+
+/**
+ * @param {Show} show
+ * @param {PricedSeat} seat
+ */
+export const typeName = (show, { ticket_type: id }) =>
+  show.ticket_types.find((type) => type.id === id)?.name ?? id ?? "";
+
+/**
+ * @param {Order[]} orders
+ * @param {AbortSignal} signal
+ */
+async function refundsOf(orders, signal) {
+  if (!orders.some((order) => order.refunded || order.exchange || order.moved_to)) return [];
+  const lists = await Promise.all([...new Set(orders.map((order) => order.event_id))]
+    .map((id) => readAll(`/events/${id}/payments`, signal)));
+  return lists.flat().filter(({ type, order_id: id }) =>
+    type === "refund" && orders.some((order) => order.order_id === id));
+}
+
+/** @type {import("./app.js").View} */
+export async function showOrder(main, [id], signal) {
+  /** @type {Order} */
+  const order = await read(`/orders/${id}`, signal);
+  /** @type {Show} */
+  const show = await read(`/events/${order.event_id}`, signal);
+  const [hall, orders] =
+    await Promise.all([read(`/venues/${show.venue_id}`, signal), withOrigins(order, signal)]);
+  const refunds = await refundsOf(orders, signal);
+  const isValid = order.status === "confirmed";
+  fill(main,
+    make("div", {}, title(buyerOf(order), isValid && link("Open ticket", `/#order/${id}`)),
+      hint(make("span", {}, orderBadge(order), " ",
+        make("a", { href: `#show/${show.event_id}/orders` }, show.name),
+        ` · ${when(show.starts_at, show.time_zone)}`))),
+    payouts(refunds, order.currency, new Map(orders.map((one) => [one.order_id, one]))),
+    make("div.halves", {},
+      order.seats.length > 0 && seatsCard(orders, show, venueOf({ show, hall })),
+      card("Details", facts(order, show), order.confirmed_at !== null
+        && make("div.actions", {}, button("Change name or email", () => rename(order))))));
+}
+
+/**
+ * @param {Order[]} orders from `withOrigins`
+ * @param {Show} show
+ * @param {any} venue
+ */
+function seatsCard(orders, show, venue) {
+  const [order] = orders, isValid = order.status === "confirmed";
+  const boxes = order.seats.map(() => input({ type: "checkbox", checked: true }));
+  function ticked() {
+    const seats = order.seats.filter((_, index) => boxes[index].checked);
+    if (seats.length === 0) throw new Mistake("Tick at least one seat.");
+    return seats;
+  }
+  function exchange() {
+    keep(`returned/${order.order_id}`, ticked().map((seat) => seat.seat_id));
+    location.hash = `#exchange/${order.order_id}`;
+  }
+  const lines = order.seats.map((seat, index) => {
+    const name = venue.name(numberOf(venue, seat));
+    return make("li", {}, isValid ? choice(name, boxes[index]) : make("span", {}, name),
+      make("span.hint", {}, [typeName(show, seat), money(seat.amount, order.currency)]
+        .filter(Boolean).join(" · ")));
+  });
+  return card("Seats", make("ul.items", {}, lines), isValid && make("div.actions", {},
+    button("Exchange ticked seats", exchange),
+    button("Refund ticked seats", () => askToRefund(orders, ticked()), ".danger")));
+}
+
+/**
+ * @param {Order} order
+ * @param {Show} show
+ */
+function facts(order, show) {
+  const { payment, exchange, moved_to: next, confirmed_at: time } = order;
+  const another = (/** @type {string} */ id, /** @type {string} */ text) =>
+    make("a", { href: `#order/${id}` }, text);
+  const all = {
+    Email: order.holder?.email, Reference: order.reference,
+    Ordered: time && when(time, show.time_zone),
+    Payment: payment && (payment.provider === "external" ? payment.method ?? "to you" : "online"),
+    Refunded: order.refunded > 0 && money(order.refunded, order.currency),
+    "Exchanged from": exchange && another(exchange.order_id, "the earlier order"),
+    "Exchanged for": next && another(next, "the new order"),
+    "Order number": order.order_id,
+  };
+  return make("dl.facts", {}, Object.entries(all).flatMap(([label, value]) =>
+    (value ? [make("dt", {}, label), make("dd", {}, value)] : [])));
+}
+
+/** @param {Order} order */
+function rename(order) {
+  const name = input({ value: order.holder?.name ?? "", maxLength: 256 });
+  const email = input({ value: order.holder?.email ?? "", type: "email" });
+  question("Change name or email", [entry("Name", name), entry("Email", email)], {
+    label: "Save",
+    async work() {
+      const holder = { name: name.value.trim() || null, email: email.value || null };
+      await ask("PATCH", `/orders/${order.order_id}`, { body: { holder } });
+      refresh();
+    },
+  });
+}
+
+/**
+ * @param {Order[]} orders from `withOrigins`
+ * @param {PricedSeat[]} seats
+ */
+function askToRefund(orders, seats) {
+  const [{ order_id: id, currency }] = orders, price = total(seats);
+  const fee = input({ id: "fee", inputMode: "decimal", placeholder: "0" });
+  const outcome = make("p", { role: "status" });
+  function refund() {
+    const amount = price - parseAmount(fee.value.trim() || "0", currency, fee.id);
+    if (amount >= 0) return amount;
+    throw new Mistake(`The fee can’t be more than ${money(price, currency)}.`, fee);
+  }
+  function tell() {
+    try {
+      fill(outcome, refund() ? moneyBack(refund(), orders) : "The buyer gets nothing back.");
+    } catch (mistake) {
+      fill(outcome, /** @type {Mistake} */ (mistake).message);
+    }
+  }
+  async function work() {
+    const body = { seat_ids: seats.map((seat) => seat.seat_id), refund: refund() };
+    // The API accepts seats that are gone already, but refunds nothing for them.
+    const now = await read(`/orders/${id}`);
+    if (now.status !== "confirmed" || body.seat_ids.some((seat) => !now.seat_ids.includes(seat))) {
+      toast("Some of these seats were already refunded or exchanged. Please check the order.");
+    } else {
+      await ask("POST", `/orders/${id}/cancel`, { body });
+      toast(`${counted(seats.length, "ticket")} cancelled.`);
+    }
+    refresh();
+  }
+  fee.oninput = tell;
+  tell();
+  question(`Refund ${counted(seats.length, "seat")}?`, [
+    make("p", {}, "The tickets stop working, and the seats go back on sale."),
+    price > 0 && entry(`Fee to keep (${currency})`, fee), outcome,
+  ], { label: "Refund", kind: ".danger", work });
+}

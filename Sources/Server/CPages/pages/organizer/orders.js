@@ -1,0 +1,153 @@
+// Finds orders, in one show or in all current ones.
+import { money } from "../buyer/words.js";
+import { fill, make } from "../common/dom.js";
+import { counted, entry, form, hint, input, title } from "./controls.js";
+import { buyerOf } from "./payouts.js";
+import { nameSeats, venueOf } from "./seating.js";
+import { keep, kept, read, readAll } from "./session.js";
+import { currentShows } from "./shows.js";
+import { when } from "./zones.js";
+
+/**
+ * @typedef {import("./types.js").Order} Order
+ * @typedef {import("./types.js").Show} Show
+ */
+
+const shownMax = 50, readingsMax = 10;
+const shortDay = /** @type {const} */ ({ day: "numeric", month: "short" });
+
+/**
+ * The newest of the orders that were paid.
+ * @param {Order[]} orders
+ * @param {number} count
+ */
+export const latest = (orders, count) => orders.filter((order) => order.confirmed_at)
+  .sort((one, other) => (String(one.confirmed_at) < String(other.confirmed_at) ? 1 : -1))
+  .slice(0, count);
+
+/** @param {Order} order */
+export function orderBadge({ status, reason, refunded, disputed }) {
+  const [text, kind] = disputed ? ["Disputed", ".bad"] : {
+    confirmed: ["Valid", ".good"], pending: ["Being paid", ".waiting"], failed: ["Not paid", ""],
+    cancelled: reason === "exchanged" ? ["Exchanged", ""]
+      : [refunded ? "Refunded" : "Cancelled", ".bad"],
+  }[status];
+  return make(`span.badge${kind}`, {}, text);
+}
+
+/**
+ * @param {Order} order
+ * @param {Show} show
+ * @param {any} venue
+ */
+export const orderLine = (order, show, venue) => make("li", {},
+  make("a", { href: `#order/${order.order_id}`, id: order.order_id },
+    make("div.about", {}, make("strong", {}, buyerOf(order)), hint([
+      nameSeats(venue, order.seat_ids), order.reference,
+      order.confirmed_at && when(order.confirmed_at, show.time_zone, shortDay),
+    ].filter(Boolean).join(" · "))),
+    make("div.end", {}, make("span", {}, money(order.amount, order.currency)), orderBadge(order))));
+
+/**
+ * The search text stays out of the address, because the browser's history shouldn't keep names.
+ * @param {HTMLElement} panel
+ * @param {string} place where the text is kept
+ * @param {(text: string) => Promise<{count: number, lists: HTMLElement[]} | undefined>} find
+ */
+async function search(panel, place, find) {
+  const text = input({ type: "search", value: kept(place) ?? "", maxLength: 128 });
+  const [outcome, results] = [make("p.hint", { role: "status" }), make("div.stack")];
+  async function work() {
+    const wanted = text.value.trim();
+    keep(place, wanted);
+    const { count, lists } = await find(wanted) ?? { count: 0, lists: [] };
+    fill(results, lists);
+    outcome.textContent = !wanted ? count ? "The latest orders" : ""
+      : count >= shownMax ? "There may be more orders. Type more to narrow the search."
+        : count ? `${counted(count, "order")} found` : `No order matches “${wanted}”.`;
+  }
+  const element = form([entry("Name, email, reference, ticket code or seat", text)],
+    { label: "Search", work });
+  element.className = "inline";
+  text.oninput = () => text.value || element.requestSubmit();
+  panel.append(element, outcome, results);
+  await work();
+}
+
+/**
+ * @param {Show} show
+ * @param {string} q
+ * @param {AbortSignal} signal
+ * @returns {Promise<Order[]>}
+ */
+const matching = (show, q, signal) =>
+  readAll(`/events/${show.event_id}/orders`, signal, { q, limit: String(shownMax) }, shownMax);
+
+/**
+ * Staff type a seat as they say it, such as "Stalls A 12" or "A12", but the API wants its id.
+ * Returns the text itself, and the id of each seat that it could mean.
+ * @param {any} venue
+ * @param {string} text
+ */
+function readings(venue, text) {
+  const plain = (/** @type {string} */ words) =>
+    words.toLowerCase().replace(/\b(row|seat)\b|[\s,:-]/g, "");
+  const wanted = plain(text), found = new Set([text]);
+  for (const section of venue.sections) {
+    for (const row of section.rows) {
+      const start = [plain(section.name + row.id), plain(row.id)]
+        .find((one) => wanted.startsWith(one));
+      for (const seat of start ? row.seats : []) {
+        if (start + plain(venue.labels[seat]) === wanted) found.add(venue.id(seat));
+      }
+    }
+  }
+  return [...found].slice(0, readingsMax);
+}
+
+/**
+ * @param {Show} show
+ * @param {any} venue
+ * @param {string} text
+ * @param {AbortSignal} signal
+ */
+async function findIn(show, venue, text, signal) {
+  const found = await Promise.all(readings(venue, text).map((q) => matching(show, q, signal)));
+  return [...new Map(found.flat().map((order) => [order.order_id, order])).values()];
+}
+
+/** @type {import("./show.js").Tab} */
+export function showOrdersOfShow(panel, opened, signal) {
+  const { show } = opened, venue = venueOf(opened);
+  return search(panel, `search/${show.event_id}`, async (text) => {
+    const orders = text ? await findIn(show, venue, text, signal)
+      : latest(await readAll(`/events/${show.event_id}/orders`, signal), shownMax);
+    const lines = orders.map((order) => orderLine(order, show, venue));
+    return { count: orders.length, lists: [make("ul.lines", {}, lines)] };
+  });
+}
+
+/** @type {import("./app.js").View} */
+export async function showOrders(main, _, signal) {
+  const shows = await currentShows(signal);
+  const venues = new Map();
+  fill(main, title("Find an order"),
+    hint("This searches all current shows. For a past show, open it under Shows."));
+  await search(main, "search", async (text) => {
+    if (!text) return undefined;
+    const lists = [];
+    let count = 0;
+    for (const show of shows) {
+      if (count >= shownMax) break;
+      const id = show.venue_id;
+      const venue = venues.get(id) ?? venueOf({ show, hall: await read(`/venues/${id}`, signal) });
+      venues.set(id, venue);
+      const orders = await findIn(show, venue, text, signal);
+      count += orders.length;
+      if (orders.length === 0) continue;
+      lists.push(make("h2", {}, `${show.name} · ${when(show.starts_at, show.time_zone)}`),
+        make("ul.lines", {}, orders.map((order) => orderLine(order, show, venue))));
+    }
+    return { count, lists };
+  });
+}

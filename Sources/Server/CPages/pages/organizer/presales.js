@@ -1,0 +1,215 @@
+// Seats that the public can't buy: presales, which are the API's allotments, and blocked seats.
+import { blocked, free } from "../buyer/seats.js";
+import { fill, make } from "../common/dom.js";
+import {
+  button, card, counted, entry, form, hint, input, link, Mistake, note, question, select, toast,
+} from "./controls.js";
+import { loadSeats, seatPicker, seatsIn } from "./seating.js";
+import { ask, isRefusal, keep, kept, read, refresh } from "./session.js";
+import { isOver } from "./status.js";
+import { fromClock, toClock, when, zoneHint } from "./zones.js";
+
+/**
+ * @typedef {import("./show.js").Opened} Opened
+ * @typedef {object} Presale
+ * @property {string} allotment its name
+ * @property {string | null} code
+ * @property {string | null} opens_at
+ * @property {string | null} closes_at
+ * @property {number} seats
+ * @property {number} available
+ */
+
+const seatsPerCallMax = 1_000;
+
+/**
+ * The part of the address that follows the tab names whose seats to choose: `blocked`, or `of:` and
+ * a presale's name.
+ * @type {import("./show.js").Tab}
+ */
+export async function showPresales(panel, opened, signal, part) {
+  const { show } = opened, here = `#show/${show.event_id}/presales`;
+  if (isOver(show)) return fill(panel, note("Sales are over, so there is nothing to hold back."));
+  const seats = await loadSeats(opened, signal);
+  /** @type {Presale[]} */
+  const presales = (await read(`/events/${show.event_id}/allotments`, signal)).data;
+  const edited = presales.find((one) => part === `of:${encodeURIComponent(one.allotment)}`);
+  if (edited || part === "blocked") {
+    const own = await ownSeats(seats, presales, edited, signal);
+    return chooseSeats(panel, opened, { seats, own, name: edited?.allotment }, signal);
+  }
+  const blockedCount = seats.states.filter((/** @type {number} */ one) => one === blocked).length
+    - presales.reduce((sum, one) => sum + one.available, 0);
+  return fill(panel,
+    card("Presales",
+      hint("Keep seats for people who have a code, such as members, before or during the sale."),
+      make("ul.lines", {}, presales.map((presale) => make("li", {}, make("div", {},
+        make("div.about", {}, make("strong", {}, presale.allotment),
+          hint(describe(presale, show.time_zone))),
+        make("div.actions", {},
+          button("Code and times", () => editPresale(opened, presales, presale)),
+          link("Choose seats", `${here}/of:${encodeURIComponent(presale.allotment)}`)))))),
+      make("div.actions", {}, button("New presale", () => editPresale(opened, presales)))),
+    card("Blocked seats", hint(`${counted(blockedCount, "seat")} blocked. Nobody can buy a blocked `
+      + "seat, such as one that is broken or needed for a camera."),
+    make("div.actions", {}, link("Block or unblock seats", `${here}/blocked`))));
+}
+
+/**
+ * @param {Presale} presale
+ * @param {string | null} zone
+ */
+const describe = ({ code, opens_at: from, closes_at: until, seats, available }, zone) => [
+  `${available} of ${counted(seats, "seat")} left`, code ? `code ${code}` : "no code",
+  from && `from ${when(from, zone)}`, until && `until ${when(until, zone)}`,
+].filter(Boolean).join(" · ");
+
+/**
+ * @param {Opened} opened
+ * @param {Presale[]} presales
+ * @param {Presale} [presale] undefined for a new one
+ */
+function editPresale({ show }, presales, presale) {
+  const zone = show.time_zone;
+  const name = input({
+    value: presale?.allotment ?? "", required: true, disabled: Boolean(presale), maxLength: 64,
+  });
+  const code = input({ value: presale?.code ?? "", required: !presale, maxLength: 64 });
+  const [opens, closes] = /** @type {const} */ (["opens_at", "closes_at"]).map((id) =>
+    input({ id, type: "datetime-local", defaultValue: toClock(presale?.[id] ?? null, zone) }));
+  async function work() {
+    const title = name.value.trim(), part = encodeURIComponent(title);
+    if (/^\.*$/.test(title) || !presale && presales.some((one) => one.allotment === title)) {
+      throw new Mistake("Give the presale a name of its own.", name);
+    }
+    const [from, until] = [opens, closes].map(({ value, id }) => fromClock(value, zone, id));
+    if (from && until && until <= from) {
+      throw new Mistake("The presale has to close after it opens.", closes);
+    }
+    // Fields that are left out stay as they are, even if a colleague has changed them.
+    const body = {
+      code: presale && code.value === presale.code ? undefined : code.value.trim() || null,
+      opens_at: opens.value === opens.defaultValue ? undefined : from,
+      closes_at: closes.value === closes.defaultValue ? undefined : until,
+    };
+    if (Object.values(body).some((value) => value !== undefined)) {
+      await ask("PUT", `/events/${show.event_id}/allotments/${part}`, { body });
+    }
+    if (presale) refresh();
+    else location.hash = `#show/${show.event_id}/presales/of:${part}`;
+  }
+  question(presale ? "Code and times" : "New presale", [entry("Name", name), entry("Code", code),
+    entry("Opens", opens, "If empty, together with the public sale."),
+    entry("Closes", closes, "Unsold seats stay in the presale until you take them out."),
+    hint(zoneHint(zone))], { label: presale ? "Save" : "Next: choose seats", work });
+}
+
+/**
+ * The free seats of a presale, or else the blocked seats. The public map shows both as blocked,
+ * but a presale's own map shows its seats as free.
+ * @param {any} seats
+ * @param {Presale[]} presales
+ * @param {Presale | undefined} edited
+ * @param {AbortSignal} signal
+ * @returns {Promise<number[]>}
+ */
+async function ownSeats(seats, presales, edited, signal) {
+  const maps = await Promise.all((edited ? [edited] : presales).map(async ({ allotment, code }) => {
+    const { availability } = await read(`/events/${seats.event}/seatmap`, signal,
+      { include: "availability", allotment, ...code && { code } });
+    return seats.venue.sections.flatMap((/** @type {any} */ { id, rows }) =>
+      (rows.length ? rows : [{ id: "" }])
+        .map((/** @type {any} */ row) => availability.sections[id][row.id])).join("");
+  }));
+  return [...seats.states.keys()].filter((seat) => seats.states[seat] === blocked
+    && maps.some((letters) => letters[seat] === "A") === Boolean(edited));
+}
+
+/**
+ * A map on which the seats that are held back already appear as chosen. Saving sends only the
+ * difference, so it leaves a colleague's changes alone.
+ * @param {HTMLElement} panel
+ * @param {Opened} opened
+ * @param {{seats: any, own: number[], name?: string}} group `name` is the presale's
+ * @param {AbortSignal} signal
+ */
+function chooseSeats(panel, opened, { seats, own, name }, signal) {
+  const id = opened.show.event_id, place = `seats/${id}/${name ?? ""}`, before = new Set(own);
+  for (const seat of own) {
+    seats.states[seat] = free;
+    seats.free[seats.venue.sectionOf[seat]] += 1;
+  }
+  const unsaved = kept(place) ?? { added: [], removed: [] };
+  const chosen = new Set([...own, ...unsaved.added].filter((seat) => seats.states[seat] === free));
+  for (const seat of unsaved.removed) chosen.delete(seat);
+  const difference = () => ({
+    added: [...chosen].filter((seat) => !before.has(seat)),
+    removed: own.filter((seat) => !chosen.has(seat)),
+  });
+  const count = make("p", { role: "status" });
+  const changed = () => {
+    count.textContent = `${counted(chosen.size, "seat")} selected`;
+    keep(place, difference());
+  };
+  const picker = seatPicker(opened, seats, { chosen, changed }, signal);
+  const leave = () => {
+    keep(place, undefined);
+    location.hash = `#show/${id}/presales`;
+  };
+  async function work() {
+    const { added, removed } = difference();
+    try {
+      await block(seats, removed, { blocked: false });
+      await block(seats, added, { blocked: true, allotment: name });
+    } catch (error) {
+      if (!isRefusal(error, "seats_unavailable")) throw error;
+      toast("Some of these seats were just bought. Check the others, and save again.");
+      return refresh();
+    }
+    toast("Saved.");
+    return leave();
+  }
+  fill(panel, make("div.picking", {}, picker.element, card(name ?? "Blocked seats",
+    hint(`Select the seats ${name ? "of this presale" : "to block"}. Seats that you deselect go `
+      + "on general sale."), manyAtOnce(seats, chosen, picker.redraw),
+    form([count], { label: "Save seats", work, beside: [button("Discard", leave)] }))));
+  changed();
+}
+
+/**
+ * Selects or deselects a whole section or row, or a number of its seats.
+ * @param {any} seats
+ * @param {Set<number>} chosen
+ * @param {() => void} redraw
+ */
+function manyAtOnce(seats, chosen, redraw) {
+  /** @type {[string, number[]][]} */
+  const groups = seats.venue.sections.flatMap((/** @type {any} */ section) => [
+    [section.name, seatsIn(section)],
+    ...section.rows.map((/** @type {any} */ row) => [`${section.name}, row ${row.id}`, row.seats]),
+  ]);
+  const group = select(groups.map(([label], index) => [String(index), label]));
+  const count = input({ type: "number", min: 1, placeholder: "All" });
+  const turn = (/** @type {boolean} */ isOn) => {
+    const some = groups[group.selectedIndex][1]
+      .filter((seat) => seats.states[seat] === free && chosen.has(seat) !== isOn)
+      .slice(0, count.valueAsNumber > 0 ? count.valueAsNumber : undefined);
+    for (const seat of some) chosen[isOn ? "add" : "delete"](seat);
+    redraw();
+  };
+  return make("div.part.stack", {}, entry("Section or row", group), entry("How many seats", count),
+    make("div.actions", {}, button("Select", () => turn(true)),
+      button("Deselect", () => turn(false))));
+}
+
+/**
+ * @param {any} seats
+ * @param {number[]} numbers
+ * @param {{blocked: boolean, allotment?: string}} how
+ */
+async function block(seats, numbers, how) {
+  for (let first = 0; first < numbers.length; first += seatsPerCallMax) {
+    const ids = numbers.slice(first, first + seatsPerCallMax).map((seat) => seats.venue.id(seat));
+    await ask("POST", `/events/${seats.event}/blocks`, { body: { seat_ids: ids, ...how } });
+  }
+}

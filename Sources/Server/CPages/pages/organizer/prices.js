@@ -1,0 +1,81 @@
+// The part of a show's form that has its prices and ticket types.
+import { newKey } from "../common/api.js";
+import { fill, make } from "../common/dom.js";
+import { bound, button, card, entry, hint, select } from "./controls.js";
+import { priceable, priceID } from "./fields.js";
+
+const typesMax = 20;
+
+/**
+ * Edits `fields` in place, and sends an `input` event after each change.
+ * @param {import("./fields.js").Fields} fields
+ * @param {import("./types.js").Hall} hall
+ * @param {HTMLElement} currency the input for it, or a text
+ */
+export function priceCards(fields, hall, currency) {
+  const element = make("div.stack");
+  const places = priceable(hall);
+
+  /** @param {string} focus an element's id */
+  function changed(focus) {
+    draw();
+    document.getElementById(focus)?.focus();
+    element.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+
+  /** @param {(typeof places)[0]} place */
+  const isShown = ({ key, section }) =>
+    key === section || key in fields.prices || fields.types.some((type) => key in type.prices);
+
+  /** @param {import("./fields.js").PriceTexts} texts @param {string} [type] */
+  const priceEntries = (texts, type) => places.filter(isShown).map(({ key, label, section }) =>
+    entry(label, bound(texts, key, {
+      id: priceID(key, type), inputMode: "decimal",
+      placeholder: type ? "Usual price" : key === section ? "" : "Section’s price",
+    })));
+
+  function addType() {
+    // Buyers get the first type unless they choose another, so it has the usual prices.
+    fields.types[0] ??= { id: "standard", name: "Standard", prices: {} };
+    const id = `type-${newKey().slice(0, 6)}`;
+    fields.types.push({ id, name: "", prices: {} });
+    changed(`name/${id}`);
+  }
+
+  /** @param {(typeof fields.types)[0]} type @param {number} index */
+  function typeEntries(type, index) {
+    const remove = () => {
+      fields.types.splice(index, 1);
+      changed("add-type");
+    };
+    const hasPrices = index > 0 || Object.keys(type.prices).length > 0;
+    return make("fieldset.part.stack", { ariaLabel: `Ticket type ${index + 1}` },
+      make("div.entries", {}, entry(index ? "Name of the type" : "Name of the default type",
+        bound(type, "name", { id: `name/${type.id}`, required: true, maxLength: 64 })),
+      hasPrices ? priceEntries(type.prices, type.id) : []),
+      (index > 0 || fields.types.length === 1)
+        && make("div.actions", {}, button("Remove this type", remove)));
+  }
+
+  function draw() {
+    const others = places.filter((place) => !isShown(place));
+    const row = select([["", "Choose a row"], ...others.map(({ key, label }) => [key, label])]);
+    const addRow = () => {
+      if (!row.value) return row.focus();
+      fields.prices[row.value] = "";
+      return changed(priceID(row.value));
+    };
+    fill(element,
+      card("Prices", make("div.entries", {}, currency, priceEntries(fields.prices)),
+        others.length > 0 && make("details", {}, make("summary", {}, "Give a row its own price"),
+          make("div.inline", {}, entry("Row", row), button("Add its price", addRow)))),
+      card("Ticket types",
+        hint("Offer reductions, such as for children. Buyers choose a type for each seat."),
+        fields.types.map(typeEntries),
+        fields.types.length < typesMax && make("div.actions", {},
+          Object.assign(button("Add a ticket type", addType), { id: "add-type" }))));
+  }
+
+  draw();
+  return element;
+}

@@ -1,0 +1,146 @@
+// A show's sales as they come: seats by section, money, and the latest orders.
+import { free, held } from "../buyer/seats.js";
+import { money } from "../buyer/words.js";
+import { fill, make } from "../common/dom.js";
+import { total } from "./amounts.js";
+import { card, counted, hint, note } from "./controls.js";
+import { figures, table } from "./figures.js";
+import { latest, orderLine } from "./orders.js";
+import { payouts } from "./payouts.js";
+import { loadSeats, numberOf, seatsIn, venueOf } from "./seating.js";
+import { isRefusal, read, readAll, watch } from "./session.js";
+import { isDraft } from "./status.js";
+
+/** @typedef {import("./types.js").Order} Order */
+
+const latestCount = 8;
+const redrawEveryMs = 1_000;
+
+/**
+ * The seats of the orders that are valid now, for each section.
+ * @param {any} venue
+ * @param {Order[]} orders
+ * @returns {import("./types.js").PricedSeat[][]}
+ */
+export function soldBySection(venue, orders) {
+  const sold = venue.sections.map(() => []);
+  for (const order of orders.filter(({ status }) => status === "confirmed")) {
+    for (const seat of order.seats) sold[venue.sectionOf[numberOf(venue, seat)]].push(seat);
+  }
+  return sold;
+}
+
+/** A show's orders and refunds, read once and then kept up to date from `/changes`. */
+class Books {
+  /** @type {Map<string, Order>} */
+  orders = new Map();
+  /** @type {Map<string | undefined, import("./types.js").Transfer>} */
+  refunds = new Map();
+  #cursor = "";
+
+  /** @param {string} id @param {AbortSignal} signal */
+  constructor(id, signal) {
+    this.id = id;
+    this.signal = signal;
+  }
+
+  /** Returns whether anything has changed. */
+  async update() {
+    if (!this.#cursor) return this.#load();
+    try {
+      return await this.#catchUp();
+    } catch (error) {
+      if (!isRefusal(error, "changes_gone")) throw error;
+      return this.#load();
+    }
+  }
+
+  async #load() {
+    // The cursor comes first, so a sale during the reading is seen twice rather than never.
+    const { next } = await read("/changes", this.signal, { after: "latest" });
+    const [orders, transfers] = await Promise.all(["orders", "payments"].map((list) =>
+      readAll(`/events/${this.id}/${list}`, this.signal)));
+    this.orders = new Map(orders.map((order) => [order.order_id, order]));
+    this.refunds = new Map(transfers.filter(({ type }) => type === "refund")
+      .map((refund) => [refund.refund_id, refund]));
+    this.#cursor = next;
+    return true;
+  }
+
+  async #catchUp() {
+    let hasChanged = false;
+    for (let isFull = true; isFull;) {
+      const { data, next } =
+        await read("/changes", this.signal, { after: this.#cursor, limit: "1000" });
+      for (const { type, order, refund } of data) {
+        if (order?.event_id !== this.id) continue;
+        if (type.startsWith("order.")) this.orders.set(order.order_id, order);
+        if (refund) this.refunds.set(refund.refund_id, { ...refund, order_id: order.order_id });
+        hasChanged = true;
+      }
+      this.#cursor = next;
+      isFull = data.length === 1_000;
+    }
+    return hasChanged;
+  }
+}
+
+/**
+ * @param {any} venue
+ * @param {import("./types.js").PricedSeat[][]} sold
+ * @param {any} seats undefined if the show is archived
+ * @param {string} currency
+ */
+function overview(venue, sold, seats, currency) {
+  /** @param {any} section @param {number} state */
+  const count = (section, state) =>
+    seatsIn(section).filter((seat) => seats?.states[seat] === state).length;
+  /** @type {[HTMLElement, number, number, number, string][]} */
+  const rows = venue.sections.map((/** @type {any} */ section, /** @type {number} */ index) => [
+    make("span", {}, section.name, make("progress",
+      { max: section.count, value: sold[index].length, ariaHidden: "true" })),
+    sold[index].length, count(section, held), count(section, free),
+    money(total(sold[index]), currency),
+  ]);
+  const sum = (/** @type {1 | 2 | 3} */ column) => rows.reduce((all, row) => all + row[column], 0);
+  const heldBack = Math.max(0, venue.count - sum(1) - sum(2) - sum(3));
+  return [
+    figures({
+      Sold: sum(1), "In baskets": sum(2), Available: sum(3),
+      Revenue: money(total(sold.flat()), currency),
+    }),
+    card("By section", table(["Section", "Sold", "In baskets", "Available", "Revenue"], rows),
+      !seats ? hint("This show is archived.") : heldBack > 0
+        && hint(`${counted(heldBack, "seat")} blocked or kept for presales.`)),
+  ];
+}
+
+/** @type {import("./show.js").Tab} */
+export async function showSales(panel, opened, signal) {
+  const { show } = opened;
+  const venue = venueOf(opened), books = new Books(show.event_id, signal);
+  const seats = await loadSeats(opened, signal).catch((error) => {
+    if (!isRefusal(error, "event_archived")) throw error;
+  });
+  let haveSeatsChanged = false;
+  seats?.follow(() => { haveSeatsChanged = true; }, signal);
+  const [summary, lists] = [make("div.stack"), make("div.stack")];
+  /** @type {ReturnType<typeof soldBySection>} */
+  let sold = [];
+  fill(panel, isDraft(show) && note("This is a draft, so buyers can’t find it or buy tickets. "
+    + "Check the preview, then put it on sale."), summary, lists);
+  await watch(summary, redrawEveryMs, signal, async () => {
+    const haveBooksChanged = await books.update();
+    if (haveBooksChanged) {
+      const orders = [...books.orders.values()], newest = latest(orders, latestCount);
+      sold = soldBySection(venue, orders);
+      fill(lists, payouts([...books.refunds.values()], show.currency, books.orders),
+        make("h2", {}, "Latest orders"),
+        newest.length === 0 && hint("No orders yet. They appear here as they come in."),
+        make("ul.lines", {}, newest.map((order) => orderLine(order, show, venue))));
+    }
+    if (!haveBooksChanged && !haveSeatsChanged) return;
+    haveSeatsChanged = false;
+    fill(summary, overview(venue, sold, seats, show.currency));
+  });
+}

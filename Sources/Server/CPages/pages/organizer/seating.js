@@ -1,0 +1,89 @@
+// The buyer's seat map and seat names, for the views of this page.
+import { Hall } from "../buyer/hall.js";
+import { free, Seats } from "../buyer/seats.js";
+import { Venue } from "../buyer/venue.js";
+import { make } from "../common/dom.js";
+import { key, read } from "./session.js";
+
+/** @typedef {{show: import("./types.js").Show, hall: import("./types.js").Hall}} Staged */
+
+/**
+ * The hall's seats by number, with this show's prices.
+ * @param {Staged} staged
+ * @returns {any}
+ */
+export const venueOf = ({ show, hall }) => new Venue(hall.sections, show);
+
+/**
+ * Names seats as briefly as a person would: "Stalls, row A: 1, 2; Balcony, row C: 7".
+ * @param {any} venue
+ * @param {string[]} ids
+ */
+export function nameSeats(venue, ids) {
+  /** @type {Map<string, string[]>} */
+  const rows = new Map();
+  for (const seat of inOrder(venue.numbers(ids))) {
+    const { section, row } = venue.find(seat);
+    const name = row ? `${section.name}, row ${row.id}` : section.name;
+    rows.set(name, [...rows.get(name) ?? [], venue.labels[seat]]);
+  }
+  return Array.from(rows, ([name, labels]) => `${name}: ${labels.join(", ")}`).join("; ");
+}
+
+/**
+ * @param {any} venue
+ * @param {{seat_id: string}} seat
+ * @returns {number}
+ */
+export const numberOf = (venue, { seat_id: id }) => venue.numbers([id])[0];
+
+/** @param {Iterable<number>} seats */
+export const inOrder = (seats) => [...seats].sort((one, other) => one - other);
+
+/**
+ * The numbers of a section's seats.
+ * @param {{first: number, count: number}} section
+ */
+export const seatsIn = ({ first, count }) => Array.from({ length: count }, (_, at) => first + at);
+
+/**
+ * The state of each seat now. Throws `event_archived` for a show that is long past.
+ * @param {Staged} staged
+ * @param {AbortSignal} signal
+ * @returns {Promise<any>} the buyer's `Seats`
+ */
+export async function loadSeats(staged, signal) {
+  const seats = new Seats(staged.show.event_id, venueOf(staged), key());
+  await seats.load(signal, true);
+  return seats;
+}
+
+/**
+ * A map on which a click chooses a free seat, or gives a chosen one back.
+ * @param {Staged} staged
+ * @param {any} seats from `loadSeats`
+ * @param {{chosen: Set<number>, mine?: Set<number>, changed: () => void}} choice
+ * @param {AbortSignal} signal
+ */
+export function seatPicker(staged, seats, { chosen, mine = new Set(), changed }, signal) {
+  const { venue } = seats;
+  // Without a drawing, the map shows blocks of seats.
+  const drawing = read(`/venues/${staged.hall.venue_id}/drawing`, signal).catch(() => undefined);
+  const scene = { venue, seats, drawing, currency: staged.show.currency, chosen, mine };
+  const element = make("section.hall");
+  const redraw = () => {
+    view.redraw(false);
+    changed();
+  };
+  const isFree = (/** @type {number} */ seat) => seats.states[seat] === free && !chosen.has(seat);
+  const choose = (/** @type {number | undefined} */ seat) => {
+    if (seat !== undefined && !chosen.delete(seat) && isFree(seat)) chosen.add(seat);
+    redraw();
+  };
+  /** A click on a standing area takes one more of its places. */
+  const enter = (/** @type {any} */ section) => choose(seatsIn(section).find(isFree));
+  const view = new Hall(element, scene, { choose, enter }, signal);
+  view.redraw(false);
+  const follow = () => seats.follow(() => view.update(), signal);
+  return { element, redraw, follow };
+}

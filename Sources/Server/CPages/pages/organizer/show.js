@@ -1,0 +1,57 @@
+// The frame around one show: its name, its state, and the tabs.
+import { fill, make } from "../common/dom.js";
+import { showAdmissions } from "./admissions.js";
+import { explain, hint, link, note, title } from "./controls.js";
+import { showDetails } from "./details.js";
+import { showLists } from "./lists.js";
+import { showOrdersOfShow } from "./orders.js";
+import { showPresales } from "./presales.js";
+import { showQueue } from "./queue.js";
+import { showSales } from "./sales.js";
+import { ask, isRefusal, newest, read } from "./session.js";
+import { badge, isDraft, statusButtons } from "./status.js";
+import { showBoxOffice } from "./till.js";
+import { when } from "./zones.js";
+
+/**
+ * A show as it was read, with the `ETag` that changes of it have to name.
+ * @typedef {{show: import("./types.js").Show, tag: string, hall: import("./types.js").Hall}} Opened
+ * @typedef {(panel: HTMLElement, opened: Opened, signal: AbortSignal, part?: string) => any} Tab
+ */
+
+/** @type {Map<string, [string, Tab]>} */
+const tabs = new Map([
+  ["sales", ["Sales", showSales]],
+  ["orders", ["Orders", showOrdersOfShow]],
+  ["sell", ["Box office", showBoxOffice]],
+  ["details", ["Details and prices", showDetails]],
+  ["presales", ["Presales and blocks", showPresales]],
+  ["queue", ["Waiting room", showQueue]],
+  ["door", ["Door", showAdmissions]],
+  ["lists", ["Lists", showLists]],
+]);
+
+/** @type {import("./app.js").View} */
+export async function showShow(main, [id, wanted, part], signal) {
+  const { body: show, headers } = await ask("GET", newest(`/events/${id}`), { signal });
+  const hall = await read(`/venues/${show.venue_id}`, signal);
+  const opened = { show, hall, tag: headers.get("ETag") ?? "" };
+  const current = tabs.has(wanted) ? wanted : "sales";
+  const panel = make("div.stack");
+  fill(main,
+    make("div.screen", {},
+      title(show.name, link(isDraft(show) ? "Preview" : "Buyer’s page", `/#event/${id}`),
+        ...statusButtons(opened)),
+      hint(make("span", {}, badge(show),
+        ` ${when(show.starts_at, show.time_zone)} · ${hall.name}`))),
+    make("nav.tabs.screen", { "aria-label": "This show" }, Array.from(tabs, ([name, [label]]) =>
+      make("a", { href: `#show/${id}/${name}`, ariaCurrent: name === current ? "page" : null },
+        label))),
+    panel);
+  try {
+    await tabs.get(current)?.[1](panel, opened, signal, part);
+  } catch (error) {
+    if (!isRefusal(error, "event_archived")) throw error;
+    fill(panel, note(explain(error)));
+  }
+}

@@ -1,0 +1,103 @@
+// Whether a show is on sale, and the buttons that change it.
+import { money } from "../buyer/words.js";
+import { make } from "../common/dom.js";
+import { total } from "./amounts.js";
+import { changeShow } from "./change.js";
+import { button, choice, counted, input, question, toast } from "./controls.js";
+import { readAll, refresh } from "./session.js";
+import { when } from "./zones.js";
+
+/**
+ * @typedef {import("./types.js").Show} Show
+ * @typedef {import("./show.js").Opened} Opened
+ */
+
+/** @param {Show} show */
+export const isDraft = (show) => show.status === "paused" && !show.listed;
+
+/** @param {Show} show */
+export const isOver = (show) => show.status === "ended" || show.status === "cancelled";
+
+/** @param {string | null} time */
+export const isAhead = (time) => time !== null && Date.parse(time) > Date.now();
+
+/** @param {Show} show */
+export function badge(show) {
+  /** @param {string} text */
+  const sign = (text, kind = "") => make(`span.badge${kind}`, {}, text);
+  if (show.status === "cancelled") return sign("Cancelled", ".bad");
+  if (show.status === "ended") return sign("Sales ended");
+  if (show.status === "paused") return sign(isDraft(show) ? "Draft" : "Paused", ".waiting");
+  if (isAhead(show.on_sale_at)) return sign("Scheduled", ".waiting");
+  if (!isAhead(show.ends_at ?? show.starts_at)) return sign(show.ends_at ? "Over" : "Started");
+  if (show.off_sale_at && !isAhead(show.off_sale_at)) return sign("Box office only");
+  return sign("On sale", ".good");
+}
+
+/** @param {Opened} opened */
+export function statusButtons(opened) {
+  const { show } = opened;
+  if (show.status === "cancelled") return [];
+  const cancel = button("Cancel show", () => askToCancel(opened), ".danger");
+  if (show.status === "ended") return [cancel];
+  if (isDraft(show)) return [cancel, button("Put on sale", () => askToSell(opened), ".primary")];
+  return [
+    show.status === "paused"
+      ? button("Resume sales", () => set(opened, { status: "on_sale" }, "Sales have resumed."),
+        ".primary")
+      : button("Pause sales", () => set(opened, { status: "paused" }, "Sales are paused.")),
+    button("End sales", () => askToEnd(opened)), cancel,
+  ];
+}
+
+/**
+ * @param {Opened} opened
+ * @param {Record<string, unknown>} changes
+ * @param {string} news
+ */
+async function set(opened, changes, news) {
+  await changeShow(opened, changes);
+  toast(news);
+  refresh();
+}
+
+/** @param {Opened} opened */
+function askToSell(opened) {
+  const { name, on_sale_at: from, time_zone: zone } = opened.show;
+  const start = from && isAhead(from) ? `from ${when(from, zone)}` : "from now on";
+  const listed = input({ type: "checkbox", checked: true });
+  question(`Put ${name} on sale?`, [make("p", {}, `Buyers can buy tickets ${start}.`),
+    choice("Show it in the public list of shows", listed)], {
+    label: "Start selling",
+    work: () => set(opened, { status: "on_sale", listed: listed.checked },
+      `${name} is on sale ${start}.`),
+  });
+}
+
+/** @param {Opened} opened */
+function askToEnd(opened) {
+  question("End sales for good?", [make("p", {}, "Tickets stay valid, but nobody can buy more, "
+    + "not even at the box office. You can’t undo this. To stop for a while, pause instead.")], {
+    label: "End sales for good", kind: ".danger",
+    work: () => set(opened, { status: "ended" }, "Sales have ended."),
+  });
+}
+
+/** @param {Opened} opened */
+async function askToCancel(opened) {
+  const { event_id: id, name, currency } = opened.show;
+  /** @type {import("./types.js").Order[]} */
+  const orders = await readAll(`/events/${id}/orders`, undefined, { status: "confirmed" });
+  const seats = orders.flatMap((order) => order.seats);
+  const consequences = orders.length === 0 ? ["No tickets are sold, so nothing is refunded."] : [
+    `This cancels ${counted(orders.length, "order")} with ${counted(seats.length, "ticket")}, `
+      + `and refunds ${money(total(seats), currency)}.`,
+    "Online payments go back automatically. Money that you took yourself is listed under Sales, "
+      + "for you to pay out. Holdfast doesn’t write to the buyers.",
+  ];
+  question(`Cancel ${name}?`,
+    [...consequences, "You can’t undo this."].map((text) => make("p", {}, text)), {
+      label: orders.length ? "Cancel show and refund" : "Cancel this show", kind: ".danger",
+      work: () => set(opened, { status: "cancelled" }, `${name} is cancelled.`),
+    });
+}

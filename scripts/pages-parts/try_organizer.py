@@ -1,0 +1,298 @@
+"""A theatre runs a show from /organize, in a browser that is far from the hall's time zone."""
+
+import re
+import uuid
+
+from playwright.sync_api import expect
+from try_buyer import choose
+from visit import check_accessibility, visit
+
+HALL = [{"id": "STALLS", "name": "Stalls", "rows": [
+            {"id": row, "seats": {"from": 1, "to": 12}} for row in "ABCD"]},
+        {"id": "PIT", "name": "Pit", "standing": 20}]
+ELSEWHERE = {"timezone_id": "America/Los_Angeles", "locale": "de-DE"}
+
+
+def press(page, name):
+    page.get_by_role("button", name=name, exact=True).click()
+
+
+def follow(page, name):
+    page.get_by_role("link", name=name, exact=True).click()
+
+
+def enter(page, **texts):
+    for label, text in texts.items():
+        page.get_by_label(label.replace("_", " "), exact=True).last.fill(text)
+
+
+def see(page, text):
+    expect(page.get_by_text(text).locator("visible=true").first).to_be_visible(timeout=20_000)
+
+
+def figure(page, label, value):
+    shown = page.locator(".figures div").filter(has=page.get_by_text(label, exact=True))
+    expect(shown.locator("dd")).to_have_text(value, timeout=20_000)
+
+
+def sign_in(page, key):
+    enter(page, Your_key=key)
+    press(page, "Sign in")
+
+
+def look(page, view):
+    """Checks the view on a desktop in light colours, and on a phone in dark ones."""
+    size = page.viewport_size
+    check_accessibility(page, view)
+    page.emulate_media(color_scheme="dark")
+    page.set_viewport_size({"width": 360, "height": 740})
+    check_accessibility(page, f"{view}, narrow and dark")
+    assert page.evaluate("document.documentElement.scrollWidth") <= 360, f"{view} is too wide"
+    page.emulate_media(color_scheme="light")
+    page.set_viewport_size(size)
+
+
+def new_key(cluster, role, **fields):
+    return cluster.ask("POST", "/keys", {"name": role, "role": role} | fields)
+
+
+def buy(cluster, event, name, *seats):
+    """Buys seats online. Returns the order."""
+    hold = cluster.ask("POST", f"/events/{event}/reservations", {
+        "client_reservation_id": uuid.uuid4().hex, "user_id": name, "holder": {"name": name},
+        "seat_ids": [f"STALLS-{seat}" for seat in seats]})["hold_id"]
+    return cluster.ask("POST", f"/reservations/{hold}/commit", {"payment_token": "tok_visa"})
+
+
+def lose_answer(page, path):
+    """Lets the next POST to `path` happen, and reloads the page before it is answered."""
+    with page.expect_request(lambda one: one.method == "POST" and re.search(path, one.url)):
+        page.evaluate("""(path) => {
+          const send = fetch;
+          window.fetch = (url, options) => options?.method === "POST" && url.match(path)
+            ? send(url, options).then(() => new Promise(() => { window.isLost = true; }))
+            : send(url, options);
+        }""", path)
+        page.locator("button[type=submit]").click()
+    page.wait_for_function("() => window.isLost")
+    page.reload()
+
+
+def use_keys(page, cluster):
+    look(page, "signing in")
+    sign_in(page, "wrong")
+    see(page, "This key is wrong")
+    sign_in(page, new_key(cluster, "seller")["key"])
+    see(page, "isn’t allowed to manage shows")
+    key = new_key(cluster, "organizer", organization="empty")
+    sign_in(page, key["key"])
+    see(page, "First, draw your hall")
+    look(page, "an empty theatre")
+    cluster.ask("DELETE", f"/keys/{key['key_id']}")
+    page.reload()
+    see(page, "Your key has expired or was revoked")
+    sign_in(page, cluster.key)
+
+
+def create_show(page, cluster):
+    cluster.ask("POST", "/venues", {"name": "Globe", "sections": HALL})
+    follow(page, "Halls")
+    hall = page.get_by_role("listitem").filter(has_text="Globe")
+    press(hall, "Name and time zone")
+    page.get_by_label("Time zone", exact=True).select_option("Europe/Berlin")
+    press(page, "Save")
+    see(hall, "68 seats · Europe/Berlin")
+    look(page, "halls")
+    follow(hall, "New show")
+    page.get_by_label("Currency").select_option("EUR")
+    enter(page, Name="Hamlet", Starts="2031-03-30T02:30", Stalls="1,500", Pit="12,5")
+    press(page, "Save as draft")
+    see(page, "There is no 02:30 on that day")
+    enter(page, Starts="2031-03-30T19:30")
+    press(page, "Save as draft")
+    see(page, "without thousands separators")
+    enter(page, Stalls="40.10")
+    press(page, "Add a ticket type")
+    enter(page, Name_of_the_type="Child", Stalls="20")
+    look(page, "a new show")
+    lose_answer(page, "/events$")
+    page.get_by_role("button", name="Save as draft").dblclick()
+    see(page, "This is a draft")
+    (show,) = cluster.ask("GET", "/events?listed=any&q=Hamlet&consistency=linearizable")["data"]
+    assert show["starts_at"] == "2031-03-30T17:30:00.000Z", show
+    assert show["prices"] == {"STALLS": 4010, "PIT": 1250}, show
+    assert show["ticket_types"][1]["prices"] == {"STALLS": 2000}, show
+    assert (show["status"], show["listed"]) == ("paused", False), show
+    press(page, "Put on sale")
+    press(page, "Start selling")
+    page.get_by_role("button", name="Pause sales").wait_for()
+    return show["event_id"]
+
+
+def work_with_colleague(page, cluster, event):
+    path = f"/events/{event}"
+    follow(page, "Details and prices")
+    enter(page, Seats_per_buyer="6")
+    cluster.ask("PATCH", path, {"name": "Hamlet Live", "max_seats_per_user": 2})
+    page.reload()
+    press(page, "Save changes")
+    see(page, "a colleague has just changed this show’s seats per buyer")
+    press(page, "Save changes")
+    see(page, "Saved.")
+    show = cluster.ask("GET", f"{path}?consistency=linearizable")
+    assert (show["name"], show["max_seats_per_user"]) == ("Hamlet Live", 6), show
+
+
+def hold_back_seats(page, cluster, event):
+    follow(page, "Presales and blocks")
+    press(page, "New presale")
+    enter(page, Name="Friends", Code="SNOW", Opens="2020-10-25T02:30")
+    press(page, "Next: choose seats")
+    page.get_by_label("Section or row").select_option(label="Stalls, row D")
+    press(page, "Select")
+    choose(page, 12)
+    look(page, "a presale’s seats")
+    press(page, "Save seats")
+    see(page, "13 of 13 seats left")
+    for seats, count in (((10, 11), "2 seats"), ((10,), "1 seat")):
+        follow(page, "Block or unblock seats")
+        choose(page, *seats)
+        press(page, "Save seats")
+        see(page, f"{count} blocked")
+    look(page, "presales")
+    (presale,) = cluster.ask("GET", f"/events/{event}/allotments")["data"]
+    # That night has 02:30 twice.
+    assert (presale["opens_at"], presale["seats"]) == ("2020-10-25T00:30:00.000Z", 13), presale
+
+
+def open_waiting_room(page, cluster, event):
+    follow(page, "Waiting room")
+    page.get_by_label("Paused:").check()
+    enter(page, Buyers_at_the_same_time="30")
+    press(page, "Save")
+    figure(page, "Waiting", "0")
+    cluster.ask("POST", f"/events/{event}/queue", {"user_id": "early"})
+    figure(page, "Waiting", "1")
+    expect(page.get_by_label("Buyers at the same time")).to_have_value("30")
+    look(page, "the waiting room")
+    page.get_by_label("Off:").check()
+    press(page, "Save")
+    expect(page.locator(".figures")).to_have_count(0)
+
+
+def sell_at_box_office(page, cluster, event):
+    follow(page, "Box office")
+    choose(page, 4, 5, 6)
+    page.get_by_label("Ticket type for Stalls, row A, seat 6").select_option(label="Child")
+    enter(page, **{"Name (optional)": "Bo Cash"})
+    buy(cluster, event, "Quick", "A-4")
+    press(page, "Sell tickets")
+    see(page, "Some of these seats were just taken")
+    see(page, "The buyer pays €60.10.")
+    look(page, "the box office")
+    lose_answer(page, "/commit$")
+    page.get_by_role("heading", name="Bo Cash").wait_for()
+    page.get_by_label("Stalls, row A, seat 5").uncheck()
+    press(page, "Refund ticked seats")
+    page.get_by_label("Fee to keep").fill("2.50")
+    see(page, "The buyer gets €17.50 back. You pay it out yourself")
+    look(page, "a refund")
+    press(page, "Refund")
+    see(page, "Refunds for you to pay out")
+    look(page, "an order")
+    press(page, "Mark as paid out")
+    press(page, "Yes, it’s paid out")
+    see(page, "marked as paid out")
+
+
+def watch_sales(page, cluster, event):
+    follow(page, "Shows")
+    see(page, re.compile("Mar 30, 2031.*7:30.PM GMT\\+2"))
+    look(page, "shows")
+    page.get_by_role("link", name="Hamlet Live").click()
+    figure(page, "Sold", "2")
+    buy(cluster, event, "Zoë Adams", "B-1", "B-2")
+    figure(page, "Revenue", "€160.40")
+    figure(page, "Available", "50")
+    see(page, "Zoë Adams")
+    look(page, "sales")
+
+
+def exchange(page, cluster, _event):
+    other = cluster.make_event("Lear", HALL, {"*": 5000})
+    page.get_by_label("Main").get_by_role("link", name="Orders").click()
+    for text, found in (("a5", "Bo Cash"), ("nobody", "No order matches"), ("zoe", "Zoë Adams")):
+        page.get_by_role("searchbox").fill(text)
+        press(page, "Search")
+        see(page, found)
+    look(page, "found orders")
+    page.get_by_role("link", name="Zoë Adams").click()
+    press(page, "Exchange ticked seats")
+    choose(page, 1)
+    see(page, "The buyer gets €40.10 back. It goes back to the buyer’s card")
+    page.get_by_label("Show for the new seats").select_option(other)
+    see(page, "Choose seats on the map.")
+    choose(page, 1, 2)
+    see(page, "The buyer pays €19.80.")
+    look(page, "an exchange")
+    page.get_by_label("Payment").select_option(label="No charge")
+    press(page, "Exchange seats")
+    see(page, "the earlier order")
+    (order,) = cluster.ask("GET", f"/events/{other}/orders")["data"]
+    assert (order["amount"], order["holder"]["name"]) == (8020, "Zoë Adams"), order
+
+
+def print_lists(page, cluster, event):
+    page.goto(f"{cluster.url}/organize#show/{event}/lists")
+    expect(page.locator("tbody th")).to_have_text(["Bo Cash", "Quick"])
+    look(page, "the door list")
+    with page.expect_download() as download:
+        press(page, "Download orders (CSV)")
+    assert "Bo Cash" in download.value.path().read_text()
+    page.get_by_label("List", exact=True).select_option(label="Door list by seat")
+    expect(page.locator("tbody th")).to_have_text([f"Stalls, row A, seat {n}" for n in (4, 5)])
+    page.get_by_label("List", exact=True).select_option(label="Sales summary")
+    expect(page.get_by_role("row", name="Balance")).to_contain_text("€162.90")
+    page.emulate_media(media="print")
+    expect(page.get_by_role("link")).to_have_count(0)
+    page.emulate_media(media="screen")
+
+
+def watch_door(page, cluster, event):
+    follow(page, "Door")
+    press(page, "Create a door key")
+    expect(page.get_by_label("Link for the door staff")).to_have_value(re.compile("&key=hfk_"))
+    code = buy(cluster, event, "Twin", "C-1")["tickets"][0]["code"]
+    path = f"/events/{event}/admissions"
+    time = cluster.ask("POST", path, {"code": code, "gate": "North"})["admitted_at"]
+    cluster.ask("POST", path, {"admissions": [
+        {"code": code, "admitted_at": time, "gate": "South", "scan_id": "offline"}]})
+    figure(page, "Admitted", "1")
+    see(page, re.compile("at North, then .* at South"))
+    look(page, "the door")
+    press(page, "Revoke")
+    press(page, "Revoke key")
+    see(page, "The scanner asks for a door key")
+
+
+def cancel_show(page, _cluster, _event):
+    follow(page, "Sales")
+    for action in ("Pause sales", "Resume sales", "End sales", "End sales for good"):
+        press(page, action)
+    see(page, "Sales ended")
+    press(page, "Cancel show")
+    see(page, "This cancels 3 orders with 3 tickets, and refunds €120.30.")
+    press(page, "Cancel show and refund")
+    see(page, "Refunds for you to pay out")
+    figure(page, "Sold", "0")
+
+
+def run(browser, cluster):
+    with visit(browser, f"{cluster.url}/organize", refusals=[401, 403, 404, 409, 412],
+               **ELSEWHERE) as page:
+        use_keys(page, cluster)
+        event = create_show(page, cluster)
+        for part in (work_with_colleague, hold_back_seats, open_waiting_room, sell_at_box_office,
+                     watch_sales, exchange, print_lists, watch_door, cancel_show):
+            print(part.__name__.replace("_", " "), flush=True)
+            part(page, cluster, event)
