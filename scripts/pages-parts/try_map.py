@@ -1,5 +1,6 @@
 """The buyer's map at its largest: 82,500 seats, of which 5,000 change each second."""
 
+import math
 import threading
 import time
 
@@ -24,6 +25,23 @@ def make_stadium(cluster):
     return cluster.make_event("Stadium", [
         {"id": f"S{section:02}", "name": f"Section {section}", "rows": rows}
         for section in range(1, SECTIONS + 1)], {"*": 5_000, "S01": 9_000, "S02": 7_000})
+
+
+def draw_stadium(cluster, event):
+    """Three rings of curved rows around a pitch. The first section is at the bottom."""
+    def place(section, row, seat):
+        first, count = next(ring for ring in ((0, 15), (15, 20), (35, 25)) if section < sum(ring))
+        radius = count * 9.2 + row * 1.3
+        angle = 2 * math.pi * (section - first) / count + (seat - SEATS // 2) / radius
+        return [round(300 + radius * side(angle), 2) for side in (math.sin, math.cos)]
+
+    venue = cluster.ask("GET", f"/events/{event}")["venue_id"]
+    cluster.ask("PUT", f"/venues/{venue}/drawing", {
+        "size": [600, 600],
+        "seats": {f"S{section + 1:02}": {
+            str(row + 1): [place(section, row, seat) for seat in range(SEATS)]
+            for row in range(ROWS)} for section in range(SECTIONS)},
+        "shapes": [{"points": [[200, 235], [400, 235], [400, 365], [200, 365]], "text": "Pitch"}]})
 
 
 class Changes(threading.Thread):
@@ -64,21 +82,24 @@ def measure(page, name, move):
 
 
 def move_map(browser, url, phone):
-    with visit(browser, url, phone=phone, refusals=[404]) as page:
-        canvas = page.locator("canvas")
+    with visit(browser, url, phone=phone, reduced_motion="reduce") as page:
+        canvas = page.get_by_role("img", name="Seat map")
         canvas.scroll_into_view_if_needed()
         box = canvas.bounding_box()
-        x, y = box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+        # In the middle ring.
+        x, y = box["x"] + box["width"] / 2, box["y"] + box["height"] * 0.87
         page.evaluate(FOLLOW_FRAMES)
         device = "phone" if phone else "desktop"
         measure(page, f"{device}, all sections", lambda turn: page.wait_for_timeout(100))
         page.mouse.move(x, y)
+        page.keyboard.down("Control")
         measure(page, f"{device}, zooming", lambda turn: page.mouse.wheel(
-            0, -60 if turn // 40 % 2 == 0 else 60))
-        page.get_by_role("button", name="Show the whole map").click()
-        for _ in range(4):
-            page.get_by_role("button", name="Zoom in").click()
-        page.mouse.move(x, y)
+            0, -12 if turn // 40 % 2 == 0 else 12))
+        page.keyboard.up("Control")
+        page.get_by_role("button", name="Show all seats").click()
+        page.locator("canvas.whole").wait_for()
+        page.mouse.click(x, y)
+        page.locator("canvas:not(.whole)").wait_for()
         page.mouse.down()
         measure(page, f"{device}, moving among seats", lambda turn: page.mouse.move(
             x + turn % 80 - 40, y + turn % 50 - 25))
@@ -87,6 +108,7 @@ def move_map(browser, url, phone):
 
 def run(browser, cluster):
     event = make_stadium(cluster)
+    draw_stadium(cluster, event)
     url = f"{cluster.url}/#event/{event}"
     changes = Changes(cluster, event)
     changes.start()

@@ -27,6 +27,9 @@ export const boxAt = ([x, y], width, height) =>
 export const corners = ({ left, top, right, bottom }) =>
   [[left, top], [right, top], [right, bottom], [left, bottom]];
 
+/** @param {Box} box */
+export const centre = ({ left, top, right, bottom }) => [(left + right) / 2, (top + bottom) / 2];
+
 /** @param {Box} one @param {Box} other */
 export const overlap = (one, other) => one.left < other.right && other.left < one.right
   && one.top < other.bottom && other.top < one.bottom;
@@ -41,6 +44,8 @@ export const distance = (one, other) => Math.hypot(one[0] - other[0], one[1] - o
 /** @param {Point} from @param {Point} to @param {number} part */
 export const between = (from, to, part) => from.map((at, axis) => at + (to[axis] - at) * part);
 
+const slotCount = 1 << 17;
+
 /** The seats in a hash table of small squares, so that a search doesn't visit all 82,500. */
 export class SeatGrid {
   /** @param {Float32Array} x @param {Float32Array} y @param {number[]} seats */
@@ -48,7 +53,7 @@ export class SeatGrid {
     this.x = x;
     this.y = y;
     this.seats = seats;
-    this.first = new Int32Array(1 << 17).fill(-1);
+    this.first = new Int32Array(slotCount).fill(-1);
     this.next = new Int32Array(x.length);
     for (const seat of seats) {
       const slot = this.#slot(x[seat] >> 1, y[seat] >> 1);
@@ -59,10 +64,13 @@ export class SeatGrid {
 
   /** @param {number} column @param {number} line */
   #slot(column, line) {
-    return (column + line * 1021) & (this.first.length - 1);
+    return (column + line * 1021) & (slotCount - 1);
   }
 
-  /** The seats whose centres are in the box. @param {Box} box */
+  /**
+   * The seats whose centres are in the box.
+   * @param {Box} box
+   */
   within({ left, top, right, bottom }) {
     const { x, y, seats } = this;
     const has = (/** @type {number} */ seat) =>
@@ -152,11 +160,13 @@ function contours(heights, width) {
  * The factor by which a text of this size could grow before it covers an obstacle.
  * @param {Spot} spot @param {number} width @param {number} height
  */
-export function room({ middle: [x, y], obstacles }, width, height) {
+export function room({ middle, obstacles }, width, height, angle = 0) {
+  const cosine = Math.cos(angle), sine = Math.sin(angle);
   let least = Infinity;
   for (const point of obstacles) {
+    const x = point[0] - middle[0], y = point[1] - middle[1];
     least = Math.min(least,
-      Math.max(Math.abs(point[0] - x) / width, Math.abs(point[1] - y) / height));
+      Math.max(Math.abs(x * cosine + y * sine) / width, Math.abs(y * cosine - x * sine) / height));
   }
   return 2 * least;
 }
@@ -167,14 +177,16 @@ const probe = /** @type {CanvasRenderingContext2D} */ (
 /** A part of the floor, which may have holes and islands. */
 export class Area {
   path = new Path2D();
+  /** @type {Point[]} the seats on it or at its edge, which its text must not cover */
+  seats = [];
+  isUnderSeats = false;
   /** @type {Spot | undefined} */
   #spot;
 
-  /** @param {Point[][]} loops @param {Point[]} seats those that its text must not cover */
-  constructor(loops, seats = []) {
+  /** @param {Point[][]} loops */
+  constructor(loops) {
     this.loops = loops;
     this.box = boxAround(loops.flat());
-    this.seats = seats;
     for (const loop of loops) {
       this.path.moveTo(loop[0][0], loop[0][1]);
       for (const [x, y] of loop.slice(1)) this.path.lineTo(x, y);

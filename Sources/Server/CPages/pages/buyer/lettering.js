@@ -1,7 +1,9 @@
 // The text on the map: the drawing's own, row letters and section names. Text keeps a readable size
 // at any zoom, so each frame decides what fits. If two texts collide, the earlier one stays.
-import { between, boxAt, corners, distance, isIn, overlap, room } from "./geometry.js";
-import { money, number, words } from "./words.js";
+import {
+  between, boxAround, boxAt, centre, corners, distance, isIn, overlap, room,
+} from "./geometry.js";
+import { alone, money, number, words } from "./words.js";
 
 /**
  * @typedef {import("./geometry.js").Point} Point
@@ -9,17 +11,20 @@ import { money, number, words } from "./words.js";
  * @typedef {import("./geometry.js").Spot} Spot
  * @typedef {import("./plan.js").Floor} Floor
  * @typedef {{scale: number, box: Box, hasSeats: boolean}} View
- * @typedef {{size: number, colour: string, ground?: string, boldLines?: number,
- *   isUpright?: boolean}} Look `ground` is the colour of a tag behind the text
+ * @typedef {{size: number, colour: string, ground?: string, boldLines?: number, angle?: number}}
+ *   Look `ground` is the colour of a tag behind the text
  */
 
-const lineHeight = 1.25, smallestPixels = 8;
+const lineHeight = 1.25, smallestPixels = 8, upright = -Math.PI / 2;
 /** Pixels between neighbours from which rows have their letters. */
 const rowLettersFrom = 8;
-/** Where a section's name may stand, the best side first. */
-const sides = [[0, -1], [0, 1], [-1, 0], [1, 0], [-1, -1], [1, -1], [-1, 1], [1, 1]];
+/** Where a section's name may stand, the best sides first. */
+const sides = [[[0, -1], [0, 1]], [[-1, 0], [1, 0]], [[-1, -1], [1, -1], [-1, 1], [1, 1]]];
 
-/** The text in one, two and three lines of about the same length. @param {string} text */
+/**
+ * The text in one, two and three lines of about the same length.
+ * @param {string} text
+ */
 function wrappings(text) {
   return [1, 2, 3].map((count) => {
     const lines = [""];
@@ -30,6 +35,30 @@ function wrappings(text) {
     }
     return lines;
   });
+}
+
+/**
+ * The angle of a turned rectangle's long side, which its text follows. Other text is level.
+ * @param {Point[]} points
+ */
+function slant(points) {
+  if (points.length !== 4) return 0;
+  const [a, b, c, d] = points, end = distance(a, b) >= distance(a, d) ? b : d;
+  const isRectangle = Math.abs(distance(a, c) - distance(b, d)) < 0.05
+    && distance(between(a, c, 0.5), between(b, d, 0.5)) < 0.05;
+  const angle = Math.atan((end[1] - a[1]) / (end[0] - a[0]));
+  return isRectangle && Math.abs(angle) > 0.02 && Math.abs(angle) < 1.4 ? angle : 0;
+}
+
+/**
+ * Whether a row goes around something small, or up one side and down the other.
+ * @param {Point[]} points
+ */
+function isTable(points) {
+  const { left, top, right, bottom } = boxAround(points);
+  const length = points.slice(1).reduce((sum, at, index) => sum + distance(points[index], at), 0);
+  return Math.min(right - left, bottom - top) < 5
+    && length > 1.45 * Math.hypot(right - left, bottom - top);
 }
 
 export class Lettering {
@@ -52,6 +81,20 @@ export class Lettering {
     this.context = context;
     this.scene = scene;
     this.colours = colours;
+    /** @type {Map<string, Box[]>} */
+    this.ownTexts = new Map();
+    for (const { text = "", area } of scene.plan.shapes) {
+      const key = text.toLowerCase();
+      this.ownTexts.set(key, [...this.ownTexts.get(key) ?? [], boxAround(corners(area.box), 3)]);
+    }
+  }
+
+  /**
+   * Whether the drawing has this text near a box, so that it needn't be written again.
+   * @param {string} text @param {Box} box
+   */
+  #isInDrawing(text, box) {
+    return this.ownTexts.get(text.toLowerCase())?.some((near) => overlap(near, box));
   }
 
   /** @param {View} view */
@@ -70,7 +113,10 @@ export class Lettering {
     if (font !== this.#font) this.context.font = this.#font = font;
   }
 
-  /** Width and height in the plan's unit. @param {string[]} lines @param {number} size */
+  /**
+   * Width and height in the plan's unit.
+   * @param {string[]} lines @param {number} size
+   */
   #measure(lines, size) {
     const widths = lines.map((line) => {
       if (!this.#widths.has(line)) {
@@ -83,13 +129,17 @@ export class Lettering {
     return [(Math.max(...widths) + 0.3) * unit, lines.length * lineHeight * unit];
   }
 
-  /** Draws the text wherever it is. @param {string[]} lines @param {Point} at @param {Look} look */
-  draw(lines, at, { size, colour, ground, boldLines = lines.length, isUpright }) {
+  /**
+   * Draws the text wherever it is.
+   * @param {string[]} lines @param {Point} at @param {Look} look
+   */
+  draw(lines, at, { size, colour, ground, boldLines = lines.length, angle }) {
     const { context } = this, { scale, box } = this.#view;
     let x = (at[0] - box.left) * scale, y = (at[1] - box.top) * scale;
-    if (isUpright) {
+    if (angle) {
       context.save();
-      context.transform(0, -1, 1, 0, x, y);
+      context.translate(x, y);
+      context.rotate(angle);
       x = y = 0;
     }
     if (ground) {
@@ -105,15 +155,18 @@ export class Lettering {
       this.#setFont(size, index < boldLines);
       context.fillText(line, x, y + (index - (lines.length - 1) / 2) * size * lineHeight + 0.5);
     });
-    if (!isUpright) return;
+    if (!angle) return;
     context.restore();
     this.#font = "";
   }
 
-  /** Draws the text if its place is free. @type {(...all: Parameters<this["draw"]>) => boolean} */
+  /**
+   * Draws the text if its place is free.
+   * @param {string[]} lines @param {Point} at @param {Look} look
+   */
   #write(lines, at, look) {
     const [width, height] = this.#measure(lines, look.size * 0.85);
-    const box = look.isUpright ? boxAt(at, height, width) : boxAt(at, width, height);
+    const box = look.angle === upright ? boxAt(at, height, width) : boxAt(at, width, height);
     if (this.#written.some((other) => overlap(box, other))) return false;
     this.#written.push(box);
     if (overlap(box, this.#view.box)) this.draw(lines, at, look);
@@ -127,7 +180,7 @@ export class Lettering {
   #fit(choices, spot, look) {
     const sizes = choices.map((lines) => {
       const [width, height] = this.#measure(lines, 1);
-      return look.isUpright ? room(spot, height, width) : room(spot, width, height);
+      return room(spot, width, height, look.angle);
     });
     let best = sizes.findIndex((size) => size >= Math.min(look.size, 11));
     if (best < 0) best = sizes.findIndex((size) => size >= smallestPixels);
@@ -143,13 +196,13 @@ export class Lettering {
   shapeText({ text = "", points, area }, colour) {
     const look = { size: Math.min(Math.max(this.#view.scale * 0.9, 11), 18), colour };
     const choices = wrappings(text.replace(/\s+/g, " "));
-    const isPolygon = points.length > 2;
-    const middle = between(points[0], points[points.length - 1], 0.5);
+    const middle = centre(area.box), angle = slant(points);
     const { grid } = this.scene.plan, reach = this.#measure(choices[0], look.size)[0] + 1;
-    const spot = isPolygon ? area.spot : {
+    const spot = points.length > 2 ? { ...area.spot, ...angle && { middle } } : {
       middle, obstacles: grid.within(boxAt(middle, reach, reach)).map((seat) => grid.at(seat)),
     };
-    return this.#fit(choices, spot, look) || this.#fit(choices, spot, { ...look, isUpright: true });
+    return this.#fit(choices, spot, { ...look, angle })
+      || this.#fit(choices, spot, { ...look, angle: upright });
   }
 
   /** @param {Floor} floor */
@@ -158,15 +211,19 @@ export class Lettering {
     return isOnePrice ? amount : words.from(amount);
   }
 
-  /** As much of name, price and free seats as fits on a section's colour. @param {Floor} floor */
+  /**
+   * As much of name, price and free seats as fits on a section's colour.
+   * @param {Floor} floor
+   */
   summary(floor) {
     const { name, id } = floor.section, left = this.scene.seats.free[floor.index];
     const price = left ? this.#price(floor) : words.soldOut, names = wrappings(name);
     const details = [[price, words.free(number(left))].slice(0, left ? 2 : 1), [price], []];
     const choices = details.flatMap((more) => names.map((lines) => [...lines, ...more]));
     const look = { size: 13, colour: this.colours["on-price"] }, { spot } = floor.area;
-    return this.#fit(choices, spot, look) || this.#fit([[name]], spot, { ...look, isUpright: true })
-      || this.#fit([[id]], spot, look);
+    // In a stadium there is often room only for the number in a name.
+    return this.#fit(choices, spot, look) || this.#fit([[name]], spot, { ...look, angle: upright })
+      || this.#fit([[name.match(/\S*\d\S*/)?.[0] ?? id]], spot, look);
   }
 
   /**
@@ -176,12 +233,14 @@ export class Lettering {
    */
   name(floor) {
     const { section: { name }, heading } = floor, { scale, box } = this.#view;
+    if (this.#isInDrawing(name, floor.area.box)) return false;
     const look = { size: scale < rowLettersFrom ? 10 : 13, colour: this.colours.ink };
-    const choices = [[`${name} · ${this.#price(floor)}`], ...wrappings(name)];
+    const choices = [[`${alone(name)} · ${this.#price(floor)}`], ...wrappings(name)];
     if (heading) return this.#fit(choices, heading.spot, look) && isIn(box, heading.spot.middle);
+    const tries = sides.flatMap((group) => choices.map((lines) => ({ lines, group })));
     for (const size of [look.size, 10]) {
-      for (const side of sides) {
-        for (const lines of choices) {
+      for (const { lines, group } of tries) {
+        for (const side of group) {
           const [width, height] = this.#measure(lines, size);
           const at = this.#beside(floor, side, width, height);
           const isOnPaper = at && [box, this.scene.plan.box].some((paper) =>
@@ -203,19 +262,23 @@ export class Lettering {
     const [width, height] = size.map((length) => 1.1 ** Math.ceil(Math.log(length) * 10.5) + 0.9);
     const key = [index, side, width, height].join();
     if (this.#namePlaces.has(key)) return this.#namePlaces.get(key);
-    const { grid, shapes, floors } = this.scene.plan, { middle } = area.spot;
+    const { grid, shapes, floors } = this.scene.plan;
     const reach = [width / 2 + 0.1, height / 2 + 0.1];
+    // The centre of a horseshoe, or of two wings, is far from their seats.
+    const middle = grid.within(boxAt(centre(area.box), 5, 5))
+      .some((seat) => seat >= first && seat < first + count) ? centre(area.box) : area.spot.middle;
     let steps = 0;
     for (let seat = first; seat < first + count; seat += 1) {
       // The steps after which the text begins and ceases to cover this seat, on each axis.
       const [x, y] = grid.at(seat).map((value, axis) => [-1, 1].map((end) =>
         ((value - middle[axis]) * (side[axis] || 1) + end * reach[axis]) / Math.abs(side[axis])));
-      if (Math.max(x[0], y[0]) < Math.min(x[1], y[1])) steps = Math.max(steps, Math.min(x[1], y[1]));
+      const clear = Math.min(x[1], y[1]);
+      if (Math.max(x[0], y[0]) < clear) steps = Math.max(steps, clear);
     }
     const at = middle.map((value, axis) => value + side[axis] * steps);
     const points = [-0.4, 0, 0.4].flatMap((x) =>
       [-0.2, 0.2].map((y) => [at[0] + x * width, at[1] + y * height]));
-    const solids = [...shapes.filter((shape) => !shape.area.seats.length),
+    const solids = [...shapes.filter((shape) => !shape.area.isUnderSeats),
       ...floors.filter((floor) => floor.section.standing)];
     const isFree = !grid.within(boxAt(at, width, height)).length
       && !solids.some((solid) => points.some((point) => solid.area.has(point)));
@@ -223,22 +286,27 @@ export class Lettering {
     return this.#namePlaces.get(key);
   }
 
-  /** A row's letter stands at both ends, or in the middle of a round table. @param {Floor} floor */
+  /**
+   * A row's letter stands at both ends, or in the middle of a table.
+   * @param {Floor} floor
+   */
   rowLetters({ section }) {
     const { scale, box } = this.#view, { grid } = this.scene.plan;
     if (scale < rowLettersFrom) return;
     const look = { size: Math.min(8 + scale / 7, 13), colour: this.colours.soft, boldLines: 0 };
     for (const { id, seats } of section.rows.filter((row) => row.id && row.seats.length)) {
       const points = seats.map((seat) => grid.at(seat));
+      if (!overlap(boxAround(points, 3), box)) continue;
       const [width, height] = this.#measure([id], look.size);
       const put = (/** @type {Point} */ at) => isIn(box, at)
         && !grid.within(boxAt(at, width + 0.4, height * 0.6 + 0.4)).length
         && this.#write([id], at, look);
-      const first = points[0], last = points[points.length - 1], far = points[points.length >> 1];
-      if (points.length > 3 && distance(first, last) < distance(first, far) * 0.9) {
-        put([0, 1].map((axis) => points.reduce((sum, at) => sum + at[axis], 0) / points.length));
+      if (isTable(points)) {
+        const around = boxAround(points);
+        if (!this.#isInDrawing(id, around)) put(centre(around));
         continue;
       }
+      const first = points[0], last = points[points.length - 1];
       // From the left or from the top.
       if (first[0] + first[1] / 2 > last[0] + last[1] / 2) points.reverse();
       const ways = [points, [...points].reverse()];

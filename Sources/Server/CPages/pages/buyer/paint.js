@@ -1,5 +1,5 @@
 // How the hall looks on the canvas. State is told by shape, price by colour and in words.
-import { between, isIn, overlap } from "./geometry.js";
+import { between, boxAround, corners, isIn, overlap } from "./geometry.js";
 import { Lettering } from "./lettering.js";
 import { free, held } from "./seats.js";
 
@@ -43,12 +43,10 @@ export class Painter {
     this.context = canvas.getContext("2d", { alpha: false });
     this.lettering = new Lettering(this.context, scene, this.#colours);
     this.readColours();
-    const { venue, plan } = scene;
+    const { venue } = scene;
     /** The picture of each seat while it is free. */
     this.freePictures = Uint8Array.from(venue.price, (price, seat) =>
       colourIndex(venue, price) + (venue.accessible.has(seat) ? coloursMax : 0));
-    /** Names that the drawing has already. */
-    this.texts = new Set(plan.shapes.map(({ text }) => text?.toLowerCase()));
   }
 
   /** They are the style sheet's, so that the map is dark when the page is. */
@@ -75,7 +73,7 @@ export class Painter {
     this.shapes = this.scene.plan.shapes.map((shape) => {
       const { points, area, color } = shape, own = color && channels(color);
       const isPolygon = points.length > 2;
-      const strength = area.seats.length ? 0.25 : isDark && own ? 0.4 : 1;
+      const strength = area.isUnderSeats ? 0.25 : isDark && own ? 0.4 : 1;
       const ground = isPolygon ? between(map, own || stage, strength)
         : below.findLast((one) => one.area.has(points[0]))?.ground ?? map;
       if (isPolygon) below.push({ area, ground });
@@ -93,8 +91,8 @@ export class Painter {
   paint(view, pointed) {
     const { context, canvas, lettering } = this;
     const { x, y, scale, ratio, hasSeats } = view, zoom = scale * ratio;
-    const box = { left: x, top: y, right: x + canvas.width / zoom, bottom: y + canvas.height / zoom };
-    const near = { left: x - 4, top: y - 4, right: box.right + 4, bottom: box.bottom + 4 };
+    const box = boxAround([[x, y], [x + canvas.width / zoom, y + canvas.height / zoom]]);
+    const near = boxAround(corners(box), 4);
     const floors = this.scene.plan.floors.filter(({ area }) => overlap(area.box, near));
     const shapes = this.shapes.filter(({ shape }) => overlap(shape.area.box, near));
     const open = floors.filter(({ section }) => hasSeats && !section.standing);
@@ -108,7 +106,7 @@ export class Painter {
     for (const shape of shapes) this.#paintShape(shape, scale);
     for (const floor of closed) this.#paintFloor(floor);
     context.resetTransform();
-    const seats = hasSeats ? this.#paintSeats(open, near, view) : [];
+    const seats = hasSeats ? this.#paintSeats(open, boxAround(corners(box), 0.5), view) : [];
     context.setTransform(zoom, 0, 0, zoom, -x * zoom, -y * zoom);
     this.#highlight(pointed, scale);
 
@@ -118,8 +116,7 @@ export class Painter {
     for (const floor of closed) lettering.summary(floor);
     for (const { shape, pen } of shapes) if (shape.text) lettering.shapeText(shape, pen);
     for (const floor of open) lettering.rowLetters(floor);
-    return open.filter((floor) =>
-      !this.texts.has(floor.section.name.toLowerCase()) && lettering.name(floor));
+    return open.filter((floor) => lettering.name(floor));
   }
 
   #paintShape({ shape: { points, area }, fill, pen }, scale) {
@@ -201,7 +198,7 @@ export class Painter {
     };
     const square = (picture) => {
       context.beginPath();
-      context.roundRect(picture * side + middle - size, middle - size, 2 * size, 2 * size, size / 4);
+      context.roundRect((picture + 0.08) * side, 0.08 * side, 2 * size, 2 * size, size / 4);
       context.fill();
       if (side < 12) return;
       context.save();

@@ -1,5 +1,5 @@
-// Where everything is drawn: as in the venue's drawing or, without one, in plain blocks. The unit is
-// the usual distance between neighbouring seats, and y grows downwards.
+// Where everything is drawn: as in the venue's drawing or, without one, in plain blocks. The unit
+// is the usual distance between neighbouring seats, and y grows downwards.
 import { call } from "../common/api.js";
 import { Area, boxAround, boxAt, corners, distance, outlines, SeatGrid } from "./geometry.js";
 
@@ -18,16 +18,20 @@ import { Area, boxAround, boxAt, corners, distance, outlines, SeatGrid } from ".
  * @typedef {ReturnType<typeof layOut>} Plan
  */
 
-const rowDistance = 1.2, blockGap = 1, headingHeight = 2.4;
+const rowDistance = 1.2, headingHeight = 2.4;
 
 /**
  * The venue's drawing, or nothing if it has none or the call fails: seats sell without it.
  * @param {string} venue @param {AbortSignal} signal @returns {Promise<Drawing | undefined>}
  */
 export const loadDrawing = (venue, signal) =>
-  call("GET", `/venues/${venue}/drawing`, { signal }).then(({ body }) => body, () => undefined);
+  call("GET", `/venues/${venue}/drawing`, /** @type {any} */ ({ signal }))
+    .then(({ body }) => body, () => undefined);
 
-/** Sets `x`, `y` and `isDrawn` of the venue. @param {Venue} venue @param {Drawing} [drawing] */
+/**
+ * Sets `x`, `y` and `isDrawn` of the venue.
+ * @param {Venue} venue @param {Drawing} [drawing]
+ */
 export function layOut(venue, drawing) {
   venue.x = new Float32Array(venue.count);
   venue.y = new Float32Array(venue.count);
@@ -36,15 +40,18 @@ export function layOut(venue, drawing) {
   const { floors, shapes } = drawing ? follow(venue, drawing, seated) : stack(venue);
   const grid = new SeatGrid(venue.x, venue.y, seated);
   for (const { area } of shapes) {
-    area.seats = grid.within(area.box).map((seat) => grid.at(seat)).filter((at) => area.has(at));
+    area.seats = grid.within(boxAround(corners(area.box), 0.5)).map((seat) => grid.at(seat));
+    area.isUnderSeats = area.seats.some((seat) =>
+      corners(boxAt(seat, 0.5, 0.5)).every((corner) => area.has(corner)));
   }
-  for (const { section: { standing, first }, area } of floors.filter((one) => one.section.standing)) {
+  for (const { section: { standing, first }, area } of floors) {
+    if (!standing) continue;
     venue.x.fill(area.spot.middle[0], first, first + standing);
     venue.y.fill(area.spot.middle[1], first, first + standing);
   }
   // The drawing's `size` is the sheet, which is often much larger than the hall on it.
   const box = boxAround([...floors, ...shapes].flatMap(({ area }) => corners(area.box)),
-    drawing ? 2 : blockGap);
+    drawing ? 2 : 0);
   return { floors, shapes, grid, box };
 }
 
@@ -90,15 +97,19 @@ function usualDistance(/** @type {Point[]} */ points) {
   return distances.sort((one, other) => one - other)[length >> 2] ?? Infinity;
 }
 
-/** One block for each section, in the layout's order, like words on a page. @param {Venue} venue */
+/**
+ * One block for each section, in the layout's order, like words on a page.
+ * @param {Venue} venue
+ */
 function stack({ sections, x, y }) {
   const blocks = sections.map(measure).filter(({ section }) => section.count > 0);
   const surface = blocks.reduce((sum, { width, height }) => sum + width * height, 0);
+  const gap = Math.max(Math.sqrt(surface) / 80, 0.6);
   const pageWidth = Math.max(Math.sqrt(surface * 1.7), ...blocks.map(({ width }) => width));
   /** @type {(typeof blocks)[]} */
   const lines = [[]];
   const widthOf = (/** @type {typeof blocks} */ line) =>
-    line.reduce((sum, { width }) => sum + width + blockGap, 0);
+    line.reduce((sum, { width }) => sum + width + gap, 0);
   for (const block of blocks) {
     if (widthOf(lines[lines.length - 1]) + block.width > pageWidth) lines.push([]);
     lines[lines.length - 1].push(block);
@@ -121,14 +132,17 @@ function stack({ sections, x, y }) {
       const part = (/** @type {number} */ high, inset = 0) =>
         new Area([corners(boxAt([middle, top + high / 2], width - inset, high))]);
       floors.push({ section, index, area: part(height), heading: part(headingHeight, 1) });
-      left += width + blockGap;
+      left += width + gap;
     }
-    top += height + blockGap;
+    top += height + gap;
   }
   return { floors, shapes: /** @type {Shape[]} */ ([]) };
 }
 
-/** A block has room for its seats, row letters and name. @param {Section} section */
+/**
+ * A block has room for its seats, row letters and name.
+ * @param {Section} section
+ */
 function measure(section, /** @type {number} */ index) {
   const { rows, standing, name } = section;
   const side = Math.sqrt(standing);
