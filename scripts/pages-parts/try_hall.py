@@ -191,7 +191,8 @@ def see_blocks(browser, cluster):
 def miss_drawing(browser, cluster):
     """Seats sell while the drawing fails or hangs, and a late drawing replaces the blocks."""
     event, hanging = make_hall(cluster), []
-    for answer in (lambda route: route.fulfill(status=500), lambda route: hanging.append(route)):
+    for answer in (lambda route: route.fulfill(status=500), lambda route: route.fulfill(body="?"),
+                   lambda route: hanging.append(route)):
         with visit(browser, "about:blank", refusals=[500]) as page:
             page.route("**/drawing", answer)
             enter(page, cluster, event)

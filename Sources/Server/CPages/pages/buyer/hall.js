@@ -31,6 +31,10 @@ export class Hall {
       clearTimeout(impatience);
       if (drawing) scene.plan = layOut(scene.venue, drawing);
       if (drawing || !this.map) this.#show();
+    }).catch(() => {
+      // The answer wasn't this venue's drawing: a proxy's error page, for example.
+      scene.plan = layOut(scene.venue);
+      this.#show();
     });
   }
 
