@@ -131,7 +131,7 @@ def create_show(page, cluster):
 
 def work_with_colleague(page, cluster, event):
     path = f"/events/{event}"
-    follow(page, "Details and prices")
+    follow(page, "Details")
     enter(page, Seats_per_buyer="6")
     cluster.ask("PATCH", path, {"name": "Hamlet Live", "max_seats_per_user": 2})
     page.reload()
@@ -144,7 +144,7 @@ def work_with_colleague(page, cluster, event):
 
 
 def hold_back_seats(page, cluster, event):
-    follow(page, "Presales and blocks")
+    follow(page, "Presales")
     press(page, "New presale")
     enter(page, Name="Friends", Code="SNOW", Opens="2020-10-25T02:30")
     press(page, "Next: choose seats")
@@ -193,7 +193,7 @@ def sell_at_box_office(page, cluster, event):
     lose_answer(page, "/commit$")
     page.get_by_role("heading", name="Bo Cash").wait_for()
     page.get_by_label("Stalls, row A, seat 5").uncheck()
-    press(page, "Refund ticked seats")
+    press(page, "Refund selected seats")
     page.get_by_label("Fee to keep").fill("2.50")
     see(page, "The buyer gets €17.50 back. You pay it out yourself")
     look(page, "a refund")
@@ -227,7 +227,7 @@ def exchange(page, cluster, _event):
         see(page, found)
     look(page, "found orders")
     page.get_by_role("link", name="Zoë Adams").click()
-    press(page, "Exchange ticked seats")
+    press(page, "Exchange selected seats")
     choose(page, 1)
     see(page, "The buyer gets €40.10 back. It goes back to the buyer’s card")
     page.get_by_label("Show for the new seats").select_option(other)

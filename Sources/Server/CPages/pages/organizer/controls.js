@@ -41,7 +41,7 @@ export function explain(error) {
 let toastTimer = 0;
 
 /**
- * Says briefly that something is done. The text outlasts a change of the view.
+ * Says that something is done, for a few seconds or until the next click.
  * @param {string} text
  */
 export function toast(text) {
@@ -49,6 +49,7 @@ export function toast(text) {
   element.textContent = text;
   clearTimeout(toastTimer);
   toastTimer = setTimeout(() => element.replaceChildren(), toastMs);
+  addEventListener("pointerdown", () => element.replaceChildren(), { once: true });
 }
 
 let entryCount = 0;
@@ -162,19 +163,25 @@ export function button(text, work, kind = "") {
  */
 export function form(inside, { label, work, kind = "", beside = [] }) {
   const submit = make(`button.act.primary${kind}`, { type: "submit" }, label);
-  const problem = make("p.alert", { role: "alert", hidden: true });
-  const element = make("form.stack", {}, ...inside, problem,
-    make("div.actions", {}, submit, beside));
+  const problem = make("p.alert", { role: "alert" });
+  const actions = make("div.actions", {}, submit, beside);
+  const element = make("form.stack", {}, ...inside, actions);
+  const clear = () => {
+    problem.remove();
+    element.querySelector("[aria-invalid]")?.removeAttribute("aria-invalid");
+  };
+  element.addEventListener("input", clear);
   element.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();
-    problem.hidden = true;
-    element.querySelector("[aria-invalid]")?.removeAttribute("aria-invalid");
+    clear();
     runOnce(submit, work, (error) => {
-      Object.assign(problem, { textContent: explain(error), hidden: false });
+      const wrong = error instanceof Mistake ? error.input : undefined;
+      problem.textContent = explain(error);
+      if (wrong) wrong.after(problem);
+      else actions.before(problem);
+      wrong?.setAttribute("aria-invalid", "true");
+      wrong?.focus();
       problem.scrollIntoView({ block: "nearest" });
-      if (!(error instanceof Mistake && error.input)) return;
-      error.input.setAttribute("aria-invalid", "true");
-      error.input.focus({ preventScroll: true });
     });
   });
   return element;

@@ -125,8 +125,9 @@ export function showDetails(panel, { show, tag, hall }) {
     checkBody(body, hall);
     const changes = Object.entries(body).filter(([name, value]) => !isSame(value, before[name]));
     if (changes.length > 0) await changeShow(draft.known, Object.fromEntries(changes));
-    toast("Saved. Tickets that are already sold keep their price.");
-    forget();
+    toast(isDraft(show) ? "Saved." : "Saved. Tickets that are already sold keep their price.");
+    keep(place, undefined);
+    location.hash = `#show/${show.event_id}`;
   }
   const listed = bound(draft.fields, "listed", { type: "checkbox" });
   const element = form(cards(draft.fields, hall, {

@@ -7,7 +7,7 @@ import {
 } from "./controls.js";
 import { orderBadge } from "./orders.js";
 import { buyerOf, payouts } from "./payouts.js";
-import { numberOf, venueOf } from "./seating.js";
+import { nameSeats, numberOf, venueOf } from "./seating.js";
 import { ask, isRefusal, keep, read, readAll, refresh } from "./session.js";
 import { when } from "./zones.js";
 
@@ -97,13 +97,13 @@ export async function showOrder(main, [id], signal) {
 function seatsCard(orders, show, venue) {
   const [order] = orders, isValid = order.status === "confirmed";
   const boxes = order.seats.map(() => input({ type: "checkbox", checked: true }));
-  function ticked() {
+  function selected() {
     const seats = order.seats.filter((_, index) => boxes[index].checked);
-    if (seats.length === 0) throw new Mistake("Tick at least one seat.");
+    if (seats.length === 0) throw new Mistake("Select at least one seat.");
     return seats;
   }
   function exchange() {
-    keep(`returned/${order.order_id}`, ticked().map((seat) => seat.seat_id));
+    keep(`returned/${order.order_id}`, selected().map((seat) => seat.seat_id));
     location.hash = `#exchange/${order.order_id}`;
   }
   const lines = order.seats.map((seat, index) => {
@@ -113,8 +113,8 @@ function seatsCard(orders, show, venue) {
         .filter(Boolean).join(" · ")));
   });
   return card("Seats", make("ul.items", {}, lines), isValid && make("div.actions", {},
-    button("Exchange ticked seats", exchange),
-    button("Refund ticked seats", () => askToRefund(orders, ticked()), ".danger")));
+    button("Exchange selected seats", exchange),
+    button("Refund selected seats", () => askToRefund(orders, selected(), venue), ".danger")));
 }
 
 /**
@@ -155,8 +155,10 @@ function rename(order) {
 /**
  * @param {Order[]} orders from `withOrigins`
  * @param {PricedSeat[]} seats
+ * @param {any} venue
  */
-function askToRefund(orders, seats) {
+function askToRefund(orders, seats, venue) {
+  const ids = seats.map((seat) => seat.seat_id);
   const [{ order_id: id, currency }] = orders, price = total(seats);
   const fee = input({ id: "fee", inputMode: "decimal", placeholder: "0" });
   const outcome = make("p", { role: "status" });
@@ -173,10 +175,10 @@ function askToRefund(orders, seats) {
     }
   }
   async function work() {
-    const body = { seat_ids: seats.map((seat) => seat.seat_id), refund: refund() };
+    const body = { seat_ids: ids, refund: refund() };
     // The API accepts seats that are gone already, but refunds nothing for them.
     const now = await read(`/orders/${id}`);
-    if (now.status !== "confirmed" || body.seat_ids.some((seat) => !now.seat_ids.includes(seat))) {
+    if (now.status !== "confirmed" || ids.some((seat) => !now.seat_ids.includes(seat))) {
       toast("Some of these seats were already refunded or exchanged. Please check the order.");
     } else {
       await ask("POST", `/orders/${id}/cancel`, { body });
@@ -187,7 +189,8 @@ function askToRefund(orders, seats) {
   fee.oninput = tell;
   tell();
   question(`Refund ${counted(seats.length, "seat")}?`, [
-    make("p", {}, "The tickets stop working, and the seats go back on sale."),
+    make("p", {}, nameSeats(venue, ids)),
+    make("p", {}, "Refunded tickets stop working, and their seats go back on sale."),
     price > 0 && entry(`Fee to keep (${currency})`, fee), outcome,
   ], { label: "Refund", kind: ".danger", work });
 }

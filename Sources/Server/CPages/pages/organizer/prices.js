@@ -66,7 +66,8 @@ export function priceCards(fields, hall, currency) {
       return changed(priceID(row.value));
     };
     fill(element,
-      card("Prices", make("div.entries", {}, currency, priceEntries(fields.prices)),
+      card("Prices", hint("Enter what one seat costs in each section."),
+        make("div.entries", {}, currency, priceEntries(fields.prices)),
         others.length > 0 && make("details", {}, make("summary", {}, "Give a row its own price"),
           make("div.inline", {}, entry("Row", row), button("Add its price", addRow)))),
       card("Ticket types",

@@ -24,8 +24,8 @@ const tabs = new Map([
   ["sales", ["Sales", showSales]],
   ["orders", ["Orders", showOrdersOfShow]],
   ["sell", ["Box office", showBoxOffice]],
-  ["details", ["Details and prices", showDetails]],
-  ["presales", ["Presales and blocks", showPresales]],
+  ["details", ["Details", showDetails]],
+  ["presales", ["Presales", showPresales]],
   ["queue", ["Waiting room", showQueue]],
   ["door", ["Door", showAdmissions]],
   ["lists", ["Lists", showLists]],
@@ -38,12 +38,13 @@ export async function showShow(main, [id, wanted, part], signal) {
   const opened = { show, hall, tag: headers.get("ETag") ?? "" };
   const current = tabs.has(wanted) ? wanted : "sales";
   const panel = make("div.stack");
+  const actions = make("div.actions", {},
+    link(isDraft(show) ? "Preview" : "Buyer’s page", `/#event/${id}`), statusButtons(opened));
   fill(main,
-    make("div.screen", {},
-      title(show.name, link(isDraft(show) ? "Preview" : "Buyer’s page", `/#event/${id}`),
-        ...statusButtons(opened)),
-      hint(make("span", {}, badge(show),
+    make("div.title.screen", {},
+      make("div", {}, title(show.name), hint(make("span", {}, badge(show),
         ` ${when(show.starts_at, show.time_zone)} · ${hall.name}`))),
+      current === "sales" && actions),
     make("nav.tabs.screen", { "aria-label": "This show" }, Array.from(tabs, ([name, [label]]) =>
       make("a", { href: `#show/${id}/${name}`, ariaCurrent: name === current ? "page" : null },
         label))),
