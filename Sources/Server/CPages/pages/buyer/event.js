@@ -2,6 +2,7 @@
 import { call } from "../common/api.js";
 import { countdown, everySecond, learnTime, secondsUntil, serverTime } from "./clock.js";
 import { fill, make } from "../common/dom.js";
+import { linkedPresale } from "./presale.js";
 import { Sale } from "./sale.js";
 import { showTime, whyNotOnSale, words } from "./words.js";
 
@@ -11,6 +12,9 @@ export async function show(main, id, signal) {
   document.title = event.name;
   const reason = make("span", { role: "status" }), time = make("strong", { role: "timer" });
   const notice = make("p.note", {}, reason, " ", time);
+  const presale = linkedPresale();
+  // A presale may begin before the public sale, and only its holds tell when.
+  if (presale) event.on_sale_at = null;
   const sale = new Sale(event, signal);
   const view = make("div.sale", {}, sale.side, sale.hall);
   const when = make("p");
@@ -36,6 +40,6 @@ export async function show(main, id, signal) {
   everySecond(tell, signal);
   fill(main,
     make("div", {}, make("h1", {}, event.name), when, sale.place),
-    notice, view);
+    presale && make("p.note", {}, words.presale(presale.allotment)), notice, view);
   await sale.open();
 }

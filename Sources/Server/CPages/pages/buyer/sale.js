@@ -9,6 +9,7 @@ import { Hall } from "./hall.js";
 import { isPaidHere, onOtherTab, purchases } from "./memory.js";
 import { picker } from "./picker.js";
 import { loadDrawing } from "./plan.js";
+import { linkedPresale, PresaleSeats } from "./presale.js";
 import { addSeats, begin, restore } from "./purchase.js";
 import { endOfTurn, waitForTurn } from "./queue.js";
 import { nearest, Seats } from "./seats.js";
@@ -49,7 +50,8 @@ export class Sale {
     // What another tab has yet to be answered is that tab's.
     onOtherTab(() => this.#restore((purchase) => purchase.hold), this.signal);
     const { event_id: event, waiting_room: hasLine } = this.event;
-    const turn = hasLine ? await waitForTurn(this.hall, event, this.signal) : {};
+    const turn = hasLine && !linkedPresale()
+      ? await waitForTurn(this.hall, event, this.signal) : {};
     if (!turn || this.signal.aborted) return;
     await this.#sell(turn);
   }
@@ -66,7 +68,7 @@ export class Sale {
     const drawing = loadDrawing(this.event.venue_id, this.signal);
     await this.#loadVenue();
     const { event, venue, signal } = this;
-    const seats = new Seats(event.event_id, venue);
+    const seats = new (linkedPresale() ? PresaleSeats : Seats)(event.event_id, venue);
     await seats.load(signal);
     this.scene = {
       venue, seats, drawing, currency: event.currency, chosen: new Set(),
@@ -206,7 +208,7 @@ export class Sale {
   async #begin(request) {
     if (await this.#catchUp()) return;
     try {
-      const found = await begin(this.event.event_id, request);
+      const found = await begin(this.event.event_id, { ...request, ...linkedPresale() });
       this.choice.set([]);
       const basket = await this.#addBasket(found);
       announce(words.held(found.hold.seat_ids.length));

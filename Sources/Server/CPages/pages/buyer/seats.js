@@ -9,6 +9,8 @@ export class Seats {
   states = new Uint8Array(0);
   /** What the stream calls the state of these seats. */
   #place = "";
+  /** More parameters for the map's address, each after an `&`. */
+  query = "";
 
   /** @param {string} [key] for staff, whose pages also work where sales aren't open */
   constructor(event, venue, key) {
@@ -19,7 +21,7 @@ export class Seats {
 
   /** @param isNewest asks for what the leader has now, not for what this node or a cache knows */
   async load(signal, isNewest = false) {
-    const path = `/events/${this.event}/seatmap?include=availability`
+    const path = `/events/${this.event}/seatmap?include=availability${this.query}`
       + (isNewest ? "&consistency=linearizable" : "");
     let response;
     while (!response?.ok) {

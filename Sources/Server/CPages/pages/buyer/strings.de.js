@@ -18,6 +18,8 @@ export default {
   back: "‹ Alle Veranstaltungen",
   // Eine Veranstaltung
   onSaleFrom: (time) => `Vorverkauf ab ${time}.`,
+  presale: (name) => `Vorverkauf: ${name}`,
+  presaleUnknown: "Dieser Vorverkaufslink ist ungültig oder unvollständig.",
   beginsIn: "Der Vorverkauf startet in",
   paused: "Der Verkauf ist unterbrochen. Sobald es weitergeht, sehen Sie es hier.",
   ended: "Der Verkauf ist beendet.",

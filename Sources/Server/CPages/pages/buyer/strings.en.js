@@ -18,6 +18,8 @@ export default {
   back: "‹ All events",
   // An event
   onSaleFrom: (time) => `On sale from ${time}.`,
+  presale: (name) => `Presale: ${name}`,
+  presaleUnknown: "This presale link isn’t valid. Please check that it’s complete.",
   beginsIn: "Sales start in",
   paused: "Ticket sales are paused. This page updates as soon as they resume.",
   ended: "Ticket sales have ended.",

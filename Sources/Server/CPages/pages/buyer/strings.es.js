@@ -21,6 +21,8 @@ const words = {
   back: "‹ Todos los eventos",
   // Un evento
   onSaleFrom: (time) => `A la venta a partir del ${time}.`,
+  presale: (name) => `Preventa: ${name}`,
+  presaleUnknown: "Este enlace de preventa no es válido o está incompleto.",
   beginsIn: "La venta empieza en",
   paused: "La venta está en pausa. Esta página se actualizará en cuanto se reanude.",
   ended: "La venta ha terminado.",

@@ -20,6 +20,8 @@ const words = {
   back: "‹ Tous les événements",
   // Un événement
   onSaleFrom: (time) => `En vente à partir du ${time}.`,
+  presale: (name) => `Prévente : ${name}`,
+  presaleUnknown: "Ce lien de prévente est incorrect ou incomplet.",
   beginsIn: "Ouverture des ventes dans",
   paused: "La vente est suspendue. Cette page se met à jour dès qu’elle reprend.",
   ended: "La vente est terminée.",

@@ -19,6 +19,8 @@ const words = {
   back: "‹ Tutti gli eventi",
   // Un evento
   onSaleFrom: (time) => `In vendita da ${time}.`,
+  presale: (name) => `Prevendita: ${name}`,
+  presaleUnknown: "Questo link di prevendita non è valido o è incompleto.",
   beginsIn: "La vendita inizia tra",
   paused: "La vendita è sospesa. Questa pagina si aggiorna appena riprende.",
   ended: "La vendita è terminata.",
