@@ -165,6 +165,27 @@ def hold_back_seats(page, cluster, event):
     assert (presale["opens_at"], presale["seats"]) == ("2020-10-25T00:30:00.000Z", 13), presale
 
 
+def buy_in_presale(page, cluster, event):
+    """Its link works before the public sale, and only with the code."""
+    cluster.ask("PATCH", f"/events/{event}", {"on_sale_at": "2031-01-01T00:00:00Z"})
+    press(page, "Copy link")
+    see(page, "The link is copied")
+    link = page.evaluate("navigator.clipboard.readText()")
+    with visit(page.context.browser, f"{link}X", refusals=[403, 404]) as buyer:
+        see(buyer, "This presale link isn’t valid")
+        buyer.goto(link)
+        see(buyer, "Presale: Friends")
+        choose(buyer, 12)
+        expect(buyer.get_by_role("button", name="row A, seat 1,")).to_be_disabled()
+        buyer.get_by_role("button", name="Reserve 1 seat").click()
+        see(buyer, "Time left to pay")
+        page.reload()
+        see(page, "12 of 13 seats left")
+        press(buyer, "Release these seats")
+        see(buyer, "have been released")
+    cluster.ask("PATCH", f"/events/{event}", {"on_sale_at": None})
+
+
 def open_waiting_room(page, cluster, event):
     follow(page, "Waiting room")
     page.get_by_label("Paused:").check()
@@ -289,10 +310,11 @@ def cancel_show(page, _cluster, _event):
 
 def run(browser, cluster):
     with visit(browser, f"{cluster.url}/organize", refusals=[401, 403, 404, 409, 412],
-               **ELSEWHERE) as page:
+               permissions=["clipboard-read", "clipboard-write"], **ELSEWHERE) as page:
         use_keys(page, cluster)
         event = create_show(page, cluster)
-        for part in (work_with_colleague, hold_back_seats, open_waiting_room, sell_at_box_office,
-                     watch_sales, exchange, print_lists, watch_door, cancel_show):
+        for part in (work_with_colleague, hold_back_seats, buy_in_presale, open_waiting_room,
+                     sell_at_box_office, watch_sales, exchange, print_lists, watch_door,
+                     cancel_show):
             print(part.__name__.replace("_", " "), flush=True)
             part(page, cluster, event)

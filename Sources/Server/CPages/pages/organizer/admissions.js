@@ -1,6 +1,6 @@
 // The door: who is inside, tickets that were admitted twice, and links for the scanners.
 import { fill, make } from "../common/dom.js";
-import { button, card, entry, hint, input, link, question, toast } from "./controls.js";
+import { button, card, copyLink, entry, hint, input, link, question } from "./controls.js";
 import { figures, table } from "./figures.js";
 import { numberOf, venueOf } from "./seating.js";
 import { ask, isRefusal, keep, kept, read, readAll, refresh, watch } from "./session.js";
@@ -61,13 +61,6 @@ async function scanners(show, signal) {
   const made = kept(`door-key/${show.event_id}`);
   const key = valid.some((one) => one.key_id === made?.key_id) ? made.key : undefined;
   const url = input({ readOnly: true, value: key ? `${address}&key=${key}` : address });
-  async function copy() {
-    url.select();
-    // Pages that don't come by HTTPS have no `navigator.clipboard`.
-    if (navigator.clipboard) await navigator.clipboard.writeText(url.value);
-    else document.execCommand("copy");
-    toast("The link is copied.");
-  }
   return card("Scanners",
     entry("Link for the door staff", url, key
       ? "Open it on each phone. It contains a door key, so send it only to your staff."
@@ -75,7 +68,8 @@ async function scanners(show, signal) {
         : "Your admin can create one here."}`),
     make("div.actions", {},
       keys && button("Create a door key", () => createKey(show), key ? "" : ".primary"),
-      button("Copy link", copy, key ? ".primary" : ""), link("Open scanner", url.value)),
+      button("Copy link", () => copyLink(url.value), key ? ".primary" : ""),
+      link("Open scanner", url.value)),
     make("ul.lines", { ariaLabel: "Door keys" }, valid.map((one) => make("li", {}, make("div", {},
       make("div.about", {}, make("strong", {}, one.name), hint(one.expires_at
         ? `Works until ${when(one.expires_at, show.time_zone)}` : "Doesn’t expire")),

@@ -52,6 +52,14 @@ export function toast(text) {
   addEventListener("pointerdown", () => element.replaceChildren(), { once: true });
 }
 
+/** @param {string} address */
+export async function copyLink(address) {
+  // Pages that don't come by HTTPS have no clipboard.
+  if (!navigator.clipboard) return prompt("Copy this link:", address);
+  await navigator.clipboard.writeText(address);
+  return toast("The link is copied.");
+}
+
 let entryCount = 0;
 
 /**

@@ -2,7 +2,8 @@
 import { blocked, free } from "../buyer/seats.js";
 import { fill, make } from "../common/dom.js";
 import {
-  button, card, counted, entry, form, hint, input, link, Mistake, note, question, select, toast,
+  button, card, copyLink, counted, entry, form, hint, input, link, Mistake, note, question, select,
+  toast,
 } from "./controls.js";
 import { loadSeats, seatPicker, seatsIn } from "./seating.js";
 import { ask, isRefusal, keep, kept, read, refresh } from "./session.js";
@@ -42,11 +43,12 @@ export async function showPresales(panel, opened, signal, part) {
     - presales.reduce((sum, one) => sum + one.available, 0);
   return fill(panel,
     card("Presales",
-      hint("Keep seats for people who have a code, such as members, before or during the sale."),
+      hint("Keep seats for a group, such as your members, and send them the link."),
       make("ul.lines", {}, presales.map((presale) => make("li", {}, make("div", {},
         make("div.about", {}, make("strong", {}, presale.allotment),
           hint(describe(presale, show.time_zone))),
         make("div.actions", {},
+          Boolean(presale.code) && button("Copy link", () => copyLink(addressOf(show, presale))),
           button("Code and times", () => editPresale(opened, presales, presale)),
           link("Choose seats", `${here}/of:${encodeURIComponent(presale.allotment)}`)))))),
       make("div.actions", {}, button("New presale", () => editPresale(opened, presales)))),
@@ -54,6 +56,14 @@ export async function showPresales(panel, opened, signal, part) {
       + "seat, such as one that is broken or needed for a camera."),
     make("div.actions", {}, link("Block or unblock seats", `${here}/blocked`))));
 }
+
+/**
+ * The buyer's page for a presale.
+ * @param {import("./types.js").Show} show
+ * @param {Presale} presale
+ */
+const addressOf = (show, { allotment, code }) => `${location.origin}/#event/${show.event_id}/`
+  + ["presale", allotment, code ?? ""].map(encodeURIComponent).join("/");
 
 /**
  * @param {Presale} presale
