@@ -25,6 +25,26 @@ struct OrganizerCommandTests {
         #expect(keys[0] == keys[1] && keys[0] != keys[2] && keys[3] == "again")
     }
 
+    @Test(arguments: [true, false])
+    func aDrawingFollowsItsVenueButReplacesOnlyOnRequest(isTooOld: Bool) throws {
+        let venue =
+            #""venue_id":"ven_1","sections":[{"id":"S","name":"S","#
+            + #""rows":[{"id":"A","seats":["1"]}]}]"#
+        let drawing = #"{"size":[9,9],"seats":{"S":{"A":[[1,2]]}},"shapes":[]}"#
+        let shell = try Shell { request in
+            isTooOld && request.path.hasSuffix("/drawing")
+                ? .json(.notFound, #"{"code":"not_found"}"#) : .json(.ok, "{\(venue)}")
+        }
+        let file = try shell.directory.write("hall.json", #"{\#(venue),"drawing":\#(drawing)}"#)
+        #expect(try shell.type("venue", "add", file) == 0)
+        #expect(try shell.type("venue", "draw", "ven_1", file) == (isTooOld ? 1 : 0))
+        let put = "PUT /venues/ven_1/drawing \(drawing)"
+        #expect(!shell.requests[0].contains("drawing"))
+        #expect(shell.requests[1...] == [put, "GET /venues/ven_1", put])
+        let conditions = shell.node.requests.map { $0.head.fields.text("if-none-match") }
+        #expect(conditions == [nil, "*", nil, nil])
+    }
+
     @Test func aVenueGetsATimeZoneAndLosesIt() throws {
         let shell = try Shell { _ in .json(.ok, #"{"venue_id":"ven_1"}"#) }
         let body =

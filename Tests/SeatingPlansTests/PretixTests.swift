@@ -91,6 +91,10 @@ struct PretixTests {
         #expect(text.contains(#"["1",null,"3"]"#) && text.contains(#"["2",null,"4"]"#))
         #expect(text.contains(#"["1",null,"9"]"#))
         #expect(text.contains(#"{"from":1,"to":3}"#) && text.contains(#"{"from":1,"to":2}"#))
+        let scattered = row("E", seat("1", "0"), seat("2", "300"), seat("3", "600"))
+        #expect(
+            try sections(plan(zone("Stalls", sides, scattered))).contains(
+                #"["1",null,"2",null,"3"]"#))
         let alone = plan(zone("Boxes", row("A", seat("1", "0"), seat("2", "900"))))
         #expect(try sections(alone).contains(#"["1",null,"2"]"#))
     }

@@ -18,6 +18,7 @@ enum SeatingPlanProperties {
         let again = try? PlanFile(body)
         try require(again?.format == .venue, "a body is one")
         try require(again?.plan.sections == plan.sections, "a body says the same as its file")
+        try require((plan.drawing == nil) == (plan.drawingBody == nil), "every seat is drawn")
         try checkIsVenue(plan)
         return .accepted
     }

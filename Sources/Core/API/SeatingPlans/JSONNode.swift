@@ -36,6 +36,22 @@ struct JSONNode {
         }
     }
 
+    /// A number times a thousand. Some programs write numbers as text.
+    var thousandths: Int64? {
+        switch value {
+        case .integer(let number): DecimalNumber(String(number))?.thousandths
+        case .number(let text), .string(let text): DecimalNumber(text)?.thousandths
+        case .object, .array, .boolean, .null: nil
+        }
+    }
+
+    /// An object whose keys are ids, by the spelling that the API uses for them.
+    var members: [String: JSONNode] {
+        guard case .object(let members) = value else { return [:] }
+        let pairs = members.map { ($0.key.normalized, JSONNode($0.value, path(of: $0.key))) }
+        return Dictionary(pairs) { first, _ in first }
+    }
+
     private func path(of key: String) -> String { path.isEmpty ? key : "\(path).\(key)" }
 }
 

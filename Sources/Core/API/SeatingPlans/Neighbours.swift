@@ -67,7 +67,3 @@ struct Neighbours {
         pairs.first.map { pairs.count == 1 ? $0 : "\($0), and \(pairs.count - 1) more" }
     }
 }
-
-extension PlanRow {
-    fileprivate var labels: [String] { places.compactMap(\.label) }
-}

@@ -4,7 +4,7 @@ import Primitives
 /// A venue's seats, read from a file.
 package struct PlanFile: Sendable {
     /// The kind of file. A new kind needs a reader like `PretixReader` that fills a `PlanBuilder`.
-    package enum Format: String, Sendable {
+    package enum Format: String, CaseIterable, Sendable {
         /// The body of `POST /venues`.
         case venue
         /// A seating plan of pretix.
@@ -33,17 +33,15 @@ package struct PlanFile: Sendable {
         if let plan = [document, document["layout"]].compactMap(\.self).first(where: {
             $0["zones"] != nil
         }) {
-            format = .pretix
-            self.plan = try PretixReader.read(plan)
+            let read = try PretixReader.read(plan)
+            (format, self.plan, notes) = (.pretix, read.plan, encoding + read.notes)
         } else if document["sections"] != nil {
-            format = .venue
-            plan = try VenueReader.read(document)
+            (format, plan, notes) = (.venue, try VenueReader.read(document), encoding)
         } else {
             throw PlanFaults(
                 "this JSON is not a seating plan; it has neither \"zones\" nor \"sections\""
             )
         }
-        notes = encoding
     }
 
     private static func json(_ bytes: [UInt8]) throws(PlanFaults) -> JSONValue {

@@ -8,6 +8,11 @@ enum PlanLimits {
     static let rows = 20_000
     /// For an id, a name, a colour or a label, and for a seat's whole id.
     static let textBytes = 128
+    /// Of a drawing: its width and height, its shapes, and a shape's points and characters.
+    static let extent: Int64 = 1_000_000
+    static let shapes = 2_000
+    static let points = 500
+    static let shapeText = 100
     /// For a file. Far more than a venue with a million seats needs.
     static let fileBytes = 256 * 1_024 * 1_024
 

@@ -27,8 +27,12 @@ struct PretixReader {
 
     private var builder = PlanBuilder()
     private var seats: [Seat] = []
+    private var shapes: [PlanShape] = []
+    private var unreadAreas: [String] = []
 
-    static func read(_ document: JSONValue) throws(PlanFaults) -> SeatingPlan {
+    static func read(
+        _ document: JSONValue
+    ) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
         var reader = PretixReader()
         let plan = JSONNode(document)
         for zone in reader.builder.elements("zones", of: plan) { reader.gather(zone) }
@@ -38,17 +42,61 @@ struct PretixReader {
             },
             uniquingKeysWith: { first, _ in first })
         let spacing = lowerMedian(reader.seats.compactMap(\.seat.spacing)) ?? assumedSpacing
-        for row in reader.rows(colors: colors.compactMapValues(\.self)) {
+        let rows = reader.rows(colors: colors.compactMapValues(\.self))
+        for row in rows {
             reader.builder.add(
                 inOrder(row.seats, spacing: spacing), toRow: row.id, of: row.section,
                 at: row.place)
         }
-        return try reader.builder.plan(name: plan["name"]?.label)
+        var read = try reader.builder.plan(name: plan["name"]?.label)
+        read.drawing = reader.drawing(of: rows, size: Position(plan["size"], "width", "height"))
+        return (read, reader.notes(isDrawn: read.drawing != nil))
+    }
+
+    /// The plan's own size grows, and everything moves, if something lies outside. Nil if the
+    /// result is too large.
+    private func drawing(of rows: [Row], size: Position?) -> PlanDrawing? {
+        let shapes = shapes.prefix(PlanLimits.shapes)
+        let points = seats.map(\.seat.position) + shapes.flatMap(\.points)
+        // A drawing of one seat or one row needs a size, too.
+        let (low, high) = (points + [.zero, size ?? .zero, Position(x: 1_000, y: 1_000)]).bounds
+        let shift = Position(x: -low.x, y: -low.y)
+        let whole = high + shift
+        guard max(whole.x, whole.y) <= PlanLimits.extent * 1_000 else { return nil }
+        var drawing = PlanDrawing(
+            size: whole.json, positions: [:], shapes: shapes.map { $0.json(movedBy: shift) })
+        for row in rows {
+            for seat in row.seats {
+                let name = PlanDrawing.Seat(section: row.section.id, row: row.id, label: seat.label)
+                drawing.positions[name] = (seat.position + shift).json
+            }
+        }
+        return drawing
+    }
+
+    private func notes(isDrawn: Bool) -> [String] {
+        guard isDrawn else {
+            return ["there is no drawing, because the plan is larger than \(PlanLimits.extent)"]
+        }
+        let others = unreadAreas.count > 1 ? ", and \(unreadAreas.count - 1) more" : ""
+        return [
+            unreadAreas.first.map {
+                "areas whose shape can't be read were left out: \($0)\(others)"
+            },
+            shapes.count > PlanLimits.shapes
+                ? "only the first \(PlanLimits.shapes) of \(shapes.count) shapes were kept" : nil,
+        ].compactMap(\.self)
     }
 
     private mutating func gather(_ zone: JSONNode) {
         let name = [zone["name"]?.label, zone["zone_id"]?.label].compactMap(\.self)
             .first { !$0.isEmpty }
+        let corner = Position(zone["position"]) ?? .zero
+        for area in zone.elements("areas") ?? [] {
+            let read = PretixArea(node: area).shapes(from: corner)
+            shapes += read ?? []
+            if read == nil { unreadAreas.append(area.path) }
+        }
         for row in builder.elements("rows", of: zone) {
             let names = [row["row_number"]?.label, row["row_label"]?.label].compactMap(\.self)
             guard let id = names.first(where: { !$0.isEmpty }) else {
@@ -63,14 +111,14 @@ struct PretixReader {
                         "the seat has no \"seat_number\"; add one in pretix", at: seat.place)
                     continue
                 }
-                guard let position = Position(seat) else {
+                guard let position = Position(seat["position"]) else {
                     builder.complain(
                         "the seat has no position such as {\"x\": 0, \"y\": 0}", value: label,
                         at: seat.place)
                     continue
                 }
                 let category = seat["category"]?.label ?? ""
-                let origin = [zone, row].compactMap(Position.init).reduce(position, +)
+                let origin = corner + (Position(row["position"]) ?? .zero) + position
                 seats.append(
                     Seat(
                         zone: name ?? "", category: category, row: id, rowPlace: row.place,
@@ -104,25 +152,5 @@ struct PretixReader {
             rows[index].seats.append(seat.seat)
         }
         return rows
-    }
-}
-
-extension Position {
-    /// The position of a zone, a row or a seat within its parent.
-    fileprivate init?(_ node: JSONNode) {
-        guard let position = node["position"],
-            let x = position["x"]?.thousandths, let y = position["y"]?.thousandths
-        else { return nil }
-        self.init(x: x, y: y)
-    }
-}
-
-extension JSONNode {
-    fileprivate var thousandths: Int64? {
-        switch value {
-        case .integer(let number): DecimalNumber(String(number))?.thousandths
-        case .number(let text), .string(let text): DecimalNumber(text)?.thousandths
-        case .object, .array, .boolean, .null: nil
-        }
     }
 }

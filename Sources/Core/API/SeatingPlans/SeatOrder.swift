@@ -1,19 +1,3 @@
-/// A position in the drawing, in thousandths of the plan's unit. Both are below 10¹².
-struct Position {
-    var x: Int64
-    var y: Int64
-
-    static func + (one: Position, other: Position) -> Position {
-        Position(x: one.x + other.x, y: one.y + other.y)
-    }
-
-    /// The square of the distance, which is enough for comparisons.
-    func squaredDistance(to other: Position) -> Int128 {
-        let (width, height) = (Int128(x - other.x), Int128(y - other.y))
-        return width * width + height * height
-    }
-}
-
 /// A seat with its position in the drawing.
 struct PlacedSeat {
     var label: String
@@ -24,10 +8,11 @@ struct PlacedSeat {
     var spacing: Int128?
 }
 
-/// The seats of one row from left to right, or from top to bottom if the row is vertical. There is
-/// an aisle where the gap is more than one and a half times the usual one. A row may consist only
-/// of seats that are far apart, so there is also an aisle where about another seat would fit in.
-/// - Parameter spacing: for seats that have none of their own.
+/// The seats of one row in the order in which people pass them. There is an aisle where the gap is
+/// more than one and a half times the usual one. A row may consist only of seats that are far
+/// apart, so there is also an aisle where about another seat would fit in, and where the gap is
+/// more than three times the plan's usual one.
+/// - Parameter spacing: the square of the plan's usual distance.
 func inOrder(_ seats: [PlacedSeat], spacing: Int128) -> [RowPlace] {
     let sorted = sortedAlongRow(seats)
     let distances = squaredDistances(sorted)
@@ -37,8 +22,10 @@ func inOrder(_ seats: [PlacedSeat], spacing: Int128) -> [RowPlace] {
         if index > 0 {
             let drawn = max(seat.spacing ?? spacing, sorted[index - 1].spacing ?? spacing)
             let distance = distances[index - 1]
-            // The squares of 1.5 and 1.8.
-            if 4 * distance > 9 * usual || 25 * distance > 81 * drawn { places.append(.aisle) }
+            // The squares of 1.5, 1.8 and 3.
+            if 4 * distance > 9 * usual || 25 * distance > 81 * drawn || distance > 9 * spacing {
+                places.append(.aisle)
+            }
         }
         places.append(.seat(label: seat.label, isAccessible: seat.isAccessible))
     }
@@ -59,15 +46,20 @@ private func squaredDistances(_ seats: [PlacedSeat]) -> [Int128] {
     zip(seats, seats.dropFirst()).map { $0.position.squaredDistance(to: $1.position) }
 }
 
+/// From left to right, from top to bottom, or as in the file, whichever is the shortest walk. Only
+/// the file's order can follow a horseshoe or go around a table.
 private func sortedAlongRow(_ seats: [PlacedSeat]) -> [PlacedSeat] {
-    let xs = seats.map(\.position.x)
-    let ys = seats.map(\.position.y)
-    let width = (xs.max() ?? 0) - (xs.min() ?? 0)
-    let height = (ys.max() ?? 0) - (ys.min() ?? 0)
-    return seats.enumerated().sorted { one, other in
-        let (a, b) = (one.element.position, other.element.position)
-        return width >= height
-            ? (a.x, a.y, one.offset) < (b.x, b.y, other.offset)
-            : (a.y, a.x, one.offset) < (b.y, b.x, other.offset)
-    }.map(\.element)
+    let across = seats.sorted { ($0.position.x, $0.position.y) < ($1.position.x, $1.position.y) }
+    let down = seats.sorted { ($0.position.y, $0.position.x) < ($1.position.y, $1.position.x) }
+    let (low, high) = seats.map(\.position).bounds
+    let orders = high.x - low.x >= high.y - low.y ? [across, down, seats] : [down, across, seats]
+    return orders.min { walk(along: $0) < walk(along: $1) } ?? seats
+}
+
+/// The sum of the steps across and down, which needs no square roots.
+private func walk(along seats: [PlacedSeat]) -> Int128 {
+    zip(seats, seats.dropFirst()).reduce(0) { sum, pair in
+        let (one, other) = (pair.0.position, pair.1.position)
+        return sum + Int128(abs(one.x - other.x) + abs(one.y - other.y))
+    }
 }

@@ -3,10 +3,10 @@ import HTTPProtocol
 extension SeatingPlan {
     /// The body of `POST /venues`.
     /// - Parameter name: replaces the plan's own name.
-    package func body(name: String) -> [UInt8] {
+    package func body(name: String?) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.appendJSONObject { venue in
-            venue.field("name", name)
+            if let name { venue.field("name", name) }
             venue.array("sections") { array in
                 for section in sections { array.object { section.writeSection(to: &$0) } }
             }

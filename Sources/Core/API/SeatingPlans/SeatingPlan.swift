@@ -3,6 +3,8 @@ package struct SeatingPlan: Hashable, Sendable {
     /// Nil if the file names no venue. Tables never do.
     package var name: String?
     package var sections: [PlanSection]
+    /// Nil if the file has no positions. Tables never do.
+    package var drawing: PlanDrawing?
 }
 
 /// A part of the venue that has a price.
@@ -23,6 +25,8 @@ package struct PlanSection: Hashable, Sendable {
 package struct PlanRow: Hashable, Sendable {
     package var id: String
     package var places: [RowPlace]
+
+    var labels: [String] { places.compactMap(\.label) }
 }
 
 /// A place in a row.

@@ -29,7 +29,9 @@ enum VenueReader {
                 }
             }
         }
-        return try builder.plan(name: venue["name"]?.label)
+        var plan = try builder.plan(name: venue["name"]?.label)
+        if let node = venue["drawing"] { plan.drawing = try PlanDrawing(node, of: plan.sections) }
+        return plan
     }
 }
 

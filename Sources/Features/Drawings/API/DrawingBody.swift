@@ -5,7 +5,7 @@ import Primitives
 
 /// `PUT /venues/{id}/drawing`. Numbers are kept as they were written.
 struct DrawingBody: RequestBody {
-    fileprivate static let shapesMax = 2_000
+    fileprivate static let shapesMax = PlanLimits.shapes
 
     private var size = JSONValue.null
     private var seats: [SectionPositions]?
@@ -72,8 +72,8 @@ struct DrawingBody: RequestBody {
 }
 
 private struct ShapeFields: RequestBody {
-    private static let pointCounts = 1...500
-    private static let charactersMax = 100
+    private static let pointCounts = 1...PlanLimits.points
+    private static let charactersMax = PlanLimits.shapeText
 
     var points = Points()
     var text: String?

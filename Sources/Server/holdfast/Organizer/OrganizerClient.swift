@@ -57,6 +57,14 @@ struct OrganizerClient {
         return answer.status == 412 ? nil : answer
     }
 
+    /// Puts something where nothing is yet; false if something is.
+    func putIfAbsent(_ path: String, _ body: [UInt8]) throws(CommandFailure) -> Bool {
+        var call = call(.put, path, body)
+        call.headers.append(("If-None-Match", "*"))
+        call.returned = [412]
+        return try client.answer(to: call).status != 412
+    }
+
     /// All elements of a list that comes in pages.
     func list(_ path: String, _ query: [(String, String)] = []) throws(CommandFailure)
         -> [JSONValue]

@@ -11,7 +11,7 @@ struct SeatFile {
 
     /// Every line at fault is told before this throws.
     init(_ arguments: CommandWords) throws {
-        path = arguments.words[0]
+        path = arguments.words.last ?? "-"
         let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
         do throws(PlanFaults) {
             file = try PlanFile(bytes)
@@ -54,9 +54,36 @@ struct SeatFile {
     var body: [UInt8] {
         let body = file.plan.body(name: name)
         guard let timeZone else { return body }
-        // Joins the two objects, so that a large plan isn't parsed again.
         let zone = jsonBody { $0.field("time_zone", timeZone) }
-        return Array(zone.dropLast()) + [UInt8(ascii: ",")] + body.dropFirst()
+        return Self.joined(zone, body)
+    }
+
+    /// The same with its `"drawing"`, if it has one. This is a file in the venue format.
+    var bodyWithDrawing: [UInt8] {
+        guard let drawing = file.plan.drawingBody else { return body }
+        return Self.joined(body, jsonBody { $0.field("drawing", drawing) })
+    }
+
+    /// Joins two objects, so that a large plan isn't parsed again.
+    private static func joined(_ one: [UInt8], _ other: [UInt8]) -> [UInt8] {
+        Array(one.dropLast()) + [UInt8(ascii: ",")] + other.dropFirst()
+    }
+
+    var hasDrawing: Bool { file.plan.drawing != nil }
+
+    /// The body of `PUT /venues/{id}/drawing`.
+    /// - Parameter venue: as the API answers with it. Its seats may have another order.
+    func drawing(for venue: [UInt8]) throws(CommandFailure) -> [UInt8] {
+        guard let drawing = file.plan.drawing else {
+            throw CommandFailure("\(path) has no drawing; use a pretix plan, or draw at /organize")
+        }
+        var bytes: [UInt8] = []
+        do {
+            try drawing.body(for: PlanFile(venue).plan.sections).appendJSON(to: &bytes)
+        } catch {
+            throw CommandFailure("\(path) doesn't fit this venue: \(error.faults[0])")
+        }
+        return bytes
     }
 
     /// For people, in one line.
@@ -81,6 +108,10 @@ struct SeatFile {
         }
         let head =
             ["SECTION"] + (hasNames ? ["NAME"] : []) + ["ROWS", "SEATS", "ACCESSIBLE", "STANDING"]
-        return "\(name): \(summary)\n" + textTable(head, rows) + notes
+        let drawing = file.plan.drawing.map {
+            "The file has a drawing, with every seat's position and \($0.shapeCount) "
+                + "\($0.shapeCount == 1 ? "shape" : "shapes").\n"
+        }
+        return "\(name): \(summary)\n" + textTable(head, rows) + (drawing ?? "") + notes
     }
 }

@@ -10,7 +10,9 @@ enum VenueCommand {
         COMMANDS
           check FILE         show the sections that a file would create, and every line that can't
                              be read. Changes nothing; exits with 1 if there are errors
-          add FILE           create the venue and print its id. Its seats can't be changed later
+          add FILE           create the venue, with the file's drawing, and print its id. Its seats
+                             can't be changed later
+          draw VENUE FILE    replace a venue's drawing with the file's, also during a sale
           edit VENUE         change a venue's name or time zone
           list               list all venues, each with the number of its listed events
 
@@ -32,6 +34,7 @@ enum VenueCommand {
             verbs: [
                 .init("check", ["FILE"], options: ["--name", "--time-zone"], check),
                 .init("add", ["FILE"], options: ["--name", "--time-zone", "--key"], add),
+                .init("draw", ["VENUE", "FILE"], draw),
                 .init("edit", ["VENUE"], options: ["--name", "--time-zone"], edit),
                 .init("list", [], list),
             ])
@@ -40,7 +43,7 @@ enum VenueCommand {
     private static func check(_ arguments: CommandWords) throws {
         let file = try SeatFile(arguments)
         switch arguments.form {
-        case .json: writeToStandardOutput(json: file.body)
+        case .json: writeToStandardOutput(json: file.bodyWithDrawing)
         case .text: writeToStandardOutput(file.table)
         }
     }
@@ -48,14 +51,47 @@ enum VenueCommand {
     private static func add(_ arguments: CommandWords) throws {
         let file = try SeatFile(arguments)
         writeToStandardError(file.notes)
-        let answer = try OrganizerClient(arguments).create(
-            "/venues", file.body, key: arguments.value("--key"))
+        let client = try OrganizerClient(arguments)
+        let answer = try client.create("/venues", file.body, key: arguments.value("--key"))
+        let id = answer.document?["venue_id"]?.text ?? ""
         switch arguments.form {
         case .json: writeToStandardOutput(json: answer.bytes)
         case .text:
-            let id = answer.document?["venue_id"]?.text ?? ""
             writeToStandardError("\(file.name): \(file.summary)\n")
             writeToStandardOutput("\(id)\n")
+        }
+        guard file.hasDrawing else { return }
+        let retry = "holdfast venue draw \(id) FILE"
+        do throws(CommandFailure) {
+            // Somebody may have corrected the drawing since the command was first run.
+            let isNew = try client.putIfAbsent(
+                path("/venues", id, "/drawing"), file.drawing(for: answer.bytes))
+            writeToStandardError(
+                isNew ? saved : "It already has a drawing. To replace that, run: \(retry)\n")
+        } catch {
+            let advice = "The venue exists, and can sell seats. To add its drawing, run: \(retry)"
+            guard error.problem == "not_found" else { throw CommandFailure("\(error)\n\(advice)") }
+            writeToStandardError("note: \(tooOld)\n\(advice)\n")
+        }
+    }
+
+    private static let saved = "The drawing was saved.\n"
+    /// The only reason for a 404 when the venue exists.
+    private static let tooOld = "the cluster is too old for drawings; upgrade all of its nodes"
+
+    private static func draw(_ arguments: CommandWords) throws {
+        let (id, client) = (arguments.words[0], try OrganizerClient(arguments))
+        let file = try SeatFile(arguments)
+        writeToStandardError(file.notes)
+        let drawing = try file.drawing(for: client.read(path("/venues", id)).bytes)
+        do throws(CommandFailure) {
+            let answer = try client.sendWrite(.put, path("/venues", id, "/drawing"), drawing)
+            switch arguments.form {
+            case .json: writeToStandardOutput(json: answer.bytes)
+            case .text: writeToStandardOutput(saved)
+            }
+        } catch {
+            throw error.problem == "not_found" ? CommandFailure(tooOld) : error
         }
     }
 

@@ -1,0 +1,95 @@
+package import HTTPProtocol
+
+/// Where a plan's seats are, and what else the hall has. Seats are known by their names, so the
+/// drawing also fits a venue that lists them in another order.
+package struct PlanDrawing: Hashable, Sendable {
+    struct Seat: Hashable {
+        var section: String
+        var row: String
+        var label: String
+    }
+
+    /// These three are written as in the body of `PUT /venues/{id}/drawing`.
+    var size: JSONValue
+    var positions: [Seat: JSONValue]
+    var shapes: [JSONValue]
+
+    package var shapeCount: Int { shapes.count }
+
+    /// The body of `PUT /venues/{id}/drawing` for a venue with these sections.
+    package func body(for sections: [PlanSection]) throws(PlanFaults) -> JSONValue {
+        var missing: [Seat] = []
+        let seats = sections.compactMap { section -> JSONValue.Member? in
+            guard case .rows(let rows) = section.content else { return nil }
+            let lists = rows.map { row in
+                let seats = row.labels.map { Seat(section: section.id, row: row.id, label: $0) }
+                missing += seats.filter { positions[$0] == nil }
+                return JSONValue.Member(row.id, .array(seats.compactMap { positions[$0] }))
+            }
+            return JSONValue.Member(section.id, .object(lists))
+        }
+        if let seat = missing.first {
+            let id = [seat.section, seat.row, seat.label].filter { !$0.isEmpty }.joined(
+                separator: "-")
+            let others = missing.count > 1 ? ", nor for \(missing.count - 1) more" : ""
+            throw PlanFaults("it has no position for the seat \(id)\(others)")
+        }
+        return .object([
+            .init("size", size), .init("seats", .object(seats)), .init("shapes", .array(shapes)),
+        ])
+    }
+}
+
+extension SeatingPlan {
+    /// The body of `PUT /venues/{id}/drawing` for the plan's own venue. Nil without a drawing.
+    package var drawingBody: JSONValue? { try? drawing?.body(for: sections) }
+}
+
+extension PlanDrawing {
+    /// Reads the `"drawing"` of a file in the venue format.
+    init(_ drawing: JSONNode, of sections: [PlanSection]) throws(PlanFaults) {
+        self.init(
+            size: drawing["size"]?.value ?? .null, positions: [:],
+            shapes: drawing.elements("shapes")?.map(\.value) ?? [])
+        var faults: [PlanFault] = []
+        let seats = drawing["seats"]?.members ?? [:]
+        for section in sections {
+            guard case .rows(let rows) = section.content else { continue }
+            let lists = seats[section.id]?.members ?? [:]
+            for row in rows {
+                let labels = row.labels
+                guard case .array(let points)? = lists[row.id]?.value, points.count == labels.count
+                else {
+                    let field = "drawing.seats.\(section.id).\(row.id)"
+                    let message = "must have \(labels.count) positions, one for each seat"
+                    faults.append(PlanFault(place: .init(field: field), message: message))
+                    continue
+                }
+                for (label, point) in zip(labels, points) {
+                    positions[Seat(section: section.id, row: row.id, label: label)] = point
+                }
+            }
+        }
+        guard faults.isEmpty else { throw PlanFaults(faults) }
+        try check(as: sections)
+    }
+
+    /// Refuses what the nodes would refuse, because by then the venue would exist.
+    private func check(as sections: [PlanSection]) throws(PlanFaults) {
+        let place = PlanFault.Place(field: "drawing")
+        var (bytes, fields): ([UInt8], DrawingBody) = ([], DrawingBody())
+        try body(for: sections).appendJSON(to: &bytes)
+        do { try fields.read(bytes) } catch { throw PlanFaults(error.detail, at: place) }
+        let named = shapes.compactMap { JSONNode($0)["section"]?.label }
+        let ids = Set(sections.map(\.id))
+        if let id = named.first(where: { !ids.contains($0) }) {
+            throw PlanFaults("a shape names this section, which is missing", value: id, at: place)
+        }
+        for section in sections {
+            guard case .standing = section.content, named.count(where: { $0 == section.id }) != 1
+            else { continue }
+            throw PlanFaults(
+                "this standing section needs exactly one shape", value: section.id, at: place)
+        }
+    }
+}
