@@ -39,7 +39,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
         [
             .createVenue, .createEvent, .amendEvent, .setBlocked, .readEventLog,
             .listEventPayments, .readSeatHistory, .listVenues, .amendVenue,
-            .erasePersonalData,
+            .erasePersonalData, .readSeatingPlan,
         ], [401, 403, 403, 200, 403, 403, 200]
     ),
     ([.listUserOrders, .issueKey, .listKeys, .revokeKey], [401, 403, 403, 403, 403, 403, 200]),
@@ -52,7 +52,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
         [200, 200, 200, 200, 200, 200, 200]
     ),
     (
-        [.health, .readiness, .leadership, .metrics, .clusterStatus],
+        [.health, .readiness, .leadership, .metrics, .readLastDay, .clusterStatus],
         [200, 200, 200, 200, 200, 200, 200]
     ),
     (
@@ -160,7 +160,7 @@ private let callers: [String?] = [
 @Test func monitoringAsksForAKeyWhenConfiguredSo() throws {
     var client = Client()
     client.configuration.openMonitoring = false
-    for endpoint in [Endpoint.metrics, .clusterStatus] {
+    for endpoint in [Endpoint.metrics, .readLastDay, .clusterStatus] {
         for (caller, expected) in zip(callers, [401, 403, 403, 403, 200, 200, 200]) {
             client.key = caller
             #expect(try status(client, endpoint) == expected, "\(endpoint) \(caller ?? "-")")
@@ -182,7 +182,8 @@ private let callers: [String?] = [
             Issue.record("\(endpoint)")
             continue
         }
-        #expect(bodyBytesMax == (endpoint == .createVenue ? 16 << 20 : 64 << 10))
+        let isLarge = [.createVenue, .readSeatingPlan].contains(endpoint)
+        #expect(bodyBytesMax == (isLarge ? 16 << 20 : 64 << 10))
     }
 }
 

@@ -27,9 +27,10 @@ private func refusal(
     // A key in the body is the header's, too; one that no header can have stands there alone.
     let key = body["idempotency_key"]?.text ?? "k"
     let headers = key.utf8.allSatisfy { $0 > 0x20 } ? [("Idempotency-Key", key)] : []
-    return try client.refusal(
+    let answer = try client.refusal(
         "\(endpoint.method.name)", try target(endpoint, bodies), headers: headers,
         String(decoding: text, as: UTF8.self))
+    return answer?.status == 200 ? nil : answer
 }
 
 @Test func everyRouteIsDescribed() throws {
@@ -74,6 +75,8 @@ func everyExampleIsTaken(_ endpoint: Endpoint) throws {
 func everyDescribedBodyIsTaken(_ endpoint: Endpoint, _ edge: DescribedBodies.Edge) throws {
     // A section's, a row's and a seat's name must fit into one together.
     if endpoint == .createVenue, edge == .high { return }
+    // A schema can't say which texts are seating plans.
+    if endpoint == .readSeatingPlan { return }
     let bodies = DescribedBodies(description: try #require(Description.ordinary))
     let schema = try #require(endpoint.route.request.flatMap(bodies.description.schema))
     for body in bodies.sound(schema, edge) {

@@ -16,7 +16,7 @@ private func request(_ endpoint: Endpoint) -> String {
         case .createVenue, .createEvent, .listEvents, .health, .readiness, .leadership, .metrics,
             .clusterStatus, .addMember, .transferLeadership, .flush, .beginSnapshot,
             .backup, .listChanges, .readDescription, .killNode, .readBuyerPage, .readOperatorPage,
-            .readPageFile, .readPaymentForm, .issueKey, .listKeys:
+            .readPageFile, .readPaymentForm, .issueKey, .listKeys, .readSeatingPlan, .readLastDay:
             ""
         case .removeMember: "2"
         case .listVenues: ""

@@ -26,6 +26,17 @@ extension WorstCalls {
         ]
     }
 
+    var seatingPlans: [Call] {
+        let head = #"{"text":"Row,Seat\n"#
+        let seats = size.rows * Ground.seatsOfRow
+        return [
+            Call(.readSeatingPlan, "one range", "/seating-plans", head + #"A,1-\#(seats)"}"#),
+            Call(
+                .readSeatingPlan, "every line wrong", "/seating-plans",
+                Call.repeated(head, #""}"#, separator: #"\n"#) { "\($0),?" }),
+        ]
+    }
+
     private func newEvent(in hall: Hall, _ more: String = "") -> String {
         #""name":"N","venue_id":"\#(hall.id.text)","starts_at":"2999-01-01T00:00:00Z","#
             + #""currency":"EUR"\#(more)"#

@@ -82,7 +82,7 @@ extension WorstCalls {
         case .readPageFile: [Call(endpoint, "a large one", "/pages/buyer/style.css")]
         case .health, .readiness, .leadership, .metrics, .clusterStatus, .flush, .beginSnapshot,
             .backup, .readDescription, .killNode, .readBuyerPage, .readOperatorPage,
-            .readPaymentForm:
+            .readPaymentForm, .readLastDay:
             [Call(endpoint, "plain", path)]
         default: []
         }

@@ -24,6 +24,7 @@ struct WorstCalls {
     func of(_ endpoint: Endpoint) -> [Call] {
         switch endpoint {
         case .createVenue: newVenues
+        case .readSeatingPlan: seatingPlans
         case .createEvent: newEvents
         case .amendEvent: changedEvents
         case .hold: holds + chosen
@@ -49,7 +50,8 @@ struct WorstCalls {
             waitingRoom(endpoint)
         case .health, .readiness, .leadership, .metrics, .clusterStatus, .addMember,
             .removeMember, .transferLeadership, .flush, .beginSnapshot, .backup, .readDescription,
-            .killNode, .readBuyerPage, .readOperatorPage, .readPageFile, .readPaymentForm:
+            .killNode, .readBuyerPage, .readOperatorPage, .readPageFile, .readPaymentForm,
+            .readLastDay:
             operation(endpoint)
         }
     }

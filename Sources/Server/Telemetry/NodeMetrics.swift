@@ -36,6 +36,8 @@ package struct NodeMetrics: Sendable {
     package let storage: StorageMetrics
     package let peers: PeerMetrics
     package let process: ProcessMetrics
+    /// Not a series: a summary of some of them, for the operator's page.
+    package let lastDay = LastDay()
 
     private let registry: MetricsRegistry
 

@@ -45,9 +45,12 @@ package struct RequestDurations: Sendable {
     /// Counts one response.
     /// - Parameter route: the operation's index in the list given at creation; nil: it is unknown.
     package func observe(route: Int?, status: Int, nanoseconds: UInt64) {
-        let route = route ?? otherRoute
+        histogram(route: route, status: status).observe(nanoseconds: nanoseconds)
+    }
+
+    func histogram(route: Int?, status: Int) -> Histogram {
         let index =
             Self.indices.indices.contains(status) ? Self.indices[status] : Self.statuses.count
-        histograms[route * Self.statusTexts.count + index].observe(nanoseconds: nanoseconds)
+        return histograms[(route ?? otherRoute) * Self.statusTexts.count + index]
     }
 }

@@ -26,14 +26,31 @@ extension RouteGroup {
                 [.long, .forOperatorsPage], answers: [.other("text/plain")]
             ) { _, _ in .metrics },
             Route(
+                .readLastDay, .get, "/metrics/day", for: .monitoring,
+                "Read what this node saw in each minute of the last day",
+                [.long, .forOperatorsPage], answers: [.json(.ok, .lastDay)]
+            ) { _, _ in .metrics },
+            Route(
                 .readDescription, .get, "/openapi.json", for: .open, "Read this description",
                 [.long, .tagged], answers: [.other("application/json", Schema("object"))]
             ) { _, _ in .description },
         ],
-        documents: [.probe, .impairment])
+        documents: [.probe, .impairment, .lastDay, .minute])
 }
 
 extension NamedSchema {
+    fileprivate static let lastDay = NamedSchema(
+        "LastDay", [.always("minutes", .list(of: .named(.minute)))])
+
+    fileprivate static let minute = NamedSchema(
+        "Minute",
+        [
+            .always("at", .time), .always("led_ms", .map(to: .count)),
+            .always("leaderless_ms", .count), .always("holds", .count),
+            .always("refusals", .count), .always("payments", .count),
+            .always("hold_p99_ms", .count.orNull),
+        ])
+
     fileprivate static let probe = NamedSchema(
         "Probe",
         [.always("status", .word), .maybe("impairments", .list(of: .named(.impairment)))])
@@ -88,6 +105,11 @@ extension Exchange {
             headers.add("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
             headers.add("Cache-Control", "no-store")
         }
+    }
+
+    /// `GET /metrics/day`
+    package func lastDay(_ json: [UInt8]) -> HTTPResponse {
+        report { $0.field("minutes", JSONFragment(json)) }
     }
 
     /// An answer that no cache may keep.

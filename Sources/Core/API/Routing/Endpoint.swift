@@ -4,7 +4,7 @@ package import HTTPProtocol
 /// route's index in metrics.
 package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case createVenue, readVenue, readLayout, createEvent, listEvents, readEvent, amendEvent
-    case listVenues, amendVenue, setDrawing, readDrawing
+    case listVenues, amendVenue, setDrawing, readDrawing, readSeatingPlan
     case setBlocked, readSeatHistory, readSeatMap, followEvent
     case setAllotment, listAllotments
     case setQueue, readQueue, joinQueue, readTicket, listDrawEntries
@@ -17,7 +17,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case admitGuests, letOut, readAttendance, listTickets
     case listChanges, readEventLog
     case issueKey, listKeys, revokeKey
-    case health, readiness, leadership, metrics, readDescription
+    case health, readiness, leadership, metrics, readLastDay, readDescription
     case clusterStatus, addMember, removeMember, transferLeadership, flush, beginSnapshot, backup
     case killNode
     case readBuyerPage, readOperatorPage, readOrganizerPage, readDoorPage, readPageFile
@@ -31,6 +31,8 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     package var access: Access { route.access }
     /// Whether an answer may have megabytes. A connection gets only one of these at a time.
     package var mayAnswerAtLength: Bool { route.traits.contains(.long) }
+    /// Whether even a short body may name a million seats.
+    package var takesHall: Bool { self == .createVenue || self == .readSeatingPlan }
     /// Nil for calls without limits, which are those for the cluster and the payment program.
     package var callClass: CallClass? { route.limit }
 }

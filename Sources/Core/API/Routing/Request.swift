@@ -8,7 +8,7 @@ package enum Decision: Sendable {
     /// Pass it to the core, and the core's answer to a `ResponseRenderer`.
     case submit(Operation)
     case respond(HTTPResponse)
-    /// Collect the metrics and answer with `Exchange.metrics(_:)`.
+    /// Collect the metrics and answer with `Exchange.metrics(_:)` or `Exchange.lastDay(_:)`.
     case metrics
     /// Answer with the `APIDescription`.
     case description

@@ -122,7 +122,7 @@ package final class RequestDecoder: Sendable {
 
     private func bodyBytesMax(of endpoint: Endpoint) -> Int {
         switch endpoint {
-        case .createVenue, .setDrawing: configuration.venueBodyBytesMax
+        case .createVenue, .setDrawing, .readSeatingPlan: configuration.venueBodyBytesMax
         case .admitGuests: max(configuration.bodyBytesMax, AdmitGuests.scansMax * 512)
         case _: configuration.bodyBytesMax
         }

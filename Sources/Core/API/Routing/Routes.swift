@@ -19,7 +19,7 @@ struct RouteGroup: Sendable {
     static let all: [RouteGroup] = [
         .catalog, .seatMaps,
         .venueChanges,
-        .drawings,
+        .drawings, .seatingPlans,
         .allotments,
         .seatHistory,
         .waitingRoom,

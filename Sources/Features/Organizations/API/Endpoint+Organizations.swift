@@ -21,10 +21,11 @@ extension Endpoint {
             .readDrawing, .admitGuests, .letOut, .readAttendance, .listTickets:
             .sale
         case .metrics, .clusterStatus, .addMember, .removeMember, .transferLeadership, .flush,
-            .beginSnapshot, .backup, .killNode:
+            .beginSnapshot, .backup, .killNode, .readLastDay:
             .cluster
         case .readPaymentForm, .webhook, .health, .readiness, .leadership, .readDescription,
-            .readBuyerPage, .readOperatorPage, .readOrganizerPage, .readDoorPage, .readPageFile:
+            .readBuyerPage, .readOperatorPage, .readOrganizerPage, .readDoorPage, .readPageFile,
+            .readSeatingPlan:
             .common
         }
     }

@@ -26,6 +26,9 @@ extension Node {
         metrics.queueDepth[.logWriter].set(Int64(logInbox.count))
         metrics.queueDepth[.payments].set(Int64(callsUnderWay))
         if let mesh { metrics.peers.show(mesh) }
+        if isMember {
+            day.observe(leader: core.raft.leader, confirmedAt: core.freshAsOf, at: loop.instant)
+        }
         guard loop.now.milliseconds(since: moneyCountedAt) >= Self.moneyInterval else { return }
         moneyCountedAt = loop.now
         countMoney(&core)

@@ -73,6 +73,7 @@ final class Node {
     private(set) var callsUnderWay = 0
     /// When the gauges of money were last set.
     var moneyCountedAt = MonotonicTime.zero
+    @exclusivity(unchecked) var day: DayRecorder
     /// Identifies the keys that the request handlers have.
     var sharedKeysDigest: UInt64 = 0
     /// What can't be written for the time being, as the disk is full.
@@ -109,6 +110,7 @@ final class Node {
         self.core = core
         self.logger = logger
         self.metrics = metrics
+        day = DayRecorder(metrics, holdRoute: Endpoint.hold.rawValue)
         inbox = mailboxes.node
         requests = mailboxes.requests
         logInbox = mailboxes.log
@@ -402,7 +404,7 @@ final class Node {
     var hasHalted: Bool { effects.halt != nil }
 
     /// Whether the node still takes part in the cluster.
-    private var isMember: Bool {
+    var isMember: Bool {
         switch phase {
         case .running, .leaving, .draining: true
         case .listening, .quarantined, .ended: false

@@ -14,7 +14,7 @@ extension RequestHandler {
         _ exchange: Exchange, _ body: [UInt8], from origin: Origin, at now: WallTime,
         isRepeated: Bool
     ) -> Bool {
-        guard exchange.endpoint == .createVenue || body.count >= Self.bodyBytesMin else {
+        guard exchange.endpoint.takesHall || body.count >= Self.bodyBytesMin else {
             return false
         }
         let decoder = decoder

@@ -169,6 +169,8 @@ package final class RequestHandler {
         switch decision {
         case .respond(let response):
             finish(response, exchange, origin, since: start)
+        case .metrics where exchange.endpoint == .readLastDay:
+            finish(exchange.lastDay(metrics.lastDay.json()), exchange, origin, since: start)
         case .metrics:
             metrics.process.measure()
             finish(exchange.metrics(metrics.prometheusText()), exchange, origin, since: loop.now)

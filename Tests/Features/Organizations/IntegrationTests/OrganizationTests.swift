@@ -78,6 +78,7 @@ extension ClusterTests {
         private static let harmless: Set = [
             "createVenue", "issueKey", "readPaymentForm", "webhook", "health", "readiness",
             "leadership", "readDescription", "readBuyerPage", "readOperatorPage", "readPageFile",
+            "readSeatingPlan",
         ]
 
         /// Every route that the node describes.

@@ -1,0 +1,77 @@
+import HTTPProtocol
+
+extension RouteGroup {
+    /// Reads files for pages, as `holdfast venue check` does in a terminal.
+    static let seatingPlans = RouteGroup(
+        routes: [
+            Route(
+                .readSeatingPlan, .post, "/seating-plans", for: .organizer,
+                "Convert a table of seats or a pretix plan", [.anyNode, .long],
+                body: .json(.planText), answers: [.json(.ok, .seatingPlan)],
+                refusals: [.limitExceeded]
+            ) { request, _ throws(Problem) in
+                let file = try request.body(PlanText()).file()
+                return .respond(request.exchange.report(file.write))
+            }
+        ],
+        documents: [.planText, .seatingPlan, .plannedVenue])
+}
+
+private struct PlanText: RequestBody {
+    /// About 25,000 seats as pretix saves them. Reading needs many times as much memory.
+    private static let bytesMax = 8 * 1_024 * 1_024
+    /// Every line of a file may be wrong.
+    private static let faultCountMax = 100
+
+    private var text = ""
+
+    init() {}
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        fields.required("text", &text, .text(.word.such(as: "Row,Seat\nA,1-20")))
+    }
+
+    func file() throws(Problem) -> PlanFile {
+        guard text.utf8.count <= Self.bytesMax else {
+            throw Problem(
+                .limitExceeded, field: "text",
+                "is larger than \(Self.bytesMax >> 20) MiB; use `holdfast venue add` for this file")
+        }
+        do { return try PlanFile(Array(text.utf8)) } catch {
+            var problem = Problem.unprocessable("text", "can't be read as a seating plan")
+            problem.errors = error.faults.prefix(Self.faultCountMax).map {
+                Problem.FieldError(field: "text", message: $0.description)
+            }
+            throw problem
+        }
+    }
+}
+
+extension PlanFile {
+    fileprivate func write(to answer: inout JSONObjectWriter) {
+        answer.field("format", format.rawValue)
+        answer.field("notes", JSONValue.array(notes.map { .string($0) }))
+        answer.field("venue", JSONFragment(plan.body(name: plan.name)))
+        answer.field("drawing", plan.drawingBody)
+    }
+}
+
+extension NamedSchema {
+    fileprivate static let planText = NamedSchema(
+        "SeatingPlanRequest",
+        examples: [("table", #"{"text": "Section,Row,Seat\nStalls,A,1-24\nStalls,B,1-26"}"#)]
+    ) { _ in PlanText().schema }
+
+    fileprivate static let plannedVenue = NamedSchema(
+        "PlannedVenue",
+        [.maybe("name", .word), .always("sections", .list(of: .named(.newSection)))])
+
+    fileprivate static let seatingPlan = NamedSchema(
+        "SeatingPlan",
+        [
+            .always("format", .oneOf(PlanFile.Format.allCases.map(\.rawValue))),
+            .always("notes", .list(of: .word)),
+            .always("venue", .named(.plannedVenue)),
+            .always("drawing", .named(.drawing).orNull),
+        ])
+}
