@@ -22,6 +22,8 @@ def run(browser, cluster):
     begin_with_the_next_event(browser, cluster)
     use_keys(browser, page, cluster.key)
     see_load(browser, page, cluster, event)
+    see_the_day(browser, page)
+    see_a_whole_day(browser, page, cluster)
     lead_a_queue(browser, page, cluster, event)
     ask_for_a_seat(browser, page, cluster, event)
     kill_the_leader(browser, page, cluster)
@@ -118,6 +120,54 @@ def see_load(browser, url, cluster, event):
         check_accessibility(page, "load")
 
 
+def see_the_day(browser, url):
+    """The load is over before this page opens."""
+    with visit(browser, url) as page:
+        for name in ("holds", "payments"):
+            page.locator(f"#day-{name} strong", has_text=re.compile("^[1-9]")).wait_for()
+        page.get_by_text("The records begin at").wait_for()
+
+
+def made_up_day(node):
+    """Node 1 led until 08:00, died, and came back at 08:10. Sales opened at 10:00."""
+    minutes = []
+    for minute in range(490 if node == 1 else 0, 1440):
+        leader, gap = (1 if minute < 480 else 2), (1200 if minute == 480 else 0)
+        holds = 900 // (1 + (minute - 600) // 4) if minute >= 600 else 0
+        own = holds if node == leader else 0
+        minutes.append({
+            "at": f"2031-01-16T{minute // 60:02}:{minute % 60:02}:00.000Z",
+            "led_ms": {leader: 60000 - gap}, "leaderless_ms": gap, "holds": own,
+            "refusals": own // 3, "payments": holds // 2,
+            "hold_p99_ms": (50 if own > 200 else 5) if own else None})
+    return minutes
+
+
+def see_a_whole_day(browser, url, cluster):
+    def answer(route):
+        address = route.request.url.removesuffix("/metrics/day")
+        route.fulfill(json={"minutes": made_up_day(cluster.nodes.index(address) + 1)},
+                      headers={"Access-Control-Allow-Origin": "*"})
+
+    for phone, scheme in ((False, "light"), (True, "dark")):
+        with visit(browser, "about:blank", phone, color_scheme=scheme, timezone_id="UTC") as page:
+            page.route("**/metrics/day", answer)
+            page.goto(url)
+            page.get_by_text("Peak: 900 per minute at 10:00").wait_for()
+            page.get_by_text("Node 1 counted them, and has restarted since").wait_for()
+            assert page.locator("#day-story li").all_text_contents() == [
+                "00:00 Node 1 was the leader.",
+                "00:00 Holds are missing until 08:00. "
+                "Node 1 counted them, and has restarted since.",
+                "08:00 There was no leader for about 1.2 s.", "08:00 Node 2 was the leader."]
+            # Three nodes know each payment.
+            payments = sum(minute["payments"] for minute in made_up_day(2))
+            assert page.locator("#day-payments strong").text_content() == f"{payments:,}"
+            assert page.locator("#day-holds strong").text_content().startswith("≥")
+            assert fits(page)
+            check_accessibility(page, f"a whole day, {scheme}")
+
+
 def lead_a_queue(browser, url, cluster, event):
     with visit(browser, url) as page:
         sign_in(page, cluster.key)
@@ -196,7 +246,17 @@ def kill_the_leader(browser, url, cluster):
         page.get_by_text("Key accepted").wait_for()
         button = page.get_by_role("button", name=re.compile(r"Kill the leader, node \d"))
         leader = button.text_content()[-1]
+        question = page.get_by_role("alertdialog", name=f"Kill node {leader}?")
+        kills = []
+        page.on("request", lambda sent: sent.url.endswith("/kill") and kills.append(sent))
         button.click()
+        question.get_by_text("until another node takes over").wait_for()
+        check_accessibility(page, "the question before a kill")
+        page.keyboard.press("Enter")
+        question.wait_for(state="hidden")
+        assert not kills, "Enter must cancel"
+        button.click()
+        question.get_by_role("button", name=f"Kill node {leader}").click()
         page.get_by_text(f"Node {leader} was killed").wait_for()
         page.get_by_role("heading", name=f"Node {leader} isn't responding").wait_for()
         page.get_by_text("Sales continue.").wait_for()
@@ -210,6 +270,11 @@ def kill_the_leader(browser, url, cluster):
         check_accessibility(page, "a dead node")
         phone.get_by_role("heading", name=f"Knoten {leader} antwortet nicht").wait_for()
         assert fits(phone), "a dead node, phone"
+        button.click()
+        page.get_by_text("Sales will stop because too few nodes will be left.").wait_for()
+        page.get_by_role("button", name="Cancel").click()
         cluster.do("up")
         page.get_by_role("heading", name="All is well").wait_for()
         page.get_by_text(f"Node {leader} is responding again").wait_for()
+        page.reload()
+        page.get_by_text(f"Node {leader} counted them, and has restarted since").first.wait_for()

@@ -253,218 +253,230 @@ static const unsigned char page_61[] = {
 };
 
 static const unsigned char page_62[] = {
-#embed "pages/operator/dom.js"
+#embed "pages/operator/day.js"
 };
 
 static const unsigned char page_63[] = {
-#embed "pages/operator/event.js"
+#embed "pages/operator/dom.js"
 };
 
 static const unsigned char page_64[] = {
-#embed "pages/operator/history.js"
+#embed "pages/operator/drill.js"
 };
 
 static const unsigned char page_65[] = {
-#embed "pages/operator/index.html"
+#embed "pages/operator/event.js"
 };
 
 static const unsigned char page_66[] = {
-#embed "pages/operator/live.js"
+#embed "pages/operator/history.js"
 };
 
 static const unsigned char page_67[] = {
-#embed "pages/operator/members.js"
+#embed "pages/operator/index.html"
 };
 
 static const unsigned char page_68[] = {
-#embed "pages/operator/metrics.js"
+#embed "pages/operator/live.js"
 };
 
 static const unsigned char page_69[] = {
-#embed "pages/operator/nodes.js"
+#embed "pages/operator/members.js"
 };
 
 static const unsigned char page_70[] = {
-#embed "pages/operator/overview.js"
+#embed "pages/operator/metrics.js"
 };
 
 static const unsigned char page_71[] = {
-#embed "pages/operator/queue.js"
+#embed "pages/operator/minutes.js"
 };
 
 static const unsigned char page_72[] = {
-#embed "pages/operator/rates.js"
+#embed "pages/operator/nodes.js"
 };
 
 static const unsigned char page_73[] = {
-#embed "pages/operator/runbook.js"
+#embed "pages/operator/overview.js"
 };
 
 static const unsigned char page_74[] = {
-#embed "pages/operator/runbook.txt"
+#embed "pages/operator/queue.js"
 };
 
 static const unsigned char page_75[] = {
-#embed "pages/operator/session.js"
+#embed "pages/operator/rates.js"
 };
 
 static const unsigned char page_76[] = {
-#embed "pages/operator/strings.de.js"
+#embed "pages/operator/runbook.js"
 };
 
 static const unsigned char page_77[] = {
-#embed "pages/operator/strings.en.js"
+#embed "pages/operator/runbook.txt"
 };
 
 static const unsigned char page_78[] = {
-#embed "pages/operator/style.css"
+#embed "pages/operator/session.js"
 };
 
 static const unsigned char page_79[] = {
-#embed "pages/operator/verdict.js"
+#embed "pages/operator/strings.de.js"
 };
 
 static const unsigned char page_80[] = {
-#embed "pages/operator/watch.js"
+#embed "pages/operator/strings.en.js"
 };
 
 static const unsigned char page_81[] = {
-#embed "pages/operator/words.js"
+#embed "pages/operator/style.css"
 };
 
 static const unsigned char page_82[] = {
-#embed "pages/organizer/admissions.js"
+#embed "pages/operator/verdict.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "pages/organizer/amounts.js"
+#embed "pages/operator/watch.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "pages/organizer/app.js"
+#embed "pages/operator/words.js"
 };
 
 static const unsigned char page_85[] = {
-#embed "pages/organizer/booking.js"
+#embed "pages/organizer/admissions.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "pages/organizer/change.js"
+#embed "pages/organizer/amounts.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "pages/organizer/controls.js"
+#embed "pages/organizer/app.js"
 };
 
 static const unsigned char page_88[] = {
-#embed "pages/organizer/details.js"
+#embed "pages/organizer/booking.js"
 };
 
 static const unsigned char page_89[] = {
-#embed "pages/organizer/fields.js"
+#embed "pages/organizer/change.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "pages/organizer/figures.js"
+#embed "pages/organizer/controls.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "pages/organizer/halls.js"
+#embed "pages/organizer/details.js"
 };
 
 static const unsigned char page_92[] = {
-#embed "pages/organizer/index.html"
+#embed "pages/organizer/fields.js"
 };
 
 static const unsigned char page_93[] = {
-#embed "pages/organizer/lists.js"
+#embed "pages/organizer/figures.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "pages/organizer/order.js"
+#embed "pages/organizer/halls.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "pages/organizer/orders.js"
+#embed "pages/organizer/index.html"
 };
 
 static const unsigned char page_96[] = {
-#embed "pages/organizer/payouts.js"
+#embed "pages/organizer/lists.js"
 };
 
 static const unsigned char page_97[] = {
-#embed "pages/organizer/presales.js"
+#embed "pages/organizer/order.js"
 };
 
 static const unsigned char page_98[] = {
-#embed "pages/organizer/prices.js"
+#embed "pages/organizer/orders.js"
 };
 
 static const unsigned char page_99[] = {
-#embed "pages/organizer/queue.js"
+#embed "pages/organizer/payouts.js"
 };
 
 static const unsigned char page_100[] = {
-#embed "pages/organizer/sales.js"
+#embed "pages/organizer/presales.js"
 };
 
 static const unsigned char page_101[] = {
-#embed "pages/organizer/seating.js"
+#embed "pages/organizer/prices.js"
 };
 
 static const unsigned char page_102[] = {
-#embed "pages/organizer/session.js"
+#embed "pages/organizer/queue.js"
 };
 
 static const unsigned char page_103[] = {
-#embed "pages/organizer/show.js"
+#embed "pages/organizer/sales.js"
 };
 
 static const unsigned char page_104[] = {
-#embed "pages/organizer/shows.js"
+#embed "pages/organizer/seating.js"
 };
 
 static const unsigned char page_105[] = {
-#embed "pages/organizer/signin.js"
+#embed "pages/organizer/session.js"
 };
 
 static const unsigned char page_106[] = {
-#embed "pages/organizer/status.js"
+#embed "pages/organizer/show.js"
 };
 
 static const unsigned char page_107[] = {
-#embed "pages/organizer/style.css"
+#embed "pages/organizer/shows.js"
 };
 
 static const unsigned char page_108[] = {
-#embed "pages/organizer/till.js"
+#embed "pages/organizer/signin.js"
 };
 
 static const unsigned char page_109[] = {
-#embed "pages/organizer/types.js"
+#embed "pages/organizer/status.js"
 };
 
 static const unsigned char page_110[] = {
-#embed "pages/organizer/zones.js"
+#embed "pages/organizer/style.css"
 };
 
 static const unsigned char page_111[] = {
-#embed "pages/payment/form.js"
+#embed "pages/organizer/till.js"
 };
 
 static const unsigned char page_112[] = {
-#embed "pages/payment/razorpay.js"
+#embed "pages/organizer/types.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "pages/payment/script.js"
+#embed "pages/organizer/zones.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "pages/payment/simulated.js"
+#embed "pages/payment/form.js"
 };
 
 static const unsigned char page_115[] = {
+#embed "pages/payment/razorpay.js"
+};
+
+static const unsigned char page_116[] = {
+#embed "pages/payment/script.js"
+};
+
+static const unsigned char page_117[] = {
+#embed "pages/payment/simulated.js"
+};
+
+static const unsigned char page_118[] = {
 #embed "pages/payment/stripe.js"
 };
 
@@ -531,60 +543,63 @@ static const struct holdfast_page pages[] = {
     {"operator/ask.js", page_59, sizeof page_59},
     {"operator/audit.js", page_60, sizeof page_60},
     {"operator/charts.js", page_61, sizeof page_61},
-    {"operator/dom.js", page_62, sizeof page_62},
-    {"operator/event.js", page_63, sizeof page_63},
-    {"operator/history.js", page_64, sizeof page_64},
-    {"operator/index.html", page_65, sizeof page_65},
-    {"operator/live.js", page_66, sizeof page_66},
-    {"operator/members.js", page_67, sizeof page_67},
-    {"operator/metrics.js", page_68, sizeof page_68},
-    {"operator/nodes.js", page_69, sizeof page_69},
-    {"operator/overview.js", page_70, sizeof page_70},
-    {"operator/queue.js", page_71, sizeof page_71},
-    {"operator/rates.js", page_72, sizeof page_72},
-    {"operator/runbook.js", page_73, sizeof page_73},
-    {"operator/runbook.txt", page_74, sizeof page_74},
-    {"operator/session.js", page_75, sizeof page_75},
-    {"operator/strings.de.js", page_76, sizeof page_76},
-    {"operator/strings.en.js", page_77, sizeof page_77},
-    {"operator/style.css", page_78, sizeof page_78},
-    {"operator/verdict.js", page_79, sizeof page_79},
-    {"operator/watch.js", page_80, sizeof page_80},
-    {"operator/words.js", page_81, sizeof page_81},
-    {"organizer/admissions.js", page_82, sizeof page_82},
-    {"organizer/amounts.js", page_83, sizeof page_83},
-    {"organizer/app.js", page_84, sizeof page_84},
-    {"organizer/booking.js", page_85, sizeof page_85},
-    {"organizer/change.js", page_86, sizeof page_86},
-    {"organizer/controls.js", page_87, sizeof page_87},
-    {"organizer/details.js", page_88, sizeof page_88},
-    {"organizer/fields.js", page_89, sizeof page_89},
-    {"organizer/figures.js", page_90, sizeof page_90},
-    {"organizer/halls.js", page_91, sizeof page_91},
-    {"organizer/index.html", page_92, sizeof page_92},
-    {"organizer/lists.js", page_93, sizeof page_93},
-    {"organizer/order.js", page_94, sizeof page_94},
-    {"organizer/orders.js", page_95, sizeof page_95},
-    {"organizer/payouts.js", page_96, sizeof page_96},
-    {"organizer/presales.js", page_97, sizeof page_97},
-    {"organizer/prices.js", page_98, sizeof page_98},
-    {"organizer/queue.js", page_99, sizeof page_99},
-    {"organizer/sales.js", page_100, sizeof page_100},
-    {"organizer/seating.js", page_101, sizeof page_101},
-    {"organizer/session.js", page_102, sizeof page_102},
-    {"organizer/show.js", page_103, sizeof page_103},
-    {"organizer/shows.js", page_104, sizeof page_104},
-    {"organizer/signin.js", page_105, sizeof page_105},
-    {"organizer/status.js", page_106, sizeof page_106},
-    {"organizer/style.css", page_107, sizeof page_107},
-    {"organizer/till.js", page_108, sizeof page_108},
-    {"organizer/types.js", page_109, sizeof page_109},
-    {"organizer/zones.js", page_110, sizeof page_110},
-    {"payment/form.js", page_111, sizeof page_111},
-    {"payment/razorpay.js", page_112, sizeof page_112},
-    {"payment/script.js", page_113, sizeof page_113},
-    {"payment/simulated.js", page_114, sizeof page_114},
-    {"payment/stripe.js", page_115, sizeof page_115},
+    {"operator/day.js", page_62, sizeof page_62},
+    {"operator/dom.js", page_63, sizeof page_63},
+    {"operator/drill.js", page_64, sizeof page_64},
+    {"operator/event.js", page_65, sizeof page_65},
+    {"operator/history.js", page_66, sizeof page_66},
+    {"operator/index.html", page_67, sizeof page_67},
+    {"operator/live.js", page_68, sizeof page_68},
+    {"operator/members.js", page_69, sizeof page_69},
+    {"operator/metrics.js", page_70, sizeof page_70},
+    {"operator/minutes.js", page_71, sizeof page_71},
+    {"operator/nodes.js", page_72, sizeof page_72},
+    {"operator/overview.js", page_73, sizeof page_73},
+    {"operator/queue.js", page_74, sizeof page_74},
+    {"operator/rates.js", page_75, sizeof page_75},
+    {"operator/runbook.js", page_76, sizeof page_76},
+    {"operator/runbook.txt", page_77, sizeof page_77},
+    {"operator/session.js", page_78, sizeof page_78},
+    {"operator/strings.de.js", page_79, sizeof page_79},
+    {"operator/strings.en.js", page_80, sizeof page_80},
+    {"operator/style.css", page_81, sizeof page_81},
+    {"operator/verdict.js", page_82, sizeof page_82},
+    {"operator/watch.js", page_83, sizeof page_83},
+    {"operator/words.js", page_84, sizeof page_84},
+    {"organizer/admissions.js", page_85, sizeof page_85},
+    {"organizer/amounts.js", page_86, sizeof page_86},
+    {"organizer/app.js", page_87, sizeof page_87},
+    {"organizer/booking.js", page_88, sizeof page_88},
+    {"organizer/change.js", page_89, sizeof page_89},
+    {"organizer/controls.js", page_90, sizeof page_90},
+    {"organizer/details.js", page_91, sizeof page_91},
+    {"organizer/fields.js", page_92, sizeof page_92},
+    {"organizer/figures.js", page_93, sizeof page_93},
+    {"organizer/halls.js", page_94, sizeof page_94},
+    {"organizer/index.html", page_95, sizeof page_95},
+    {"organizer/lists.js", page_96, sizeof page_96},
+    {"organizer/order.js", page_97, sizeof page_97},
+    {"organizer/orders.js", page_98, sizeof page_98},
+    {"organizer/payouts.js", page_99, sizeof page_99},
+    {"organizer/presales.js", page_100, sizeof page_100},
+    {"organizer/prices.js", page_101, sizeof page_101},
+    {"organizer/queue.js", page_102, sizeof page_102},
+    {"organizer/sales.js", page_103, sizeof page_103},
+    {"organizer/seating.js", page_104, sizeof page_104},
+    {"organizer/session.js", page_105, sizeof page_105},
+    {"organizer/show.js", page_106, sizeof page_106},
+    {"organizer/shows.js", page_107, sizeof page_107},
+    {"organizer/signin.js", page_108, sizeof page_108},
+    {"organizer/status.js", page_109, sizeof page_109},
+    {"organizer/style.css", page_110, sizeof page_110},
+    {"organizer/till.js", page_111, sizeof page_111},
+    {"organizer/types.js", page_112, sizeof page_112},
+    {"organizer/zones.js", page_113, sizeof page_113},
+    {"payment/form.js", page_114, sizeof page_114},
+    {"payment/razorpay.js", page_115, sizeof page_115},
+    {"payment/script.js", page_116, sizeof page_116},
+    {"payment/simulated.js", page_117, sizeof page_117},
+    {"payment/stripe.js", page_118, sizeof page_118},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -1,8 +1,10 @@
 // Starts the operator's page. It uses the public API alone: Sources/Core/API/README.md.
 
+import { showDay } from "./day.js";
+import { armDrill, showDrill } from "./drill.js";
 import { showEvents } from "./event.js";
 import { clearHistory, openHistory } from "./history.js";
-import { armDrill, showNodes } from "./nodes.js";
+import { showNodes } from "./nodes.js";
 import { showOverview } from "./overview.js";
 import { forgetRoom, openQueue, showRoom } from "./queue.js";
 import { showRates } from "./rates.js";
@@ -17,9 +19,18 @@ openHistory();
 const watch = new Watch(key);
 armDrill(watch);
 
+const dayEveryMs = 15_000;
+let day = { answering: "", at: 0 };
+
 setInterval(() => {
   showOverview(watch);
   showNodes(watch);
+  showDrill(watch);
+  // At once when a node comes or goes, because that changes what is known.
+  const answering = watch.answering.map((node) => node.id).join();
+  if (answering === day.answering && Date.now() - day.at < dayEveryMs) return;
+  day = { answering, at: Date.now() };
+  showDay(watch);
 }, 250);
 setInterval(() => showRates(watch), 1_000);
 

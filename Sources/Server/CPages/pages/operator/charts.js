@@ -1,4 +1,4 @@
-// Small drawings of the last minute, as SVG. Each has its numbers beside it in words.
+// Small drawings of the last minute and day, as SVG. Each has its numbers beside it in words.
 
 import { rememberedMs } from "./watch.js";
 
@@ -27,6 +27,29 @@ export function line(points, now) {
   svg.append(
     draw("polygon", { points: `${first},30 ${path.join(" ")} ${last},30` }),
     draw("polyline", { points: path.join(" ") }));
+  return svg;
+}
+
+/** `stretches`, `[{from, to, value}]` of `count` places, as bars with the class `value`. */
+export function bands(count, stretches, height = 10) {
+  const svg = frame(height);
+  for (const { from, to, value } of stretches) {
+    // A single minute of a day must still be seen.
+    const width = Math.max(0.25, 100 * (to - from) / count);
+    svg.append(draw("rect", { x: 100 * from / count, width, height, class: value }));
+  }
+  return svg;
+}
+
+/** A step for each of `values`, in front of the stretches about which nothing is known. */
+export function steps(values, unknown) {
+  const svg = bands(values.length, unknown.map((one) => ({ ...one, value: "unknown" })), 30);
+  const top = Math.max(1, ...values);
+  const x = (place) => (100 * place / values.length).toFixed(3);
+  const y = (value) => (29.5 - 28 * value / top).toFixed(2);
+  const d = values.map((value, place) =>
+    (value > 0 ? `M${x(place)},30V${y(value)}H${x(place + 1)}V30` : ""));
+  svg.append(draw("path", { d: d.join("") }));
   return svg;
 }
 

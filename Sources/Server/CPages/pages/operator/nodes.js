@@ -1,10 +1,8 @@
-// Each node with its role, lag, disk and clock; who led; and a button that kills the leader.
+// Each node with its role, lag, disk and clock, and who led in the last minute.
 
-import { askOnce } from "./ask.js";
 import { leaders } from "./charts.js";
 import { byID, list, make, write } from "./dom.js";
 import { sum } from "./metrics.js";
-import { key, why } from "./session.js";
 import { samplesOf } from "./verdict.js";
 import { clock, duration, gigabytes, number, words } from "./words.js";
 
@@ -24,7 +22,6 @@ export function showNodes(watch) {
   });
   byID("strip").replaceChildren(leaders(watch, Date.now()));
   list(byID("changes"), watch.changes, ({ at, what }) => `${at} ${what}`, story);
-  showDrill(watch);
 }
 
 function row({ node_id: id }) {
@@ -50,32 +47,4 @@ function cellsOf(node, isAway, committed) {
 function story({ at, what, node, gapMs }) {
   const gap = gapMs >= gapMinMs ? duration(gapMs / 1000) : "";
   return make("li", {}, make("time", {}, clock(at)), ` ${words.changes[what](node, gap)}`);
-}
-
-function canSpareOne(watch) {
-  const running = watch.members.filter((member) => !watch.isAway(member.node_id));
-  return running.length - 1 > watch.members.length / 2;
-}
-
-function showDrill(watch) {
-  const mayBeKilled = watch.answering.some((node) => node.status.may_be_killed);
-  byID("drill").hidden = !mayBeKilled || watch.betterPlace !== undefined;
-  byID("kill").disabled = !watch.leader;
-  write(byID("kill"), words.kill(watch.leader?.id));
-  const effect = !watch.leader ? "" : canSpareOne(watch) ? words.killOne : words.killLast;
-  write(byID("kill-note"), `${effect} ${words.start}`);
-}
-
-export function armDrill(watch) {
-  byID("kill").addEventListener("click", async () => {
-    if (!canSpareOne(watch) && !confirm(words.killLast)) return;
-    const { id, url } = watch.leader;
-    write(byID("kill-answer"), "");
-    // Once, not by `call`: that would ask again, and kill the node when it is back.
-    const answer = await askOnce(`${url}/cluster/kill`, { method: "POST", key: key() });
-    const { status } = answer ?? {};
-    write(byID("kill-answer"), status >= 400
-      ? why({ status, message: JSON.parse(answer.text).detail })
-      : words.killed(id, clock(Date.now())));
-  });
 }

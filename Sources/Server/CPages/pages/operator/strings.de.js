@@ -99,10 +99,38 @@ export const words = {
     back: (node) => `Knoten ${node} antwortet wieder`,
   },
   kill: (id) => `Führenden Knoten${id ? ` ${id}` : ""} hart beenden`,
-  killOne: "Sein Prozess endet wie bei einem Stromausfall, und ein anderer Knoten übernimmt.",
+  killTitle: (id) => `Knoten ${id} hart beenden?`,
+  killOne: "Der Verkauf stockt kurz, bis ein anderer Knoten die Führung übernimmt.",
+  killFollower: "Dieser Knoten führt nicht mehr. Der Verkauf läuft weiter.",
+  killHow: "Sein Prozess endet wie bei einem Stromausfall. Bestätigte Reservierungen und "
+    + "Bestellungen bleiben erhalten, aber der Knoten vergisst seine Zahlen des letzten Tages.",
+  killYes: (id) => `Knoten ${id} beenden`,
+  cancel: "Abbrechen",
+  killUnknown: (id) => `Knoten ${id} hat nicht geantwortet. Oben steht, ob er noch läuft.`,
   killLast: "Der Verkauf wird stillstehen: Es bleiben zu wenige Knoten.",
   start: "Um einen toten Knoten neu zu starten: scripts/cluster up.",
   killed: (id, time) => `Knoten ${id} wurde um ${time} beendet.`,
+
+  lastDay: "Der letzte Tag",
+  now: "jetzt",
+  day: {
+    holds: "Reservierungen", refusals: "abgelehnte Reservierungen", payments: "Zahlungen",
+    slowestMs: "für 99 % der Reservierungen, in der langsamsten Minute",
+  },
+  busiestAt: (time, count) => `Spitze: ${count} pro Minute um ${time}`,
+  slowestAt: (time) => `Um ${time}`,
+  leader: "Führung",
+  noLeader: "Niemand",
+  noRecords: "Keine Daten",
+  led: (node) => `Knoten ${node} führte.`,
+  leaderless: (time) => `Etwa ${time} lang führte kein Knoten.`,
+  lost: (until, node, isUp) =>
+    `Bis ${until} fehlen Reservierungen. Knoten ${node} hat sie gezählt `
+    + (isUp ? "und wurde seitdem neu gestartet." : "und ist von hier nicht erreichbar."),
+  forgotten: (until) => `Von hier bis ${until} hat kein Knoten Daten.`,
+  recordsBegin: (time) =>
+    `Die Daten beginnen um ${time}. Knoten behalten sie nur, solange sie laufen.`,
+  latestOnly: (shown, all) => `Die Liste zeigt die letzten ${shown} von ${all} Einträgen.`,
 
   event: "Plätze einer Veranstaltung",
   chooseEvent: "Veranstaltung",

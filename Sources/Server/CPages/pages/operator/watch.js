@@ -79,14 +79,14 @@ export class Watch {
   async #follow(address, id) {
     let [failures, metricsAt] = [0, 0];
     while (!address || this.members.some((member) => member.http_url === address)) {
-      const status = await this.#read(`${address}/cluster/status`);
+      const status = await this.read(`${address}/cluster/status`);
       failures = status ? 0 : failures + 1;
       if (status) {
         const node = this.#heard(JSON.parse(status), address);
         if (!this.betterPlace) await this.#followOthers(node.status.members);
         if (Date.now() - metricsAt >= metricsEveryMs) {
           metricsAt = Date.now();
-          this.#remember(node, await this.#read(`${address}/metrics`));
+          this.#remember(node, await this.read(`${address}/metrics`));
         }
       } else {
         this.#missed(this.nodes.get(address ? id : this.home));
@@ -98,7 +98,8 @@ export class Watch {
     this.#followed.delete(address);
   }
 
-  async #read(url) {
+  /** The text of a monitoring call's answer, if there is one. */
+  async read(url) {
     const answer = await askOnce(url, { key: this.#needsKey ? this.#key() : undefined });
     if (answer) this.refused = [401, 403].includes(answer.status);
     this.#needsKey ||= this.refused;

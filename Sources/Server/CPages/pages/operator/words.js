@@ -25,6 +25,8 @@ export const number = (value, digits = 0) =>
   value.toLocaleString(locale, { maximumFractionDigits: digits });
 
 export const clock = (at) => new Date(at).toLocaleTimeString(locale, { hour12: false });
+export const shortClock = (at) =>
+  new Date(at).toLocaleTimeString(locale, { timeStyle: "short", hourCycle: "h23" });
 const day = (at) => new Date(at).toLocaleDateString(locale, { dateStyle: "medium" });
 export const moment = (at) => `${day(at)}, ${clock(at)}`;
 
@@ -35,8 +37,9 @@ export const showTime = ({ starts_at: from, ends_at: until, time_zone: zone }) =
     hourCycle: "h23", timeZoneName: "short",
   });
 
-/** 1.2 s, 350 ms */
+/** 4 min, 1.2 s, 350 ms */
 export const duration = (seconds) =>
-  (seconds >= 1 ? `${number(seconds, 1)} s` : `${number(seconds * 1000)} ms`);
+  (seconds >= 120 ? `${number(seconds / 60)} min`
+    : seconds >= 1 ? `${number(seconds, 1)} s` : `${number(seconds * 1000)} ms`);
 
 export const gigabytes = (bytes) => `${number(bytes / 1e9, bytes < 1e10 ? 1 : 0)}\u00a0GB`;

@@ -1,0 +1,114 @@
+// The last day, from what the nodes remember: load, leaders, and what nobody remembers.
+
+import { bands, steps } from "./charts.js";
+import { byID, make, write } from "./dom.js";
+import { merge, minuteMs, stretches, total } from "./minutes.js";
+import { duration, number, shortClock, words } from "./words.js";
+
+/** @typedef {(import("./minutes.js").Minute | undefined)[]} Day */
+/** @typedef {import("./watch.js").Watch} Watch */
+
+/** The charts show the shortest of these that has room for all records. */
+const spansInMinutes = [60, 6 * 60, 24 * 60];
+const storyCountMax = 12;
+
+/**
+ * What each node has told this page. It is kept when the node restarts and forgets it.
+ * @type {Map<string, Map<number, import("./minutes.js").Sample>>}
+ */
+const records = new Map();
+
+/** @param {Watch} watch */
+export async function showDay(watch) {
+  await Promise.all(watch.answering.map(async ({ id, url }) => {
+    const text = await watch.read(`${url}/metrics/day`);
+    if (!text) return;
+    const known = records.get(id) ?? new Map();
+    for (const sample of JSON.parse(text).minutes) known.set(Date.parse(sample.at), sample);
+    records.set(id, known);
+  }));
+  // By the nodes' clocks, because the browser's may be wrong.
+  const times = [...records.values()].flatMap((known) => [...known.keys()]);
+  if (times.length === 0) return;
+  const [first, last] = [Math.min(...times), Math.max(...times)];
+  const count = spansInMinutes.find((span) => last - first < span * minuteMs) ?? 24 * 60;
+  const start = last - (count - 1) * minuteMs;
+  for (const known of records.values()) {
+    for (const at of known.keys()) if (at < start) known.delete(at);
+  }
+  const day = Array.from({ length: count }, (_, place) => merge(records, start + place * minuteMs));
+  const time = (/** @type {number} */ place) => shortClock(start + place * minuteMs);
+
+  byID("day-charts")?.replaceChildren(
+    ...charts(day, time), leaders(day),
+    make("p", { className: "axis note" },
+      ...[0, 1, 2, 3].map((part) => make("span", {}, time(part * count / 4))),
+      make("span", {}, words.now)));
+  const stories = story(day, time, watch);
+  byID("day-story")?.replaceChildren(...stories.slice(-storyCountMax));
+  write(byID("day-note"), [
+    first > start ? words.recordsBegin(shortClock(first)) : "",
+    stories.length > storyCountMax ? words.latestOnly(storyCountMax, stories.length) : "",
+  ].join(" "));
+}
+
+/** @param {Day} day @param {(place: number) => string} time */
+function charts(day, time) {
+  return /** @type {const} */ (["holds", "refusals", "payments", "slowestMs"]).map((name) => {
+    const values = day.map((minute) => minute?.[name] ?? 0);
+    const peak = Math.max(...values);
+    const isUnknown = (/** @type {Day[0]} */ minute) =>
+      !minute || (name !== "payments" && minute.lost !== undefined);
+    const isPartial = day.some((minute) => minute && isUnknown(minute));
+    const [figure, note] = name === "slowestMs"
+      ? [peak > 0 ? duration(peak / 1000) : "–", words.slowestAt]
+      : [`${isPartial ? "≥ " : ""}${number(total(values))}`, words.busiestAt];
+    const chart = steps(values, stretches(day, (minute) => (isUnknown(minute) ? 1 : undefined)));
+    return make("div", { id: `day-${name}` },
+      make("p", {}, make("strong", {}, figure), ` ${words.day[name]} `,
+        make("span", { className: "note" },
+          peak > 0 ? note(time(values.indexOf(peak)), number(peak)) : "")),
+      make("div", { className: "chart" }, chart));
+  });
+}
+
+/** @param {Day} day */
+function leaders(day) {
+  const led = stretches(day, (minute) => minute?.leader);
+  const mark = (/** @type {string} */ node) => `node-${Number(node) % 5}`;
+  const strip = bands(day.length, [
+    ...stretches(day, (minute) => (minute ? undefined : "unknown")),
+    ...led.map((stretch) => ({ ...stretch, value: mark(stretch.value) })),
+    ...stretches(day, (minute) => (minute?.leaderlessMs ? "nobody" : undefined)),
+  ]);
+  const legend = [
+    ...[...new Set(led.map(({ value }) => value))].sort()
+      .map((node) => [mark(node), words.nodeNamed(node)]),
+    ["nobody", words.noLeader], ["unknown", words.noRecords],
+  ].map(([name, word]) => make("span", { className: `note mark ${name}` }, word));
+  return make("div", {}, make("p", { className: "row" }, words.leader, ...legend),
+    make("div", { className: "strip" }, strip));
+}
+
+/**
+ * The strip and the gaps in words, oldest first.
+ * @param {Day} day @param {(place: number) => string} time @param {Watch} watch
+ */
+function story(day, time, watch) {
+  const begin = day.findIndex(Boolean);
+  const led = stretches(day, (minute) => minute?.leader)
+    .filter(({ value }, place, all) => value !== all[place - 1]?.value);
+  const isUp = (/** @type {string} */ node) => Boolean(watch.nodes.get(node)?.answers);
+  return [
+    ...stretches(day, (minute) => (minute?.leaderlessMs ? 1 : undefined)).map(({ from, to }) => {
+      const ms = total(day.slice(from, to).map((minute) => minute?.leaderlessMs ?? 0));
+      return { from, text: words.leaderless(duration(ms / 1000)) };
+    }),
+    ...led.map(({ from, value }) => ({ from, text: words.led(value) })),
+    ...stretches(day, (minute) => minute?.lost).map(({ from, to, value }) =>
+      ({ from, text: words.lost(time(to), value, isUp(value)) })),
+    ...stretches(day, (minute) => (minute ? undefined : 1)).filter(({ from }) => from > begin)
+      .map(({ from, to }) => ({ from, text: words.forgotten(time(to)) })),
+  ].sort((one, other) => one.from - other.from)
+    .map(({ from, text }) => make("li", {}, make("time", {}, time(from)), ` ${text}`));
+}
