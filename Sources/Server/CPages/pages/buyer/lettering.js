@@ -38,6 +38,13 @@ function wrappings(text) {
 }
 
 /**
+ * The ways to write a section's name. The last one cuts a long name short, and the tooltip has all.
+ * @param {string} name
+ */
+const spellings = (name) =>
+  [...wrappings(name), ...name.length > 20 ? [[`${[...name].slice(0, 12).join("").trim()}…`]] : []];
+
+/**
  * The angle of a turned rectangle's long side, which its text follows. Other text is level.
  * @param {Point[]} points
  */
@@ -117,7 +124,7 @@ export class Lettering {
    * Width and height in the plan's unit.
    * @param {string[]} lines @param {number} size
    */
-  #measure(lines, size) {
+  #measure(lines, size, padding = 0.3) {
     const widths = lines.map((line) => {
       if (!this.#widths.has(line)) {
         this.#setFont(20);
@@ -126,7 +133,8 @@ export class Lettering {
       return this.#widths.get(line) ?? 0;
     });
     const unit = size / this.#view.scale;
-    return [(Math.max(...widths) + 0.3) * unit, lines.length * lineHeight * unit];
+    return [Math.max(...widths), lines.length * lineHeight - 0.3]
+      .map((side) => (side + padding) * unit);
   }
 
   /**
@@ -177,9 +185,9 @@ export class Lettering {
    * Writes the first of the choices that fits at nearly the full size, or else in small print.
    * @param {string[][]} choices @param {Spot} spot @param {Look} look
    */
-  #fit(choices, spot, look) {
+  #fit(choices, spot, look, padding = 0.3) {
     const sizes = choices.map((lines) => {
-      const [width, height] = this.#measure(lines, 1);
+      const [width, height] = this.#measure(lines, 1, padding);
       return room(spot, width, height, look.angle);
     });
     let best = sizes.findIndex((size) => size >= Math.min(look.size, 11));
@@ -222,8 +230,9 @@ export class Lettering {
     const choices = details.flatMap((more) => names.map((lines) => [...lines, ...more]));
     const look = { size: 13, colour: this.colours["on-price"] }, { spot } = floor.area;
     // In a stadium there is often room only for the number in a name.
+    const short = [name.match(/\S*\d\S*/) ?? spellings(name).slice(-1)[0], [id]];
     return this.#fit(choices, spot, look) || this.#fit([[name]], spot, { ...look, angle: upright })
-      || this.#fit([[name.match(/\S*\d\S*/)?.[0] ?? id]], spot, look);
+      || this.#fit(short, spot, { ...look, size: 11 }, -0.2);
   }
 
   /**
@@ -235,7 +244,7 @@ export class Lettering {
     const { section: { name }, heading } = floor, { scale, box } = this.#view;
     if (this.#isInDrawing(name, floor.area.box)) return false;
     const look = { size: scale < rowLettersFrom ? 10 : 13, colour: this.colours.ink };
-    const choices = [[`${alone(name)} · ${this.#price(floor)}`], ...wrappings(name)];
+    const choices = [[`${alone(name)} · ${this.#price(floor)}`], ...spellings(name)];
     if (heading) return this.#fit(choices, heading.spot, look) && isIn(box, heading.spot.middle);
     const tries = sides.flatMap((group) => choices.map((lines) => ({ lines, group })));
     for (const size of [look.size, 10]) {
