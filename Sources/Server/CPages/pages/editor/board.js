@@ -1,11 +1,11 @@
 // The drawing on the screen: zooming and panning, and what the mouse and fingers do there.
 import { make } from "../common/dom.js";
 import { icon, iconButton } from "./controls.js";
-import { boxAround, clamp, distance, mean, middle, minus, plus, sizeOf, times }
+import { boxAround, clamp, contains, corners, distance, mean, middle, minus, plus, sizeOf, times }
   from "./geometry.js";
-import { covers } from "./hall.js";
+import { covers, levelOf } from "./hall.js";
 import { dragAlong, handleDrags, handlePlaces } from "./handles.js";
-import { boxOf } from "./layout.js";
+import { boxOf, centreOf } from "./layout.js";
 import { paint } from "./paint.js";
 import { afterClick, atLevel, pickAt, within } from "./picking.js";
 
@@ -22,6 +22,8 @@ const handleTitles = { turn: "Drag to turn", bend: "Drag to bend", size: "Drag t
 const zoomMax = 80;
 /** A fitted hall isn't shown larger than this, so a stage alone doesn't fill the screen. */
 const fittedZoomMax = 30;
+/** Seats of this size can be told apart with a finger. */
+const fingerZoom = 28;
 /** A press that moves less than this many pixels is a click. */
 const clickReach = 6;
 
@@ -34,6 +36,8 @@ export class Board {
   /** @type {Map<number, Point>} */ #pointers = new Map();
   /** @type {Gesture | undefined} */ #gesture;
   /** @type {import("./geometry.js").Box | undefined} */ #lasso;
+  /** @type {unknown} the hall after a drag that ended in sight, for which the view stays still */
+  #dropped;
 
   /** @param {import("./desk.js").Desk} desk */
   constructor(desk) {
@@ -77,6 +81,7 @@ export class Board {
 
   fit() {
     this.isFitted = true;
+    this.#dropped = undefined;
     this.desk.onChange();
   }
 
@@ -96,9 +101,9 @@ export class Board {
 
   draw() {
     const { hall, picks } = this.desk, { size } = this;
-    if (this.isFitted && !this.#gesture) {
+    if (this.isFitted && !this.#gesture && hall !== this.#dropped) {
       const box = boxOf(hall.items), [width, depth] = plus(sizeOf(box), [3, 1]);
-      const zoom = Math.min((size[0] - 40) / width, (size[1] - 80) / depth);
+      const zoom = Math.min((size[0] - 56) / width, (size[1] - 92) / depth);
       this.zoom = clamp(zoom, 0.1, fittedZoomMax);
       this.origin = [size[0] / 2 - middle(box)[0] * this.zoom, 28 - box.top * this.zoom];
     }
@@ -107,7 +112,11 @@ export class Board {
     for (const handle of this.handles) {
       const place = places[handle.dataset.handle];
       handle.hidden = !place;
-      if (place) handle.style.translate = plus(times(place, zoom), origin).join("px ") + "px";
+      if (!place) continue;
+      // A handle stands just outside the frame, where it covers no seat.
+      const outwards = minus(place, centreOf(hall, picks));
+      const pixel = plus(times(place, zoom), times(outwards, 11 / Math.hypot(...outwards)));
+      handle.style.translate = `${plus(pixel, origin).join("px ")}px`;
     }
   }
 
@@ -137,7 +146,11 @@ export class Board {
       desk.preview((hall) => drag(hall, desk.picks, from, this.#inHall(to)));
     if (handle) return { move: (to) => preview(handleDrags[handle], to) };
     const isAdding = event.shiftKey || desk.isAdding;
-    const click = () => desk.select(afterClick(desk.picks, hit, isAdding));
+    const click = () => {
+      desk.select(afterClick(desk.picks, hit, isAdding));
+      const isFiddly = event.pointerType === "touch" && levelOf(desk.picks) === "seat";
+      if (isFiddly && this.zoom < fingerZoom) this.zoomBy(fingerZoom / this.zoom, pixel);
+    };
     const isPicked = () => hit && desk.picks.some((pick) => covers(pick, hit));
     // A finger moves only what is selected, because it also has to pan over a screen of seats.
     // For the same reason, the mouse doesn't grab the walls and floors of a traced plan.
@@ -184,6 +197,10 @@ export class Board {
   #release(event) {
     if (!this.#pointers.delete(event.pointerId) || this.#pointers.size) return;
     if (!this.#gesture?.hasMoved && event.type === "pointerup") this.#gesture?.click?.();
+    const { hall, start } = this.desk, sight = boxAround([[0, 0], this.size]);
+    const isInSight = corners(boxOf(hall.items))
+      .every((corner) => contains(sight, plus(times(corner, this.zoom), this.origin)));
+    if (start && isInSight) this.#dropped = hall;
     this.#gesture = this.#lasso = undefined;
     this.desk.settle();
     this.desk.onChange();

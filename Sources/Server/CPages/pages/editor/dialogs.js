@@ -38,9 +38,10 @@ async function textOf(file) {
 /**
  * @param {HTMLElement} parent 
  * @param {import("./saving.js").Ask} ask 
- * @param {import("./desk.js").Desk} desk
+ * @param {import("./board.js").Board} board
  */
-export function showImport(parent, ask, desk) {
+export function showImport(parent, ask, board) {
+  const { desk } = board;
   /** @type {Hall | undefined} */
   let found;
   let round = 0;
@@ -55,6 +56,7 @@ export function showImport(parent, ask, desk) {
     if (!hall) return read(pasted.value);
     desk.select([]);
     desk.apply(({ name, zone }) => ({ ...hall, name: hall.name || name, zone: hall.zone || zone }));
+    board.fit();
     element.close();
   }, "chief");
   /** @param {Hall} [hall] @param {unknown[]} inside */

@@ -73,11 +73,12 @@ class Editor {
     this.board = new Board(this.desk);
     this.view = this.build();
     fill(main, this.view.root);
-    const watcher = new ResizeObserver(() => this.changed());
-    watcher.observe(this.board.element);
+    const { board } = this;
+    const watcher = new ResizeObserver(() => board.isFitted ? board.fit() : this.changed());
+    watcher.observe(board.element);
     matchMedia("(prefers-color-scheme: dark)")
       .addEventListener("change", () => this.changed(), { signal });
-    addEventListener("keydown", (key) => this.isLocked || pressKey(key, this.board), { signal });
+    addEventListener("keydown", (event) => this.isLocked || pressKey(event, board), { signal });
     addEventListener("pagehide", () => this.desk.settle(), { signal });
     addEventListener("beforeunload", (event) => this.isKept || event.preventDefault(), { signal });
     signal.addEventListener("abort", () => {
@@ -105,7 +106,7 @@ class Editor {
       desk.add(part);
       board.fit();
     }));
-    const tools = [...adders, tool("Import", () => showImport(root, this.ask, desk))];
+    const tools = [...adders, tool("Import", () => showImport(root, this.ask, board))];
     const undo = iconButton("Undo", "undo", () => desk.undo());
     const redo = iconButton("Redo", "redo", () => desk.redo());
     const several = iconButton("Select several", "several", () => {
@@ -236,9 +237,8 @@ class Editor {
   }
 
   /** @param {Conflict} conflict */
-  conflict({ theirs: { drawing, etag } }) {
-    const useTheirs = async () => {
-      const hall = hallFrom(await readVenue(this.ask, this.draft.venueId ?? ""), drawing, true);
+  conflict({ hall, etag }) {
+    const useTheirs = () => {
       this.stored = { hall, etag, venueId: this.draft.venueId };
       this.draft = { ...this.draft, etag };
       this.desk.select([]);

@@ -61,6 +61,7 @@
  * @property {Section[]} sections the best first
  * @property {Item[]} items
  * @property {number} scale the drawing's units for each seat
+ * @property {number} decimals that the drawing's numbers have
  * @property {{size: Point, box: import("./geometry.js").Box}} [frame] the size of the drawing that
  *   it came from, and how far the hall can grow before it needs another
  *
@@ -74,7 +75,7 @@ export const rowCountMax = 100;
 
 /** @returns {Hall} */
 export function emptyHall() {
-  return { name: "", zone: "", isFixed: false, sections: [], items: [], scale: 24 };
+  return { name: "", zone: "", isFixed: false, sections: [], items: [], scale: 24, decimals: 2 };
 }
 
 /** @param {number} key @param {number} section @param {Row[]} rows @returns {Block} */

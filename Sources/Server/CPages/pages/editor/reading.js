@@ -109,9 +109,21 @@ function seatSize(rows, drawing) {
     ?? Math.min(median(nearest) ?? 1e9, Math.max(...drawing.size, 1) / 30);
 }
 
+/**
+ * Enough to write every number of a drawing back as it was, and to move by a hundredth of a seat.
+ * @param {Drawing} drawing @param {number} scale
+ */
+function decimalsOf({ seats, shapes = [] }, scale) {
+  const numbers = [Object.values(seats).map(Object.values), shapes.map((it) => it.points)].flat(4);
+  let decimals = Math.max(2, Math.ceil(2 - Math.log10(scale)));
+  while (decimals < 9 && numbers.some((one) => +one.toFixed(decimals) !== one)) decimals += 1;
+  return decimals;
+}
+
 /** @param {Hall} hall @param {Venue} venue @param {Row[][]} rows @param {Drawing} drawing */
 function traced(hall, venue, rows, drawing) {
   hall.scale = seatSize(rows.flat(), drawing);
+  hall.decimals = decimalsOf(drawing, hall.scale);
   /** @param {Point} point */
   const inSeats = (point) => times(point, 1 / hall.scale);
   for (const seat of rows.flat().flatMap((row) => row.seats)) seat.traced = inSeats(at(seat));

@@ -17,10 +17,11 @@ import { drawingOf, isSameDrawing, venueOf } from "./writing.js";
 
 /** Somebody else has saved a drawing since this work started. */
 export class Conflict extends Error {
-  /** @param {{drawing: Drawing | null, etag?: string}} theirs */
-  constructor(theirs) {
+  /** @param {import("./hall.js").Hall} hall as they drew it @param {string} [etag] */
+  constructor(hall, etag) {
     super("The drawing has changed.");
-    this.theirs = theirs;
+    this.hall = hall;
+    this.etag = etag;
   }
 }
 
@@ -118,8 +119,8 @@ async function putDrawing(ask, venueId, drawing, etag) {
   async function isStored() {
     const theirs = await readDrawing(ask, venueId);
     if (theirs.drawing && isSameDrawing(theirs.drawing, drawing)) return true;
-    if (theirs.etag !== etag) throw new Conflict(theirs);
-    return false;
+    if (theirs.etag === etag) return false;
+    throw new Conflict(hallFrom(await readVenue(ask, venueId), theirs.drawing, true), theirs.etag);
   }
   if (await isStored()) return;
   try {

@@ -93,7 +93,7 @@ export function drawingOf(hall) {
   const origin = plus(fits ? [0, 0] : [box.left - margin, box.top - margin]);
   /** @type {(point: Point) => Point} */
   const scaled = ([x, y]) =>
-    [Math.round(x * hall.scale * 100) / 100, Math.round(y * hall.scale * 100) / 100];
+    [+(x * hall.scale).toFixed(hall.decimals), +(y * hall.scale).toFixed(hall.decimals)];
   /** @param {Point} point */
   const drawn = (point) => scaled(minus(point, origin));
   return {
