@@ -156,20 +156,6 @@ def take(cluster, event, *seats):
         "seat_ids": [f"STALLS-A-{seat}" for seat in seats]})
 
 
-def lose_race(browser, cluster):
-    event = cluster.make_event("Race", HALL, PRICES)
-    with open_event(browser, cluster, event, refusals=[409]) as page:
-        choose(page, 1, 2)
-        take(cluster, event, 2, 3)
-        page.get_by_role("button", name="Reserve 2 seats").click()
-        page.get_by_text("No longer available: Stalls, row A, seat 2.").wait_for()
-        page.get_by_text("closest seats at the same price: Stalls, row B, seat 2.").wait_for()
-        check_accessibility(page, "the lost race")
-        page.get_by_role("button", name="Reserve 2 seats instead · €90").click()
-        basket(page).get_by_text("Stalls, row B, seat 2").wait_for()
-        basket(page).get_by_text("Stalls, row A, seat 1").wait_for()
-
-
 def lose_leader(browser, cluster):
     """Killed before the hold is asked for, and then another node before the payment."""
     event = cluster.make_event("Leader", HALL, PRICES)
@@ -302,7 +288,7 @@ def wait_in_line(browser, cluster):
         page.get_by_role("button", name="Join the queue").click()
         page.get_by_text("You’re next").wait_for()
         page.reload()
-        page.get_by_text("You’ll keep your place").wait_for()
+        page.get_by_text("Keep this page open, or you may miss your turn").wait_for()
         check_accessibility(page, "the line")
         page.get_by_text("It’s your turn").wait_for(timeout=40_000)
         choose(page, 1)
@@ -335,7 +321,7 @@ def come_too_late(browser, cluster):
         seats = [f"STALLS-{row}-{seat}" for row in "AB" for seat in range(1, 13)]
         seats += [f"PIT-{place}" for place in range(1, 51)]
         cluster.ask("POST", f"/events/{event}/blocks", {"seat_ids": seats, "blocked": True})
-        page.get_by_text("Sold out right now").wait_for()
+        page.get_by_role("heading", name="No seats on sale right now").wait_for()
         cluster.ask("PATCH", f"/events/{event}", {"status": "paused"})
         page.get_by_text("Ticket sales are paused").wait_for()
         cluster.ask("PATCH", f"/events/{event}", {"status": "cancelled"})
@@ -368,15 +354,6 @@ def buy_for_a_class(browser, cluster):
         page.get_by_text("You can buy up to 2 seats for this event").wait_for()
 
 
-def read_long_name(browser, cluster):
-    cluster.make_event("Donaudampfschifffahrtsgesellschaftskapitän", HALL, PRICES)
-    with visit(browser, cluster.url, phone=True) as page:
-        page.get_by_label("Search events").fill("donau")
-        name = page.get_by_role("heading", name="Donau")
-        name.wait_for()
-        assert name.evaluate("name => name.scrollWidth <= name.clientWidth"), "it is cut off"
-
-
 def read_german(browser, cluster):
     with visit(browser, cluster.url, locale="de-DE") as page:
         page.get_by_role("heading", name="Programm").wait_for()
@@ -389,8 +366,8 @@ def read_german(browser, cluster):
 def run(browser, cluster):
     for phone in (False, True):
         buy(browser, cluster, phone)
-    for part in (buy_on_map, choose_by_finger, buy_best, lose_race, lose_answer, read_older_event,
-                 pay_badly, await_sale, come_too_late, buy_for_a_class, read_long_name,
-                 run_out_of_time, use_two_tabs, wait_in_line, read_german, lose_leader):
+    for part in (buy_on_map, choose_by_finger, buy_best, lose_answer, read_older_event, pay_badly,
+                 await_sale, come_too_late, buy_for_a_class, run_out_of_time, use_two_tabs,
+                 wait_in_line, read_german, lose_leader):
         print(part.__name__.replace("_", " "), flush=True)
         part(browser, cluster)

@@ -100,7 +100,7 @@ def buy_for_a_family(browser, cluster):
 def choose_types(page):
     second, third = (page.get_by_label(f"Ticket type for Stalls, row A, seat {n}") for n in (2, 3))
     expect(second.locator("option")).to_have_text(
-        ["Adult · €50", "Under 14 · €20", "Companion · €0"])
+        ["Adult · €50", "Under 14 · €20", "Companion · Free"])
     # The first change is held up, so the others and the payment have to wait for it.
     held_up = []
     page.route("**/reservations/*", lambda route: held_up.append(route), times=1)

@@ -5,11 +5,13 @@ import { countdown, everySecond, secondsUntil } from "./clock.js";
 import { announce, fill, make } from "../common/dom.js";
 import { HolderForm } from "./holder.js";
 import { catchUp } from "./memory.js";
+import { asking, givenUp, waiting } from "./progress.js";
 import {
-  drop, dropSeat, extend, finish, isPaying, pay, prove, restore, setHolder, setType,
+  checkConnection, drop, dropSeat, extend, finish, isPaying, isUnanswered, pay, prove, restore,
+  setGivenUp, setHolder, setType,
 } from "./purchase.js";
-import { alertBox, button, explain } from "./trouble.js";
-import { alone, money, words } from "./words.js";
+import { alertBox, button, explain, Explained } from "./trouble.js";
+import { alone, priceText, words } from "./words.js";
 
 /** Those who don't see the time hear it when so many seconds are left. */
 const spokenSeconds = [300, 120, 60];
@@ -29,10 +31,9 @@ export class Basket {
   /** Ticket types that the buyer has chosen and the server has yet to confirm, by seat. */
   #wantedTypes = new Map();
 
-  /** Calls `changed()` when it has other seats, `ended(isExpired)` when it has none. */
+  /** Calls `changed()` when it has other seats, `ended(isLapsed)` when it has none. */
   constructor(purchase, hold, { event, venue, signal }, { changed, ended }) {
     Object.assign(this, { purchase, hold, event, venue, changed, ended });
-    this.element.setAttribute("aria-label", words.basket);
     this.element.append(this.#heading, this.#above, this.#holder.element, this.#form.element,
       this.#alert.box, this.#below);
     signal.addEventListener("abort", () => this.close());
@@ -44,6 +45,11 @@ export class Basket {
 
   get canChange() {
     return !this.#isPaying;
+  }
+
+  /** The buyer won't approve the payment, and the basket only waits for its end. */
+  get isGivenUp() {
+    return Boolean(this.purchase.isGivenUp);
   }
 
   take(hold) {
@@ -70,7 +76,7 @@ export class Basket {
   }
 
   #resume() {
-    return this.#settle(finish).catch((error) => this.#alert.tell(explain(error)));
+    return this.#settle(finish, "checking").catch((error) => this.#alert.tell(explain(error)));
   }
 
   close() {
@@ -95,7 +101,8 @@ export class Basket {
   #show() {
     const { hold } = this;
     delete this.element.dataset.paying;
-    const price = money(hold.amount, hold.currency);
+    this.#markGivenUp();
+    const price = priceText(hold.amount, hold.currency);
     this.#tick();
     fill(this.#above, make("p", {}, `${words.heldFor} `, this.#time), this.#seats(true),
       make("p.total", {}, make("span", {}, words.totalFor(hold.seat_ids.length)),
@@ -107,10 +114,12 @@ export class Basket {
         { kind: "main", id: "pay" }),
       make("div.more", {},
         this.#canExtend() && this.#button(words.extend, () => this.#extend(), { id: "extend" }),
-        this.#button(words.drop, async () => {
-          await drop(this.purchase);
-          this.ended(false);
-        }, { id: "drop" })));
+        this.#button(words.drop, () => this.#drop(), { id: "drop" })));
+  }
+
+  async #drop() {
+    await drop(this.purchase);
+    this.ended(false);
   }
 
   /** Once the buyer pays, neither the seats nor their price may change. */
@@ -148,7 +157,7 @@ export class Basket {
       return make("option", {
         value: type.id ?? "", disabled: own.includes(type),
         selected: type.id === (this.#wantedTypes.get(id) ?? seat.ticket_type),
-      }, `${alone(type.name)} · ${money(price, hold.currency)}`);
+      }, `${alone(type.name)} · ${priceText(price, hold.currency)}`);
     }));
     return select;
   }
@@ -167,7 +176,7 @@ export class Basket {
         this.hold = await setType(this.purchase, id, sent);
         if (wanted.get(id) === sent) wanted.delete(id);
       }
-      announce(`${words.total} ${money(this.hold.amount, this.hold.currency)}`);
+      announce(`${words.total} ${priceText(this.hold.amount, this.hold.currency)}`);
     } catch (error) {
       wanted.clear();
       this.#alert.tell(explain(error));
@@ -197,32 +206,35 @@ export class Basket {
     let token;
     try {
       token = await this.#form.token();
+      await checkConnection(this.purchase);
       if (holder !== undefined) this.hold = await setHolder(this.purchase, holder);
     } catch (error) {
       this.#isPaying = false;
-      throw error;
+      throw isUnanswered(error) && this.hold.amount > 0 ? new Explained(words.notSent) : error;
     }
-    await this.#settle((purchase, ...rest) => pay(purchase, token, ...rest), true);
+    await this.#settle((purchase, ...rest) => pay(purchase, token, ...rest), "sending");
   }
 
   /** Shows how a payment goes on, and how it ends. */
-  async #settle(payment, isAsked = false) {
+  async #settle(payment, state) {
     this.#isPaying = true;
     const hasFocus = this.element.contains(document.activeElement);
-    await this.#showPaying();
+    await this.#showPaying({ state });
     // The button is gone.
     if (hasFocus) this.#heading.focus({ preventScroll: true });
+    let isAsked = state === "sending";
     try {
-      const order = await payment(this.purchase, async (action) => {
-        await this.#showPaying(action, isAsked);
+      const order = await payment(this.purchase, async (progress) => {
+        await this.#showPaying(progress, isAsked);
         // A buyer who comes back by the browser's own button isn't sent away again.
-        if (action) isAsked = false;
+        if (progress.action) isAsked = false;
       }, this.#closing.signal);
       if (order) this.#showOrder(order.order_id);
     } catch (error) {
       this.#isPaying = false;
       if (error.status === 410) return this.ended(true);
       this.#show();
+      this.changed();
       // Another tab may have changed the seats meanwhile.
       if (error instanceof Refusal) this.refresh().catch(() => {});
       throw error;
@@ -232,19 +244,39 @@ export class Basket {
     return undefined;
   }
 
-  /** @param isAsked the buyer has just pressed the button: what he has to do begins by itself */
-  async #showPaying(action, isAsked) {
-    const view = action?.url ?? action?.provider_order_id ?? "";
-    if (this.element.dataset.paying === view) return;
-    const step = action
-      ? await this.#form.follow(action, (proof) => prove(this.purchase, proof))
-      : { title: words.paying, hint: words.payingHint };
-    this.element.dataset.paying = view;
+  /** @param isAsked the buyer has just pressed the button, so what they must do begins by itself */
+  async #showPaying(progress, isAsked) {
+    const { state, action } = progress, { dataset } = this.element;
+    // The buyer can still answer the bank while this page has no connection.
+    if (state === "unknown" && dataset.paying?.startsWith("action")) return;
+    // The buyer has approved it after all.
+    if (state === "pending" && this.isGivenUp) setGivenUp(this.purchase, false);
+    const view = [state, action?.url ?? action?.provider_order_id, this.isGivenUp].join();
+    if (dataset.paying === view) return;
+    const step = action && !this.isGivenUp
+      && await this.#form.follow(action, (proof) => prove(this.purchase, proof));
+    dataset.paying = view;
     this.#holder.hide();
     this.#form.hide();
+    this.#markGivenUp();
+    const turn = async (isGivenUp) => {
+      setGivenUp(this.purchase, isGivenUp);
+      this.#form.endStep();
+      await this.#showPaying(progress);
+      this.focus();
+    };
     fill(this.#above, this.#seats(false));
-    fill(this.#below, make("div.busy", { role: "status" },
-      make("strong", {}, step.title), make("p", {}, step.hint)), step.element);
-    if (isAsked) step.begin?.();
+    const hasLimit = Boolean(this.event.max_seats_per_user);
+    if (!action) fill(this.#below, waiting(progress, this.hold.amount === 0));
+    else if (step) fill(this.#below, asking(step, action.expires_at, () => turn(true)));
+    else fill(this.#below, givenUp(action.expires_at, hasLimit, () => turn(false)));
+    this.changed();
+    if (isAsked && step) step.begin?.();
+  }
+
+  #markGivenUp() {
+    this.element.classList.toggle("given-up", this.isGivenUp);
+    this.#heading.textContent = this.isGivenUp ? words.givenUp : words.basket;
+    this.element.setAttribute("aria-label", this.#heading.textContent);
   }
 }

@@ -1,9 +1,10 @@
 // Seats that the buyer has pointed at. Nothing is his before the server has said so.
 import { announce, fill, make } from "../common/dom.js";
 import { choiceOf, keepChoice } from "./memory.js";
-import { free } from "./seats.js";
+import { sideBySide } from "./offers.js";
+import { free, nearest } from "./seats.js";
 import { alertBox, button } from "./trouble.js";
-import { money, words } from "./words.js";
+import { priceText, words } from "./words.js";
 
 /** The API holds so many at once. */
 const seatsMax = 10;
@@ -51,24 +52,26 @@ export class Choice {
     fill(this.#offer);
   }
 
-  /** Somebody was faster: names the lost seats, and offers those that are nearest. */
-  refuse(lost, kept, near) {
-    const { venue } = this.scene;
-    const wanted = [...kept, ...near ?? []];
-    const names = (seats) => seats.map((seat) => venue.name(seat)).join("; ");
-    this.set(kept);
-    this.#alert.tell(words.lost(names(lost)));
-    fill(this.#offer, make("p", {}, near ? words.nearest(names(near)) : words.noneNear),
-      near && button(words.takeNearest(wanted.length, this.#priceOf(wanted)),
-        () => this.hold(wanted), this.#alert.tell,
-        { kind: "main", id: "nearest" }));
+  /** Somebody was faster: names the lost seats, and selects others for the whole party. */
+  refuse(wanted, lost) {
+    const { venue, seats } = this.scene;
+    const kept = wanted.filter((seat) => !lost.includes(seat));
+    const areSeated = wanted.every((seat) => venue.find(seat).row);
+    const group = areSeated && sideBySide(this.scene, wanted);
+    const near = !group && nearest(lost, kept, venue, seats.states);
+    this.set(group || [...kept, ...near || []]);
+    this.#alert.tell(words.lost(lost.map((seat) => venue.name(seat)).join("; ")));
+    const offer = !group && !near ? words.noneNear
+      : !areSeated || wanted.length === 1 ? words.nearest
+        : group ? words.sideBySide(group.length) : words.nearestApart;
+    fill(this.#offer, make("p", {}, offer));
     this.changed();
-    document.getElementById("nearest")?.focus();
+    document.getElementById("hold")?.focus();
   }
 
   #priceOf(seats) {
     const { venue, currency } = this.scene;
-    return money(seats.reduce((sum, seat) => sum + venue.price[seat], 0), currency);
+    return priceText(seats.reduce((sum, seat) => sum + venue.price[seat], 0), currency);
   }
 
   show(isAddition) {
@@ -80,13 +83,12 @@ export class Choice {
     fill(this.element, make("h2", {}, words.yourChoice), this.#alert.box, this.#offer,
       make("ul.seats", {}, numbers.map((seat, index) => make("li", {},
         make("span", {}, venue.name(seat)),
-        make("span.price", {}, money(venue.price[seat], currency)),
+        make("span.price", {}, priceText(venue.price[seat], currency)),
         make("button.remove", { type: "button", id: `unchoose-${index}`,
           "aria-label": words.removeSeat(venue.name(seat)), onclick: () => this.toggle(seat) },
         "×")))),
       numbers.length > 0 && button(
         isAddition ? words.add(numbers.length, price) : words.hold(numbers.length, price),
-        () => this.hold(numbers), this.#alert.tell,
-        { kind: this.#offer.firstChild ? "quiet" : "main", id: "hold" }));
+        () => this.hold(numbers), this.#alert.tell, { kind: "main", id: "hold" }));
   }
 }

@@ -4,7 +4,7 @@ import { countdown, everySecond, learnTime, secondsUntil, serverTime } from "./c
 import { fill, make } from "../common/dom.js";
 import { linkedPresale } from "./presale.js";
 import { Sale } from "./sale.js";
-import { showTime, whyNotOnSale, words } from "./words.js";
+import { onSaleFrom, saleState, showTime, words } from "./words.js";
 
 export async function show(main, id, signal) {
   const { body: event, headers, sentAt } = await call("GET", `/events/${id}`, { signal });
@@ -22,16 +22,17 @@ export async function show(main, id, signal) {
   const tell = () => {
     if (shown !== sale.event) when.textContent = showTime(sale.event);
     shown = sale.event;
-    const { status = "on_sale", on_sale_at: from } = sale.event;
-    // The page's clock may be a second ahead: who is told to go on isn't sent back.
-    const text = whyNotOnSale(sale.event, serverTime() - 1_000);
+    // The page's clock may be a second ahead, and a buyer who is told to go on mustn't be refused.
+    const state = saleState(sale.event, serverTime() - 1_000);
+    const text = state === "onSale" ? "" : state === "coming" ? onSaleFrom(sale.event)
+      : words[state];
     if (reason.textContent !== text) reason.textContent = text;
     notice.hidden = !text;
-    const seconds = status === "on_sale" && from ? secondsUntil(from) : 0;
+    const seconds = state === "coming" ? secondsUntil(sale.event.on_sale_at) : 0;
     time.textContent = seconds > 0 && seconds < 3_600
       ? `${words.beginsIn} ${countdown(seconds)}.` : "";
     // Before a sale, or while it pauses, people look around; afterwards there is nothing to choose.
-    const isOver = [words.cancelled, words.ended].includes(text);
+    const isOver = state === "cancelled" || state === "ended";
     view.classList.toggle("over", isOver);
     view.classList.toggle("later", Boolean(text) && !isOver);
   };

@@ -4,7 +4,7 @@ import { describe, describeSection, SeatList } from "./list.js";
 import { SeatMap } from "./map.js";
 import { priceClass } from "./paint.js";
 import { layOut } from "./plan.js";
-import { money, words } from "./words.js";
+import { priceText, words } from "./words.js";
 
 /** If the drawing takes longer, buyers get blocks until it arrives. */
 const drawingPatienceMs = 4_000;
@@ -90,7 +90,7 @@ export class Hall {
     // Prices that share a colour: from the lowest to the highest.
     const colours = Map.groupBy(venue.prices, (price) => priceClass(venue, price));
     const range = (prices) => [...new Set([prices[0], prices.at(-1)])]
-      .map((price) => money(price, currency)).join(" – ");
+      .map((price) => priceText(price, currency)).join(" – ");
     return make("ul.legend", {},
       Array.from(colours, ([kind, prices]) => sign(kind, range(prices))),
       sign("chosen-sign", words.legendChosen), sign("held-sign", words.legendHeld),

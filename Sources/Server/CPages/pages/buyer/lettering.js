@@ -3,7 +3,7 @@
 import {
   between, boxAround, boxAt, centre, corners, distance, isIn, overlap, room,
 } from "./geometry.js";
-import { alone, money, number, words } from "./words.js";
+import { alone, money, number, priceText, words } from "./words.js";
 
 /**
  * @typedef {import("./geometry.js").Point} Point
@@ -215,8 +215,8 @@ export class Lettering {
 
   /** @param {Floor} floor */
   #price({ section: { lowest, isOnePrice } }) {
-    const amount = money(lowest, this.scene.currency);
-    return isOnePrice ? amount : words.from(amount);
+    const { currency } = this.scene;
+    return isOnePrice ? priceText(lowest, currency) : words.from(money(lowest, currency));
   }
 
   /**

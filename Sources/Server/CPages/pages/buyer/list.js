@@ -2,7 +2,7 @@
 import { fill, make } from "../common/dom.js";
 import { priceClass } from "./paint.js";
 import { free } from "./seats.js";
-import { money, number, words } from "./words.js";
+import { number, priceFrom, priceText, words } from "./words.js";
 
 /** Thousands of seats may change in a second; nobody reads so fast. */
 const refreshEveryMs = 1_000;
@@ -11,14 +11,16 @@ const refreshEveryMs = 1_000;
 export function describe({ venue, seats, chosen, mine, currency }, seat) {
   const state = mine.has(seat) ? words.isYours : chosen.has(seat) ? words.isChosen
     : words.states[seats.states[seat]];
-  return `${venue.name(seat)}, ${money(venue.price[seat], currency)}, ${state}`;
+  return `${venue.name(seat)}, ${priceText(venue.price[seat], currency)}, ${state}`;
 }
+
+const priceOf = ({ first, count }, venue, currency) =>
+  priceFrom([...new Set(venue.price.subarray(first, first + count))], currency);
 
 /** Name, price and free seats of a section. */
 export function describeSection({ venue, seats, currency }, section) {
-  const price = money(section.lowest, currency);
   const left = seats.free[venue.sections.indexOf(section)];
-  return `${section.name}, ${section.isOnePrice ? price : words.from(price)}, ${
+  return `${section.name}, ${priceOf(section, venue, currency)}, ${
     left ? words.free(number(left)) : words.soldOut}`;
 }
 
@@ -60,10 +62,9 @@ export class SeatList {
     const { currency, venue } = this.scene;
     const count = make("span.count");
     this.#counts.push(count);
-    const price = money(section.lowest, currency);
     const element = make("details.section", {}, make("summary", {},
       make(`i.sign.${priceClass(venue, section.lowest)}`), make("strong", {}, section.name),
-      make("span", {}, section.isOnePrice ? price : words.from(price)), count));
+      make("span", {}, priceOf(section, venue, currency)), count));
     const inside = make("div");
     element.append(inside);
     element.addEventListener("toggle", () => {

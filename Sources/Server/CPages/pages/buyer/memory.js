@@ -25,7 +25,7 @@ export function userID() {
  * A purchase is `{key, event, request}` before its hold is asked for. Then it has the `hold`'s id.
  * While a payment is under way it has the `token` and, after a provider's window, the `signature`;
  * then `declined`, the number of payments that came to nothing; in the end the `order`. `paidAt` is
- * when the latest payment was begun.
+ * when the latest payment was begun, and `isGivenUp` that the buyer doesn't want to approve it.
  */
 export function remember(purchase) {
   write(`purchase/${purchase.key}`, purchase);

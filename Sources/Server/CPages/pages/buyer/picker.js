@@ -1,86 +1,119 @@
-// Seats that the server chooses: how many, and what the buyer wishes. Nobody loses a race for them.
+// Seats that the server chooses: how many, what the buyer wishes, and what they will cost.
 import { fill, make } from "../common/dom.js";
+import { quote, whyNoSeats } from "./offers.js";
 import { alertBox, button } from "./trouble.js";
-import { money, words } from "./words.js";
+import { priceText, words } from "./words.js";
 
-/** Calls `hold(pick)` with what the API takes: at most `seatsMax` seats, as `limit` explains. */
-export function picker(scene, { seatsMax, limit }, hold) {
-  const { venue, currency } = scene;
-  const { box, tell } = alertBox();
-  const offer = make("div.offer");
-  let quantity = Math.min(2, seatsMax);
+export class Picker {
+  #alert = alertBox();
+  #offer = make("div.offer");
+  #count = make("output", { id: "quantity" });
+  #label = make("span");
+  #hint = make("p.hint");
+  #soldOut = make("div", { role: "status" });
+  #together = make("input", { type: "checkbox", id: "together", checked: true });
+  #accessible = make("input", { type: "checkbox", id: "accessible" });
 
-  const count = make("output", { id: "quantity" });
-  const step = (by, sign, label) => make("button.round", {
-    type: "button", "aria-label": label, onclick: () => setQuantity(quantity + by),
-  }, sign);
-  const find = make("span"), hint = make("p.hint", { role: "status" });
-  function setQuantity(wanted) {
-    quantity = Math.min(Math.max(wanted, 1), seatsMax);
-    tell(wanted > seatsMax ? limit : "");
-    count.textContent = quantity;
-    find.textContent = words.find(quantity);
+  /** Calls `hold(pick)` with what the API takes: at most `seatsMax` seats, as `limit` explains. */
+  constructor(scene, { seatsMax, limit }, hold) {
+    Object.assign(this, { scene, seatsMax, limit, hold, quantity: Math.min(2, seatsMax) });
+    const { venue, currency } = scene;
+    this.where = select("where", [["", words.anywhere],
+      ...venue.sections.map((section, index) => [index, section.name])]);
+    this.priceMax = select("price-max", [["", words.anyPrice],
+      ...venue.prices.map((price) => [price, priceText(price, currency)])]);
+    this.wishes = make("details", { onchange: () => this.#setQuantity(this.quantity) },
+      make("summary", {}, words.wishes),
+      make("label", { htmlFor: "where" }, words.where), this.where,
+      make("label", { htmlFor: "price-max" }, words.priceMax), this.priceMax,
+      make("label.choice", {}, this.#together, words.together),
+      venue.accessible.size > 0 && make("label.choice", {}, this.#accessible, words.accessible));
+    const step = (by, sign, label) => make("button.round", {
+      type: "button", "aria-label": label, onclick: () => this.#setQuantity(this.quantity + by),
+    }, sign);
+    this.element = make("section.card.picker", { "aria-labelledby": "picker" }, this.#soldOut,
+      make("div.heading", {}, make("h2", { id: "picker" }, words.chooseForMe),
+        make("div.stepper", { role: "group", "aria-label": words.howMany },
+          step(-1, "−", words.fewer), this.#count, step(1, "+", words.moreSeats))),
+      button(this.#label, () => this.#ask(this.#wish(), this.price), this.#alert.tell,
+        { kind: "main", id: "find" }),
+      this.#hint, this.wishes, this.#alert.box, this.#offer);
+    this.#setQuantity(this.quantity);
   }
-  setQuantity(quantity);
 
-  const where = select("where", [["", words.anywhere],
-    ...venue.sections.map((section, index) => [index, section.name])]);
-  const priceMax = select("price-max", [["", words.anyPrice],
-    ...venue.prices.map((price) => [price, money(price, currency)])]);
-  const together = make("input", { type: "checkbox", id: "together", checked: true });
-  const accessible = make("input", { type: "checkbox", id: "accessible" });
-  const wishes = make("details", {}, make("summary", {}, words.wishes),
-    make("label", { htmlFor: "where" }, words.where), where,
-    make("label", { htmlFor: "price-max" }, words.priceMax), priceMax,
-    make("label.choice", {}, together, words.together),
-    venue.accessible.size > 0 && make("label.choice", {}, accessible, words.accessible));
+  #setQuantity(wanted) {
+    this.quantity = Math.min(Math.max(wanted, 1), this.seatsMax);
+    this.#count.textContent = this.quantity;
+    this.#alert.tell(wanted > this.seatsMax ? this.limit : "");
+    fill(this.#offer);
+    this.update();
+  }
 
-  function wish() {
-    const section = venue.sections[where.value || -1];
+  #wish() {
+    const section = this.scene.venue.sections[this.where.value || -1];
     return {
-      quantity, together: together.checked,
+      quantity: this.quantity, together: this.#together.checked,
       // One wheelchair space. The other seats are for companions, beside it.
-      ...(accessible.checked && { accessible: 1 }),
+      ...(this.#accessible.checked && { accessible: 1 }),
       ...(section && { sections: [section.id] }),
-      ...(priceMax.value && { price_max: Number(priceMax.value) }),
+      ...(this.priceMax.value && { price_max: Number(this.priceMax.value) }),
     };
   }
-  const ask = (pick) => {
-    fill(offer);
-    return hold(pick);
-  };
 
-  const element = make("section.card.picker", { "aria-labelledby": "picker" },
-    make("div.heading", {}, make("h2", { id: "picker" }, words.chooseForMe),
-      make("div.stepper", { role: "group", "aria-label": words.howMany },
-        step(-1, "−", words.fewer), count, step(1, "+", words.moreSeats))),
-    button(find, () => ask(wish()), tell, { kind: "main", id: "find" }),
-    hint, wishes, box, offer);
+  /** The price on the button is the pick's maximum, so the seats never cost more than it said. */
+  #ask(pick, price) {
+    fill(this.#offer);
+    return this.hold(price ? { ...pick, price_max: price.each } : pick);
+  }
 
-  const update = () => {
-    const isFree = scene.seats.free.some((count) => count > 0);
-    const text = isFree ? words.noRisk : words.allTaken;
-    if (hint.textContent !== text) hint.textContent = text;
-    element.classList.toggle("later", !isFree);
-  };
-  update();
+  #withPrice(label, price) {
+    if (!price) return label;
+    const total = priceText(price.each * this.quantity, this.scene.currency);
+    return `${label} · ${price.isExact ? total : words.upTo(total)}`;
+  }
 
-  return {
-    element, update,
-    choosePlace(section) {
-      where.value = venue.sections.indexOf(section);
-      wishes.open = true;
-      element.scrollIntoView({ block: "nearest" });
-      document.getElementById("find").focus();
-    },
-    /** Not so many fit: they may be had apart. */
-    refuse(pick, available) {
-      // With `accessible`, the API counts only wheelchair spaces.
-      tell(pick.accessible && available ? words.noCompanions : words.fewLeft(available));
-      fill(offer, pick.together && available >= (pick.accessible ?? pick.quantity) && button(
-        words.takeApart, () => ask({ ...pick, together: false }), tell, { id: "apart" }));
-    },
-  };
+  /** Seats or wishes have changed. */
+  update() {
+    const { seats, venue, currency } = this.scene;
+    const price = this.price = quote(this.scene, this.#wish());
+    const hasTypes = venue.event.ticket_types?.length > 1;
+    write(this.#label, this.#withPrice(words.find(this.quantity), price));
+    write(this.#hint, !price ? words.noMatch : [
+      price.isExact && price.each > 0 && words.each(priceText(price.each, currency)),
+      hasTypes ? words.typesNext : words.noRisk,
+    ].filter(Boolean).join(" "));
+    const why = whyNoSeats(seats.states);
+    if (why === this.why) return;
+    this.why = why;
+    this.element.classList.toggle("sold-out", Boolean(why));
+    fill(this.#soldOut,
+      why && [make("h2", {}, words.labels[why]), make("p.hint", {}, words.allTaken)]);
+  }
+
+  choosePlace(section) {
+    this.where.value = this.scene.venue.sections.indexOf(section);
+    this.wishes.open = true;
+    this.update();
+    this.element.scrollIntoView({ block: "nearest" });
+    document.getElementById("find").focus();
+  }
+
+  /** The server found nothing for `pick`. Other seats may cost more, or be apart. */
+  refuse(pick, available) {
+    this.#setQuantity(pick.quantity);
+    if (this.price?.each > pick.price_max) return this.#alert.tell(words.priceGone);
+    const apart = { ...this.#wish(), together: false }, price = quote(this.scene, apart);
+    // With `accessible`, the API counts only wheelchair spaces.
+    this.#alert.tell(pick.accessible && available ? words.noCompanions : words.fewLeft(available));
+    return fill(this.#offer, Boolean(pick.together && price && available) && button(
+      this.#withPrice(words.takeApart, price), () => this.#ask(apart, price), this.#alert.tell,
+      { id: "apart" }));
+  }
+}
+
+/** Seats change many times a second, and text that is written again loses its selection. */
+function write(element, text) {
+  if (element.textContent !== text) element.textContent = text;
 }
 
 const select = (id, options) => make("select", { id }, options.map(([value, label]) =>

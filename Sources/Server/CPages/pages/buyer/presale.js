@@ -25,6 +25,7 @@ export class PresaleSeats extends Seats {
     await Promise.all([open, withCode].map((map) => map.load(signal, isNewest))).catch((error) => {
       throw error.code === "forbidden" ? new Explained(words.presaleUnknown) : error;
     });
+    this.venue = open.venue;
     this.states = withCode.states.map((state, seat) =>
       (state === free && open.states[seat] !== blocked ? blocked : state));
     this.free = this.venue.sections.map((/** @type {any} */ { first, count }) =>

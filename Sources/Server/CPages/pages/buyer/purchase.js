@@ -1,10 +1,26 @@
 // A purchase, from the hold to the order. Each step is written down before it is sent, so that it
 // can be sent again, unchanged, after a reload: the server then tells what became of it.
-import { call, newKey, pause, Refusal } from "../common/api.js";
+import { call, newKey, NoAnswer, pause, Refusal } from "../common/api.js";
 import { learnTime } from "./clock.js";
 import {
   catchUp, forget, recall, remember, rememberPayment, ticketOf, userID,
 } from "./memory.js";
+
+/**
+ * How far a payment is, as far as the page knows. It is `sending`, or after a reload `checking`,
+ * until the server answers. Without an answer it is `unknown`. Only `pending` and `action` mean
+ * that the server has it.
+ * @typedef {object} Progress
+ * @property {"sending" | "checking" | "unknown" | "pending" | "action"} state
+ * @property {string} [order]
+ * @property {import("../payment/form.js").Action} [action] what the buyer has to do
+ */
+
+/** After this long without an answer to a commit, the buyer is told. */
+const commitPatienceMs = 3_000;
+
+/** Whether the server has yet to say what became of a call. */
+export const isUnanswered = (error) => error instanceof NoAnswer || error.status >= 500;
 
 async function ask(method, path, options) {
   const answer = await call(method, path, options);
@@ -75,6 +91,16 @@ export async function drop(purchase) {
   forget(purchase);
 }
 
+/**
+ * Throws if the server can't be reached. Browsers don't say whether a failed request has left, so
+ * this is the last moment at which the page can be sure that no payment was sent.
+ */
+export const checkConnection = (purchase) =>
+  ask("GET", `/reservations/${purchase.hold}`, navigator.onLine ? {} : { patienceMs: 0 });
+
+/** The buyer turns away from a payment that waits for them, or comes back to it. */
+export const setGivenUp = (purchase, isGivenUp) => remember(Object.assign(purchase, { isGivenUp }));
+
 /** Whether a payment was begun whose end is not known here. */
 export const isPaying = ({ token }) => token !== undefined;
 
@@ -96,31 +122,31 @@ export const prove = (purchase, { token, signature }) =>
 
 /**
  * Sends the commit of a payment until it is settled, and returns the order. Until then `tell` is
- * called with what the buyer has to do, or with nothing while the bank takes its time. Throws a
- * `Refusal`: 402 when the card was declined, 422 `payment_refused` when none would do.
+ * called with its `Progress`. Throws a `Refusal`: 402 when the card was declined, 422
+ * `payment_refused` when none would do.
  */
 export async function finish(purchase, tell, signal) {
   while (!signal.aborted) {
     // The key follows from the hold and its ended payments: two tabs pay once.
     const number = purchase.declined ?? 0;
-    let action;
+    let progress;
     try {
       const { status, body } = await ask("POST", `/reservations/${purchase.hold}/commit`, { body: {
         payment_token: purchase.token || undefined, payment_signature: purchase.signature,
         idempotency_key: `pay-${purchase.hold}-${number}`,
-      } });
+      }, patienceMs: commitPatienceMs });
       if (status === 200) {
         end(purchase, { order: body.order_id });
         return body;
       }
-      ({ action } = body);
+      const { action, order_id: order } = body;
+      progress = { state: action ? "action" : "pending", action, order };
     } catch (error) {
-      if (!(error instanceof Refusal) || !goesOn(purchase, number, error)) throw error;
-      await pause(1_000);
-      continue;
+      if (isUnanswered(error)) progress = { state: "unknown" };
+      else if (!(error instanceof Refusal) || !goesOn(purchase, number, error)) throw error;
     }
-    await tell(action);
-    await pause(action ? 2_000 : 1_000);
+    if (progress) await tell(progress);
+    await pause(progress?.action ? 2_000 : 1_000);
   }
   return undefined;
 }
@@ -146,5 +172,6 @@ function goesOn(purchase, number, refusal) {
 function end(purchase, outcome) {
   delete purchase.token;
   delete purchase.signature;
+  delete purchase.isGivenUp;
   remember(Object.assign(purchase, outcome));
 }

@@ -7,15 +7,15 @@ import { everySecond, serverTime } from "./clock.js";
 import { announce, fill, make } from "../common/dom.js";
 import { Hall } from "./hall.js";
 import { isPaidHere, onOtherTab, purchases } from "./memory.js";
-import { picker } from "./picker.js";
+import { Picker } from "./picker.js";
 import { loadDrawing } from "./plan.js";
 import { linkedPresale, PresaleSeats } from "./presale.js";
-import { addSeats, begin, restore } from "./purchase.js";
+import { addSeats, begin, isPaying, restore } from "./purchase.js";
 import { endOfTurn, waitForTurn } from "./queue.js";
-import { nearest, Seats } from "./seats.js";
+import { Seats } from "./seats.js";
 import { explain } from "./trouble.js";
 import { Venue } from "./venue.js";
-import { clockTime, words } from "./words.js";
+import { clockTime, saleState, words } from "./words.js";
 
 /** The server's word that a turn is over has to be there when it is asked for. */
 const turnGraceMs = 2_000;
@@ -40,6 +40,21 @@ export class Sale {
     fill(this.side, this.#news, this.#shelf);
   }
 
+  get #isDraft() {
+    return saleState(this.event, serverTime()) === "draft";
+  }
+
+  /** Without those whose payment the buyer has given up. */
+  get #wantedBaskets() {
+    return [...this.#baskets.values()].filter((basket) => !basket.isGivenUp);
+  }
+
+  /** Why a hold is gone that the buyer didn't release. A cancelled event has a notice of its own. */
+  #whyLapsed(purchase) {
+    if (purchase.isGivenUp || this.event.status === "cancelled") return "";
+    return isPaying(purchase) ? words.unpaid : words.expired;
+  }
+
   #tell(text) {
     this.#news.textContent = text;
     this.#news.hidden = !text;
@@ -50,8 +65,9 @@ export class Sale {
     // What another tab has yet to be answered is that tab's.
     onOtherTab(() => this.#restore((purchase) => purchase.hold), this.signal);
     const { event_id: event, waiting_room: hasLine } = this.event;
-    const turn = hasLine && !linkedPresale()
-      ? await waitForTurn(this.hall, event, this.signal) : {};
+    // A draft is the organizer's preview, which has to show the hall.
+    const mustWait = hasLine && !this.#isDraft && !linkedPresale();
+    const turn = mustWait ? await waitForTurn(this.hall, event, this.signal) : {};
     if (!turn || this.signal.aborted) return;
     await this.#sell(turn);
   }
@@ -61,22 +77,23 @@ export class Sale {
     const { body } = await this.venueLoading;
     this.place.textContent = body.name;
     this.venue ??= new Venue(body.sections, this.event);
+    return this.venue;
   }
 
   async #sell({ until }) {
     fill(this.hall, make("p.hint", { role: "status" }, words.loading));
     const drawing = loadDrawing(this.event.venue_id, this.signal);
-    await this.#loadVenue();
-    const { event, venue, signal } = this;
-    const seats = new (linkedPresale() ? PresaleSeats : Seats)(event.event_id, venue);
-    await seats.load(signal);
+    const { event, signal } = this;
+    // The drawing, the venue and the seats share one round trip.
+    const venueLoading = this.#loadVenue();
+    const seats = new (linkedPresale() ? PresaleSeats : Seats)(event.event_id, venueLoading);
+    const [venue] = await Promise.all([venueLoading, seats.load(signal)]);
     this.scene = {
-      venue, seats, drawing, currency: event.currency, chosen: new Set(),
-      mine: new Set(),
+      venue, seats, drawing, currency: event.currency, chosen: new Set(), mine: new Set(),
     };
     this.choice = new Choice(this.scene, event, (numbers) => this.#hold(numbers),
       () => this.#changed());
-    this.picker = picker(this.scene, this.choice, (pick) => this.#begin({ pick }));
+    this.picker = new Picker(this.scene, this.choice, (pick) => this.#begin({ pick }));
     this.#until = until;
     const view = new Hall(this.hall, this.scene, {
       choose: (seat) => this.choice.toggle(seat),
@@ -97,9 +114,8 @@ export class Sale {
       }
       if (what === "event") this.#eventChanged(data).catch(() => {});
       // A waiting room was opened meanwhile. It has to wait for those who are about to pay.
-      if (what === "queue" && data.state !== "off" && until === undefined && !this.#baskets.size) {
-        reopen();
-      }
+      const isNewLine = what === "queue" && data.state !== "off" && until === undefined;
+      if (isNewLine && !this.#baskets.size && !this.#isDraft) reopen();
     }, signal);
   }
 
@@ -121,8 +137,13 @@ export class Sale {
 
   async #eventChanged(event) {
     const prices = (one) => JSON.stringify([one.prices, one.ticket_types ?? []]);
-    if (prices(event) !== prices(this.event)) reopen();
+    const needsView = prices(event) !== prices(this.event) || (this.#isDraft && event.waiting_room);
     this.event = event;
+    if (needsView) reopen();
+    // The server is releasing their holds. A payment shows its own end.
+    for (const basket of this.#baskets.values()) {
+      if (event.status === "cancelled" && basket.canChange) this.#end(basket);
+    }
     if (this.#until) this.#until = await endOfTurn(event.event_id, this.#until);
   }
 
@@ -144,7 +165,7 @@ export class Sale {
         const found = await restore(purchase);
         if (found?.hold.status === "booked") location.hash = `#order/${found.purchase.order}`;
         else if (found) await this.#addBasket(found);
-        else this.#tell(words.expired);
+        else this.#tell(this.#whyLapsed(purchase));
       } catch (error) {
         this.#refusals.push({ request: purchase.request, error });
       }
@@ -156,11 +177,12 @@ export class Sale {
     if (this.signal.aborted || this.#baskets.has(purchase.key)) return undefined;
     const basket = new Basket(purchase, hold, this, {
       changed: () => this.#changed(),
-      ended: (isExpired) => {
+      ended: (isLapsed) => {
+        const why = isLapsed ? this.#whyLapsed(purchase) : words.dropped;
         this.#end(basket);
-        this.#tell(isExpired ? words.expired : words.dropped);
+        this.#tell(why);
         // What took too long can be held again, if nobody else has.
-        if (isExpired) this.choice?.set(this.venue.numbers(basket.hold.seat_ids));
+        if (isLapsed && why) this.choice?.set(this.venue.numbers(basket.hold.seat_ids));
         this.#changed();
       },
     });
@@ -202,7 +224,7 @@ export class Sale {
     if (!isOpen()) return false;
     await this.#restore(() => true);
     if (isOpen()) throw new NoAnswer();
-    return this.#baskets.size > 0;
+    return this.#wantedBaskets.length > 0;
   }
 
   async #begin(request) {
@@ -221,14 +243,14 @@ export class Sale {
   async #refused(request, error) {
     if (error.code === "admission_required") return reopen();
     if (error.code !== "seats_unavailable") throw error;
-    if (request.pick) return this.picker.refuse(request.pick, error.problem.available ?? 0);
     const { venue, seats } = this.scene;
     // What is offered instead has to be free: the map may be a moment behind.
     await seats.load(this.signal, true);
     this.view.update();
+    if (request.pick) return this.picker.refuse(request.pick, error.problem.available ?? 0);
+    this.picker.update();
     const lost = venue.numbers(error.problem.conflicts.map((conflict) => conflict.seat_id));
-    const kept = venue.numbers(request.seat_ids).filter((seat) => !lost.includes(seat));
-    return this.choice.refuse(lost, kept, nearest(lost, kept, venue, seats.states));
+    return this.choice.refuse(venue.numbers(request.seat_ids), lost);
   }
 
   /** Seats are chosen, held or given back: what shows them is told. */
@@ -236,11 +258,12 @@ export class Sale {
     if (!this.view) return;
     const { mine } = this.scene;
     mine.clear();
-    for (const { hold } of this.#baskets.values()) {
+    const baskets = this.#wantedBaskets, hasBasket = baskets.length > 0;
+    for (const { hold } of baskets) {
       for (const seat of this.venue.numbers(hold.seat_ids)) mine.add(seat);
     }
-    this.picker.element.hidden = this.#baskets.size > 0;
-    this.choice.show(this.#baskets.size > 0);
-    this.view.redraw(this.#baskets.size > 0);
+    this.picker.element.hidden = hasBasket;
+    this.choice.show(hasBasket);
+    this.view.redraw(hasBasket);
   }
 }

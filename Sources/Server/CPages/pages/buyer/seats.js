@@ -35,6 +35,8 @@ export class Seats {
       if (!response?.ok) await pause(500);
     }
     const bytes = new Uint8Array(await response.arrayBuffer());
+    // The venue may be a promise, so that it loads at the same time.
+    this.venue = await this.venue;
     const numbers = new DataView(bytes.buffer);
     // The map's tag is a place in the stream as well.
     this.#place = response.headers.get("ETag") ?? "";

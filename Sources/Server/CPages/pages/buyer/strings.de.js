@@ -13,14 +13,29 @@ export default {
   nothingOn: "Zurzeit gibt es keine Veranstaltungen.",
   more: "Weitere Veranstaltungen",
   from: (price) => `ab ${price}`,
-  toBasket: (event) => `${event}: zum Warenkorb`,
-  toTicket: (event) => `${event}: Ticket anzeigen`,
+  freeOfCharge: "Kostenlos",
+  labels: {
+    soldOut: "Ausverkauft",
+    allHeld: "Zurzeit ausverkauft",
+    allBlocked: "Zurzeit keine Plätze im Verkauf",
+    paused: "Verkauf unterbrochen",
+    ended: "Verkauf beendet",
+    cancelled: "Abgesagt",
+    refunded: "Erstattet",
+    partlyRefunded: "Teilweise erstattet",
+  },
+  toBasket: "Zum Warenkorb",
+  toPayment: "Stand der Zahlung ansehen",
+  toTicket: "Ticket anzeigen",
+  notPaid: "Zahlung nicht abgeschlossen, keine Tickets",
+  notValid: "Bestellung storniert",
   back: "‹ Alle Veranstaltungen",
   // Eine Veranstaltung
   onSaleFrom: (time) => `Vorverkauf ab ${time}.`,
   presale: (name) => `Vorverkauf: ${name}`,
   presaleUnknown: "Dieser Vorverkaufslink ist ungültig oder unvollständig.",
   beginsIn: "Der Vorverkauf startet in",
+  draft: "Vorschau: Diese Veranstaltung ist noch nicht im Verkauf.",
   paused: "Der Verkauf ist unterbrochen. Sobald es weitergeht, sehen Sie es hier.",
   ended: "Der Verkauf ist beendet.",
   notOnSale: "Diese Plätze sind zurzeit nicht im Verkauf.",
@@ -41,7 +56,12 @@ export default {
   accessible: "Ein Rollstuhlplatz, mit Begleitplätzen daneben",
   find: (count) => (count === 1 ? "Besten Platz reservieren"
     : `Die besten ${seats(count)} reservieren`),
-  noRisk: "Sie sehen den Gesamtpreis, bevor Sie bezahlen.",
+  upTo: (price) => `höchstens ${price}`,
+  each: (price) => `${price} pro Platz.`,
+  noRisk: "Sie sehen Ihre Plätze, bevor Sie buchen.",
+  typesNext: "Danach sehen Sie Ihre Plätze und wählen die Ticketart.",
+  noMatch: "Zurzeit passen keine Plätze. Wählen Sie weniger Plätze oder ändern Sie unten Ihre "
+    + "Wünsche.",
   loading: "Plätze werden geladen …",
   chooseYourself: "Plätze selbst wählen",
   chooseOnMap: "Plätze im Saalplan wählen",
@@ -80,13 +100,19 @@ export default {
   tooMany: "Sie haben die Höchstzahl an Plätzen pro Person für diese Veranstaltung erreicht.",
   // Jemand war schneller
   lost: (names) => `Leider war jemand schneller. Nicht mehr frei: ${names}.`,
-  nearest: (names) => `Die nächsten freien Plätze zum selben Preis: ${names}.`,
-  takeNearest: (count, price) => `Stattdessen ${seats(count)} reservieren · ${price}`,
+  sideBySide: (count) => `Wir haben stattdessen ${count} Plätze nebeneinander für Sie ausgewählt, `
+    + "so nah wie möglich.",
+  nearest: "Wir haben den nächstgelegenen Ersatz für Sie ausgewählt.",
+  nearestApart: "Nebeneinander sind nicht mehr genug Plätze frei. Wir haben deshalb getrennte "
+    + "Plätze in der Nähe ausgewählt.",
   noneNear: "Zu diesem Preis ist nichts mehr frei. Bitte wählen Sie neu.",
+  priceGone: "Die Plätze zu diesem Preis wurden leider gerade vergeben. Oben sehen Sie, was die "
+    + "besten freien Plätze jetzt kosten.",
+  seatsGone: "Diese Plätze sind leider nicht mehr frei. Bitte wählen Sie neu.",
   fewLeft: (count) => (count
     ? `So viele Plätze nebeneinander gibt es nicht mehr. Insgesamt noch frei: ${count}.`
     : "Keine passenden Plätze frei. Bitte wählen Sie einen anderen Preis oder Bereich."),
-  allTaken: "Zurzeit ausverkauft. Zurückgegebene Plätze erscheinen sofort hier.",
+  allTaken: "Sobald Plätze frei werden, erscheinen sie hier.",
   noCompanions: "Es gibt keinen Rollstuhlplatz mit so vielen Plätzen daneben. Versuchen Sie es "
     + "mit weniger Plätzen, einem anderen Preis oder Bereich.",
   takeApart: "Getrennte Plätze nah beieinander reservieren",
@@ -104,8 +130,10 @@ export default {
   holderHint: "Ihr Name steht auf dem Ticket. Tickets werden nicht per E-Mail verschickt, aber "
     + "Sie erhalten eventuell einen Zahlungsbeleg.",
   emailInvalid: "Bitte prüfen Sie Ihre E-Mail-Adresse oder lassen Sie das Feld leer.",
+  nameInvalid: "Bitte kürzen Sie Ihren Namen oder lassen Sie das Feld leer.",
   extend: "Ich brauche mehr Zeit",
   extended: "Sie haben jetzt mehr Zeit zum Bezahlen.",
+  noMoreTime: "Länger können wir diese Plätze leider nicht reservieren.",
   drop: "Plätze freigeben",
   dropped: "Ihre Plätze wurden freigegeben.",
   expired: "Die Zeit ist abgelaufen, und Ihre Plätze wurden freigegeben. Sie können versuchen, sie "
@@ -124,17 +152,44 @@ export default {
   formLoading: "Zahlungsformular wird geladen …",
   formFailed: "Das Zahlungsformular ist gerade nicht verfügbar. Ihre Plätze sind weiterhin "
     + "reserviert. Falls Sie einen Werbeblocker nutzen, schalten Sie ihn hier bitte aus.",
+  notSent: "Wir erreichen den Ticketshop nicht. Ihre Zahlung wurde nicht abgeschickt, und es "
+    + "wurde nichts abgebucht. Bitte prüfen Sie Ihre Verbindung und versuchen Sie es noch einmal.",
+  booking: "Ihre Plätze werden gebucht …",
+  sending: "Ihre Zahlung wird gesendet …",
+  checking: "Wir prüfen Ihre Zahlung …",
+  keepOpen: "Bitte lassen Sie diese Seite geöffnet.",
+  unknown: "Wir wissen noch nicht, ob Ihre Zahlung geklappt hat",
+  unknownHint: "Der Ticketshop antwortet nicht. Bitte prüfen Sie Ihre Verbindung und lassen Sie "
+    + "diese Seite geöffnet. Wir versuchen es weiter, und es wird nichts doppelt abgebucht.",
   paying: "Ihre Zahlung wird bearbeitet …",
-  payingHint: "Ihre Plätze sind sicher. Auch wenn Sie die Seite neu laden oder schließen, wird "
-    + "nichts doppelt abgebucht.",
+  payingHint: "Ihre Plätze bleiben reserviert, bis Ihre Bank antwortet. Wir verschicken keine "
+    + "Tickets per E-Mail. Speichern Sie deshalb diesen Link zu Ihrer Bestellung, bevor Sie die "
+    + "Seite schließen:",
   bankAsks: "Bitte geben Sie die Zahlung frei",
-  bankHint: "Ihre Bank oder Ihr Zahlungsdienst bittet Sie um eine Bestätigung. Ihre Plätze bleiben "
-    + "so lange reserviert.",
+  bankHint: "Ihre Bank oder Ihr Zahlungsdienst bittet Sie um eine Bestätigung.",
+  keptUntil: (time) => `Ihre Plätze sind bis ${time} reserviert.`,
   toBank: "Zahlung freigeben",
+  wayBack: "Sie möchten nicht so bezahlen?",
+  cancelAtBank: "Um die Plätze zu behalten und anders zu bezahlen, wählen Sie „Zahlung freigeben“ "
+    + "und brechen Sie auf der nächsten Seite ab. Sie kommen dann zum Warenkorb zurück.",
+  otherInWindow: "Um die Plätze zu behalten, öffnen Sie das Zahlungsfenster und wählen Sie eine "
+    + "andere Zahlungsart.",
+  giveUpHint: (time) => `Sie können auf diese Plätze verzichten und andere wählen. Vor ${time} `
+    + "kann niemand diese Plätze neu reservieren, auch Sie nicht.",
+  giveUp: "Auf diese Plätze verzichten",
+  givenUp: "Aufgegebene Plätze",
+  givenUpHint: (time) => "Solange Sie die Zahlung nicht abschließen, wird nichts abgebucht. Um "
+    + `${time} gehen diese Plätze wieder in den Verkauf.`,
+  stillCount: "Bis dahin zählen sie zu Ihrer Höchstzahl an Plätzen.",
+  resume: "Doch bezahlen",
+  unpaid: "Ihre Zahlung wurde nicht rechtzeitig abgeschlossen, und Ihre Plätze wurden "
+    + "freigegeben. Falls etwas abgebucht wurde, bekommen Sie es zurück.",
+  beingPaid: "Für diese Plätze läuft schon eine Zahlung. Bitte laden Sie die Seite neu.",
+  alreadyPaid: "Diese Plätze sind schon für Sie gebucht. Laden Sie die Seite neu, um Ihr Ticket "
+    + "zu sehen.",
   payInWindow: "Sie bezahlen in einem sicheren Fenster von Razorpay.",
   inWindow: "Schließen Sie die Zahlung im Fenster von Razorpay ab",
-  windowHint: (time) => `Ihre Plätze sind bis ${time} reserviert. Wenn Sie bis dahin nicht `
-    + "bezahlen, werden sie freigegeben.",
+  windowHint: "Wenn das Fenster geschlossen ist, können Sie es wieder öffnen.",
   openWindow: "Zahlungsfenster öffnen",
   declined: `Die Zahlung wurde abgelehnt. ${notCharged} Bitte versuchen Sie es mit einer anderen `
     + "Karte.",
@@ -162,8 +217,8 @@ export default {
     : count === "1" ? "1 Person ist vor Ihnen" : `${count} Personen sind vor Ihnen`),
   wait: (least, most) => `Voraussichtliche Wartezeit: ${duration(least)} bis ${duration(most)}.`,
   waitUnknown: "Die Wartezeit lässt sich noch nicht abschätzen.",
-  safe: "Sie behalten Ihren Platz in der Schlange, auch wenn Sie die Seite neu laden oder "
-    + "schließen.",
+  safe: "Lassen Sie diese Seite geöffnet, damit Sie es nicht verpassen, wenn Sie dran sind. Beim "
+    + "Neuladen behalten Sie Ihren Platz.",
   linePaused: "Die Warteschlange steht gerade still.",
   lineSoldOut: "Zurzeit sind alle Plätze vergeben. Wird einer frei, kann ihn der Nächste in der "
     + "Schlange kaufen.",
@@ -194,9 +249,15 @@ export default {
   print: "Drucken",
   // Wenn etwas nicht klappt
   tooFast: "Gerade ist sehr viel los. Bitte versuchen Sie es gleich noch einmal.",
-  noAnswer: "Wir erreichen den Ticketshop gerade nicht. Es geht nichts verloren. Bitte "
-    + "versuchen Sie es noch einmal.",
+  tooManyTries: "Mit diesen Plätzen gab es zu viele Versuche. Bitte geben Sie sie frei und "
+    + "beginnen Sie von vorn.",
+  noAnswer: "Wir erreichen den Ticketshop gerade nicht. Bitte versuchen Sie es noch einmal.",
+  offline: "Sie sind offline. Bitte prüfen Sie Ihre Verbindung und versuchen Sie es noch einmal.",
+  unavailable: "Der Ticketshop ist vorübergehend nicht verfügbar. Bitte versuchen Sie es in ein "
+    + "paar Minuten wieder.",
+  notSoldHere: "Diese Tickets gibt es nicht auf dieser Seite. Bitte wenden Sie sich an die Kasse.",
   again: "Noch einmal versuchen",
   notFound: "Diese Seite gibt es nicht. Vielleicht ist die Adresse unvollständig.",
-  failed: (detail) => `Das hat leider nicht geklappt: ${detail}`,
+  failed: "Das hat leider nicht geklappt. Bitte laden Sie die Seite neu und versuchen Sie es noch "
+    + "einmal.",
 };

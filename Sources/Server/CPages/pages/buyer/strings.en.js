@@ -13,14 +13,29 @@ export default {
   nothingOn: "There are no upcoming events.",
   more: "Show more events",
   from: (price) => `from ${price}`,
-  toBasket: (event) => `${event}: go to your basket`,
-  toTicket: (event) => `${event}: view your ticket`,
+  freeOfCharge: "Free",
+  labels: {
+    soldOut: "Sold out",
+    allHeld: "Sold out for now",
+    allBlocked: "No seats on sale right now",
+    paused: "Sales paused",
+    ended: "Sales ended",
+    cancelled: "Cancelled",
+    refunded: "Refunded",
+    partlyRefunded: "Partly refunded",
+  },
+  toBasket: "Go to your basket",
+  toPayment: "Check your payment",
+  toTicket: "View your ticket",
+  notPaid: "Payment not completed, no tickets",
+  notValid: "Order cancelled",
   back: "‹ All events",
   // An event
   onSaleFrom: (time) => `On sale from ${time}.`,
   presale: (name) => `Presale: ${name}`,
   presaleUnknown: "This presale link isn’t valid. Please check that it’s complete.",
   beginsIn: "Sales start in",
+  draft: "Preview: this event isn’t on sale yet.",
   paused: "Ticket sales are paused. This page updates as soon as they resume.",
   ended: "Ticket sales have ended.",
   notOnSale: "These seats aren’t on sale right now.",
@@ -39,7 +54,11 @@ export default {
   together: "Seats together",
   accessible: "One wheelchair space, with companion seats beside it",
   find: (count) => `Reserve the best ${count === 1 ? "seat" : seats(count)}`,
-  noRisk: "You’ll see the total before you pay.",
+  upTo: (price) => `up to ${price}`,
+  each: (price) => `${price} per seat.`,
+  noRisk: "You’ll see your seats before you confirm.",
+  typesNext: "You’ll see your seats and choose ticket types next.",
+  noMatch: "No seats match right now. Try fewer seats, or change the options below.",
   loading: "Loading seats …",
   chooseYourself: "Choose your seats",
   chooseOnMap: "Choose on the map",
@@ -77,13 +96,18 @@ export default {
   tooMany: "You’ve reached the per-person ticket limit for this event.",
   // Somebody was faster
   lost: (names) => `Sorry, someone else got there first. No longer available: ${names}.`,
-  nearest: (names) => `These are the closest seats at the same price: ${names}.`,
-  takeNearest: (count, price) => `Reserve ${seats(count)} instead · ${price}`,
+  sideBySide: (count) => `We’ve selected the closest ${count} seats side by side for you instead.`,
+  nearest: "We’ve selected the closest alternative for you.",
+  nearestApart: "There aren’t enough seats left side by side, so we’ve selected the closest "
+    + "separate ones.",
   noneNear: "There are no other seats at this price. Please choose again.",
+  priceGone: "Sorry, the seats at that price have just been taken. The button now shows the price "
+    + "of the best remaining seats.",
+  seatsGone: "Sorry, these seats are no longer available. Please choose again.",
   fewLeft: (count) => (count
     ? `There aren’t that many seats left together. Seats left in total: ${count}.`
     : "No seats match. Try another price or section."),
-  allTaken: "Sold out right now. Returned seats appear here immediately.",
+  allTaken: "If seats become available, they’ll appear here immediately.",
   noCompanions: "There’s no wheelchair space with that many seats beside it. Try fewer seats, "
     + "or another price or section.",
   takeApart: "Reserve separate seats near each other",
@@ -101,8 +125,10 @@ export default {
   holderHint: "Your name appears on the ticket. Tickets aren’t sent by email, but you may get "
     + "a payment receipt.",
   emailInvalid: "Please check your email address, or leave it empty.",
+  nameInvalid: "Please shorten your name, or leave it empty.",
   extend: "I need more time",
   extended: "You have more time to pay now.",
+  noMoreTime: "Sorry, we can’t reserve these seats any longer than this.",
   drop: "Release these seats",
   dropped: "Your seats have been released.",
   expired: "Your time ran out, so your seats were released. You can try to reserve them again.",
@@ -120,17 +146,42 @@ export default {
   formLoading: "Loading the payment form …",
   formFailed: "The payment form isn’t available right now. Your seats are still reserved. If an "
     + "ad blocker is on, switch it off for this page.",
+  notSent: "We can’t reach the ticket shop, so your payment wasn’t sent and you haven’t been "
+    + "charged. Please check your connection and try again.",
+  booking: "Booking your seats …",
+  sending: "Sending your payment …",
+  checking: "Checking your payment …",
+  keepOpen: "Please keep this page open.",
+  unknown: "We don’t know yet whether your payment went through",
+  unknownHint: "The ticket shop isn’t answering. Please check your connection and keep this page "
+    + "open while we keep trying. You won’t be charged twice.",
   paying: "Processing your payment …",
-  payingHint: "Your seats are safe. Even if you reload or close this page, you won’t be charged "
-    + "twice.",
+  payingHint: "Your seats stay reserved until your bank answers. We don’t send tickets by email, "
+    + "so save this link to your order before you close the page:",
   bankAsks: "Please approve this payment",
-  bankHint: "Your bank or payment service needs you to confirm it. Your seats stay reserved in "
-    + "the meantime.",
+  bankHint: "Your bank or payment service needs you to confirm it.",
+  keptUntil: (time) => `Your seats are reserved until ${time}.`,
   toBank: "Approve payment",
+  wayBack: "Don’t want to pay this way?",
+  cancelAtBank: "To keep these seats and pay another way, choose “Approve payment” and cancel on "
+    + "the page that opens. You’ll come back to your basket.",
+  otherInWindow: "To keep these seats, open the payment window and choose another way to pay.",
+  giveUpHint: (time) => "You can give up these seats and choose others. Nobody, including you, "
+    + `can reserve these again before ${time}.`,
+  giveUp: "Give up these seats",
+  givenUp: "Seats you gave up",
+  givenUpHint: (time) => "You won’t be charged unless you complete the payment. These seats go "
+    + `back on sale at ${time}.`,
+  stillCount: "Until then, they count towards your ticket limit.",
+  resume: "Pay for them after all",
+  unpaid: "Your payment wasn’t completed in time, so your seats were released. If any money was "
+    + "taken, you’ll get it back.",
+  beingPaid: "A payment for these seats has already started. Please reload this page to see it.",
+  alreadyPaid: "These seats are already booked for you. Please reload this page to see your "
+    + "ticket.",
   payInWindow: "You’ll pay in a secure Razorpay window.",
   inWindow: "Complete your payment in the Razorpay window",
-  windowHint: (time) => `Your seats are reserved until ${time}. If you don’t pay by then, they’ll `
-    + "be released.",
+  windowHint: "If the window has closed, you can open it again.",
   openWindow: "Open the payment window",
   declined: `Your payment was declined. ${notCharged} Please try another card.`,
   reasons: {
@@ -155,7 +206,7 @@ export default {
     : `${count} people are ahead of you`),
   wait: (least, most) => `Estimated wait: ${duration(least)} to ${duration(most)}.`,
   waitUnknown: "We can’t estimate your wait yet.",
-  safe: "You’ll keep your place even if you reload or close this page.",
+  safe: "Keep this page open, or you may miss your turn. If you reload it, you’ll keep your place.",
   linePaused: "The queue is paused.",
   lineSoldOut: "All seats are taken right now. If any are returned, the next people in the queue "
     + "can buy them.",
@@ -184,8 +235,13 @@ export default {
   print: "Print",
   // When something goes wrong
   tooFast: "We’re very busy right now. Please try again in a moment.",
-  noAnswer: "We can’t reach the ticket shop right now. Nothing is lost. Please try again.",
+  tooManyTries: "There have been too many attempts with these seats. Please release them and "
+    + "start again.",
+  noAnswer: "We can’t reach the ticket shop right now. Please try again.",
+  offline: "You’re offline. Please check your connection and try again.",
+  unavailable: "The ticket shop is temporarily unavailable. Please try again in a few minutes.",
+  notSoldHere: "These tickets aren’t sold on this page. Please contact the box office.",
   again: "Try again",
   notFound: "We couldn’t find this page. The address may be incomplete.",
-  failed: (detail) => `Sorry, that didn’t work: ${detail}`,
+  failed: "Sorry, something went wrong. Please reload this page and try again.",
 };

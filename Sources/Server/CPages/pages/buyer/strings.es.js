@@ -16,14 +16,29 @@ const words = {
   nothingOn: "Ahora mismo no hay eventos programados.",
   more: "Mostrar más eventos",
   from: (price) => `desde ${price}`,
-  toBasket: (event) => `${event}: ver tu cesta`,
-  toTicket: (event) => `${event}: ver tu entrada`,
+  freeOfCharge: "Gratis",
+  labels: {
+    soldOut: "Agotado",
+    allHeld: "Agotado por ahora",
+    allBlocked: "Sin entradas a la venta por ahora",
+    paused: "Venta en pausa",
+    ended: "Venta finalizada",
+    cancelled: "Cancelado",
+    refunded: "Reembolsado",
+    partlyRefunded: "Reembolsado en parte",
+  },
+  toBasket: "Ver tu cesta",
+  toPayment: "Ver el estado del pago",
+  toTicket: "Ver tu entrada",
+  notPaid: "Pago sin completar, no hay entradas",
+  notValid: "Pedido cancelado",
   back: "‹ Todos los eventos",
   // Un evento
   onSaleFrom: (time) => `A la venta a partir del ${time}.`,
   presale: (name) => `Preventa: ${name}`,
   presaleUnknown: "Este enlace de preventa no es válido o está incompleto.",
   beginsIn: "La venta empieza en",
+  draft: "Vista previa: este evento aún no está a la venta.",
   paused: "La venta está en pausa. Esta página se actualizará en cuanto se reanude.",
   ended: "La venta ha terminado.",
   notOnSale: "Estos asientos no están a la venta en este momento.",
@@ -43,7 +58,12 @@ const words = {
   accessible: "Un espacio para silla de ruedas, con los acompañantes al lado",
   find: (count) => (count === 1 ? "Reservar el mejor asiento"
     : `Reservar los ${count} mejores asientos`),
-  noRisk: "Verás el total antes de pagar.",
+  upTo: (price) => `hasta ${price}`,
+  each: (price) => `${price} por entrada.`,
+  noRisk: "Verás tus asientos antes de confirmar.",
+  typesNext: "Después verás tus asientos y elegirás el tipo de entrada.",
+  noMatch: "Ahora mismo no hay asientos así. Prueba con menos entradas o cambia las opciones de "
+    + "abajo.",
   loading: "Cargando los asientos…",
   chooseYourself: "Elige tus asientos",
   chooseOnMap: "Elegir en el plano",
@@ -81,13 +101,19 @@ const words = {
   tooMany: "Has llegado al máximo de entradas por persona para este evento.",
   // Alguien ha sido más rápido
   lost: (names) => `Lo sentimos, alguien se te ha adelantado. Ya no podemos ofrecerte: ${names}.`,
-  nearest: (names) => `Estos son los asientos más cercanos al mismo precio: ${names}.`,
-  takeNearest: (count, price) => `Reservar ${seats(count)} en su lugar · ${price}`,
+  sideBySide: (count) => `En su lugar, te hemos seleccionado los ${count} asientos juntos más `
+    + "cercanos.",
+  nearest: "Te hemos seleccionado la alternativa más cercana.",
+  nearestApart: "No quedan suficientes asientos juntos, así que hemos seleccionado los más "
+    + "cercanos por separado.",
   noneNear: "No quedan más asientos a este precio. Elige otra vez, por favor.",
+  priceGone: "Lo sentimos, los asientos a ese precio acaban de agotarse. El botón muestra ahora "
+    + "el precio de los mejores que quedan.",
+  seatsGone: "Lo sentimos, estos asientos ya no están disponibles. Elige otros, por favor.",
   fewLeft: (count) => (count
     ? `Ya no quedan tantos asientos juntos. Entradas disponibles en total: ${count}.`
     : "No hay asientos con esos criterios. Prueba con otro precio u otra zona."),
-  allTaken: "Agotado en este momento. Si se devuelven entradas, aparecerán aquí al instante.",
+  allTaken: "Si se libera alguna entrada, aparecerá aquí al instante.",
   noCompanions: "No hay ningún espacio para silla de ruedas con tantos asientos al lado. Prueba "
     + "con menos asientos, otro precio u otra zona.",
   takeApart: "Reservar asientos separados pero cercanos",
@@ -105,8 +131,10 @@ const words = {
   holderHint: "Tu nombre aparece en la entrada. Las entradas no se envían por correo, pero "
     + "puede que recibas un recibo del pago.",
   emailInvalid: "Revisa tu dirección de correo o deja el campo vacío.",
+  nameInvalid: "Acorta tu nombre o deja el campo vacío.",
   extend: "Necesito más tiempo",
   extended: "Ahora tienes más tiempo para pagar.",
+  noMoreTime: "Lo sentimos, no podemos reservar estos asientos más tiempo.",
   drop: "Liberar estos asientos",
   dropped: "Tus asientos se han liberado.",
   expired: "Se acabó el tiempo y tus asientos se han liberado. Puedes intentar reservarlos de "
@@ -126,17 +154,42 @@ const words = {
   formLoading: "Cargando el formulario de pago…",
   formFailed: "El formulario de pago no está disponible ahora mismo. Tus asientos siguen "
     + "reservados. Si usas un bloqueador de anuncios, desactívalo en esta página.",
+  notSent: "No podemos conectar con la taquilla, así que el pago no se ha enviado y no se te ha "
+    + "cobrado nada. Comprueba tu conexión e inténtalo de nuevo.",
+  booking: "Estamos reservando tus asientos…",
+  sending: "Estamos enviando tu pago…",
+  checking: "Estamos comprobando tu pago…",
+  keepOpen: "Mantén esta página abierta, por favor.",
+  unknown: "Aún no sabemos si tu pago se ha completado",
+  unknownHint: "La taquilla no responde. Comprueba tu conexión y mantén esta página abierta "
+    + "mientras seguimos intentándolo. No se te cobrará dos veces.",
   paying: "Estamos procesando tu pago…",
-  payingHint: "Tus asientos están reservados. Aunque recargues o cierres esta página, no se te "
-    + "cobrará dos veces.",
+  payingHint: "Tus asientos siguen reservados hasta que responda tu banco. No enviamos las "
+    + "entradas por correo, así que guarda este enlace a tu pedido antes de cerrar la página:",
   bankAsks: "Confirma este pago, por favor",
-  bankHint: "Tu banco o tu servicio de pago te pide que lo confirmes. Mientras tanto, tus asientos "
-    + "siguen reservados.",
+  bankHint: "Tu banco o tu servicio de pago te pide que lo confirmes.",
+  keptUntil: (time) => `Tus asientos están reservados hasta ${hour(time)}.`,
   toBank: "Confirmar el pago",
+  wayBack: "¿No quieres pagar así?",
+  cancelAtBank: "Para conservar estos asientos y pagar de otra forma, elige «Confirmar el pago» y "
+    + "cancela en la página que se abre. Volverás a tu cesta.",
+  otherInWindow: "Para conservar estos asientos, abre la ventana de pago y elige otra forma de "
+    + "pago.",
+  giveUpHint: (time) => "Puedes renunciar a estos asientos y elegir otros. Nadie, ni siquiera tú, "
+    + `podrá volver a reservarlos antes de ${hour(time)}.`,
+  giveUp: "Renunciar a estos asientos",
+  givenUp: "Asientos a los que has renunciado",
+  givenUpHint: (time) => "No se te cobrará nada si no completas el pago. Estos asientos volverán "
+    + `a la venta a ${hour(time)}.`,
+  stillCount: "Hasta entonces cuentan para tu límite de entradas.",
+  resume: "Retomar el pago",
+  unpaid: "El pago no se completó a tiempo y tus asientos se han liberado. Si se te ha cobrado "
+    + "algo, te lo devolveremos.",
+  beingPaid: "Ya hay un pago en curso para estos asientos. Recarga la página, por favor.",
+  alreadyPaid: "Estos asientos ya son tuyos. Recarga la página para ver tu entrada.",
   payInWindow: "Pagarás en una ventana segura de Razorpay.",
   inWindow: "Completa el pago en la ventana de Razorpay",
-  windowHint: (time) => `Tus asientos están reservados hasta ${hour(time)}. Si no pagas antes, `
-    + "se liberarán.",
+  windowHint: "Si la ventana se ha cerrado, puedes volver a abrirla.",
   openWindow: "Abrir la ventana de pago",
   declined: `Tu pago ha sido rechazado. ${notCharged} Prueba con otra tarjeta.`,
   reasons: {
@@ -161,7 +214,7 @@ const words = {
     : count === "1" ? "Hay 1 persona delante de ti" : `Hay ${count} personas delante de ti`),
   wait: (least, most) => `Espera estimada: de ${duration(least)} a ${duration(most)}.`,
   waitUnknown: "Todavía no podemos calcular tu espera.",
-  safe: "Conservas tu puesto aunque recargues o cierres esta página.",
+  safe: "Mantén esta página abierta para no perder tu turno. Si la recargas, conservas tu puesto.",
   linePaused: "La cola está en pausa.",
   lineSoldOut: "Ahora mismo no queda ninguna entrada. Si se devuelve alguna, podrán comprarla los "
     + "siguientes de la cola.",
@@ -190,11 +243,15 @@ const words = {
   print: "Imprimir",
   // Cuando algo falla
   tooFast: "Hay mucha gente ahora mismo. Inténtalo de nuevo en un momento.",
-  noAnswer: "No podemos conectar con la taquilla en este momento. No se ha perdido nada. Inténtalo "
-    + "de nuevo.",
+  tooManyTries: "Ha habido demasiados intentos con estos asientos. Libéralos y empieza de nuevo.",
+  noAnswer: "No podemos conectar con la taquilla en este momento. Inténtalo de nuevo.",
+  offline: "No tienes conexión. Compruébala e inténtalo de nuevo.",
+  unavailable: "La taquilla no está disponible en este momento. Inténtalo de nuevo en unos "
+    + "minutos.",
+  notSoldHere: "Estas entradas no se venden en esta página. Ponte en contacto con la taquilla.",
   again: "Reintentar",
   notFound: "No encontramos esta página. Puede que la dirección esté incompleta.",
-  failed: (detail) => `Lo sentimos, no ha funcionado: ${detail}`,
+  failed: "Lo sentimos, algo ha fallado. Recarga la página e inténtalo de nuevo.",
 };
 
 export default words;

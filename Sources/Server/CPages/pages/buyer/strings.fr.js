@@ -15,14 +15,29 @@ const words = {
   nothingOn: "Aucun événement n’est programmé pour le moment.",
   more: "Afficher plus d’événements",
   from: (price) => `dès ${price}`,
-  toBasket: (event) => `${event}\u00a0: voir votre panier`,
-  toTicket: (event) => `${event}\u00a0: voir votre billet`,
+  freeOfCharge: "Gratuit",
+  labels: {
+    soldOut: "Complet",
+    allHeld: "Complet pour le moment",
+    allBlocked: "Aucune place en vente actuellement",
+    paused: "Vente suspendue",
+    ended: "Vente terminée",
+    cancelled: "Annulé",
+    refunded: "Remboursé",
+    partlyRefunded: "Remboursé en partie",
+  },
+  toBasket: "Voir votre panier",
+  toPayment: "Suivre votre paiement",
+  toTicket: "Voir votre billet",
+  notPaid: "Paiement non abouti, aucun billet",
+  notValid: "Commande annulée",
   back: "‹ Tous les événements",
   // Un événement
   onSaleFrom: (time) => `En vente à partir du ${time}.`,
   presale: (name) => `Prévente : ${name}`,
   presaleUnknown: "Ce lien de prévente est incorrect ou incomplet.",
   beginsIn: "Ouverture des ventes dans",
+  draft: "Aperçu\u00a0: cet événement n’est pas encore en vente.",
   paused: "La vente est suspendue. Cette page se met à jour dès qu’elle reprend.",
   ended: "La vente est terminée.",
   notOnSale: "Ces places ne sont pas en vente actuellement.",
@@ -42,7 +57,12 @@ const words = {
   accessible: "Un emplacement fauteuil roulant, avec les accompagnateurs à côté",
   find: (count) => (count === 1 ? "Réserver la meilleure place"
     : `Réserver les ${count} meilleures places`),
-  noRisk: "Vous verrez le total avant de payer.",
+  upTo: (price) => `${price} au plus`,
+  each: (price) => `${price} la place.`,
+  noRisk: "Vous verrez vos places avant de confirmer.",
+  typesNext: "Vous verrez ensuite vos places et choisirez vos tarifs.",
+  noMatch: "Aucune place ne correspond pour le moment. Essayez avec moins de places ou modifiez "
+    + "les critères ci-dessous.",
   loading: "Chargement des places…",
   chooseYourself: "Choisir vos places",
   chooseOnMap: "Choisir sur le plan",
@@ -82,13 +102,19 @@ const words = {
   // Quelqu’un a été plus rapide
   lost: (names) => "Désolé, quelqu’un a été plus rapide. "
     + `Nous ne pouvons plus vous proposer\u00a0: ${names}.`,
-  nearest: (names) => `Voici les places les plus proches au même prix\u00a0: ${names}.`,
-  takeNearest: (count, price) => `Réserver plutôt ${seats(count)} · ${price}`,
+  sideBySide: (count) => `Nous avons sélectionné pour vous les ${count} places côte à côte les `
+    + "plus proches.",
+  nearest: "Nous avons sélectionné pour vous ce qu’il reste de plus proche.",
+  nearestApart: "Il ne reste pas assez de places côte à côte. Nous avons donc sélectionné les "
+    + "places séparées les plus proches.",
   noneNear: "Il n’y a plus d’autres places à ce prix. Veuillez choisir à nouveau.",
+  priceGone: "Désolé, les places à ce prix viennent de partir. Le bouton indique maintenant le "
+    + "prix des meilleures places restantes.",
+  seatsGone: "Désolé, ces places ne sont plus disponibles. Veuillez en choisir d’autres.",
   fewLeft: (count) => (count
     ? `Il n’y a plus autant de places côte à côte. Places restantes en tout\u00a0: ${count}.`
     : "Aucune place ne correspond. Essayez un autre prix ou une autre zone."),
-  allTaken: "Complet pour le moment. Les places remises en vente apparaissent ici aussitôt.",
+  allTaken: "Si des places se libèrent, elles apparaissent ici aussitôt.",
   noCompanions: "Aucun emplacement fauteuil roulant n’a autant de places à côté. Essayez "
     + "avec moins de places, un autre prix ou une autre zone.",
   takeApart: "Réserver des places séparées mais proches",
@@ -106,8 +132,10 @@ const words = {
   holderHint: "Votre nom figure sur le billet. Les billets ne sont pas envoyés par e-mail, mais "
     + "vous recevrez peut-être un reçu de paiement.",
   emailInvalid: "Vérifiez votre adresse e-mail ou laissez le champ vide.",
+  nameInvalid: "Raccourcissez votre nom ou laissez le champ vide.",
   extend: "J’ai besoin de plus de temps",
   extended: "Vous avez maintenant plus de temps pour payer.",
+  noMoreTime: "Désolé, nous ne pouvons pas prolonger cette réservation.",
   drop: "Libérer ces places",
   dropped: "Vos places ont été libérées.",
   expired: "Le temps est écoulé et vos places ont été libérées. Vous pouvez essayer de les "
@@ -127,17 +155,43 @@ const words = {
   formLoading: "Chargement du formulaire de paiement…",
   formFailed: "Le formulaire de paiement n’est pas disponible pour le moment. Vos places restent "
     + "réservées. Si vous utilisez un bloqueur de publicité, désactivez-le sur cette page.",
+  notSent: "La billetterie est injoignable. Votre paiement n’a pas été envoyé et vous n’avez pas "
+    + "été débité. Vérifiez votre connexion et réessayez.",
+  booking: "Réservation de vos places…",
+  sending: "Envoi de votre paiement…",
+  checking: "Vérification de votre paiement…",
+  keepOpen: "Veuillez garder cette page ouverte.",
+  unknown: "Nous ne savons pas encore si votre paiement a abouti",
+  unknownHint: "La billetterie ne répond pas. Vérifiez votre connexion et gardez cette page "
+    + "ouverte pendant que nous réessayons. Vous ne serez pas débité deux fois.",
   paying: "Votre paiement est en cours…",
-  payingHint: "Vos places sont réservées. Même si vous rechargez ou fermez cette page, vous ne "
-    + "serez pas débité deux fois.",
+  payingHint: "Vos places restent réservées jusqu’à la réponse de votre banque. Nous n’envoyons "
+    + "pas les billets par e-mail. Enregistrez donc ce lien vers votre commande avant de fermer "
+    + "la page\u00a0:",
   bankAsks: "Veuillez valider ce paiement",
-  bankHint: "Votre banque ou votre service de paiement vous demande une confirmation. Vos places "
-    + "restent réservées pendant ce temps.",
+  bankHint: "Votre banque ou votre service de paiement vous demande une confirmation.",
+  keptUntil: (time) => `Vos places sont réservées jusqu’à ${time}.`,
   toBank: "Valider le paiement",
+  wayBack: "Vous ne voulez pas payer ainsi\u00a0?",
+  cancelAtBank: "Pour garder ces places et payer autrement, choisissez «\u00a0Valider le "
+    + "paiement\u00a0», puis annulez sur la page qui s’ouvre. Vous reviendrez à votre panier.",
+  otherInWindow: "Pour garder ces places, ouvrez la fenêtre de paiement et choisissez un autre "
+    + "moyen de paiement.",
+  giveUpHint: (time) => "Vous pouvez renoncer à ces places et en choisir d’autres. Personne, pas "
+    + `même vous, ne pourra les réserver à nouveau avant ${time}.`,
+  giveUp: "Renoncer à ces places",
+  givenUp: "Places abandonnées",
+  givenUpHint: (time) => "Vous ne serez débité que si vous terminez le paiement. Ces places "
+    + `seront remises en vente à ${time}.`,
+  stillCount: "D’ici là, elles comptent dans votre limite de places.",
+  resume: "Reprendre le paiement",
+  unpaid: "Votre paiement n’a pas abouti à temps et vos places ont été libérées. Si une somme a "
+    + "été débitée, elle vous sera remboursée.",
+  beingPaid: "Un paiement est déjà en cours pour ces places. Veuillez recharger la page.",
+  alreadyPaid: "Ces places sont déjà à vous. Rechargez la page pour voir votre billet.",
   payInWindow: "Vous payerez dans une fenêtre sécurisée de Razorpay.",
   inWindow: "Terminez votre paiement dans la fenêtre de Razorpay",
-  windowHint: (time) => `Vos places sont réservées jusqu’à ${time}. Sans paiement d’ici là, elles `
-    + "seront libérées.",
+  windowHint: "Si la fenêtre s’est fermée, vous pouvez la rouvrir.",
   openWindow: "Ouvrir la fenêtre de paiement",
   declined: `Votre paiement a été refusé. ${notCharged} Veuillez essayer une autre carte.`,
   reasons: {
@@ -163,7 +217,8 @@ const words = {
     : count === "1" ? "1 personne est devant vous" : `${count} personnes sont devant vous`),
   wait: (least, most) => `Attente estimée\u00a0: de ${duration(least)} à ${duration(most)}.`,
   waitUnknown: "Nous ne pouvons pas encore estimer votre temps d’attente.",
-  safe: "Vous gardez votre place dans la file, même si vous rechargez ou fermez cette page.",
+  safe: "Gardez cette page ouverte pour ne pas manquer votre tour. Si vous la rechargez, vous "
+    + "gardez votre place.",
   linePaused: "La file d’attente est en pause.",
   lineSoldOut: "Toutes les places sont prises pour le moment. Si des places se libèrent, les "
     + "personnes suivantes dans la file pourront les acheter.",
@@ -193,10 +248,16 @@ const words = {
   print: "Imprimer",
   // En cas de problème
   tooFast: "Il y a beaucoup de monde en ce moment. Veuillez réessayer dans un instant.",
-  noAnswer: "La billetterie est injoignable pour le moment. Rien n’est perdu. Veuillez réessayer.",
+  tooManyTries: "Il y a eu trop de tentatives pour ces places. Veuillez les libérer et "
+    + "recommencer.",
+  noAnswer: "La billetterie est injoignable pour le moment. Veuillez réessayer.",
+  offline: "Vous êtes hors ligne. Vérifiez votre connexion et réessayez.",
+  unavailable: "La billetterie est momentanément indisponible. Veuillez réessayer dans quelques "
+    + "minutes.",
+  notSoldHere: "Ces billets ne sont pas vendus sur cette page. Veuillez contacter la billetterie.",
   again: "Réessayer",
   notFound: "Cette page est introuvable. L’adresse est peut-être incomplète.",
-  failed: (detail) => `Désolé, cela n’a pas fonctionné\u00a0: ${detail}`,
+  failed: "Désolé, une erreur s’est produite. Rechargez la page et réessayez.",
 };
 
 export default words;

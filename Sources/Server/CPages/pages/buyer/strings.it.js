@@ -14,14 +14,29 @@ const words = {
   nothingOn: "Al momento non ci sono eventi in programma.",
   more: "Mostra altri eventi",
   from: (price) => `da ${price}`,
-  toBasket: (event) => `${event}: vai al carrello`,
-  toTicket: (event) => `${event}: vedi il biglietto`,
+  freeOfCharge: "Gratis",
+  labels: {
+    soldOut: "Esaurito",
+    allHeld: "Al momento esaurito",
+    allBlocked: "Al momento nessun posto in vendita",
+    paused: "Vendita sospesa",
+    ended: "Vendita terminata",
+    cancelled: "Annullato",
+    refunded: "Rimborsato",
+    partlyRefunded: "Rimborsato in parte",
+  },
+  toBasket: "Vai al carrello",
+  toPayment: "Controlla il pagamento",
+  toTicket: "Vedi il biglietto",
+  notPaid: "Pagamento non completato, nessun biglietto",
+  notValid: "Ordine annullato",
   back: "‹ Tutti gli eventi",
   // Un evento
   onSaleFrom: (time) => `In vendita da ${time}.`,
   presale: (name) => `Prevendita: ${name}`,
   presaleUnknown: "Questo link di prevendita non è valido o è incompleto.",
   beginsIn: "La vendita inizia tra",
+  draft: "Anteprima: questo evento non è ancora in vendita.",
   paused: "La vendita è sospesa. Questa pagina si aggiorna appena riprende.",
   ended: "La vendita è terminata.",
   notOnSale: "Questi posti non sono in vendita al momento.",
@@ -41,7 +56,12 @@ const words = {
   accessible: "Uno spazio per sedia a rotelle, con gli accompagnatori accanto",
   find: (count) => (count === 1 ? "Riserva il posto migliore"
     : `Riserva i ${count} posti migliori`),
-  noRisk: "Vedrai il totale prima di pagare.",
+  upTo: (price) => `al massimo ${price}`,
+  each: (price) => `${price} a posto.`,
+  noRisk: "Vedrai i tuoi posti prima di confermare.",
+  typesNext: "Poi vedrai i tuoi posti e sceglierai il tipo di biglietto.",
+  noMatch: "Al momento nessun posto corrisponde. Prova con meno posti o cambia le opzioni qui "
+    + "sotto.",
   loading: "Caricamento dei posti…",
   chooseYourself: "Scegli i tuoi posti",
   chooseOnMap: "Scegli sulla mappa",
@@ -79,13 +99,19 @@ const words = {
   tooMany: "Hai raggiunto il numero massimo di posti a persona per questo evento.",
   // Qualcuno è stato più veloce
   lost: (names) => `Purtroppo qualcuno è stato più veloce. Non più disponibili: ${names}.`,
-  nearest: (names) => `Questi sono i posti più vicini allo stesso prezzo: ${names}.`,
-  takeNearest: (count, price) => `Riserva invece ${seats(count)} · ${price}`,
+  sideBySide: (count) => `Abbiamo selezionato per te altri ${count} posti affiancati, il più `
+    + "vicino possibile.",
+  nearest: "Abbiamo selezionato per te l’alternativa più vicina.",
+  nearestApart: "Non ci sono più abbastanza posti affiancati, quindi abbiamo selezionato i posti "
+    + "separati più vicini.",
   noneNear: "Non ci sono altri posti a questo prezzo. Scegli di nuovo.",
+  priceGone: "Purtroppo i posti a quel prezzo sono appena finiti. Ora il pulsante mostra il "
+    + "prezzo dei migliori posti rimasti.",
+  seatsGone: "Purtroppo questi posti non sono più disponibili. Scegline altri.",
   fewLeft: (count) => (count
     ? `Non ci sono più così tanti posti vicini. Posti rimasti in totale: ${count}.`
     : "Nessun posto corrisponde. Prova un altro prezzo o un altro settore."),
-  allTaken: "Al momento è tutto esaurito. I posti restituiti compaiono subito qui.",
+  allTaken: "Se si liberano dei posti, compaiono subito qui.",
   noCompanions: "Non c’è uno spazio per sedia a rotelle con così tanti posti accanto. Prova "
     + "con meno posti, un altro prezzo o un altro settore.",
   takeApart: "Riserva posti separati ma poco distanti",
@@ -103,8 +129,10 @@ const words = {
   holderHint: "Il tuo nome compare sul biglietto. I biglietti non vengono inviati per email, ma "
     + "potresti ricevere una ricevuta di pagamento.",
   emailInvalid: "Controlla il tuo indirizzo email o lascia vuoto il campo.",
+  nameInvalid: "Abbrevia il tuo nome o lascia vuoto il campo.",
   extend: "Mi serve più tempo",
   extended: "Ora hai più tempo per pagare.",
+  noMoreTime: "Purtroppo non possiamo riservare questi posti più a lungo.",
   drop: "Libera questi posti",
   dropped: "I tuoi posti sono stati liberati.",
   expired: "Il tempo è scaduto e i tuoi posti sono stati liberati. Puoi provare a riservarli di "
@@ -124,17 +152,41 @@ const words = {
   formLoading: "Caricamento del modulo di pagamento…",
   formFailed: "Il modulo di pagamento non è disponibile al momento. I tuoi posti sono ancora "
     + "riservati. Se usi un ad blocker, disattivalo per questa pagina.",
+  notSent: "Non riusciamo a raggiungere la biglietteria, quindi il pagamento non è stato inviato "
+    + "e non ti è stato addebitato nulla. Controlla la connessione e riprova.",
+  booking: "Stiamo prenotando i tuoi posti…",
+  sending: "Stiamo inviando il pagamento…",
+  checking: "Stiamo verificando il pagamento…",
+  keepOpen: "Tieni aperta questa pagina.",
+  unknown: "Non sappiamo ancora se il pagamento è andato a buon fine",
+  unknownHint: "La biglietteria non risponde. Controlla la connessione e tieni aperta questa "
+    + "pagina mentre riproviamo. Non pagherai due volte.",
   paying: "Stiamo elaborando il pagamento…",
-  payingHint: "I tuoi posti sono al sicuro. Anche se ricarichi o chiudi questa pagina, non "
-    + "pagherai due volte.",
+  payingHint: "I tuoi posti restano riservati finché la banca non risponde. Non inviamo i "
+    + "biglietti per email, quindi salva questo link al tuo ordine prima di chiudere la pagina:",
   bankAsks: "Autorizza questo pagamento",
-  bankHint: "La tua banca o il tuo servizio di pagamento ti chiede una conferma. Nel frattempo i "
-    + "tuoi posti restano riservati.",
+  bankHint: "La tua banca o il tuo servizio di pagamento ti chiede una conferma.",
+  keptUntil: (time) => `I tuoi posti sono riservati fino alle ${time}.`,
   toBank: "Autorizza il pagamento",
+  wayBack: "Non vuoi pagare in questo modo?",
+  cancelAtBank: "Per tenere questi posti e pagare in un altro modo, scegli «Autorizza il "
+    + "pagamento» e annulla nella pagina che si apre. Tornerai al carrello.",
+  otherInWindow: "Per tenere questi posti, apri la finestra di pagamento e scegli un altro metodo.",
+  giveUpHint: (time) => "Puoi rinunciare a questi posti e sceglierne altri. Nessuno, nemmeno tu, "
+    + `potrà riservarli di nuovo prima delle ${time}.`,
+  giveUp: "Rinuncia a questi posti",
+  givenUp: "Posti a cui hai rinunciato",
+  givenUpHint: (time) => "Se non completi il pagamento, non ti verrà addebitato nulla. Questi "
+    + `posti torneranno in vendita alle ${time}.`,
+  stillCount: "Fino ad allora contano nel tuo limite di posti.",
+  resume: "Riprendi il pagamento",
+  unpaid: "Il pagamento non è stato completato in tempo e i tuoi posti sono stati liberati. Se ti "
+    + "è stato addebitato qualcosa, riceverai un rimborso.",
+  beingPaid: "Per questi posti c’è già un pagamento in corso. Ricarica la pagina.",
+  alreadyPaid: "Questi posti sono già tuoi. Ricarica la pagina per vedere il biglietto.",
   payInWindow: "Pagherai in una finestra sicura di Razorpay.",
   inWindow: "Completa il pagamento nella finestra di Razorpay",
-  windowHint: (time) => `I tuoi posti sono riservati fino alle ${time}. Se non paghi in tempo, `
-    + "saranno liberati.",
+  windowHint: "Se la finestra si è chiusa, puoi riaprirla.",
   openWindow: "Apri la finestra di pagamento",
   declined: `Il pagamento è stato rifiutato. ${notCharged} Prova con un’altra carta.`,
   reasons: {
@@ -159,7 +211,8 @@ const words = {
     : count === "1" ? "C’è 1 persona davanti a te" : `Ci sono ${count} persone davanti a te`),
   wait: (least, most) => `Attesa prevista: da ${duration(least)} a ${duration(most)}.`,
   waitUnknown: "Non possiamo ancora stimare l’attesa.",
-  safe: "Mantieni il tuo posto in coda anche se ricarichi o chiudi questa pagina.",
+  safe: "Tieni aperta questa pagina per non perdere il tuo turno. Se la ricarichi, mantieni il "
+    + "tuo posto.",
   linePaused: "La coda è in pausa.",
   lineSoldOut: "Al momento tutti i posti sono occupati. Se tornano disponibili, potranno "
     + "comprarli i prossimi in coda.",
@@ -189,10 +242,15 @@ const words = {
   print: "Stampa",
   // Se qualcosa non va
   tooFast: "In questo momento c’è molta richiesta. Riprova tra poco.",
-  noAnswer: "Al momento non riusciamo a raggiungere la biglietteria. Non hai perso nulla. Riprova.",
+  tooManyTries: "Ci sono stati troppi tentativi con questi posti. Liberali e ricomincia.",
+  noAnswer: "Al momento non riusciamo a raggiungere la biglietteria. Riprova.",
+  offline: "Sei offline. Controlla la connessione e riprova.",
+  unavailable: "La biglietteria è temporaneamente non disponibile. Riprova tra qualche minuto.",
+  notSoldHere: "Questi biglietti non sono in vendita su questa pagina. Rivolgiti alla "
+    + "biglietteria.",
   again: "Riprova",
   notFound: "Non abbiamo trovato questa pagina. Forse l’indirizzo è incompleto.",
-  failed: (detail) => `Purtroppo non ha funzionato: ${detail}`,
+  failed: "Purtroppo qualcosa è andato storto. Ricarica la pagina e riprova.",
 };
 
 export default words;

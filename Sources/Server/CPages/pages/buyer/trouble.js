@@ -6,23 +6,41 @@ import { words } from "./words.js";
 /** An error whose message is written for the buyer. */
 export class Explained extends Error {}
 
+/** The API's own `detail` is English, and written for programmers. Buyers never see it. */
 export function explain(error) {
   if (error instanceof Explained) return error.message;
-  if (error instanceof NoAnswer) return words.noAnswer;
-  if (error.problem?.errors?.[0]?.field === "holder.email") return words.emailInvalid;
+  if (error instanceof NoAnswer) return navigator.onLine ? words.noAnswer : words.offline;
+  const field = error.problem?.errors?.[0]?.field;
+  if (field === "holder.email") return words.emailInvalid;
+  if (field === "holder.name") return words.nameInvalid;
   switch (error.code) {
     case "rate_limited": case "overloaded": return words.tooFast;
-    case "payment_declined": return words.reasons[error.problem.reason] ?? words.declined;
-    case "payment_refused": return words.refused;
-    case "not_on_sale": return words.notOnSale;
-    // Seats, unless a field is named that was sent too often.
-    case "limit_exceeded":
-      return error.problem.errors ? words.failed(error.message) : words.tooMany;
+    case "no_leader": case "not_ready": case "storage_full": return words.unavailable;
+    case "unauthenticated": case "forbidden": return words.notSoldHere;
     case "not_found": return words.notFound;
     case "event_archived": return words.past;
-    case "hold_expired": case "hold_released": return words.expired;
-    default: return words.failed(error.message);
+    case "not_on_sale": return words.notOnSale;
+    case "admission_required": return words.turnOver;
+    case "seats_unavailable": case "unknown_seat": return words.seatsGone;
+    case "limit_exceeded": return limitOf(field);
+    case "ttl_out_of_range": return words.noMoreTime;
+    case "hold_expired": return words.expired;
+    case "hold_released": return words.dropped;
+    case "hold_committed": return words.alreadyPaid;
+    case "payment_pending": case "idempotency_in_progress": return words.beingPaid;
+    case "payment_declined": return words.reasons[error.problem.reason] ?? words.declined;
+    case "payment_refused": return words.refused;
+    default:
+      // For the shop: the buyer can't help it.
+      console.warn(error);
+      return words.failed;
   }
+}
+
+/** A limit is about the buyer's seats, unless it names a field that was sent too often. */
+function limitOf(field) {
+  if (!field) return words.tooMany;
+  return field === "extend_seconds" ? words.noMoreTime : words.tooManyTries;
 }
 
 /**

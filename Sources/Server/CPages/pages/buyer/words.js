@@ -37,6 +37,18 @@ export function money(amount, currency) {
   }).format(value);
 }
 
+/** A price as buyers read it, which is “Free” rather than “€0”. */
+export const priceText = (amount, currency) =>
+  (amount === 0 ? words.freeOfCharge : money(amount, currency));
+
+/** The lowest of several prices. */
+export function priceFrom(prices, currency) {
+  const [lowest, highest] = [Math.min(...prices), Math.max(...prices)];
+  if (lowest === highest) return priceText(lowest, currency);
+  return lowest === 0 ? `${words.freeOfCharge} – ${money(highest, currency)}`
+    : words.from(money(lowest, currency));
+}
+
 const plain = format({});
 export const number = (value) => plain.format(value);
 
@@ -62,16 +74,19 @@ export function alone(name) {
 }
 
 /**
- * Why seats can't be bought at that time, or nothing. Events of earlier versions have no status:
+ * Whether seats can be bought at that time, or why not. Events of earlier versions have no status:
  * they are on sale.
+ * @returns {"onSale" | "draft" | "coming" | "paused" | "ended" | "cancelled"}
  */
-export function whyNotOnSale(event, now) {
-  const { status, on_sale_at: from, off_sale_at: until, time_zone: zone } = event;
-  if (status === "cancelled") return words.cancelled;
-  if (status === "paused") return words.paused;
-  if (status === "ended" || (until && Date.parse(until) < now)) return words.ended;
-  return from && Date.parse(from) > now ? words.onSaleFrom(day({ from, zone })) : "";
+export function saleState({ status, listed, on_sale_at: from, off_sale_at: until }, now) {
+  if (status === "paused" && listed === false) return "draft";
+  if (["paused", "ended", "cancelled"].includes(status)) return status;
+  if (until && Date.parse(until) < now) return "ended";
+  return from && Date.parse(from) > now ? "coming" : "onSale";
 }
+
+export const onSaleFrom = ({ on_sale_at: from, time_zone: zone }) =>
+  words.onSaleFrom(day({ from, zone }));
 
 /** The buyer's own deadlines are on the buyer's own clock. */
 export const clockTime = (time) => new Intl.DateTimeFormat(locale, {

@@ -30,10 +30,12 @@ import { stripe } from "./stripe.js";
  * @typedef {{update: (price: Price) => unknown, token: () => Promise<string>}} Form
  *
  * An action on the page. `begin` does it for the buyer, `end` takes back what is still open.
+ * `otherWay` says how to keep the seats and pay differently, if the provider allows that.
  * @typedef {object} Step
  * @property {string} title
  * @property {string} hint
  * @property {HTMLElement} element
+ * @property {string} [otherWay]
  * @property {() => void} [begin]
  * @property {() => void} [end]
  *

@@ -3,7 +3,7 @@
 import { secondsUntil } from "../buyer/clock.js";
 import { fill, make } from "../common/dom.js";
 import { alertBox, button } from "../buyer/trouble.js";
-import { clockTime, words } from "../buyer/words.js";
+import { words } from "../buyer/words.js";
 import { loadScript } from "./script.js";
 
 /**
@@ -44,7 +44,7 @@ export const razorpay = {
       checkout.open();
     }, tell, { kind: "main", id: "open-window" });
     return {
-      title: words.inWindow, hint: words.windowHint(clockTime(end)),
+      title: words.inWindow, hint: words.windowHint, otherWay: words.otherInWindow,
       element: make("div", {}, box, open),
       begin: () => open.click(),
       end: () => checkout?.close(),

@@ -61,7 +61,7 @@ export const stripe = {
 
   /** Banks, iDEAL or PayPal have pages of their own, and send the buyer back to this one. */
   follow: ({ url }) => ({
-    title: words.bankAsks, hint: words.bankHint,
+    title: words.bankAsks, hint: words.bankHint, otherWay: words.cancelAtBank,
     element: make("a.main", { href: url }, words.toBank),
     begin: () => location.assign(url),
   }),
@@ -75,6 +75,7 @@ function explained(error) {
   if (error?.message && ["card_error", "validation_error"].includes(error.type)) {
     return new Explained(error.message);
   }
+  if (error?.type === "api_connection_error") return new Explained(words.notSent);
   // For the shop: the buyer can't help it.
   console.warn(`Stripe: ${error?.message}`);
   return new Explained(words.formFailed);
