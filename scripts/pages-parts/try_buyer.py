@@ -40,8 +40,8 @@ def see_seats(page, *seats):
 
 
 def see_ticket(page, *seats):
-    page.get_by_text("Your ticket").wait_for(timeout=30_000)
-    shown = page.locator(".ticket .seats strong").all_inner_texts()
+    page.get_by_role("heading", name="Your ticket").wait_for(timeout=30_000)
+    shown = page.locator(".ticket .where").all_inner_texts()
     assert shown == [f"Stalls, row A, seat {seat}" for seat in seats], shown
 
 
@@ -78,7 +78,7 @@ def buy(browser, cluster, phone):
         # The order's id is long, and some phones are narrow.
         size = page.viewport_size
         page.set_viewport_size({"width": 320, "height": 640})
-        assert page.locator(".ticket").evaluate("one => one.scrollWidth <= one.clientWidth")
+        assert page.locator(".order").evaluate("one => one.scrollWidth <= one.clientWidth")
         page.set_viewport_size(size)
         page.reload()
         see_ticket(page, 6, 7)

@@ -38,7 +38,7 @@ def read_prices(browser, cluster):
             page.get_by_role("button", name=f"Reserve 1 seat · {shown}", exact=True).click()
             page.get_by_role("button", name=f"Pay {shown}", exact=True).click()
             see_ticket(page, 5)
-            page.locator(".ticket .total").get_by_text(shown, exact=True).wait_for()
+            page.locator(".receipt .total").get_by_text(shown, exact=True).wait_for()
 
 
 def compare_decimals(browser, cluster):

@@ -1,9 +1,15 @@
-"""What a ticket says: the show's local time, each seat's type, a name, and exchanged seats."""
+"""What a ticket says: its code, the show's local time, the seat's type, a name, and whether it is
+still valid."""
 
 import datetime
+import io
+import random
 import re
 import uuid
 
+import pypdfium2
+import zxingcpp
+from PIL import Image, ImageOps
 from playwright.sync_api import expect
 from try_buyer import HALL, NO_ROOM, PRICES, choose, open_event, see_seats, see_ticket
 from visit import check_accessibility, visit
@@ -23,7 +29,7 @@ def make_show(cluster, name, zone=NEW_YORK, hall=HALL, **fields):
         "venue_id": venue, "starts_at": FRIDAY_NIGHT} | fields)
 
 
-def sell(cluster, event, *seats, replacing=None, user="ann"):
+def sell(cluster, event, *seats, replacing=None, user="ann", **fields):
     """Sells seats of row A. `replacing` is an order, followed by seats of it. Returns the order."""
     def ids(numbers):
         return [f"STALLS-A-{number}" for number in numbers]
@@ -31,9 +37,102 @@ def sell(cluster, event, *seats, replacing=None, user="ann"):
     wish = {"client_reservation_id": uuid.uuid4().hex, "user_id": user, "seat_ids": ids(seats)}
     if replacing:
         wish["exchange"] = {"order_id": replacing[0], "seat_ids": ids(replacing[1:])}
-    hold = cluster.ask("POST", f"/events/{event}/reservations", wish)["hold_id"]
+    hold = cluster.ask("POST", f"/events/{event}/reservations", wish | fields)["hold_id"]
     payment = {} if replacing else {"payment_token": "tok_visa"}
     return cluster.ask("POST", f"/reservations/{hold}/commit", payment)["order_id"]
+
+
+def codes_of(cluster, order):
+    return [ticket["code"] for ticket in cluster.ask("GET", f"/orders/{order}")["tickets"]]
+
+
+def decode(picture):
+    """The texts of the QR codes in a picture, by a decoder that shares nothing with the page."""
+    if isinstance(picture, bytes):
+        picture = Image.open(io.BytesIO(picture))
+    return sorted(one.text for one in zxingcpp.read_barcodes(picture, formats=zxingcpp.QRCode))
+
+
+def decode_random_codes(browser, cluster):
+    alphabet, dice = "0123456789ABCDEFGHJKMNPQRSTVWXYZ", random.Random(1)
+    codes = [letter * 20 for letter in alphabet]
+    codes += ["".join(dice.choices(alphabet, k=20)) for _ in range(1000)]
+    with visit(browser, cluster.url) as page:
+        symbols = page.evaluate("""async (codes) => {
+            const { modules } = await import("/pages/buyer/qr.js");
+            return codes.map((code) => modules(code).flat().join(""));
+        }""", codes)
+    masks = set()
+    for code, symbol in zip(codes, symbols, strict=True):
+        picture = Image.frombytes("L", (21, 21), bytes(255 * (bit == "0") for bit in symbol))
+        [read] = zxingcpp.read_barcodes(
+            ImageOps.expand(picture, 4, 255).resize((87, 87), Image.NEAREST), zxingcpp.QRCode)
+        # The decoder would repair a few wrong modules. UEC is the share of repairs left unused.
+        assert (read.text, read.extra["UEC"]) == (code, 1), (code, read.text, read.extra)
+        masks.add(read.extra["DataMask"])
+    assert len(masks) == 8, masks
+
+
+def take_tickets_along(browser, cluster):
+    """The link opens the tickets in any browser, and their codes can be read in any form."""
+    event = make_show(cluster, "Paper", ticket_types=TYPES)
+    order = sell(cluster, event, *range(1, 8), holder={"name": "Ann Example"})
+    codes, link = codes_of(cluster, order), f"{cluster.url}/#order/{order}"
+    for phone, scheme in ((False, "light"), (False, "dark"), (True, "light"), (True, "dark")):
+        with visit(browser, link, phone=phone, color_scheme=scheme,
+                   permissions=["clipboard-read", "clipboard-write"]) as page:
+            expect(page.locator(".code")).to_have_text(
+                [" ".join(re.findall("....", code)) for code in codes])
+            assert decode(page.screenshot(full_page=True)) == sorted(codes)
+            check_accessibility(page, f"the tickets (phone: {phone}, {scheme})")
+            page.get_by_role("button", name="Copy link").click()
+            page.get_by_role("button", name="Link copied").wait_for()
+            assert page.evaluate("navigator.clipboard.readText()") == link
+            read_printout(page.pdf(format="Letter" if phone else "A4"), codes)
+
+
+def read_printout(pdf, codes):
+    """Each sheet has whole tickets: as many first lines as last lines and codes."""
+    found = []
+    for sheet in pypdfium2.PdfDocument(pdf):
+        text, read = sheet.get_textpage().get_text_range(), decode(sheet.render(2).to_pil())
+        assert text.count("The Hall") == text.count("Ann Example") == len(read), (text, read)
+        assert all(code in re.sub(r"\s", "", text) for code in read), (text, read)
+        found += read
+    assert sorted(found) == sorted(codes), found
+
+
+def lose_validity(browser, cluster):
+    event = make_show(cluster, "Called Off")
+    refunded, kept, last = (sell(cluster, event, *seats) for seats in ((1, 2), (3,), (4,)))
+    with visit(browser, f"{cluster.url}/#order/{refunded}") as page:
+        def see_after_a_while(count, *stamps):
+            page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+            expect(page.locator(".stamp")).to_have_text(list(stamps))
+            expect(page.locator(".qr")).to_have_count(count)
+            expect(page.locator(".code")).to_have_count(count)
+
+        see_after_a_while(2)
+        cluster.ask("POST", f"/orders/{refunded}/cancel", {"seat_ids": ["STALLS-A-2"]})
+        see_after_a_while(1)
+        see(page, r"Refunded\s+€45")
+        cluster.ask("POST", f"/orders/{refunded}/cancel", {})
+        see_after_a_while(0, "Refunded", "Refunded")
+        check_accessibility(page, "a refunded ticket")
+        cluster.ask("POST", f"/orders/{kept}/cancel", {"refund": 0})
+        page.goto(f"{cluster.url}/#order/{kept}")
+        see_after_a_while(0, "Cancelled")
+
+        # Older nodes send no codes.
+        answer = cluster.ask("GET", f"/orders/{last}")
+        page.route(f"**/orders/{last}", times=1, handler=lambda route: route.fulfill(
+            json={name: value for name, value in answer.items() if name != "tickets"}))
+        page.goto(f"{cluster.url}/#order/{last}")
+        expect(page.locator(".stub")).to_contain_text(f"order number at the entrance.{last}")
+        see_after_a_while(1)
+        cluster.ask("PATCH", f"/events/{event}", {"status": "cancelled"})
+        see_after_a_while(0, re.compile("Cancelled|Refunded"))
+        see(page, "This event has been cancelled")
 
 
 def read_local_times(browser, cluster):
@@ -48,7 +147,7 @@ def read_local_times(browser, cluster):
             for view in ("", f"event/{event}", f"order/{order}"):
                 if view:
                     page.goto(f"{cluster.url}/#{view}")
-                    page.get_by_role("heading", name="Broadway", level=1).wait_for()
+                    page.get_by_role("heading", name="Broadway", exact=True).wait_for()
                 see(page, rf"{friday} at 19:00{name}(?! )")
             page.goto(f"{cluster.url}/#event/{later}")
             see(page, rf"On sale from Monday,? 2 December 2030 at 10:00{name}\.")
@@ -89,8 +188,8 @@ def buy_for_a_family(browser, cluster):
             pay_with_name(page)
             see_ticket(page, 1, 2, 3)
             expect(page.locator(".ticket .type")).to_have_text(["Adult", "Under 14", "Companion"])
-            expect(page.locator(".ticket .price")).to_have_text(["€50", "€20", "€0"])
-            expect(page.locator(".ticket .name")).to_have_text("Zoë <b>Ng</b>")
+            expect(page.locator(".ticket .price")).to_have_text(["€50", "€20", "Free"])
+            expect(page.locator(".ticket .name")).to_have_text(["Zoë <b>Ng</b>"] * 3)
             check_accessibility(page, "the family's ticket")
             order = cluster.ask("GET", f"/orders/{page.url.split('/')[-1]}")
             assert (order["amount"], order["holder"]) == (7000, {"name": "Zoë <b>Ng</b>"}), order
@@ -144,21 +243,22 @@ def follow_exchanges(browser, cluster):
         def see_now(note, shows, *seats):
             page.reload()
             page.get_by_text(note).wait_for()
-            expect(page.locator(".ticket h1")).to_have_text(shows)
-            expect(page.locator(".ticket .seats strong")).to_have_text(
+            expect(page.locator(".ticket h2")).to_have_text(shows)
+            expect(page.locator(".ticket .where")).to_have_text(
                 [f"Stalls, row A, seat {seat}" for seat in seats])
-            expect(page.locator("main")).not_to_contain_text("cancel")
+            expect(page.locator("main")).not_to_contain_text("cancelled")
             check_accessibility(page, f"an exchanged order with {len(shows)} tickets")
 
         second = sell(cluster, friday, 5, 6, replacing=(first, 1, 2))
-        see_now("Your seats were exchanged", ["Friday Show"], 5, 6)
+        see_now("Your seats were exchanged", ["Friday Show"] * 2, 5, 6)
         third = sell(cluster, sunday, 7, 8, replacing=(second, 5, 6))
-        see_now("Your seats were exchanged", ["Sunday Show"], 7, 8)
+        see_now("Your seats were exchanged", ["Sunday Show"] * 2, 7, 8)
         page.goto(f"{cluster.url}/#order/{third}")
         sell(cluster, friday, 9, replacing=(third, 8))
         see_now("Some of your seats were exchanged", ["Sunday Show", "Friday Show"], 7, 9)
         cluster.ask("POST", f"/orders/{third}/cancel", {})
         see_now("These seats were returned", ["Sunday Show", "Friday Show"], 7, 9)
+        expect(page.locator(".stub")).to_have_text(["Refunded", re.compile(r"(\w{4} ){4}")])
         given = sell(cluster, friday, 11)
         page.goto(f"{cluster.url}/#order/{given}")
         sell(cluster, friday, 12, replacing=(given, 11), user="ben")
@@ -193,7 +293,8 @@ def read_every_language(browser, cluster):
 
 def run(browser, cluster):
     expect.set_options(timeout=20_000)
-    for part in (read_local_times, find_running_show, buy_for_a_family, follow_exchanges,
-                 read_every_language, come_with_companions):
+    for part in (decode_random_codes, take_tickets_along, lose_validity, read_local_times,
+                 find_running_show, buy_for_a_family, follow_exchanges, read_every_language,
+                 come_with_companions):
         print(part.__name__.replace("_", " "), flush=True)
         part(browser, cluster)

@@ -1,32 +1,51 @@
-// The order, which is the ticket: what the buyer shows at the door. If seats were exchanged, the
-// old order's address shows the new ones.
+// An order's page, with one ticket for each seat. The address is all that a buyer needs, in any
+// browser. If seats were exchanged, the old order's address shows the new ones.
 import { call, pause } from "../common/api.js";
-import { fill, make } from "../common/dom.js";
+import { announce, fill, make } from "../common/dom.js";
 import { ticketShown } from "./memory.js";
-import { Venue } from "./venue.js";
-import { money, showTime, words } from "./words.js";
+import { ticketsOf } from "./ticket.js";
+import { money, words } from "./words.js";
 
 /** The page follows this many exchanges at once, and then offers a link to go on. */
 const exchangesMax = 20;
 
 export async function show(main, id, signal) {
+  let shown;
+  async function update() {
+    const { orders, parts } = await load(id, signal);
+    ticketShown();
+    const state = JSON.stringify([orders, parts.map(({ event, isPast }) => [event, isPast])]);
+    if (state !== shown) draw(main, orders, parts);
+    shown = state;
+    return orders[0].status;
+  }
+  // A phone keeps this page for weeks, in which seats can be refunded. If there is no network at
+  // the door, the tickets stay as they are.
+  document.addEventListener("visibilitychange", () => {
+    if (!document.hidden) update().catch(() => {});
+  }, { signal });
+  while (await update() === "pending") await pause(2_000);
+}
+
+/** Each part is an order that still has seats, with its event and venue. */
+async function load(id, signal) {
   const read = async (path) => (await call("GET", path, { signal })).body;
   const orders = await withSuccessors(await read(`/orders/${id}`), read);
-  ticketShown();
   const withSeats = orders.filter((order) => order.reason !== "exchanged");
-  const tickets = await Promise.all(withSeats.map((order) => ticket(order, read)));
-  if (signal.aborted) return;
-  document.title = tickets[0]?.querySelector("h1").textContent ?? words.title;
-  const next = orders.length > exchangesMax && orders.at(-1).moved_to;
-  fill(main, tickets.length === 0 && make("h1.exchange", {}, words.order),
-    exchangeNote(orders, tickets.length > 0 || Boolean(next)), tickets,
-    make("div.more", {}, Boolean(next) && make("a", { href: `#order/${next}` }, words.toNewSeats),
-      tickets.length > 0
-        && make("button.quiet", { type: "button", onclick: () => print() }, words.print)));
-  if (orders[0].status === "pending") {
-    await pause(2_000);
-    if (!signal.aborted) await show(main, id, signal);
-  }
+  const parts = await Promise.all(withSeats.map(async (order) => {
+    const event = await read(`/events/${order.event_id}`);
+    const [place, isPast] =
+      await Promise.all([read(`/venues/${event.venue_id}`), isArchived(event, signal)]);
+    return { order, event, place, isPast };
+  }));
+  return { orders, parts };
+}
+
+/** The door rejects the codes of an archived event. Only its map tells buyers that it is one. */
+async function isArchived(event, signal) {
+  if (Date.parse(event.ends_at ?? event.starts_at) > Date.now()) return false;
+  return call("HEAD", `/events/${event.event_id}/seatmap`, { signal, patienceMs: 0 })
+    .then(() => false, (error) => error.status === 410);
 }
 
 /** The order, then the one that has replaced its seats, and so on. */
@@ -49,39 +68,73 @@ function exchangeNote([first], hasSeats) {
   const isWhole = first.reason === "exchanged";
   if (!isWhole && !first.moved_to) return undefined;
   const text = !hasSeats ? words.exchangedAway : isWhole ? words.exchanged : words.partlyExchanged;
-  return make("p.note.exchange", { role: "status" }, text);
+  return make("p.note", { role: "status" }, text);
 }
 
-async function ticket(order, read) {
-  const event = await read(`/events/${order.event_id}`);
-  const place = await read(`/venues/${event.venue_id}`);
-  const isPaid = order.status === "confirmed";
-  const state = {
-    pending: words.orderPending, failed: words.orderFailed,
-    cancelled: order.moved_to ? words.restCancelled : words.orderCancelled,
-  }[order.status];
-  return make("article.ticket", {},
-    make("p.kind", {}, isPaid ? words.ticket : words.order),
-    make("h1", {}, event.name),
-    make("p", {}, showTime(event), make("br"), place.name),
-    order.holder?.name && make("p.name", {}, make("bdi", {}, order.holder.name)),
-    state && make("p.note", { role: "status" }, state),
-    seats(order, event, new Venue(place.sections, event)),
-    make("p.total", {}, make("span", {}, isPaid ? words.paid : words.total),
-      make("strong", {}, money(order.amount, order.currency))),
-    make("p.number", {}, `${words.order} `, make("code", {}, order.order_id)),
-    isPaid && make("p.hint", {}, words.atTheDoor));
+function draw(main, orders, parts) {
+  const count = parts.filter(admits).reduce((sum, { order }) => sum + order.seat_ids.length, 0);
+  const next = orders.length > exchangesMax && orders.at(-1).moved_to;
+  document.title = parts[0]?.event.name ?? words.title;
+  fill(main, make("div.order", {},
+    make("h1", {}, count > 0 ? words.yourTickets(count) : words.order),
+    exchangeNote(orders, parts.length > 0 || Boolean(next)),
+    count > 0 && keepsake(),
+    parts.map(section),
+    Boolean(next) && make("a", { href: `#order/${next}` }, words.toNewSeats)));
 }
 
-function seats(order, event, venue) {
-  return make("ul.seats", {}, venue.numbers(order.seat_ids).map((seat) => {
-    const { amount = null, ticket_type: id } =
-      order.seats?.find((one) => one.seat_id === venue.id(seat)) ?? {};
-    // An organizer may have removed the type since.
-    const type = event.ticket_types?.find((one) => one.id === id)?.name ?? id;
-    return make("li", {},
-      make("span", {}, make("strong", {}, venue.name(seat)),
-        Boolean(type) && make("bdi.type", {}, type)),
-      amount !== null && make("span.price", {}, money(amount, order.currency)));
-  }));
+/** A cancelled event's orders stay confirmed until it is their turn to be refunded. */
+const admits = ({ order, event, isPast }) =>
+  order.status === "confirmed" && event.status !== "cancelled" && !isPast;
+
+function section(part) {
+  const { order } = part;
+  const [note, stamp] = admits(part) ? [] : whyInvalid(part);
+  const sum = (label, amount) => make("p.total", {}, make("span", {}, label),
+    make("strong", {}, money(amount, order.currency)));
+  return make("section", {},
+    note && make("p.note", { role: "status" }, note),
+    ticketsOf(part, stamp),
+    make("div.receipt", {},
+      order.amount > 0 && sum(order.status === "confirmed" ? words.paid : words.total, order.amount),
+      order.refunded > 0 && sum(words.refunded, order.refunded),
+      make("p.number", {}, `${words.order} `, make("code", {}, order.order_id))));
+}
+
+/** A sentence about the order, and the word that its tickets have in place of a code. */
+function whyInvalid({ order, event }) {
+  if (order.status === "pending") return [words.orderPending, words.stamps.pending];
+  if (order.status === "failed") return [words.orderFailed, words.stamps.unpaid];
+  const isRefunded = order.status === "cancelled" && order.refunded > 0;
+  const stamp = isRefunded ? words.refunded : words.stamps.cancelled;
+  if (event.status === "cancelled") return [words.cancelled, stamp];
+  if (order.status === "confirmed") return [words.past, words.stamps.past];
+  return [order.moved_to ? words.restCancelled : words.orderCancelled, stamp];
+}
+
+/** The ways to take the tickets out of this browser. */
+function keepsake() {
+  const url = `${location.origin}${location.pathname}${location.hash}`;
+  const link = make("input", { readOnly: true, value: url, "aria-label": words.link });
+  link.onfocus = () => link.select();
+  const button = (label, onclick) => make("button.quiet", { type: "button", onclick }, label);
+  const copy = button(words.copyLink, async () => {
+    link.select();
+    // Without HTTPS there is only the older way. If both fail, the link is at least selected.
+    const isCopied = await navigator.clipboard?.writeText(url).then(() => true, () => false)
+      || document.execCommand("copy");
+    if (!isCopied) return;
+    copy.textContent = words.linkCopied;
+    copy.focus();
+    announce(words.linkCopied);
+  });
+  const title = document.title;
+  const mail = `mailto:?subject=${encodeURIComponent(title)}&body=${encodeURIComponent(url)}`;
+  // The browser reports it as an error if the buyer closes the list of apps.
+  const share = () => navigator.share({ title, url }).catch(() => {});
+  return make("div.keepsake", {},
+    make("p", {}, make("strong", {}, words.linkIsTicket), " ", words.keepLink), link,
+    make("div.more", {}, copy,
+      navigator.share ? button(words.share, share) : make("a.quiet", { href: mail }, words.mail),
+      button(words.print, () => print())));
 }

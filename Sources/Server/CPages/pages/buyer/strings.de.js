@@ -244,8 +244,22 @@ export default {
     + "betroffen.",
   toNewSeats: "Aktuelle Plätze anzeigen",
   orderFailed: "Diese Bestellung wurde nicht bezahlt.",
-  atTheDoor: "Zeigen Sie dieses Ticket am Einlass, auf dem Handy oder ausgedruckt. In diesem "
-    + "Browser finden Sie es unter „Alle Veranstaltungen“ wieder.",
+  yourTickets: (count) => (count === 1 ? "Ihr Ticket" : "Ihre Tickets"),
+  linkIsTicket: "Dieser Link ist Ihr Ticket.",
+  keepLink: "Wir verschicken ihn nicht per E-Mail. Speichern Sie ihn oder senden Sie ihn an sich "
+    + "selbst. Jeder, der ihn hat, kann Ihre Plätze nutzen.",
+  link: "Link zu dieser Bestellung",
+  copyLink: "Link kopieren",
+  linkCopied: "Link kopiert",
+  share: "Teilen",
+  mail: "E-Mail",
+  qrCode: "QR-Code für den Einlass",
+  noCode: "Zeigen Sie am Einlass diese Bestellnummer.",
+  refunded: "Erstattet",
+  stamps: {
+    pending: "Noch nicht gültig", unpaid: "Nicht bezahlt", cancelled: "Storniert",
+    past: "Abgelaufen",
+  },
   print: "Drucken",
   // Wenn etwas nicht klappt
   tooFast: "Gerade ist sehr viel los. Bitte versuchen Sie es gleich noch einmal.",

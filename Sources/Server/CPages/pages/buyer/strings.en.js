@@ -230,8 +230,19 @@ export default {
   restCancelled: "These seats were returned. The exchanged ones aren’t affected.",
   toNewSeats: "Show the latest seats",
   orderFailed: "This order wasn’t paid.",
-  atTheDoor: "Show this ticket at the entrance, on your phone or printed. You can find it again in "
-    + "this browser under “All events”.",
+  yourTickets: (count) => (count === 1 ? "Your ticket" : "Your tickets"),
+  linkIsTicket: "This link is your ticket.",
+  keepLink: "We don’t email it, so save it or send it to yourself. Anyone who has it can use your "
+    + "seats.",
+  link: "Link to this order",
+  copyLink: "Copy link",
+  linkCopied: "Link copied",
+  share: "Share",
+  mail: "Email",
+  qrCode: "QR code to show at the entrance",
+  noCode: "Show this order number at the entrance.",
+  refunded: "Refunded",
+  stamps: { pending: "Not valid yet", unpaid: "Not paid", cancelled: "Cancelled", past: "Expired" },
   print: "Print",
   // When something goes wrong
   tooFast: "We’re very busy right now. Please try again in a moment.",

@@ -238,8 +238,21 @@ const words = {
   restCancelled: "Estos asientos se han devuelto. Esto no afecta a los que se cambiaron.",
   toNewSeats: "Ver los asientos actuales",
   orderFailed: "Este pedido no se ha pagado.",
-  atTheDoor: "Enseña esta entrada en la puerta, en el móvil o impresa. Puedes volver a encontrarla "
-    + "en este navegador, en «Todos los eventos».",
+  yourTickets: (count) => (count === 1 ? "Tu entrada" : "Tus entradas"),
+  linkIsTicket: "Este enlace es tu entrada.",
+  keepLink: "No lo enviamos por correo, así que guárdalo o envíatelo. Cualquiera que lo tenga "
+    + "puede usar tus asientos.",
+  link: "Enlace a este pedido",
+  copyLink: "Copiar enlace",
+  linkCopied: "Enlace copiado",
+  share: "Compartir",
+  mail: "Correo",
+  qrCode: "Código QR para enseñar en la puerta",
+  noCode: "Enseña este número de pedido en la puerta.",
+  refunded: "Reembolsado",
+  stamps: {
+    pending: "Aún no válida", unpaid: "Sin pagar", cancelled: "Cancelada", past: "Caducada",
+  },
   print: "Imprimir",
   // Cuando algo falla
   tooFast: "Hay mucha gente ahora mismo. Inténtalo de nuevo en un momento.",

@@ -243,8 +243,21 @@ const words = {
   restCancelled: "Ces places ont été rendues. Les places échangées ne sont pas concernées.",
   toNewSeats: "Voir les places actuelles",
   orderFailed: "Cette commande n’a pas été payée.",
-  atTheDoor: "Présentez ce billet à l’entrée, sur votre téléphone ou imprimé. Vous le retrouverez "
-    + "dans ce navigateur sous « Tous les événements ».",
+  yourTickets: (count) => (count === 1 ? "Votre billet" : "Vos billets"),
+  linkIsTicket: "Ce lien est votre billet.",
+  keepLink: "Nous ne l’envoyons pas par e-mail\u00a0: enregistrez-le ou envoyez-le-vous. Toute "
+    + "personne qui l’a peut utiliser vos places.",
+  link: "Lien vers cette commande",
+  copyLink: "Copier le lien",
+  linkCopied: "Lien copié",
+  share: "Partager",
+  mail: "E-mail",
+  qrCode: "Code QR à présenter à l’entrée",
+  noCode: "Présentez ce numéro de commande à l’entrée.",
+  refunded: "Remboursé",
+  stamps: {
+    pending: "Pas encore valable", unpaid: "Non payé", cancelled: "Annulé", past: "Expiré",
+  },
   print: "Imprimer",
   // En cas de problème
   tooFast: "Il y a beaucoup de monde en ce moment. Veuillez réessayer dans un instant.",

@@ -237,8 +237,21 @@ const words = {
   restCancelled: "Questi posti sono stati restituiti. Quelli cambiati restano invariati.",
   toNewSeats: "Mostra i posti attuali",
   orderFailed: "Questo ordine non è stato pagato.",
-  atTheDoor: "Mostra questo biglietto all’ingresso, sul telefono o stampato. Lo ritrovi in questo "
-    + "browser, in «Tutti gli eventi».",
+  yourTickets: (count) => (count === 1 ? "Il tuo biglietto" : "I tuoi biglietti"),
+  linkIsTicket: "Questo link è il tuo biglietto.",
+  keepLink: "Non lo inviamo per email, quindi salvalo o invialo al tuo indirizzo. Chiunque lo "
+    + "abbia può usare i tuoi posti.",
+  link: "Link a questo ordine",
+  copyLink: "Copia link",
+  linkCopied: "Link copiato",
+  share: "Condividi",
+  mail: "Email",
+  qrCode: "Codice QR da mostrare all’ingresso",
+  noCode: "Mostra questo numero d’ordine all’ingresso.",
+  refunded: "Rimborsato",
+  stamps: {
+    pending: "Non ancora valido", unpaid: "Non pagato", cancelled: "Annullato", past: "Scaduto",
+  },
   print: "Stampa",
   // Se qualcosa non va
   tooFast: "In questo momento c’è molta richiesta. Riprova tra poco.",

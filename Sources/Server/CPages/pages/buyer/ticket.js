@@ -1,0 +1,53 @@
+// The ticket for one seat: what the guest shows at the door, on a phone or on paper.
+import { make } from "../common/dom.js";
+import { fitsQR, qrImage } from "./qr.js";
+import { Venue } from "./venue.js";
+import { priceText, showTime, words } from "./words.js";
+
+/**
+ * @typedef {object} Order as the API has it
+ * @property {string} order_id
+ * @property {string} currency
+ * @property {string[]} seat_ids
+ * @property {{seat_id: string, amount: number | null, ticket_type: string | null}[]} [seats]
+ * @property {{seat_id: string, code: string}[]} [tickets] older nodes have none
+ * @property {{name?: string} | null} [holder]
+ *
+ * @typedef {Parameters<typeof showTime>[0] & {
+ *   name: string, ticket_types?: {id: string, name: string}[]}} Show
+ */
+
+/**
+ * @param {{order: Order, event: Show, place: {name: string, sections: object[]}}} part
+ * @param {string} [stamp] says why these tickets don't admit, and takes the place of their codes
+ */
+export function ticketsOf({ order, event, place }, stamp) {
+  const venue = new Venue(place.sections, event);
+  return venue.numbers(order.seat_ids).map((/** @type {number} */ seat) => {
+    const isThisSeat = (/** @type {{seat_id: string}} */ one) => one.seat_id === venue.id(seat);
+    const { amount, ticket_type: typeID } = order.seats?.find(isThisSeat) ?? {};
+    // An organizer may have removed the type since.
+    const type = event.ticket_types?.find((one) => one.id === typeID)?.name ?? typeID;
+    return make("article.ticket", {},
+      make("div.facts", {},
+        make("h2", {}, event.name),
+        make("p.when", {}, showTime(event), make("br"), place.name),
+        make("p.where", {}, venue.name(seat)),
+        make("p.fare", {}, Boolean(type) && make("bdi.type", {}, type),
+          typeof amount === "number" && make("span.price", {}, priceText(amount, order.currency))),
+        Boolean(order.holder?.name) && make("p.name", {}, make("bdi", {}, order.holder?.name))),
+      make("div.stub", {}, stamp ? make("p.stamp", {}, stamp)
+        : proof(order.tickets?.find(isThisSeat)?.code, order.order_id)));
+  });
+}
+
+/**
+ * The code for a camera, and in groups of four for typing.
+ * @param {string | undefined} code
+ * @param {string} orderID lets the staff find a ticket that has no code
+ */
+function proof(code, orderID) {
+  if (!code) return [make("p", {}, words.noCode), make("code", {}, orderID)];
+  return [fitsQR(code) && qrImage(code, words.qrCode),
+    make("code.code", { translate: false }, code.replace(/.{4}(?=.)/g, "$& "))];
+}
