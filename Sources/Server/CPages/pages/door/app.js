@@ -1,0 +1,55 @@
+// Which view is shown: signing in, choosing the gate and the show, or scanning.
+import { showScanner } from "./scanner.js";
+import { change, readShow, settings } from "./session.js";
+import { explain, showSetup, showSignIn } from "./setup.js";
+import { keepInSync, publish, state, syncSoon } from "./sync.js";
+
+const main = /** @type {HTMLElement} */ (document.getElementById("main"));
+let leave = new AbortController();
+
+/** @param {{isSetup?: boolean, problem?: string}} [options] */
+function show({ isSetup = false, problem = "" } = {}) {
+  leave.abort();
+  leave = new AbortController();
+  state.refusal = undefined;
+  scrollTo(0, 0);
+  if (!settings.key) showSignIn(main, start, problem, leave.signal);
+  else if (isSetup || !settings.show) showSetup(main, () => show(), problem, leave.signal);
+  else showScanner(main, settings.show, () => show({ isSetup: true }), leave.signal);
+  syncSoon();
+}
+
+/** Follows a link such as `#event=evt_…&key=…`. The key leaves the address immediately. */
+async function start() {
+  const link = new URLSearchParams(location.hash.slice(1));
+  const [key, event] = [link.get("key"), link.get("event")];
+  history.replaceState(null, "", location.pathname + (event ? `#event=${event}` : ""));
+  if (key) change({ key });
+  await publish();
+  if (!event || !settings.key) return show();
+  try {
+    if (event !== settings.show?.event_id) change({ show: await readShow(event) });
+    history.replaceState(null, "", location.pathname);
+    show({ isSetup: !settings.gate });
+  } catch (error) {
+    if (!giveUp(error)) show({ isSetup: true, problem: explain(error) });
+  }
+}
+
+/**
+ * Drops a key or a show that the cluster refuses. Unsent scans stay.
+ * @param {any} refusal
+ */
+function giveUp(refusal) {
+  if (![401, 403, 404].includes(refusal?.status)) return false;
+  change(refusal.status === 404 ? { show: undefined } : { key: undefined });
+  show({ problem: explain(refusal) });
+  return true;
+}
+
+addEventListener("doorstate", () => giveUp(state.refusal));
+addEventListener("hashchange", start);
+// Both are missing without HTTPS. The second asks the browser not to clear unsent scans for space.
+navigator.serviceWorker?.register("/pages/door/worker.js", { scope: "/door" }).catch(() => {});
+navigator.storage?.persist();
+start().then(keepInSync);

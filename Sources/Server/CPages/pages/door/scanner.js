@@ -1,0 +1,184 @@
+// The view at the gate: the verdict, the camera, the field for a code, and how things stand.
+import { fill, make } from "../common/dom.js";
+import { runCamera } from "./camera.js";
+import { checkIn, checkOut, codeOf } from "./gate.js";
+import { settings } from "./session.js";
+import { markSeen } from "./store.js";
+import { canWorkOffline, currentList, publish, state, syncSoon } from "./sync.js";
+import { verdictPanel } from "./verdict.js";
+import { ago, counted, number, seatName, showTime, timeAtVenue } from "./words.js";
+
+/** @typedef {import("./session.js").Show} Show */
+
+/**
+ * @param {HTMLElement} main
+ * @param {Show} show
+ * @param {() => void} onLeave
+ * @param {AbortSignal} signal
+ */
+export function showScanner(main, show, onLeave, signal) {
+  const panel = verdictPanel();
+  let check = checkIn;
+  let queue = Promise.resolve();
+  /** Scans take turns, so each verdict belongs to the latest guest. @param {string} text */
+  function scan(text) {
+    const [code, decide] = [codeOf(text), check];
+    const turn = queue.then(async () => {
+      panel.wait("Checking …");
+      /** @type {import("./gate.js").Verdict} */
+      const verdict = code ? await decide(show.event_id, code) : { kind: "notACode" };
+      panel.show(verdict);
+      await publish();
+      if (state.isOnline) syncSoon();
+      return verdict.kind;
+    });
+    queue = turn.then(() => {}, () => {});
+    return turn;
+  }
+  /** @type {(label: string, action: typeof checkIn, hint: string) => HTMLElement} */
+  const mode = (label, action, hint) => {
+    const onchange = () => {
+      check = action;
+      panel.wait("Ready", hint);
+    };
+    if (action === check) onchange();
+    return make("label", {},
+      make("input", { type: "radio", name: "mode", checked: action === check, onchange }), label);
+  };
+  const camera = make("div.camera");
+  const parts = [network, trouble, conflicts, attendance].map((part) => live(part, show, signal));
+  fill(main,
+    make("header", {},
+      make("div", {}, make("h1", {}, show.name),
+        make("p", {}, [showTime(show), settings.gate].filter(Boolean).join(" · "))),
+      make("button", { type: "button", onclick: onLeave }, "Change")),
+    parts[0], parts[1], panel.element, parts[2], camera, codeField(scan, signal),
+    make("div.modes", { role: "radiogroup", "aria-label": "Direction" },
+      mode("Check in", checkIn, "Scan a ticket."),
+      mode("Check out", checkOut, "Scan the ticket of a guest who wants to come back later.")),
+    parts[3]);
+  runCamera(camera, scan, signal);
+  keepAwake(signal);
+}
+
+/**
+ * A hand scanner is a keyboard that types the code and Enter, wherever the focus is.
+ * @param {(text: string) => Promise<string>} scan
+ * @param {AbortSignal} signal
+ */
+function codeField(scan, signal) {
+  const input = make("input", {
+    id: "code", placeholder: "Ticket code", "aria-label": "Ticket code", autocomplete: "off",
+    autocapitalize: "characters", spellcheck: false, enterKeyHint: "go",
+  });
+  async function submit() {
+    const text = input.value.trim();
+    input.value = "";
+    if (!text) return;
+    const mayBeTypo = ["unknown", "unlisted", "notACode"].includes(await scan(text));
+    if (!mayBeTypo || input.value) return;
+    // The text comes back to be corrected. It is selected, so the next code replaces it.
+    input.value = text;
+    input.select();
+  }
+  addEventListener("keydown", (event) => {
+    if (event.key === "Enter" && event.target === input) submit();
+    if (event.target === input || event.ctrlKey || event.metaKey || !/^\w$/.test(event.key)) return;
+    input.value = "";
+    input.focus({ preventScroll: true });
+  }, { signal });
+  return make("div.entry", {}, input,
+    make("button.main", { type: "button", onclick: submit }, "Check"));
+}
+
+/**
+ * An element that follows `state`. It is redrawn only if its text changes, so it keeps the focus.
+ * @param {(show: Show) => HTMLElement | false} draw
+ * @param {Show} show
+ * @param {AbortSignal} signal
+ */
+function live(draw, show, signal) {
+  const box = make("div.live");
+  const update = () => {
+    const fresh = draw(show);
+    if ((fresh ? fresh.textContent : "") === box.textContent) return;
+    if (fresh && box.querySelector("details[open]")) fresh.toggleAttribute("open", true);
+    fill(box, fresh);
+  };
+  addEventListener("doorstate", update, { signal });
+  update();
+  return box;
+}
+
+function network() {
+  const [list, unsent] = [currentList(), state.stored.unsent.length];
+  const waiting = unsent > 0 && ` ${counted(unsent, "scan")} not sent yet.`;
+  if (state.isOnline) {
+    const offline = list ? `Offline list: ${counted(list.count, "ticket")}, updated ${ago(list.at)}.`
+      : canWorkOffline ? "Loading the offline list …"
+        : "Without HTTPS, this page can’t scan or reload when the network fails.";
+    return make("p.network", {}, make("strong", {}, "Online. "), offline, waiting);
+  }
+  return make("p.network.note", {}, make("strong", {}, "Offline. "), list
+    ? `The list is from ${timeAtVenue(list.at)} (${ago(list.at)}). Later sales, refunds and scans `
+      + "at other gates aren’t on it."
+    : `Tickets can’t be checked ${canWorkOffline ? "until the list has loaded" : "without HTTPS"}.`,
+  waiting && make("strong", {}, waiting));
+}
+
+function trouble() {
+  const text = settings.show?.status === "cancelled" ? "This show is cancelled. No ticket is valid."
+    : state.refusal?.status === 410 ? "This show is over. Its tickets can’t be scanned any more."
+      : state.isStorageBroken && "This device can’t store scans, so don’t use it without a network.";
+  return text && make("p.note", { role: "alert" }, text);
+}
+
+/** @param {Show} show */
+function conflicts(show) {
+  const all = state.stored.conflicts.filter(({ event }) => event === show.event_id)
+    .sort((one, other) => other.admitted_at.localeCompare(one.admitted_at));
+  const fresh = all.filter(({ isSeen }) => !isSeen);
+  const list = make("ul", { tabIndex: 0 }, (fresh.length > 0 ? fresh : all).map((conflict) => {
+    const { seat_id: seat, admitted_at: at, other } = conflict;
+    return make("li", {}, make("strong", {}, `${seatName(seat ?? "")}: `),
+      `admitted here at ${timeAtVenue(at)}`, other
+        ? `, and at ${other.gate ?? "another gate"} at ${timeAtVenue(other.admitted_at)}.`
+        : ", but the ticket is refunded or exchanged.");
+  }));
+  if (fresh.length === 0) {
+    return all.length > 0
+      && make("details", {}, make("summary", {}, counted(all.length, "conflict")), list);
+  }
+  const onclick = () => markSeen(fresh).then(publish);
+  return make("div.conflicts.note", { role: "alert" },
+    make("h2", {}, `${counted(fresh.length, "conflict")} from offline scanning`), list,
+    make("button", { type: "button", onclick }, "Got it"));
+}
+
+/** @param {Show} show */
+function attendance(show) {
+  const { counts, stored, isOnline } = state;
+  if (counts?.event !== show.event_id) return false;
+  const unsent = stored.unsent.filter(({ event }) => event === show.event_id).length;
+  /** @type {(admitted: number, tickets: number) => string} */
+  const share = (admitted, tickets) => `${number(admitted)} of ${number(tickets)}`;
+  const inside = Math.min(counts.admitted + unsent, counts.tickets);
+  return make("details", {},
+    make("summary", {}, make("strong", {}, share(inside, counts.tickets)), " inside",
+      !isOnline && ", as far as this device knows"),
+    make("ul.sections", {}, counts.sections.filter(({ tickets }) => tickets > 0).map((section) =>
+      make("li", {}, show.sections.find(({ id }) => id === section.id)?.name ?? section.id,
+        make("span", {}, share(section.admitted, section.tickets))))));
+}
+
+/**
+ * Keeps the screen on. Browsers give up the lock whenever the page is hidden.
+ * @param {AbortSignal} signal
+ */
+function keepAwake(signal) {
+  const lock = () => /** @type {any} */ (navigator).wakeLock?.request("screen").then(
+    (/** @type {{release(): void}} */ held) => signal.addEventListener("abort", () => held.release()),
+    () => {});
+  document.addEventListener("visibilitychange", lock, { signal });
+  lock();
+}

@@ -1,0 +1,54 @@
+// Seats, times and numbers as the staff at the door read them.
+import { localTime } from "../common/times.js";
+import { settings } from "./session.js";
+
+const locale = navigator.languages.find((tag) => tag.startsWith("en")) ?? "en-GB";
+/** @type {Intl.DateTimeFormatOptions} */
+const clock = { hour: "numeric", minute: "2-digit" };
+
+export const number = (/** @type {number} */ value) => value.toLocaleString(locale);
+
+/** @type {(count: number, noun: string) => string} */
+export const counted = (count, noun) => `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
+
+/** @param {{starts_at: string, time_zone: string | null}} show */
+export const showTime = ({ starts_at: from, time_zone: zone }) => localTime({ from, zone }, locale,
+  { ...clock, weekday: "short", day: "numeric", month: "short", year: "numeric" });
+
+/**
+ * The time on the venue's clocks, with the day unless it is today.
+ * @param {string | number} time
+ */
+export function timeAtVenue(time) {
+  /** @type {(when: string | number, look: Intl.DateTimeFormatOptions) => string} */
+  const write = (when, look) =>
+    localTime({ from: new Date(when).toISOString(), zone: settings.show?.time_zone }, locale, look);
+  const isToday = write(time, {}) === write(Date.now(), {});
+  return write(time, isToday ? clock : { ...clock, day: "numeric", month: "short" });
+}
+
+/** @param {string | number} time */
+export function ago(time) {
+  const minutes = Math.floor((Date.now() - new Date(time).getTime()) / 60_000);
+  if (minutes < 1) return "just now";
+  if (minutes < 120) return `${counted(minutes, "minute")} ago`;
+  return `${counted(Math.floor(minutes / 60), "hour")} ago`;
+}
+
+/**
+ * A seat's id is its section, row and label, joined by dashes. Each part may have dashes, too, so
+ * the longest beginning that the venue knows decides.
+ * @param {string} id
+ */
+export function seatName(id) {
+  let best = { length: -1, name: id };
+  for (const section of settings.show?.sections ?? []) {
+    for (const row of section.rows?.length ? section.rows : [""]) {
+      const start = [section.id, row].filter(Boolean).map((part) => `${part}-`).join("");
+      if (!id.startsWith(start) || start.length <= best.length) continue;
+      const place = `${row ? `row ${row}, seat` : "place"} ${id.slice(start.length)}`;
+      best = { length: start.length, name: [section.name, place].filter(Boolean).join(", ") };
+    }
+  }
+  return best.name;
+}

@@ -1,0 +1,44 @@
+// The service worker, which lets the scanner start without a network. Each time the page opens, the
+// worker tries to replace all its files at once, so the page never mixes two versions.
+
+const files = [
+  "/door",
+  ...["app", "camera", "gate", "scanner", "session", "setup", "store", "sync", "verdict", "words"]
+    .map((name) => `/pages/door/${name}.js`),
+  "/pages/door/style.css",
+  ...["api", "dom", "nodes", "times"].map((name) => `/pages/common/${name}.js`),
+];
+const cacheName = "holdfast-door";
+/** If the network hangs, the page starts from the cache after this time. */
+const patienceMs = 3_000;
+/** TypeScript can't load the types of pages and of workers together. @type {any} */
+const worker = self;
+
+/**
+ * `addAll` stores all files or none.
+ * @param {AbortSignal} [signal]
+ */
+async function replaceFiles(signal) {
+  const cache = await caches.open(cacheName);
+  await cache.addAll(files.map((file) => new Request(file, { signal })));
+  for (const old of await cache.keys()) {
+    if (!files.includes(new URL(old.url).pathname)) await cache.delete(old);
+  }
+}
+
+/** @param {Request} request */
+async function answer(request) {
+  if (request.mode === "navigate") {
+    const limit = new AbortController();
+    setTimeout(() => limit.abort(), patienceMs);
+    await replaceFiles(limit.signal).catch(() => {});
+  }
+  return await caches.match(request, { cacheName, ignoreSearch: true, ignoreVary: true })
+    ?? fetch(request);
+}
+
+worker.oninstall = (/** @type {any} */ event) =>
+  event.waitUntil(replaceFiles().then(() => worker.skipWaiting()));
+worker.onfetch = (/** @type {any} */ event) => {
+  if (files.includes(new URL(event.request.url).pathname)) event.respondWith(answer(event.request));
+};

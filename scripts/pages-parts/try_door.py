@@ -1,0 +1,320 @@
+"""The scanner: verdicts, the camera, and gates that lose their network."""
+
+import base64
+import contextlib
+import hashlib
+import io
+import json
+import re
+
+from network import Network
+from PIL import Image, ImageOps
+from playwright.sync_api import expect
+from try_tickets import TYPES, codes_of, decode, make_show, sell
+from visit import check_accessibility, visit
+
+REFUSALS = [401, 403, 404, 409, 410, 503]
+# Chromium on Linux has no BarcodeDetector. This one hands each frame to a real decoder.
+DETECTOR = """window.BarcodeDetector = class {
+  static getSupportedFormats = async () => ["qr_code"];
+  async detect(video) {
+    const canvas = Object.assign(document.createElement("canvas"), { width: 480, height: 480 });
+    if (!window.isCovered) canvas.getContext("2d").drawImage(video, 0, 0, 480, 480);
+    const texts = await decodeFrame(canvas.toDataURL("image/jpeg").split(",")[1]);
+    window.frameCount = (window.frameCount ?? 0) + 1;
+    return texts.map((rawValue) => ({ rawValue }));
+  }
+}"""
+# Notes each beep's pitch.
+EARS = """window.beeps = [];
+const start = OscillatorNode.prototype.start;
+OscillatorNode.prototype.start = function (time) {
+  beeps.push(this.frequency.value);
+  start.call(this, time);
+}"""
+
+
+def new_key(cluster, role="door"):
+    return cluster.ask("POST", "/keys", {"name": "Door", "role": role})
+
+
+def show_with_tickets(cluster, name, count):
+    event = make_show(cluster, name, ticket_types=TYPES)
+    order = sell(cluster, event, *range(1, count + 1), holder={"name": "Zoë <b>Ng</b>"})
+    return event, order, codes_of(cluster, order)
+
+
+@contextlib.contextmanager
+def scanner(browser, cluster, event, gate, key=None, **options):
+    """Gives a phone that is ready to work offline, and its own network."""
+    link = f"/door#event={event}&key={key or new_key(cluster)['key']}"
+    with Network(cluster.url) as network, visit(
+            browser, network.url + link, phone=True, refusals=REFUSALS, **options) as page:
+        page.get_by_label("Name of this gate").fill(gate)
+        assert page.url == f"{network.url}/door", page.url
+        page.get_by_role("button", name=re.compile("^Scan ")).click()
+        see(page, "Online. Offline list:")
+        page.evaluate("navigator.serviceWorker.ready")
+        yield page, network
+
+
+def see(page, text):
+    expect(page.locator("main")).to_contain_text(text)
+
+
+def scan(page, code, title, *details):
+    """Types as a hand scanner does, wherever the focus is."""
+    page.locator(".verdict").evaluate("verdict => verdict.replaceChildren()")
+    page.keyboard.type(f"{code}\n")
+    expect(page.locator(".verdict h2")).to_have_text(re.compile(f"^.{title}$"))
+    for detail in details:
+        expect(page.locator(".verdict")).to_contain_text(detail)
+
+
+def reconnect(page, network):
+    network.set("up")
+    page.evaluate("dispatchEvent(new Event('online'))")
+
+
+def inside(cluster, event):
+    counts = cluster.ask("GET", f"/events/{event}/admissions")
+    return counts["admitted"], len(counts["duplicates"])
+
+
+def check_looks(page, view):
+    for scheme in ("dark", "light"):
+        page.emulate_media(color_scheme=scheme)
+        check_accessibility(page, f"{view} ({scheme})")
+
+
+def sign_in_and_scan(browser, cluster):
+    event, order, codes = show_with_tickets(cluster, "Opening Night", 3)
+    foreign = show_with_tickets(cluster, "Another Night", 1)[2][0]
+    cluster.ask("POST", f"/orders/{order}/cancel", {"seat_ids": ["STALLS-A-3"]})
+    cluster.ask("PATCH", f"/events/{event}", {"status": "paused", "listed": False})
+    with visit(browser, f"{cluster.url}/door", refusals=REFUSALS) as page:
+        page.evaluate(EARS + "; 0")
+        page.get_by_label("Door key").fill("wrong")
+        page.keyboard.press("Enter")
+        see(page, "This key isn’t valid")
+        check_looks(page, "signing in")
+        page.get_by_label("Door key").fill(new_key(cluster)["key"])
+        page.get_by_role("button", name="Sign in").click()
+        page.get_by_label("Name of this gate").fill("North\u200b " + "é" * 60)
+        page.get_by_label("Search shows").fill("opening")
+        expect(page.locator(".shows strong")).to_have_text(["Opening Night"])
+        check_looks(page, "the choice of a show")
+        page.get_by_role("button", name="Opening Night").click()
+        see(page, "This browser can’t read QR codes")
+        scan(page, codes[0], "Admit", "Stalls, row A, seat 1", "Adult · Zoë <b>Ng</b>")
+        see(page, "1 of 2 inside")
+        typed = "-".join(re.findall("....", codes[0])).lower().replace("0", "o").replace("1", "l")
+        scan(page, typed, "Already in", "seat 1", re.compile(r"at \d+:\d\d .*, North é{29}\."))
+        assert page.evaluate("beeps") == [1320, 220, 220, 220]
+        check_looks(page, "the scanner on a desktop")
+        scan(page, codes[2], "Not valid", "seat 3", "refunded or exchanged")
+        scan(page, foreign, "Unknown ticket")
+        scan(page, "https://example.com/?a", "Not a ticket")
+        page.get_by_label("Check out").check()
+        scan(page, codes[0], "Checked out", "seat 1")
+        see(page, "0 of 2 inside")
+        page.get_by_label("Check in").check()
+        scan(page, codes[0], "Admit")
+        cluster.ask("PATCH", f"/events/{event}", {"status": "cancelled"})
+        page.reload()
+        see(page, "This show is cancelled. No ticket is valid.")
+        scan(page, codes[1], "Not valid", "This show is cancelled")
+        page.goto(f"{cluster.url}/door#event=evt_forgotten")
+        see(page, "This show doesn’t exist")
+
+
+def film(cluster, screenshot):
+    """Chromium's fake camera shows this file: one grey frame in the YUV4MPEG2 format."""
+    picture = Image.open(io.BytesIO(screenshot)).convert("L").rotate(8, Image.BICUBIC, True)
+    (cluster.folder.parent / "camera.y4m").write_bytes(
+        b"YUV4MPEG2 W720 H720 F10:1 Ip A1:1 C420jpeg\nFRAME\n"
+        + ImageOps.pad(picture, (720, 720)).tobytes() + b"\x80" * (720 * 720 // 2))
+
+
+def use_camera(browser, cluster):
+    event, order, _ = show_with_tickets(cluster, "Camera", 2)
+    with visit(browser, f"{cluster.url}/#order/{order}") as page:
+        one = page.locator(".ticket").first.screenshot()
+        both = page.locator(".order section").screenshot()
+
+    def watch(page, ms):
+        page.evaluate("ms => { window.until = performance.now() + ms; window.frameCount = 0; }", ms)
+        page.wait_for_function("() => performance.now() > until && (frameCount > 5)")
+        count = page.evaluate("frameCount")
+        page.wait_for_function("count => frameCount > count + 1", arg=count)
+
+    with scanner(browser, cluster, event, "North", permissions=["camera"]) as (page, _):
+        page.expose_function("decodeFrame", lambda jpeg: decode(base64.b64decode(jpeg)))
+        page.add_init_script(DETECTOR)
+        film(cluster, both)
+        page.reload()
+        page.get_by_text("only one code shows").wait_for()
+        assert inside(cluster, event) == (0, 0)
+        page.get_by_role("button", name="Change").click()
+        film(cluster, one)
+        page.reload()
+        expect(page.locator(".verdict")).to_contain_text("AdmitStalls, row A, seat 1")
+        check_looks(page, "the scanner with a camera")
+        watch(page, 2500)
+        expect(page.locator(".verdict")).to_contain_text("Admit")
+        page.evaluate("window.isCovered = true")
+        watch(page, 2100)
+        page.evaluate("window.isCovered = false")
+        expect(page.locator(".verdict")).to_contain_text("Already in")
+        page.evaluate("document.querySelector('video').srcObject.getTracks()[0].stop()")
+        page.get_by_role("button", name="Try the camera again").click()
+        page.locator("video").wait_for()
+
+
+def admit_twice_offline(browser, cluster):
+    event, order, codes = show_with_tickets(cluster, "Two Gates", 4)
+    with (scanner(browser, cluster, event, "North") as (north, north_network),
+          scanner(browser, cluster, event, "South") as (south, south_network)):
+        scan(north, codes[3], "Admit")
+        north_network.set("down")
+        south_network.set("down")
+        cluster.ask("POST", f"/orders/{order}/cancel", {"seat_ids": ["STALLS-A-2"]})
+        [late] = codes_of(cluster, sell(cluster, event, 9))
+        for page in (north, south):
+            scan(page, codes[0], "Admit", "seat 1", "Adult", "without the network")
+        scan(south, codes[1], "Admit")
+        north.reload()
+        see(north, re.compile(r"Offline\. The list is from \d+:\d\d.*1 scan not sent yet"))
+        scan(north, codes[0], "Already in", "North")
+        scan(north, codes[3], "Already in", "North")
+        scan(north, late, "Not on the list", "sold after")
+        check_looks(north, "the scanner without a network")
+        north.get_by_label("Check out").check()
+        scan(north, codes[0], "Not checked out")
+        north.get_by_label("Check in").check()
+
+        reconnect(north, north_network)
+        expect(north.locator(".network")).not_to_contain_text("not sent")
+        assert inside(cluster, event) == (2, 0)
+        reconnect(south, south_network)
+        twice = r"seat 1: admitted here at \d+:\d\d, and at {} at \d+:\d\d"
+        see(south, re.compile(twice.format("North")))
+        see(south, re.compile("seat 2: admitted here at .*, but the ticket is refunded"))
+        see(south, "2 conflicts")
+        see(north, re.compile(twice.format("South")))
+        assert inside(cluster, event) == (2, 1)
+        check_looks(north, "a conflict")
+        north.get_by_role("button", name="Got it").click()
+        north.locator("summary", has_text="1 conflict").wait_for()
+        north.reload()
+        see(north, "2 of 4 inside")
+        expect(north.locator(".conflicts")).to_have_count(0)
+        scan(north, late, "Admit", "seat 9")
+
+
+def lose_answers(browser, cluster):
+    """The cluster admits a ticket, but its answer never arrives."""
+    event, _, codes = show_with_tickets(cluster, "Hanging", 2)
+    with scanner(browser, cluster, event, "North") as (page, network):
+        # A listener in the page takes the time, because Playwright looks less and less often.
+        page.evaluate("""() => {
+            addEventListener("keydown", () => { window.typedAt = performance.now(); });
+            new MutationObserver(() => { window.waitedMs = performance.now() - window.typedAt; })
+                .observe(document.querySelector(".verdict"), { childList: true });
+        }""")
+        network.set("deaf")
+        scan(page, codes[0], "Admit", "without the network")
+        assert 1900 < (waited := page.evaluate("waitedMs")) < 4000, waited
+        assert inside(cluster, event) == (1, 0)
+        page.reload()
+        scan(page, codes[0], "Already in")
+        reconnect(page, network)
+        see(page, "Online")
+        expect(page.locator(".network")).not_to_contain_text("not sent")
+        assert inside(cluster, event) == (1, 0)
+
+        network.set("deaf")
+        [late] = codes_of(cluster, sell(cluster, event, 9))
+        scan(page, late, "Not on the list")
+        assert inside(cluster, event) == (2, 0)
+        reconnect(page, network)
+        see(page, "Online")
+        scan(page, late, "Admit")
+
+
+def keep_unsent_scans(browser, cluster):
+    event, _, codes = show_with_tickets(cluster, "Revoked", 2)
+    other, key = make_show(cluster, "The Next Show"), new_key(cluster)
+    with scanner(browser, cluster, event, "North", key["key"]) as (page, network):
+        network.set("down")
+        scan(page, codes[0], "Admit")
+        page.evaluate("""() => {
+            IDBObjectStore.prototype.add = function () { this.transaction.abort(); };
+        }""")
+        scan(page, codes[1], "Not saved")
+        cluster.ask("DELETE", f"/keys/{key['key_id']}")
+        reconnect(page, network)
+        see(page, re.compile("This key isn’t valid.*1 scan not sent yet"))
+        page.get_by_label("Door key").fill(new_key(cluster, "buyer")["key"])
+        page.keyboard.press("Enter")
+        see(page, re.compile("This key can’t scan tickets.*1 scan not sent yet"))
+        network.set("down")
+        page.goto(f"{network.url}/door#key={new_key(cluster)['key']}")
+        page.get_by_role("button", name="Change").click()
+        page.get_by_role("button", name="Sign out").click()
+        page.reload()
+        see(page, re.compile("Door key.*1 scan not sent yet"))
+        assert inside(cluster, event) == (0, 0)
+        network.set("up")
+        page.goto(f"{network.url}/door#event={other}&key={new_key(cluster)['key']}")
+        see(page, re.compile("The Next Show.*0 of 0 inside"))
+        assert inside(cluster, event) == (1, 0)
+
+
+def upgrade_and_fill_a_stadium(browser, cluster):
+    event = make_show(cluster, "Stadium")
+
+    def edit(path, body):
+        if "/admissions/list" not in path:
+            return body.replace(b"Scan a ticket.", b"A new version.")
+        first = int(path.partition("cursor=")[2] or 0)
+        end = min(first + 2000, 82_500)
+        return json.dumps({"has_more": end < 82_500, "next_cursor": str(end), "data": [
+            {"digest": hashlib.sha256(b"%020d" % seat).hexdigest()[:16], "seat_id": f"PIT-{seat}",
+             "ticket_type": None, "admitted_at": None, "gate": None}
+            for seat in range(first, end)]}).encode()
+
+    with scanner(browser, cluster, event, "North") as (page, network):
+        network.edit, network.reroute = edit, lambda path: path.partition("?cursor=")[0]
+        page.reload()
+        see(page, "A new version.")
+        expect(page.locator(".network")).to_contain_text("82,500 tickets", timeout=60_000)
+        network.set("down")
+        page.reload()
+        see(page, "A new version.")
+        scan(page, f"{82_499:020}", "Admit", "place 82499")
+        size = page.evaluate("navigator.storage.estimate()")["usage"]
+        print(f"82,500 tickets take {size / 1e6:.1f} MB", flush=True)
+
+
+def work_without_https(browser, cluster):
+    event, _, codes = show_with_tickets(cluster, "Plain", 2)
+    with Network(cluster.url) as network:
+        link = f"http://plain.test:{network.server_port}/door#key={new_key(cluster)['key']}"
+        with visit(browser, "about:blank", refusals=REFUSALS) as page:
+            # Chromium logs an error about a header that it ignores without HTTPS.
+            network.hidden_headers += ["cross-origin-opener-policy"]
+            page.goto(f"{link}&event={event}")
+            page.get_by_role("button", name="Scan Plain").click()
+            see(page, re.compile("Without HTTPS, this page can’t.*The camera needs HTTPS"))
+            scan(page, codes[0], "Admit")
+            network.set("down")
+            scan(page, codes[1], "Not checked")
+
+
+def run(browser, cluster):
+    expect.set_options(timeout=20_000)
+    for part in (sign_in_and_scan, use_camera, admit_twice_offline, lose_answers, keep_unsent_scans,
+                 upgrade_and_fill_a_stadium, work_without_https):
+        print(part.__name__.replace("_", " "), flush=True)
+        part(browser, cluster)
