@@ -154,16 +154,16 @@ def see_a_whole_day(browser, url, cluster):
             page.route("**/metrics/day", answer)
             page.goto(url)
             page.get_by_text("Peak: 900 per minute at 10:00").wait_for()
-            page.get_by_text("Node 1 counted them, and has restarted since").wait_for()
+            reason = "Node 1 counted them, and has restarted since."
+            page.get_by_text(reason).wait_for()
             assert page.locator("#day-story li").all_text_contents() == [
                 "00:00 Node 1 was the leader.",
-                "00:00 Holds are missing until 08:00. "
-                "Node 1 counted them, and has restarted since.",
+                f"00:00 Holds are missing until 08:00. {reason}",
                 "08:00 There was no leader for about 1.2 s.", "08:00 Node 2 was the leader."]
             # Three nodes know each payment.
             payments = sum(minute["payments"] for minute in made_up_day(2))
             assert page.locator("#day-payments strong").text_content() == f"{payments:,}"
-            assert page.locator("#day-holds strong").text_content().startswith("≥")
+            assert page.locator("#day-holds strong").text_content().startswith("at least")
             assert fits(page)
             check_accessibility(page, f"a whole day, {scheme}")
 

@@ -34,7 +34,7 @@ export function line(points, now) {
 export function bands(count, stretches, height = 10) {
   const svg = frame(height);
   for (const { from, to, value } of stretches) {
-    // A single minute of a day must still be seen.
+    // Even a second of a day must be visible.
     const width = Math.max(0.25, 100 * (to - from) / count);
     svg.append(draw("rect", { x: 100 * from / count, width, height, class: value }));
   }

@@ -2,14 +2,14 @@
 
 import { bands, steps } from "./charts.js";
 import { byID, make, write } from "./dom.js";
-import { merge, minuteMs, stretches, total } from "./minutes.js";
+import { leaderships, merge, minuteMs, stretches, total } from "./minutes.js";
 import { duration, number, shortClock, words } from "./words.js";
 
 /** @typedef {(import("./minutes.js").Minute | undefined)[]} Day */
 /** @typedef {import("./watch.js").Watch} Watch */
 
 /** The charts show the shortest of these that has room for all records. */
-const spansInMinutes = [60, 6 * 60, 24 * 60];
+const spansInMinutes = [20, 60, 6 * 60, 24 * 60];
 const storyCountMax = 12;
 
 /**
@@ -37,13 +37,13 @@ export async function showDay(watch) {
     for (const at of known.keys()) if (at < start) known.delete(at);
   }
   const day = Array.from({ length: count }, (_, place) => merge(records, start + place * minuteMs));
-  const time = (/** @type {number} */ place) => shortClock(start + place * minuteMs);
+  const time = (/** @type {number} */ place) =>
+    (place < count ? shortClock(start + place * minuteMs) : words.now);
 
   byID("day-charts")?.replaceChildren(
     ...charts(day, time), leaders(day),
     make("p", { className: "axis note" },
-      ...[0, 1, 2, 3].map((part) => make("span", {}, time(part * count / 4))),
-      make("span", {}, words.now)));
+      ...[0, 1, 2, 3, 4].map((part) => make("span", {}, time(part * count / 4)))));
   const stories = story(day, time, watch);
   byID("day-story")?.replaceChildren(...stories.slice(-storyCountMax));
   write(byID("day-note"), [
@@ -60,12 +60,14 @@ function charts(day, time) {
     const isUnknown = (/** @type {Day[0]} */ minute) =>
       !minute || (name !== "payments" && minute.lost !== undefined);
     const isPartial = day.some((minute) => minute && isUnknown(minute));
+    const sum = number(total(values));
     const [figure, note] = name === "slowestMs"
       ? [peak > 0 ? duration(peak / 1000) : "–", words.slowestAt]
-      : [`${isPartial ? "≥ " : ""}${number(total(values))}`, words.busiestAt];
+      : [!isPartial ? sum : peak > 0 ? words.atLeast(sum) : words.unknown, words.busiestAt];
     const chart = steps(values, stretches(day, (minute) => (isUnknown(minute) ? 1 : undefined)));
     return make("div", { id: `day-${name}` },
-      make("p", {}, make("strong", {}, figure), ` ${words.day[name]} `,
+      make("p", { className: "row" },
+        make("span", {}, `${words.day[name]}: `, make("strong", {}, figure)),
         make("span", { className: "note" },
           peak > 0 ? note(time(values.indexOf(peak)), number(peak)) : "")),
       make("div", { className: "chart" }, chart));
@@ -74,15 +76,15 @@ function charts(day, time) {
 
 /** @param {Day} day */
 function leaders(day) {
-  const led = stretches(day, (minute) => minute?.leader);
+  const led = leaderships(day);
   const mark = (/** @type {string} */ node) => `node-${Number(node) % 5}`;
   const strip = bands(day.length, [
     ...stretches(day, (minute) => (minute ? undefined : "unknown")),
-    ...led.map((stretch) => ({ ...stretch, value: mark(stretch.value) })),
-    ...stretches(day, (minute) => (minute?.leaderlessMs ? "nobody" : undefined)),
+    ...led.flatMap(({ from, to, node }) => (node ? { from, to, value: mark(node) } : [])),
+    ...led.flatMap(({ from, to, node }) => (node ? [] : { from, to, value: "nobody" })),
   ]);
   const legend = [
-    ...[...new Set(led.map(({ value }) => value))].sort()
+    ...[...new Set(led.flatMap(({ node }) => node ?? []))].sort()
       .map((node) => [mark(node), words.nodeNamed(node)]),
     ["nobody", words.noLeader], ["unknown", words.noRecords],
   ].map(([name, word]) => make("span", { className: `note mark ${name}` }, word));
@@ -96,15 +98,10 @@ function leaders(day) {
  */
 function story(day, time, watch) {
   const begin = day.findIndex(Boolean);
-  const led = stretches(day, (minute) => minute?.leader)
-    .filter(({ value }, place, all) => value !== all[place - 1]?.value);
   const isUp = (/** @type {string} */ node) => Boolean(watch.nodes.get(node)?.answers);
   return [
-    ...stretches(day, (minute) => (minute?.leaderlessMs ? 1 : undefined)).map(({ from, to }) => {
-      const ms = total(day.slice(from, to).map((minute) => minute?.leaderlessMs ?? 0));
-      return { from, text: words.leaderless(duration(ms / 1000)) };
-    }),
-    ...led.map(({ from, value }) => ({ from, text: words.led(value) })),
+    ...leaderships(day).map(({ from, ms, node }) =>
+      ({ from, text: node ? words.led(node) : words.leaderless(duration(ms / 1000)) })),
     ...stretches(day, (minute) => minute?.lost).map(({ from, to, value }) =>
       ({ from, text: words.lost(time(to), value, isUp(value)) })),
     ...stretches(day, (minute) => (minute ? undefined : 1)).filter(({ from }) => from > begin)

@@ -11,7 +11,7 @@
  *
  * @typedef {object} Minute
  * @property {number} at
- * @property {string | undefined} leader who led for most of it
+ * @property {[string, number][]} leaders for how many milliseconds each node led
  * @property {number} leaderlessMs
  * @property {number} holds
  * @property {number} refusals
@@ -41,12 +41,12 @@ export function merge(records, at) {
   const most = Math.max(...samples.map(ledMs));
   const witness = samples.find((sample) => ledMs(sample) >= most - toleranceMs);
   if (!witness) return undefined;
-  const leaders = Object.entries(witness.led_ms).sort(([, one], [, other]) => other - one);
+  const leaders = Object.entries(witness.led_ms).filter(([, ms]) => ms > 0);
   const isLost = (/** @type {[string, number]} */ [node, ms]) =>
-    ms > 0 && (records.get(node)?.get(at)?.led_ms[node] ?? -Infinity) < ms - toleranceMs;
+    (records.get(node)?.get(at)?.led_ms[node] ?? -Infinity) < ms - toleranceMs;
   return {
     at,
-    leader: leaders[0]?.[1] > witness.leaderless_ms ? leaders[0][0] : undefined,
+    leaders,
     leaderlessMs: witness.leaderless_ms,
     // Only the leader counts holds, but every node counts every payment.
     holds: total(samples.map((sample) => sample.holds)),
@@ -55,6 +55,36 @@ export function merge(records, at) {
     slowestMs: Math.max(...samples.map((sample) => sample.hold_p99_ms ?? 0)),
     lost: leaders.find(isLost)?.[0],
   };
+}
+
+/**
+ * Who led when, in minutes from the first. A node doesn't record the order within a minute, so the
+ * leader of the minute before is taken to come first, and the time without one next.
+ * @param {(Minute | undefined)[]} day
+ * @returns {{from: number, to: number, ms: number, node: string | undefined}[]}
+ */
+export function leaderships(day) {
+  /** @type {ReturnType<typeof leaderships>} */
+  const found = [];
+  day.forEach((minute, place) => {
+    if (!minute) return;
+    const before = found.at(-1)?.node;
+    /** @type {[string | undefined, number][]} */
+    const parts = [
+      ...minute.leaders.filter(([node]) => node === before), [undefined, minute.leaderlessMs],
+      ...minute.leaders.filter(([node]) => node !== before),
+    ];
+    const whole = total(parts.map(([, ms]) => ms));
+    let from = place;
+    for (const [node, ms] of parts.filter((part) => part[1] > 0)) {
+      const [to, last] = [from + ms / whole, found.at(-1)];
+      const goesOn = last && last.node === node && Math.abs(last.to - from) < 0.001;
+      if (goesOn) Object.assign(last, { to, ms: last.ms + ms });
+      else found.push({ from, to, ms, node });
+      from = to;
+    }
+  });
+  return found;
 }
 
 /**

@@ -114,11 +114,13 @@ export const words = {
   lastDay: "Der letzte Tag",
   now: "jetzt",
   day: {
-    holds: "Reservierungen", refusals: "abgelehnte Reservierungen", payments: "Zahlungen",
-    slowestMs: "für 99 % der Reservierungen, in der langsamsten Minute",
+    holds: "Reservierungen", refusals: "Abgelehnte Reservierungen", payments: "Zahlungen",
+    slowestMs: "Antwortzeit für 99 % der Reservierungen",
   },
   busiestAt: (time, count) => `Spitze: ${count} pro Minute um ${time}`,
-  slowestAt: (time) => `Um ${time}`,
+  slowestAt: (time) => `In der langsamsten Minute, um ${time}`,
+  atLeast: (count) => `mindestens ${count}`,
+  unknown: "unbekannt",
   leader: "Führung",
   noLeader: "Niemand",
   noRecords: "Keine Daten",
@@ -127,7 +129,7 @@ export const words = {
   lost: (until, node, isUp) =>
     `Bis ${until} fehlen Reservierungen. Knoten ${node} hat sie gezählt `
     + (isUp ? "und wurde seitdem neu gestartet." : "und ist von hier nicht erreichbar."),
-  forgotten: (until) => `Von hier bis ${until} hat kein Knoten Daten.`,
+  forgotten: (until) => `Bis ${until} hat kein Knoten Daten.`,
   recordsBegin: (time) =>
     `Die Daten beginnen um ${time}. Knoten behalten sie nur, solange sie laufen.`,
   latestOnly: (shown, all) => `Die Liste zeigt die letzten ${shown} von ${all} Einträgen.`,

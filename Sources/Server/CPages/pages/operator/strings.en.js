@@ -111,11 +111,13 @@ export const words = {
   lastDay: "The last day",
   now: "now",
   day: {
-    holds: "holds", refusals: "refused holds", payments: "payments",
-    slowestMs: "for 99% of holds, in the slowest minute",
+    holds: "Holds", refusals: "Refused holds", payments: "Payments",
+    slowestMs: "Answer time for 99% of holds",
   },
   busiestAt: (time, count) => `Peak: ${count} per minute at ${time}`,
-  slowestAt: (time) => `At ${time}`,
+  slowestAt: (time) => `In the slowest minute, at ${time}`,
+  atLeast: (count) => `at least ${count}`,
+  unknown: "unknown",
   leader: "Leader",
   noLeader: "No leader",
   noRecords: "No records",
@@ -123,7 +125,7 @@ export const words = {
   leaderless: (time) => `There was no leader for about ${time}.`,
   lost: (until, node, isUp) => `Holds are missing until ${until}. Node ${node} counted them, and `
     + (isUp ? "has restarted since." : "this page can't reach it."),
-  forgotten: (until) => `No node has records from here until ${until}.`,
+  forgotten: (until) => `No node has records until ${until}.`,
   recordsBegin: (time) => `The records begin at ${time}. Nodes keep them only while they run.`,
   latestOnly: (shown, all) => `The list shows the latest ${shown} of ${all} entries.`,
 
