@@ -59,7 +59,8 @@ struct Description {
             let all = choices.map { findings(value, $0, at: place) }
             return all.contains([]) ? [] : all[0]
         }
-        guard schema.types.contains(value.type) || schema["type"] == nil else {
+        let isNumber = value.integer != nil && schema.types.contains("number")
+        guard isNumber || schema.types.contains(value.type) || schema["type"] == nil else {
             return ["\(place) is \(value.type)"]
         }
         if let words = schema["enum"]?.elements, !words.contains(value), value != .null {
