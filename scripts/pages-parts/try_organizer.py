@@ -308,6 +308,18 @@ def cancel_show(page, _cluster, _event):
     figure(page, "Sold", "0")
 
 
+def price_in_other_currencies(page, cluster, _event):
+    for currency, shown, amount in (("JPY", "1500", 7), ("KWD", "1.500", 7000), ("HUF", "15", 700)):
+        event = cluster.make_event(currency, HALL, {"*": 1500}, currency=currency)
+        page.goto(f"{cluster.url}/organize#show/{event}/details")
+        expect(page.get_by_label("Stalls", exact=True)).to_have_value(shown, timeout=20_000)
+        enter(page, Pit="7")
+        press(page, "Save changes")
+        figure(page, "Sold", "0")
+        prices = cluster.ask("GET", f"/events/{event}?consistency=linearizable")["prices"]
+        assert prices == {"STALLS": 1500, "PIT": amount}, prices
+
+
 def run(browser, cluster):
     with visit(browser, f"{cluster.url}/organize", refusals=[401, 403, 404, 409, 412],
                permissions=["clipboard-read", "clipboard-write"], **ELSEWHERE) as page:
@@ -315,6 +327,6 @@ def run(browser, cluster):
         event = create_show(page, cluster)
         for part in (work_with_colleague, hold_back_seats, buy_in_presale, open_waiting_room,
                      sell_at_box_office, watch_sales, exchange, print_lists, watch_door,
-                     cancel_show):
+                     cancel_show, price_in_other_currencies):
             print(part.__name__.replace("_", " "), flush=True)
             part(page, cluster, event)

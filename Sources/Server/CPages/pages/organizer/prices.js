@@ -31,7 +31,7 @@ export function priceCards(fields, hall, currency) {
   const priceEntries = (texts, type) => places.filter(isShown).map(({ key, label, section }) =>
     entry(label, bound(texts, key, {
       id: priceID(key, type), inputMode: "decimal",
-      placeholder: type ? "Usual price" : key === section ? "" : "Section’s price",
+      placeholder: key !== section ? "As its section" : type ? "Usual price" : "",
     })));
 
   function addType() {

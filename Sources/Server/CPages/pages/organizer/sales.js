@@ -1,5 +1,5 @@
 // A show's sales as they come: seats by section, money, and the latest orders.
-import { free, held } from "../buyer/seats.js";
+import { free, held, Seats } from "../buyer/seats.js";
 import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
 import { total } from "./amounts.js";
@@ -7,8 +7,8 @@ import { card, counted, hint, note } from "./controls.js";
 import { figures, table } from "./figures.js";
 import { latest, orderLine } from "./orders.js";
 import { payouts } from "./payouts.js";
-import { loadSeats, numberOf, seatsIn, venueOf } from "./seating.js";
-import { isRefusal, read, readAll, watch } from "./session.js";
+import { numberOf, seatsIn, venueOf } from "./seating.js";
+import { isRefusal, key, read, readAll, watch } from "./session.js";
 import { isDraft } from "./status.js";
 
 /** @typedef {import("./types.js").Order} Order */
@@ -119,18 +119,20 @@ function overview(venue, sold, seats, currency) {
 export async function showSales(panel, opened, signal) {
   const { show } = opened;
   const venue = venueOf(opened), books = new Books(show.event_id, signal);
-  const seats = await loadSeats(opened, signal).catch((error) => {
-    if (!isRefusal(error, "event_archived")) throw error;
-  });
-  let haveSeatsChanged = false;
-  seats?.follow(() => { haveSeatsChanged = true; }, signal);
+  /** @type {any} undefined if the show is archived */
+  let seats = new Seats(show.event_id, venue, key());
+  let shownStates = "";
   const [summary, lists] = [make("div.stack"), make("div.stack")];
   /** @type {ReturnType<typeof soldBySection>} */
   let sold = [];
   fill(panel, isDraft(show) && note("This is a draft, so buyers can’t find it or buy tickets. "
     + "Check the preview, then put it on sale."), summary, lists);
   await watch(summary, redrawEveryMs, signal, async () => {
-    const haveBooksChanged = await books.update();
+    await seats?.load(signal, true).catch((/** @type {unknown} */ error) => {
+      if (!isRefusal(error, "event_archived")) throw error;
+      seats = undefined;
+    });
+    const haveBooksChanged = await books.update(), states = seats?.states.join("");
     if (haveBooksChanged) {
       const orders = [...books.orders.values()], newest = latest(orders, latestCount);
       sold = soldBySection(venue, orders);
@@ -139,8 +141,8 @@ export async function showSales(panel, opened, signal) {
         newest.length === 0 && hint("No orders yet. They appear here as they come in."),
         make("ul.lines", {}, newest.map((order) => orderLine(order, show, venue))));
     }
-    if (!haveBooksChanged && !haveSeatsChanged) return;
-    haveSeatsChanged = false;
+    if (!haveBooksChanged && states === shownStates) return;
+    shownStates = states;
     fill(summary, overview(venue, sold, seats, show.currency));
   });
 }

@@ -15,13 +15,9 @@ export function signIn(text) {
   refresh();
 }
 
-/**
- * Forgets the key and everything that was begun with it.
- * @param {string} [reason] for the sign-in form to show
- */
-export function signOut(reason) {
+/** Forgets the key and everything that was begun with it. */
+export function signOut() {
   sessionStorage.clear();
-  keep("signed-out", reason);
   refresh();
 }
 
@@ -58,7 +54,10 @@ export async function ask(method, path, options) {
     return await call(method, path, /** @type {any} */ ({ ...options, key: key() }));
   } catch (error) {
     if (isRefusal(error, "unauthenticated") && key()) {
-      signOut("Your key has expired or was revoked. Ask your admin for a new one.");
+      // Unsaved work stays, so it can be finished with a new key.
+      sessionStorage.removeItem(keyPlace);
+      keep("key-expired", true);
+      refresh();
     }
     throw error;
   }

@@ -5,6 +5,7 @@ import { entry, form, input, Mistake, title } from "./controls.js";
 import { isRefusal, keep, kept, signIn } from "./session.js";
 
 const unknown = "This key is wrong, has expired or was revoked. Check that you copied all of it.";
+const expired = "Your key has expired or was revoked. Ask your admin for a new one.";
 const tooWeak = "This key isn’t allowed to manage shows. You need an organizer’s or admin’s key.";
 
 /** @param {HTMLElement} main */
@@ -21,12 +22,11 @@ export function showSignIn(main) {
       if (isRefusal(error, "unauthenticated")) throw new Mistake(unknown, key);
       throw isRefusal(error, "forbidden") ? new Mistake(tooWeak, key) : error;
     }
-    keep("signed-out", undefined);
+    keep("key-expired", undefined);
     signIn(text);
   }
-  const reason = kept("signed-out");
   fill(main, make("div.card.narrow", {}, title("Sign in"),
-    reason && make("p.note", { role: "alert" }, reason),
+    kept("key-expired") && make("p.note", { role: "alert" }, expired),
     form([entry("Your key", key,
       "You get it from the person who runs Holdfast. It’s forgotten when you close this tab.")],
     { label: "Sign in", work })));

@@ -12,6 +12,9 @@ import { when } from "./zones.js";
  * @typedef {import("./show.js").Opened} Opened
  */
 
+/** For a show without an end. The buyer's page lists it just as long. */
+const usualLengthMs = 6 * 3_600_000;
+
 /** @param {Show} show */
 export const isDraft = (show) => show.status === "paused" && !show.listed;
 
@@ -29,7 +32,8 @@ export function badge(show) {
   if (show.status === "ended") return sign("Sales ended");
   if (show.status === "paused") return sign(isDraft(show) ? "Draft" : "Paused", ".waiting");
   if (isAhead(show.on_sale_at)) return sign("Scheduled", ".waiting");
-  if (!isAhead(show.ends_at ?? show.starts_at)) return sign(show.ends_at ? "Over" : "Started");
+  const end = show.ends_at ? Date.parse(show.ends_at) : Date.parse(show.starts_at) + usualLengthMs;
+  if (end < Date.now()) return sign("Over");
   if (show.off_sale_at && !isAhead(show.off_sale_at)) return sign("Box office only");
   return sign("On sale", ".good");
 }
