@@ -39,6 +39,7 @@ def buy_ticket(page, name):
     section.select_option(label=section.get_by_role("option", name="Balcony").inner_text())
     press(page, "One fewer seat")
     page.get_by_role("button", name="Reserve the best seat").click()
+    page.get_by_text("Name and email").click()
     enter(page, Name="Ada Byron")
     press(page, "Pay €18.50")
     return page.get_by_text(re.compile(r"^([0-9A-Z]{4,5}\W?){4,5}$")).inner_text()

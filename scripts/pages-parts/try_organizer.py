@@ -252,7 +252,7 @@ def exchange(page, cluster, _event):
     choose(page, 1)
     see(page, "The buyer gets €40.10 back. It goes back to the buyer’s card")
     page.get_by_label("Show for the new seats").select_option(other)
-    see(page, "Choose seats on the map.")
+    see(page, re.compile(r"Choose seats on the map\.$"))
     choose(page, 1, 2)
     see(page, "The buyer pays €19.80.")
     look(page, "an exchange")

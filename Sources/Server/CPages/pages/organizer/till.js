@@ -174,7 +174,8 @@ async function showTill(panel, staged, signal, returned) {
     fields.method = method.value;
     basket.remember();
     fill(list, basketLines(basket, picker.redraw));
-    fill(outcome, chosen.size ? basket.outcome() : "Choose seats on the map.");
+    fill(outcome, chosen.size ? basket.outcome()
+      : ["Choose seats on the map.", isHere && " It also marks the seats that are returned."]);
     payment.hidden = basket.difference <= 0;
   }
   const isHere = returned?.orders[0].event_id === show.event_id;
