@@ -20,7 +20,9 @@ export class PresaleSeats extends Seats {
    * @param {boolean} [isNewest]
    */
   async load(signal, isNewest) {
-    const [open, withCode] = [new Seats(this.event, this.venue), new Seats(this.event, this.venue)];
+    /** @type {any} */
+    const { event, venue } = this;
+    const open = new Seats(event, venue), withCode = new Seats(event, venue);
     withCode.query = `&${new URLSearchParams(linkedPresale())}`;
     await Promise.all([open, withCode].map((map) => map.load(signal, isNewest))).catch((error) => {
       throw error.code === "forbidden" ? new Explained(words.presaleUnknown) : error;
@@ -28,7 +30,7 @@ export class PresaleSeats extends Seats {
     this.venue = open.venue;
     this.states = withCode.states.map((state, seat) =>
       (state === free && open.states[seat] !== blocked ? blocked : state));
-    this.free = this.venue.sections.map((/** @type {any} */ { first, count }) =>
+    this.free = venue.sections.map((/** @type {any} */ { first, count }) =>
       this.states.subarray(first, first + count).filter((state) => state === free).length);
   }
 
