@@ -30,7 +30,8 @@ export class PresaleSeats extends Seats {
     this.venue = open.venue;
     this.states = withCode.states.map((state, seat) =>
       (state === free && open.states[seat] !== blocked ? blocked : state));
-    this.free = venue.sections.map((/** @type {any} */ { first, count }) =>
+    this.venue = await venue;
+    this.free = this.venue.sections.map((/** @type {any} */ { first, count }) =>
       this.states.subarray(first, first + count).filter((state) => state === free).length);
   }
 
