@@ -389,8 +389,20 @@ let features: [(name: String, targets: [String])] = [
     ),
     ("ChosenSeats", ["API", "Inventory", "InventoryTests"]),
     ("Disputes", ["Inventory", "InventoryTests"]),
-    ("Door", ["API", "Inventory", "NodeCore", "Storage"]),
-    ("Drawings", ["API", "Inventory", "NodeCore", "Storage"]),
+    (
+        "Door",
+        [
+            "API", "Inventory", "NodeCore", "SaleChecks", "Simulation", "Storage", "CallCostsTests",
+            "IntegrationTests", "InventoryTests", "WholeLifeTests", "WireTests",
+        ]
+    ),
+    (
+        "Drawings",
+        [
+            "API", "Inventory", "NodeCore", "Storage", "CallCostsTests", "IntegrationTests",
+            "InventoryTests", "WholeLifeTests", "WireTests",
+        ]
+    ),
     (
         "EventChanges",
         [
@@ -417,7 +429,7 @@ let features: [(name: String, targets: [String])] = [
             "InventoryTests", "SeatStoreTests", "WholeLifeTests", "WireTests",
         ]
     ),
-    ("OrderSearch", ["Inventory"]),
+    ("OrderSearch", ["Inventory", "IntegrationTests"]),
     ("Organizations", ["API", "Inventory", "NodeCore", "IntegrationTests"]),
     ("Presales", ["IntegrationTests", "InventoryTests"]),
     ("SeatHistory", ["API", "Inventory", "NodeCore", "InventoryTests"]),

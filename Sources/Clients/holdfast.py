@@ -90,6 +90,7 @@ class Order(Seats):
     order_id: str
     status: Literal["pending", "confirmed", "failed", "cancelled"]
     refunded: int
+    tickets: NotRequired[list[dict[str, str]]]  # each seat_id with its code, while confirmed
     moved_to: NotRequired[str]  # the order that has replaced seats of this one
     reason: NotRequired[Literal["exchanged"]]
     payments: NotRequired[list[dict[str, Any]]]

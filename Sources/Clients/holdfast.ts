@@ -73,6 +73,8 @@ export interface Order extends Seats {
   order_id: string;
   status: "pending" | "confirmed" | "failed" | "cancelled";
   refunded: number;
+  /** A code for each seat, while the order is confirmed. */
+  tickets?: { seat_id: string; code: string }[];
   /** The order that has replaced seats of this one. */
   moved_to?: string;
   reason?: "exchanged";

@@ -11,7 +11,8 @@ private func path(of endpoint: Endpoint) -> String {
         "{provider}", with: "x"
     ).replacing("{ticket}", with: "x").replacing("{name}", with: "x")
         .replacing("{seat}", with: "x").replacing("{folder}", with: "x").replacing(
-            "{file}", with: "x")
+            "{file}", with: "x"
+        ).replacing("{code}", with: "x")
 }
 
 private func status(_ client: Client, _ endpoint: Endpoint) throws -> Int {
@@ -28,6 +29,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
         [
             .readVenue, .listEvents, .readEvent, .readSeatMap, .readLayout, .hold, .readHold,
             .amendHold, .releaseHold, .purchase, .readOrder, .followEvent, .readPaymentForm,
+            .readDrawing,
         ], [401, 200, 200, 200, 403, 403, 200]
     ),
     ([.listUserHolds], [401, 200, 200, 200, 403, 403, 200]),
@@ -39,7 +41,8 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
         [
             .createVenue, .createEvent, .amendEvent, .setBlocked, .readEventLog,
             .listEventPayments, .readSeatHistory, .listVenues, .amendVenue,
-            .erasePersonalData, .readSeatingPlan,
+            .readSeatingPlan,
+            .erasePersonalData, .setDrawing, .admitGuests, .letOut, .readAttendance, .listTickets,
         ], [401, 403, 403, 200, 403, 403, 200]
     ),
     ([.listUserOrders, .issueKey, .listKeys, .revokeKey], [401, 403, 403, 403, 403, 403, 200]),
@@ -48,7 +51,10 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     ([.joinQueue, .readTicket], [401, 200, 200, 200, 403, 403, 200]),
     ([.readQueue, .listDrawEntries], [200, 200, 200, 200, 200, 200, 200]),
     (
-        [.webhook, .readDescription, .readBuyerPage, .readOperatorPage, .readPageFile],
+        [
+            .webhook, .readDescription, .readBuyerPage, .readOperatorPage, .readPageFile,
+            .readOrganizerPage, .readDoorPage,
+        ],
         [200, 200, 200, 200, 200, 200, 200]
     ),
     (

@@ -16,11 +16,14 @@ private func request(_ endpoint: Endpoint) -> String {
         case .createVenue, .createEvent, .listEvents, .health, .readiness, .leadership, .metrics,
             .clusterStatus, .addMember, .transferLeadership, .flush, .beginSnapshot,
             .backup, .listChanges, .readDescription, .killNode, .readBuyerPage, .readOperatorPage,
-            .readPageFile, .readPaymentForm, .issueKey, .listKeys, .readSeatingPlan, .readLastDay:
+            .readSeatingPlan, .readLastDay,
+            .readPageFile, .readPaymentForm, .issueKey, .listKeys, .readOrganizerPage,
+            .readDoorPage:
             ""
         case .removeMember: "2"
         case .listVenues: ""
-        case .readVenue, .amendVenue: Sample.venueText
+        case .admitGuests, .letOut, .readAttendance, .listTickets: Sample.eventText
+        case .readVenue, .amendVenue, .setDrawing, .readDrawing: Sample.venueText
         case .readEvent, .amendEvent, .setBlocked, .readSeatMap, .hold, .listEventOrders,
             .listEventPayments, .followEvent, .listUserHolds, .readSeatHistory:
             Sample.eventText
@@ -51,6 +54,22 @@ private let log = EventLogPage(
     rows: [EventLogRow(eventNumber: 1, at: .zero, owner: "root", action: .orderCancelled)],
     hasMore: true)
 
+private let drawing = Drawing(
+    venue: Sample.venueView().content.venue, hash: 1, document: Array(#"{"size":[1,1]}"#.utf8))
+
+private let checkIn = CheckIn(at: .zero, gate: "North", scanID: nil)
+
+private let verdicts: [ScanVerdict] = [
+    .admitted(seat: "P-A-1", checkIn, ticketType: nil, holder: Annotations()),
+    .alreadyAdmitted(seat: "P-A-1", checkIn), .cancelled(seat: "P-A-1"), .unknown,
+]
+
+private let attendance = Attendance(layout: Sample.layout, sections: [(2, 1)], duplicates: [])
+
+private let tickets = TicketPage(
+    layout: Sample.layout, tickets: Sample.orderView().tickets.map { ($0, $1, nil, checkIn) },
+    next: 3)
+
 /// What the core may answer to any request.
 private let forAll: [Answer] = [
     .notLeader(LeaderHint(leader: NodeID(1), term: Term(7))), .unavailable(.noLeader),
@@ -76,12 +95,19 @@ private let reads: [(Endpoint, Answer)] = [
     (.listUserHolds, .holds([Sample.holdView()])),
     (.readSeatHistory, .feature(.seatHistory(Sample.seatHistory))),
     (.readEventLog, .feature(.eventLog(log))), (.listKeys, .feature(.keys([key], hasMore: true))),
+    (.readDrawing, .outcome(.feature(.drawing(drawing)))),
+    (.readAttendance, .feature(.attendance(attendance))),
+    (.listTickets, .feature(.tickets(tickets))),
 ]
 
 private let writes: [(Endpoint, Answer)] = [
     (.createVenue, .outcome(.venue(Sample.venueView(), .first))),
     (.amendVenue, .outcome(.venue(Sample.venueView(), .first))),
-    (.erasePersonalData, .outcome(.done)),
+    (.erasePersonalData, .outcome(.done)), (.letOut, .outcome(.done)),
+    (.setDrawing, .outcome(.feature(.drawing(drawing)))),
+    (.admitGuests, .outcome(.feature(.door(.verdict(verdicts[0]))))),
+    (.admitGuests, .outcome(.feature(.door(.verdict(verdicts[1]))))),
+    (.admitGuests, .outcome(.feature(.door(.verdicts(verdicts.map { ("code", $0) }))))),
     (.createEvent, .outcome(.event(Sample.eventView(), .first))),
     (.amendEvent, .outcome(.event(Sample.eventView(), .first))),
     (.setBlocked, .outcome(.blocked(event: Sample.event, revision: Revision(9)))),

@@ -34,6 +34,7 @@ extension WorstCalls {
             [
                 Call(endpoint, "a full page", path(.sold, "/orders")),
                 Call(endpoint, "100 seats each", path(.plain, "/orders")),
+                Call(endpoint, "a search", path(.sold, "/orders?q=nobody")),
                 Call(endpoint, "a rare status", path(.sold, "/orders?status=failed")),
                 Call(endpoint, "a table", path(.sold, "/orders"), headers: table),
             ]
@@ -82,7 +83,8 @@ extension WorstCalls {
         case .readPageFile: [Call(endpoint, "a large one", "/pages/buyer/style.css")]
         case .health, .readiness, .leadership, .metrics, .clusterStatus, .flush, .beginSnapshot,
             .backup, .readDescription, .killNode, .readBuyerPage, .readOperatorPage,
-            .readPaymentForm, .readLastDay:
+            .readLastDay,
+            .readPaymentForm, .readOrganizerPage, .readDoorPage:
             [Call(endpoint, "plain", path)]
         default: []
         }

@@ -46,12 +46,15 @@ struct WorstCalls {
             .listUserHolds, .listEventOrders, .listEventPayments, .settlePayment, .payOutRefund,
             .listChanges, .webhook, .erasePersonalData, .listVenues, .amendVenue:
             orders(endpoint)
+        case .setDrawing, .readDrawing: drawings(endpoint)
+        case .admitGuests, .letOut, .readAttendance, .listTickets: door(endpoint)
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries:
             waitingRoom(endpoint)
         case .health, .readiness, .leadership, .metrics, .clusterStatus, .addMember,
             .removeMember, .transferLeadership, .flush, .beginSnapshot, .backup, .readDescription,
             .killNode, .readBuyerPage, .readOperatorPage, .readPageFile, .readPaymentForm,
-            .readLastDay:
+            .readLastDay,
+            .readOrganizerPage, .readDoorPage:
             operation(endpoint)
         }
     }

@@ -393,6 +393,8 @@ extension FeatureOutcome {
         switch self {
         case .allotments: "allotment"
         case .key: "key"
+        case .drawing: "drawing"
+        case .door: "door"
         case .waitingRoom(let outcome): outcome.tag
         }
     }
@@ -402,7 +404,7 @@ extension FeatureRefusal {
     fileprivate var tag: String {
         switch self {
         case .waitingRoom(let refusal): refusal.tag
-        case .keys, .soldByAnother: "\(self)"
+        case .keys, .drawing, .soldByAnother: "\(self)"
         }
     }
 }

@@ -110,6 +110,8 @@ extension FeatureOutcome {
         switch self {
         case .allotments: "allotment"
         case .key: "key"
+        case .drawing: "drawing"
+        case .door: "door"
         case .waitingRoom(let outcome): outcome.word
         }
     }
@@ -119,7 +121,7 @@ extension FeatureRefusal {
     fileprivate var word: String {
         switch self {
         case .waitingRoom(let refusal): refusal.word
-        case .keys, .soldByAnother: "\(self)"
+        case .keys, .drawing, .soldByAnother: "\(self)"
         }
     }
 }

@@ -70,6 +70,7 @@
             Regression(mutant: .codeNotCompared, seed: 43),
             Regression(mutant: .exchangedTwice, seed: 5),
             Regression(mutant: .differenceKept, seed: 5),
+            Regression(mutant: .admittedTwice, seed: 27),
             Regression(mutant: .refusalNotConfirmed, seed: 268),
             Regression(mutant: .refusalOutlivesTerm, seed: 31253),
             Regression(mutant: .readNotConfirmed, seed: 1),

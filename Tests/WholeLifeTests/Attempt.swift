@@ -38,6 +38,9 @@ extension CommandName {
         case .issueKey: Attempt.issuedKeys
         case .revokeKey: Attempt.revokedKeys
         case .signed: Attempt.signed
+        case .drawingPart: Attempt.drawings
+        case .admitGuests: Attempt.checkIns
+        case .letOut: Attempt.exits
         case .setQueue: Attempt.queues
         case .joinQueue: Attempt.joins
         case .admitNext: Attempt.admissions

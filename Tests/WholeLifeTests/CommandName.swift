@@ -15,6 +15,8 @@ enum CommandName: String, CaseIterable {
     case settlePayment, cancelOrder, cancelSeats, giveOrder, observeRefund, expireDue
     case archiveEvent, purgeEvent
     case issueKey, revokeKey, signed
+    case drawingPart
+    case admitGuests, letOut
 
     init(_ command: Command) {
         self =
@@ -31,6 +33,7 @@ enum CommandName: String, CaseIterable {
             case .importVenuePart: .importVenuePart
             case .publishVenue: .publishVenue
             case .amendVenue: .amendVenue
+            case .drawingPart: .drawingPart
             case .keepWebhook: .keepWebhook
             case .expireDue: .expireSystem
             case .keys(.issue): .issueKey
@@ -48,6 +51,8 @@ enum CommandName: String, CaseIterable {
             case .feature(.waitingRoom(.set)): .setQueue
             case .feature(.waitingRoom(.join)): .joinQueue
             case .feature(.waitingRoom(.admit)): .admitNext
+            case .feature(.door(.admit)): .admitGuests
+            case .feature(.door(.letOut)): .letOut
             case .hold: .hold
             case .amendHold: .amendHold
             case .releaseHold: .releaseHold
@@ -76,6 +81,8 @@ enum CommandName: String, CaseIterable {
         case .setAllotment: false
         case .amendVenue, .moveStep, .erasePersonalData: false
         case .issueKey, .revokeKey, .signed: false
+        case .drawingPart: true
+        case .admitGuests, .letOut: false
         case .admitNext: true
         case .setQueue, .joinQueue: false
         case .importVenuePart, .publishVenue, .keepWebhook, .createEvent, .amendEvent,
@@ -91,7 +98,7 @@ enum CommandName: String, CaseIterable {
         level >= .wholeLives
             || ![
                 .observeDispute, .amendVenue, .moveStep, .erasePersonalData, .issueKey, .revokeKey,
-                .signed,
+                .signed, .drawingPart, .admitGuests, .letOut,
             ].contains(self)
     }
 }

@@ -85,13 +85,26 @@ public struct Order: Decodable, Hashable, Sendable {
     public let holder: Holder?
     /// The id of the order that has replaced seats of this one.
     public let movedTo: String?
+    /// Empty unless the order is confirmed. Nil from a node of a release without codes.
+    public let tickets: [SeatTicket]?
 
     private enum CodingKeys: String, CodingKey {
         case id = "order_id"
         case seats = "seat_ids"
         case pricedSeats = "seats"
         case movedTo = "moved_to"
-        case status, amount, refunded, currency, action, reference, metadata, holder
+        case status, amount, refunded, currency, action, reference, metadata, holder, tickets
+    }
+}
+
+/// The code that admits the guest of one seat.
+public struct SeatTicket: Decodable, Hashable, Sendable {
+    public let seat: String
+    public let code: String
+
+    private enum CodingKeys: String, CodingKey {
+        case seat = "seat_id"
+        case code
     }
 }
 

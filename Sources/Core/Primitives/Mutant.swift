@@ -107,6 +107,8 @@
     case exchangedTwice = "exchanged-twice"
     /// After an exchange for cheaper seats, the difference is not refunded.
     case differenceKept = "difference-kept"
+    /// A ticket admits a second guest while the first is inside.
+    case admittedTwice = "admitted-twice"
 
     /// A leader refuses a request from its own state, without checking that it still leads.
     case refusalNotConfirmed = "refusal-not-confirmed"

@@ -14,6 +14,8 @@ extension CommandSamples {
         details,
         keys,
         signed,
+        drawings,
+        door,
     ].joined().flatMap(\.self)
 
     private static func forms<Content>(

@@ -90,7 +90,7 @@ extension EventShard {
             guard !other.isDuplicate, let leftAt = other.leftAt else { return other.isInside }
             return scan.admittedAt.map { $0 < leftAt } ?? false
         }
-        guard let other = other ?? known else {
+        guard let other = other ?? known, !Mutant.admittedTwice.isPlanted else {
             changed.append(checkIn)
             return (admitted(checkIn, changed), changed)
         }

@@ -13,6 +13,7 @@ typealias TermsChange = (at: WallTime, wasClosed: Bool)
 /// Judges what features add to a shard. Allotments are judged with the terms of holds.
 struct FeatureAudits {
     private var queues = QueueAudit()
+    private var doors = DoorAudit()
 
     /// - Parameter events: as the entry leaves them.
     mutating func take(
@@ -20,7 +21,8 @@ struct FeatureAudits {
         _ holds: [HoldChange], _ words: EntryWords, _ terms: TermsAudit
     ) -> [Violation] {
         [
-            queues.take(delta, events, changed, holds, words, terms)
+            queues.take(delta, events, changed, holds, words, terms),
+            doors.take(delta.changes),
         ].flatMap { (found: [Violation]) in found }
     }
 }

@@ -38,6 +38,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case turnsLast = "a turn lasts as long as promised"
         case drawUnforeseen = "nobody can predict a draw"
         case closedToAll = "nobody is admitted to a closed sale"
+        case oneGuestATicket = "a ticket admits one guest at a time"
         case pricedSeats = "a seller's hold has a price for every seat"
         case refusalStays = "a declined payment keeps its reason"
         case disputeCloses = "a closed dispute stays closed"

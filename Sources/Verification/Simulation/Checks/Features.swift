@@ -6,7 +6,8 @@ extension FeatureOutcome {
     var fingerprint: UInt64 {
         switch self {
         case .allotments: AnswerKind.blocked.fingerprint
-        case .key, .drawing, .door: AnswerKind.done.fingerprint
+        case .key, .drawing: AnswerKind.done.fingerprint
+        case .door(let outcome): outcome.fingerprint
         case .waitingRoom(let outcome): outcome.fingerprint
         }
     }

@@ -74,6 +74,7 @@ package struct Scenario: Sendable {
         }
         if [5, 11].contains(seed % 16) {
             clientLoad.hasBoxOffice = true
+            clientLoad.hasDoor = seed % 32 == 27
             limits.featureLevelAtFirst = .current
         }
         if seed % 4 == 0 { keepToTheRules() }
@@ -237,6 +238,8 @@ package struct ClientLoad: Hashable, Sendable {
     package var changesEvents = false
     /// Whether seats are chosen, kept for some, and exchanged.
     package var hasBoxOffice = false
+    /// Whether the box office's tickets are scanned.
+    package var hasDoor = false
     /// The provider tells some node of some payment each time this has passed.
     package var webhookInterval = Milliseconds(500)
     /// Of a thousand times so often the provider first finds that it has the money after all.

@@ -15,11 +15,16 @@ struct BoxOffice: Participant {
     private var holds: [HoldView] = []
     private var orders: [OrderView] = []
     private var lastBits = 0
+    private var usher: Usher?
 
-    init(_ random: PRNG) { self.random = random }
+    init(_ random: PRNG, _ usher: Usher?) {
+        self.random = random
+        self.usher = usher
+    }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
         learn(&cluster)
+        if let scan = usher?.scan(oneOf: orders, at: NodeCluster.epoch) { submit(scan, &cluster) }
         let sale = sales.suffix(Self.salesMax).pick(&random)
         lastBits += 1
         switch (random.next(below: 16), holds.last, orders.suffix(4).last) {

@@ -10,10 +10,11 @@ protocol Participant {
 extension ClientLoad {
     /// Each has random numbers of their own, so that one changes nothing for the others.
     func participants(seed: UInt64) -> [any Participant] {
+        let usher = hasDoor ? Usher(PRNG(seed: mix64(seed ^ 0xD002))) : nil
         let all: [(isThere: Bool, person: any Participant)] = [
             (hasCrowds, Crowd(PRNG(seed: mix64(seed)))),
             (changesEvents, Organizer(PRNG(seed: mix64(~seed)))),
-            (hasBoxOffice, BoxOffice(PRNG(seed: mix64(seed ^ 0x5EA75)))),
+            (hasBoxOffice, BoxOffice(PRNG(seed: mix64(seed ^ 0x5EA75)), usher)),
         ]
         return all.filter(\.isThere).map(\.person)
     }

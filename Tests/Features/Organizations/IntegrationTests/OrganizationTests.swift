@@ -4,7 +4,7 @@ import Testing
 /// One of everything that an organization can have.
 private struct Belongings {
     let tenant: Tenant
-    let layout, hold, order, payment, refund, ticket: String
+    let layout, hold, order, payment, refund, ticket, code: String
 
     init(_ tenant: Tenant) throws {
         self.tenant = tenant
@@ -12,6 +12,7 @@ private struct Belongings {
         layout = try #require(try tenant.ask(.get(event + "/seatmap"))["layout"]?["hash"]?.text)
         hold = try tenant.text("hold_id", tenant.hold(1))
         order = try tenant.sell(2)
+        code = try tenant.code(of: order)
         try tenant.ask(.post("/orders/\(try tenant.sell(3))/cancel")).expect(200)
         refund = try tenant.lastRefund()
         let invoiced = try tenant.text("hold_id", tenant.hold(4))
@@ -27,7 +28,15 @@ private struct Belongings {
     var calls: [(route: String, call: Call)] {
         let (event, hold) = ("/events/\(tenant.event)", "/reservations/\(hold)")
         let paid = #""paid":{"method":"cash","reference":"r","amount":1000,"currency":"EUR"}"#
+        let seats = Array(repeating: "[1,1]", count: 20).joined(separator: ",")
+        let drawing = "/venues/\(tenant.venue)/drawing"
         return [
+            ("setDrawing", Call(.put, drawing, #"{"size":[9,9],"seats":{"S":{"A":[\#(seats)]}}}"#)),
+            ("readDrawing", .get(drawing + "?consistency=linearizable")),
+            ("admitGuests", .post(event + "/admissions", #"{"code":"\#(code)","scan_id":"1"}"#)),
+            ("letOut", .delete(event + "/admissions/\(code)")),
+            ("readAttendance", .get(event + "/admissions")),
+            ("listTickets", .get(event + "/admissions/list")),
             ("readVenue", .get("/venues/\(tenant.venue)")),
             ("amendVenue", Call(.patch, "/venues/\(tenant.venue)", #"{"name":"Ours"}"#)),
             ("readLayout", .get("/layouts/\(layout)")),
@@ -79,6 +88,7 @@ extension ClusterTests {
             "createVenue", "issueKey", "readPaymentForm", "webhook", "health", "readiness",
             "leadership", "readDescription", "readBuyerPage", "readOperatorPage", "readPageFile",
             "readSeatingPlan",
+            "readOrganizerPage", "readDoorPage",
         ]
 
         /// Every route that the node describes.

@@ -1,0 +1,20 @@
+import Inventory
+import Primitives
+
+extension CommandSamples {
+    static let door: [[Sample]] = [
+        CommandForms(
+            "unreleased", "admitGuests", AdmitGuests(event: id(1), scans: [Scan(code: "c")]),
+            { .feature(.door(.admit($0))) }
+        ).with([
+            "reported": {
+                $0.scans.append(Scan(code: "d", gate: "Süd", id: "s", at: WallTime(9)))
+                $0.isBatch = true
+            }
+        ]),
+        CommandForms(
+            "unreleased", "letOut", LetOut(event: id(1), code: "c"),
+            { .feature(.door(.letOut($0))) }
+        ).with(),
+    ]
+}
