@@ -53,7 +53,7 @@ def scanner(browser, cluster, event, gate, key=None, **options):
         page.get_by_label("Name of this gate").fill(gate)
         assert page.url == f"{network.url}/door", page.url
         page.get_by_role("button", name=re.compile("^Scan ")).click()
-        see(page, "Online. Offline list:")
+        see(page, re.compile("Online.*saved for offline use"))
         page.evaluate("navigator.serviceWorker.ready")
         yield page, network
 
@@ -109,7 +109,7 @@ def sign_in_and_scan(browser, cluster):
         scan(page, codes[0], "Admit", "Stalls, row A, seat 1", "Adult · Zoë <b>Ng</b>")
         see(page, "1 of 2 inside")
         typed = "-".join(re.findall("....", codes[0])).lower().replace("0", "o").replace("1", "l")
-        scan(page, typed, "Already in", "seat 1", re.compile(r"at \d+:\d\d .*, North é{29}\."))
+        scan(page, typed, "Already in", "seat 1", re.compile(r"at \d+:\d\d .*\sGate: North é{29}$"))
         assert page.evaluate("beeps") == [1320, 220, 220, 220]
         check_looks(page, "the scanner on a desktop")
         scan(page, codes[2], "Not valid", "seat 3", "refunded or exchanged")
@@ -308,8 +308,12 @@ def work_without_https(browser, cluster):
             page.get_by_role("button", name="Scan Plain").click()
             see(page, re.compile("Without HTTPS, this page can’t.*The camera needs HTTPS"))
             scan(page, codes[0], "Admit")
-            network.set("down")
+            page.route("**/admissions", lambda route: route.fulfill(body="Welcome to our Wi-Fi"))
             scan(page, codes[1], "Not checked")
+            page.route("**/admissions", lambda route: route.fulfill(
+                status=410, json={"code": "event_archived"}))
+            scan(page, codes[1], "Not valid", "This show is over")
+            see(page, "can’t be scanned any more")
 
 
 def run(browser, cluster):

@@ -105,7 +105,7 @@ def read_printout(pdf, codes):
 def lose_validity(browser, cluster):
     event = make_show(cluster, "Called Off")
     refunded, kept, last = (sell(cluster, event, *seats) for seats in ((1, 2), (3,), (4,)))
-    with visit(browser, f"{cluster.url}/#order/{refunded}") as page:
+    with visit(browser, f"{cluster.url}/#order/{refunded}", refusals=[410]) as page:
         def see_after_a_while(count, *stamps):
             page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
             expect(page.locator(".stamp")).to_have_text(list(stamps))
@@ -115,7 +115,7 @@ def lose_validity(browser, cluster):
         see_after_a_while(2)
         cluster.ask("POST", f"/orders/{refunded}/cancel", {"seat_ids": ["STALLS-A-2"]})
         see_after_a_while(1)
-        see(page, r"Refunded\s+€45")
+        see(page, "refunded €45. The tickets below are still valid")
         cluster.ask("POST", f"/orders/{refunded}/cancel", {})
         see_after_a_while(0, "Refunded", "Refunded")
         check_accessibility(page, "a refunded ticket")
@@ -133,6 +133,13 @@ def lose_validity(browser, cluster):
         cluster.ask("PATCH", f"/events/{event}", {"status": "cancelled"})
         see_after_a_while(0, re.compile("Cancelled|Refunded"))
         see(page, "This event has been cancelled")
+
+        past = make_show(cluster, "Long Ago", starts_at="2020-01-01T19:00:00Z")
+        page.goto(f"{cluster.url}/#order/{sell(cluster, past, 1)}")
+        see_after_a_while(1)
+        page.route("**/seatmap", lambda route: route.fulfill(
+            status=410, content_type="application/problem+json"))
+        see_after_a_while(0, "Expired")
 
 
 def read_local_times(browser, cluster):

@@ -1,6 +1,6 @@
 // An order's page, with one ticket for each seat. The address is all that a buyer needs, in any
 // browser. If seats were exchanged, the old order's address shows the new ones.
-import { call, pause } from "../common/api.js";
+import { call, fetchAnywhere, pause } from "../common/api.js";
 import { announce, fill, make } from "../common/dom.js";
 import { ticketShown } from "./memory.js";
 import { ticketsOf } from "./ticket.js";
@@ -44,8 +44,8 @@ async function load(id, signal) {
 /** The door rejects the codes of an archived event. Only its map tells buyers that it is one. */
 async function isArchived(event, signal) {
   if (Date.parse(event.ends_at ?? event.starts_at) > Date.now()) return false;
-  return call("HEAD", `/events/${event.event_id}/seatmap`, { signal, patienceMs: 0 })
-    .then(() => false, (error) => error.status === 410);
+  return fetchAnywhere(`/events/${event.event_id}/seatmap`, { method: "HEAD", signal })
+    .then(({ status }) => status === 410, () => false);
 }
 
 /** The order, then the one that has replaced its seats, and so on. */
@@ -89,15 +89,17 @@ const admits = ({ order, event, isPast }) =>
 
 function section(part) {
   const { order } = part;
-  const [note, stamp] = admits(part) ? [] : whyInvalid(part);
+  const isPaid = order.status === "confirmed";
+  const [note, stamp] = !admits(part) ? whyInvalid(part)
+    : [order.refunded > 0 && words.stillValid(money(order.refunded, order.currency))];
   const sum = (label, amount) => make("p.total", {}, make("span", {}, label),
     make("strong", {}, money(amount, order.currency)));
   return make("section", {},
     note && make("p.note", { role: "status" }, note),
     ticketsOf(part, stamp),
     make("div.receipt", {},
-      order.amount > 0 && sum(order.status === "confirmed" ? words.paid : words.total, order.amount),
-      order.refunded > 0 && sum(words.refunded, order.refunded),
+      order.amount > 0 && sum(isPaid ? words.paid : words.total, order.amount),
+      order.refunded > 0 && !isPaid && sum(words.refunded, order.refunded),
       make("p.number", {}, `${words.order} `, make("code", {}, order.order_id))));
 }
 

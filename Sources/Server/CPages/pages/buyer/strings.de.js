@@ -256,6 +256,7 @@ export default {
   qrCode: "QR-Code für den Einlass",
   noCode: "Zeigen Sie am Einlass diese Bestellnummer.",
   refunded: "Erstattet",
+  stillValid: (price) => `${price} wurden erstattet. Die folgenden Tickets bleiben gültig.`,
   stamps: {
     pending: "Noch nicht gültig", unpaid: "Nicht bezahlt", cancelled: "Storniert",
     past: "Abgelaufen",

@@ -242,6 +242,7 @@ export default {
   qrCode: "QR code to show at the entrance",
   noCode: "Show this order number at the entrance.",
   refunded: "Refunded",
+  stillValid: (price) => `You’ve been refunded ${price}. The tickets below are still valid.`,
   stamps: { pending: "Not valid yet", unpaid: "Not paid", cancelled: "Cancelled", past: "Expired" },
   print: "Print",
   // When something goes wrong

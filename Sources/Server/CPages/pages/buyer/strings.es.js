@@ -250,6 +250,7 @@ const words = {
   qrCode: "Código QR para enseñar en la puerta",
   noCode: "Enseña este número de pedido en la puerta.",
   refunded: "Reembolsado",
+  stillValid: (price) => `Te hemos reembolsado ${price}. Estas entradas siguen siendo válidas.`,
   stamps: {
     pending: "Aún no válida", unpaid: "Sin pagar", cancelled: "Cancelada", past: "Caducada",
   },

@@ -255,6 +255,7 @@ const words = {
   qrCode: "Code QR à présenter à l’entrée",
   noCode: "Présentez ce numéro de commande à l’entrée.",
   refunded: "Remboursé",
+  stillValid: (price) => `Remboursement\u00a0: ${price}. Les billets ci-dessous restent valables.`,
   stamps: {
     pending: "Pas encore valable", unpaid: "Non payé", cancelled: "Annulé", past: "Expiré",
   },

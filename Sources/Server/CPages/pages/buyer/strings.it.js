@@ -249,6 +249,7 @@ const words = {
   qrCode: "Codice QR da mostrare all’ingresso",
   noCode: "Mostra questo numero d’ordine all’ingresso.",
   refunded: "Rimborsato",
+  stillValid: (price) => `Ti abbiamo rimborsato ${price}. Questi biglietti restano validi.`,
   stamps: {
     pending: "Non ancora valido", unpaid: "Non pagato", cancelled: "Annullato", past: "Scaduto",
   },

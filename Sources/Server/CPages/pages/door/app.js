@@ -7,7 +7,6 @@ import { keepInSync, publish, state, syncSoon } from "./sync.js";
 const main = /** @type {HTMLElement} */ (document.getElementById("main"));
 let leave = new AbortController();
 
-/** @param {{isSetup?: boolean, problem?: string}} [options] */
 function show({ isSetup = false, problem = "" } = {}) {
   leave.abort();
   leave = new AbortController();

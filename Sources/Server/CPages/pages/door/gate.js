@@ -1,6 +1,6 @@
 // Decides about a code. The cluster decides if it answers in time, and otherwise the stored list.
 import { newKey, NoAnswer, Refusal } from "../common/api.js";
-import { ask, settings } from "./session.js";
+import { ask, isShowCancelled, settings } from "./session.js";
 import { admit, isUnsent, mark } from "./store.js";
 import { canWorkOffline, currentList, noteFailure, report, scanPatienceMs, state } from "./sync.js";
 
@@ -68,7 +68,7 @@ export async function checkIn(event, code) {
  * @returns {Promise<Verdict>}
  */
 async function checkInOffline(event, scan) {
-  if (settings.show?.status === "cancelled") return { kind: "showCancelled" };
+  if (isShowCancelled()) return { kind: "showCancelled" };
   if (state.refusal?.status === 410) return { kind: "showOver" };
   try {
     const digest = await digestOf(scan.code);
@@ -119,7 +119,7 @@ async function refused(event, code, refusal) {
       return { kind: "alreadyIn", seat_id, admitted_at, gate };
     case "ticket_cancelled":
       await remember(event, code, { seat_id, isCancelled: true });
-      return { kind: settings.show?.status === "cancelled" ? "showCancelled" : "cancelled", seat_id };
+      return { kind: isShowCancelled() ? "showCancelled" : "cancelled", seat_id };
     case "not_found": return { kind: "unknown" };
     case "event_archived": return { kind: "showOver" };
     default:

@@ -2,10 +2,10 @@
 import { fill, make } from "../common/dom.js";
 import { runCamera } from "./camera.js";
 import { checkIn, checkOut, codeOf } from "./gate.js";
-import { settings } from "./session.js";
+import { isShowCancelled, settings } from "./session.js";
 import { markSeen } from "./store.js";
 import { canWorkOffline, currentList, publish, state, syncSoon } from "./sync.js";
-import { verdictPanel } from "./verdict.js";
+import { soundHint, verdictPanel } from "./verdict.js";
 import { ago, counted, number, seatName, showTime, timeAtVenue } from "./words.js";
 
 /** @typedef {import("./session.js").Show} Show */
@@ -20,7 +20,10 @@ export function showScanner(main, show, onLeave, signal) {
   const panel = verdictPanel();
   let check = checkIn;
   let queue = Promise.resolve();
-  /** Scans take turns, so each verdict belongs to the latest guest. @param {string} text */
+  /**
+   * Scans take turns, so the verdict on the screen is always the latest guest's.
+   * @param {string} text
+   */
   function scan(text) {
     const [code, decide] = [codeOf(text), check];
     const turn = queue.then(async () => {
@@ -46,17 +49,18 @@ export function showScanner(main, show, onLeave, signal) {
       make("input", { type: "radio", name: "mode", checked: action === check, onchange }), label);
   };
   const camera = make("div.camera");
-  const parts = [network, trouble, conflicts, attendance].map((part) => live(part, show, signal));
+  const follow = (/** @type {Parameters<typeof live>[0]} */ part) => live(part, show, signal);
   fill(main,
     make("header", {},
       make("div", {}, make("h1", {}, show.name),
         make("p", {}, [showTime(show), settings.gate].filter(Boolean).join(" · "))),
       make("button", { type: "button", onclick: onLeave }, "Change")),
-    parts[0], parts[1], panel.element, parts[2], camera, codeField(scan, signal),
+    follow(network), follow(trouble), panel.element, soundHint, follow(conflicts), camera,
+    codeField(scan, signal),
     make("div.modes", { role: "radiogroup", "aria-label": "Direction" },
       mode("Check in", checkIn, "Scan a ticket."),
       mode("Check out", checkOut, "Scan the ticket of a guest who wants to come back later.")),
-    parts[3]);
+    follow(attendance));
   runCamera(camera, scan, signal);
   keepAwake(signal);
 }
@@ -71,15 +75,16 @@ function codeField(scan, signal) {
     id: "code", placeholder: "Ticket code", "aria-label": "Ticket code", autocomplete: "off",
     autocapitalize: "characters", spellcheck: false, enterKeyHint: "go",
   });
-  async function submit() {
+  function submit() {
     const text = input.value.trim();
     input.value = "";
     if (!text) return;
-    const mayBeTypo = ["unknown", "unlisted", "notACode"].includes(await scan(text));
-    if (!mayBeTypo || input.value) return;
-    // The text comes back to be corrected. It is selected, so the next code replaces it.
-    input.value = text;
-    input.select();
+    scan(text).then((kind) => {
+      if (input.value || !["unknown", "unlisted", "notACode"].includes(kind)) return;
+      // It may have a typo, so it comes back. It is selected, so the next code replaces it.
+      input.value = text;
+      input.select();
+    });
   }
   addEventListener("keydown", (event) => {
     if (event.key === "Enter" && event.target === input) submit();
@@ -112,35 +117,38 @@ function live(draw, show, signal) {
 
 function network() {
   const [list, unsent] = [currentList(), state.stored.unsent.length];
-  const waiting = unsent > 0 && ` ${counted(unsent, "scan")} not sent yet.`;
+  const waiting = unsent > 0 && make("strong", {}, ` ${counted(unsent, "scan")} not sent yet.`);
   if (state.isOnline) {
-    const offline = list ? `Offline list: ${counted(list.count, "ticket")}, updated ${ago(list.at)}.`
-      : canWorkOffline ? "Loading the offline list …"
+    const backup = list ? `${counted(list.count, "ticket")} saved for offline use ${ago(list.at)}.`
+      : canWorkOffline ? "Saving the tickets for offline use …"
         : "Without HTTPS, this page can’t scan or reload when the network fails.";
-    return make("p.network", {}, make("strong", {}, "Online. "), offline, waiting);
+    return make("p.network", {},
+      make("strong", {}, state.counts ? "Online. " : "Connecting … "), backup, waiting);
   }
-  return make("p.network.note", {}, make("strong", {}, "Offline. "), list
+  const limits = list
     ? `The list is from ${timeAtVenue(list.at)} (${ago(list.at)}). Later sales, refunds and scans `
       + "at other gates aren’t on it."
-    : `Tickets can’t be checked ${canWorkOffline ? "until the list has loaded" : "without HTTPS"}.`,
-  waiting && make("strong", {}, waiting));
+    : `Tickets can’t be checked ${canWorkOffline ? "until the list has loaded" : "without HTTPS"}.`;
+  return make("p.network.note", {}, make("strong", {}, "Offline. "), limits, waiting);
 }
 
 function trouble() {
-  const text = settings.show?.status === "cancelled" ? "This show is cancelled. No ticket is valid."
+  const text = isShowCancelled() ? "This show is cancelled. No ticket is valid."
     : state.refusal?.status === 410 ? "This show is over. Its tickets can’t be scanned any more."
-      : state.isStorageBroken && "This device can’t store scans, so don’t use it without a network.";
+      : state.isStorageBroken && "This device can’t store scans, so don’t use it offline.";
   return text && make("p.note", { role: "alert" }, text);
 }
 
 /** @param {Show} show */
 function conflicts(show) {
-  const all = state.stored.conflicts.filter(({ event }) => event === show.event_id)
+  const all = state.stored.conflicts
+    .filter(({ event, isSeen }) => event === show.event_id || !isSeen)
     .sort((one, other) => other.admitted_at.localeCompare(one.admitted_at));
   const fresh = all.filter(({ isSeen }) => !isSeen);
   const list = make("ul", { tabIndex: 0 }, (fresh.length > 0 ? fresh : all).map((conflict) => {
-    const { seat_id: seat, admitted_at: at, other } = conflict;
-    return make("li", {}, make("strong", {}, `${seatName(seat ?? "")}: `),
+    const { seat_id: seat = "", admitted_at: at, other } = conflict;
+    const name = conflict.event === show.event_id ? seatName(seat) : `${seat} (another show)`;
+    return make("li", {}, make("strong", {}, `${name}: `),
       `admitted here at ${timeAtVenue(at)}`, other
         ? `, and at ${other.gate ?? "another gate"} at ${timeAtVenue(other.admitted_at)}.`
         : ", but the ticket is refunded or exchanged.");
@@ -165,7 +173,7 @@ function attendance(show) {
   const inside = Math.min(counts.admitted + unsent, counts.tickets);
   return make("details", {},
     make("summary", {}, make("strong", {}, share(inside, counts.tickets)), " inside",
-      !isOnline && ", as far as this device knows"),
+      !isOnline && " (estimate)"),
     make("ul.sections", {}, counts.sections.filter(({ tickets }) => tickets > 0).map((section) =>
       make("li", {}, show.sections.find(({ id }) => id === section.id)?.name ?? section.id,
         make("span", {}, share(section.admitted, section.tickets))))));
@@ -176,9 +184,9 @@ function attendance(show) {
  * @param {AbortSignal} signal
  */
 function keepAwake(signal) {
-  const lock = () => /** @type {any} */ (navigator).wakeLock?.request("screen").then(
-    (/** @type {{release(): void}} */ held) => signal.addEventListener("abort", () => held.release()),
-    () => {});
+  const lock = () => /** @type {any} */ (navigator).wakeLock?.request("screen")
+    .then((/** @type {any} */ held) => signal.addEventListener("abort", () => held.release()))
+    .catch(() => {});
   document.addEventListener("visibilitychange", lock, { signal });
   lock();
 }

@@ -25,16 +25,19 @@ export const settings = {
   scanner: newKey().slice(0, 8), gate: "", ...JSON.parse(localStorage.getItem(storageName) ?? "{}"),
 };
 
+export const isShowCancelled = () => settings.show?.status === "cancelled";
+
 /** @param {Partial<Settings>} changes */
 export function change(changes) {
   localStorage.setItem(storageName, JSON.stringify(Object.assign(settings, changes)));
 }
 
 /**
- * Returns the body of the answer. Throws a `Refusal` that is final, or `NoAnswer`.
+ * Returns the body of the answer. Throws a `Refusal` that is final, or `NoAnswer`. Anything but the
+ * API's JSON counts as no answer, because it may be the login page of a Wi-Fi network.
  * @param {string} method
  * @param {string} path
- * @param {{body?: object, key?: string, patienceMs?: number}} [options]
+ * @param {{body?: object, key?: string, patienceMs?: number}} options
  * @returns {Promise<any>}
  */
 export async function ask(method, path, { body, key = settings.key, patienceMs = 10_000 } = {}) {
@@ -44,9 +47,10 @@ export async function ask(method, path, { body, key = settings.key, patienceMs =
   const late = new Promise((_, reject) => limit.signal.addEventListener("abort", reject));
   const options = /** @type {any} */ ({ body, key, signal: limit.signal });
   try {
-    return (await Promise.race([call(method, path, options), late])).body;
+    const answer = await Promise.race([call(method, path, options), late]);
+    if (answer.status !== 204 && typeof answer.body !== "object") throw new NoAnswer(path);
+    return answer.body;
   } catch (error) {
-    // A refusal without a code is from something else, such as the login page of a Wi-Fi network.
     const isFinal = error instanceof Refusal && error.code && error.status < 500
       && error.status !== 429;
     throw isFinal ? error : new NoAnswer(path);

@@ -42,7 +42,9 @@ export function showSignIn(main, onDone, problem, signal) {
       fill(alert, explain(error));
     }
   }
-  input.onkeydown = (/** @type {KeyboardEvent} */ event) => void (event.key === "Enter" && signIn());
+  input.onkeydown = (/** @type {KeyboardEvent} */ event) => {
+    if (event.key === "Enter") signIn();
+  };
   fill(main, make("h1.title", {}, "Ticket scanner"),
     make("p.hint", {}, "Enter the door key from your organizer, or open the link they sent you."),
     alert, make("label.field", {}, "Door key", input),
@@ -61,12 +63,14 @@ export function showSetup(main, onDone, problem, signal) {
   const fail = (/** @type {unknown} */ error) => fill(alert, explain(error));
   const gate = make("input", { value: settings.gate, placeholder: "Main entrance" });
   gate.oninput = () => change({ gate: gateName(gate.value) });
-  const search = make("input", { type: "search", placeholder: "Search", "aria-label": "Search shows" });
+  const search = make("input",
+    { type: "search", placeholder: "Search", "aria-label": "Search shows" });
   const list = make("ul.shows");
   const current = settings.show;
-  /** The current show needs no network. @param {Omit<import("./session.js").Show, "sections">} show */
+  /** @param {import("./session.js").Show} show */
   const item = (show) => {
     const isCurrent = show.event_id === current?.event_id;
+    // The current show needs no network.
     const onclick = () => (isCurrent ? onDone()
       : readShow(show.event_id).then((whole) => change({ show: whole })).then(onDone, fail));
     return make("li", {}, make(isCurrent ? "button.main" : "button", { type: "button", onclick },
@@ -93,7 +97,7 @@ export function showSetup(main, onDone, problem, signal) {
   fill(main,
     make("header", {}, make("h1.title", {}, "Ticket scanner"),
       make("button", { type: "button", onclick: signOut }, "Sign out")),
-    alert, unsentNote("when the network is back", signal),
+    alert, unsentNote("as soon as it can", signal),
     make("label.field", {}, "Name of this gate", gate),
     make("p.hint", {}, "If a ticket is scanned twice, the other gates see this name."),
     current && make("ul.shows", {}, item(current)),

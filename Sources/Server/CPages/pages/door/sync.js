@@ -29,7 +29,10 @@ export const state = {
   isOnline: navigator.onLine,
   /** @type {Counts | undefined} */
   counts: undefined,
-  /** Why the cluster refuses this key or this show. @type {Refusal | undefined} */
+  /**
+   * Why the cluster refuses this key or this show.
+   * @type {Refusal | undefined}
+   */
   refusal: undefined,
   isStorageBroken: false,
   /** @type {Awaited<ReturnType<typeof overview>>} */
@@ -79,7 +82,7 @@ async function round() {
     state.isOnline = performance.now() - began < scanPatienceMs;
     state.refusal = undefined;
     state.counts = { ...counts, event: show.event_id };
-    refreshList(show.event_id);
+    refreshIfDue(show.event_id);
     await settle([], ownDuplicates(show.event_id, counts.duplicates));
   } catch (error) {
     // A refusal is stale if somebody has changed the key or the show meanwhile.
@@ -137,30 +140,32 @@ function ownDuplicates(event, duplicates) {
   });
 }
 
-let isDownloading = false;
-let lastDownload = { event: "", at: 0 };
+/** @type {Promise<void> | undefined} */
+let refreshing;
+let refreshed = { event: "", at: 0 };
 
 /**
- * Downloads the list if it is due. Rounds go on meanwhile, because a large list takes a while.
+ * Rounds go on meanwhile, because a large list takes a while.
  * @param {string} event
  */
-async function refreshList(event) {
-  const pauseMs = lastDownload.event === event ? listPauseMs(currentList()?.count ?? 0) : 0;
-  if (isDownloading || Math.abs(Date.now() - lastDownload.at) < pauseMs) return;
-  isDownloading = true;
-  try {
-    if (canWorkOffline) await replaceList(event, () => download(event));
-    state.isStorageBroken = false;
-    await publish();
-    // The show may have been cancelled or renamed.
-    const news = await ask("GET", `/events/${event}`);
-    if (settings.show?.event_id === event) change({ show: { ...settings.show, ...news } });
-    lastDownload = { event, at: Date.now() };
-  } catch (error) {
+function refreshIfDue(event) {
+  const pauseMs = listPauseMs(currentList()?.count ?? 0);
+  if (refreshed.event === event && Math.abs(Date.now() - refreshed.at) < pauseMs) return;
+  refreshing ??= refresh(event).catch((error) => {
     // The next round finds out what is wrong with the network or the key.
     if (!(error instanceof NoAnswer || error instanceof Refusal)) noteFailure(error);
-  }
-  isDownloading = false;
+  }).finally(() => { refreshing = undefined; });
+}
+
+/** @param {string} event */
+async function refresh(event) {
+  // The show may have been cancelled.
+  const news = await ask("GET", `/events/${event}`);
+  if (settings.show?.event_id === event) change({ show: { ...settings.show, ...news } });
+  if (canWorkOffline) await replaceList(event, () => download(event));
+  refreshed = { event, at: Date.now() };
+  state.isStorageBroken = false;
+  await publish();
 }
 
 /** @param {string} event */

@@ -27,7 +27,7 @@ function wording({ kind, admitted_at: at, gate }) {
     case "admitted": return ["yes", "Admit"];
     case "out": return ["out", "Checked out", "The guest can come back with this ticket."];
     case "alreadyIn": return ["no", "Already in",
-      `Scanned at ${timeAtVenue(at ?? 0)} (${ago(at ?? 0)})${gate ? `, ${gate}` : ""}.`];
+      `Scanned at ${timeAtVenue(at ?? 0)} (${ago(at ?? 0)}).${gate ? `\nGate: ${gate}` : ""}`];
     case "cancelled": return ["no", "Not valid", "This ticket was refunded or exchanged."];
     case "showCancelled": return ["no", "Not valid", "This show is cancelled."];
     case "showOver": return ["no", "Not valid", "This show is over."];
@@ -39,16 +39,20 @@ function wording({ kind, admitted_at: at, gate }) {
       return ["doubt", "Not checked", "There’s no network, and no list on this device. Try again."];
     case "unsaved":
       return ["doubt", "Not saved", "This device can’t store the scan. Use another scanner."];
-    case "notOut": return ["doubt", "Not checked out", "Checking out needs the network. Try again."];
+    case "notOut": return ["doubt", "Not checked out", "This needs the network. Try again."];
     case "refused": return ["doubt", "Not checked", "Sign in again, or use another scanner."];
   }
 }
 
 /** @type {AudioContext | undefined} */
 let audio;
-// Browsers play sound only after somebody has touched the page.
+/** Browsers play sound only after somebody has touched the page. */
+export const soundHint = make("p.hint", {}, "Tap the screen once to turn on the sound.");
 for (const gesture of ["click", "keydown"]) {
-  addEventListener(gesture, () => (audio ??= new AudioContext()).resume());
+  addEventListener(gesture, () => {
+    soundHint.hidden = true;
+    (audio ??= new AudioContext()).resume();
+  });
 }
 
 /** @param {{hertz: number, pulses: number[]}} tone */
@@ -85,9 +89,11 @@ export function verdictPanel() {
       const type = settings.show?.ticket_types?.find(({ id }) => id === typeID)?.name ?? typeID;
       const guest = [type, holder?.name].filter(Boolean).join(" · ");
       const sign = make("span.sign", { "aria-hidden": "true" }, tones[tone].sign);
-      draw(tone, make("h2", {}, sign, title), Boolean(seat) && make("p.seat", {}, seatName(seat ?? "")),
+      draw(tone, make("h2", {}, sign, title),
+        Boolean(seat) && make("p.seat", {}, seatName(seat ?? "")),
         Boolean(guest) && make("p.guest", {}, guest), text && make("p", {}, text),
         isOffline && tone !== "doubt" && make("p.aside", {}, "Checked without the network"));
+      element.scrollIntoView({ block: "nearest" });
       signal(tones[tone]);
       timer = setTimeout(() => { element.dataset.tone = "old"; }, freshMs);
     },

@@ -11,8 +11,8 @@ const files = [
 const cacheName = "holdfast-door";
 /** If the network hangs, the page starts from the cache after this time. */
 const patienceMs = 3_000;
-/** TypeScript can't load the types of pages and of workers together. @type {any} */
-const worker = self;
+// TypeScript can't load the types of pages and of workers together.
+const worker = /** @type {any} */ (self);
 
 /**
  * `addAll` stores all files or none.
