@@ -7,10 +7,11 @@ import io
 import json
 import re
 
+import zxingcpp
 from network import Network
-from PIL import Image, ImageOps
+from PIL import Image
 from playwright.sync_api import expect
-from try_tickets import TYPES, codes_of, decode, make_show, sell
+from try_tickets import TYPES, codes_of, make_show, sell
 from visit import check_accessibility, visit
 
 REFUSALS = [401, 403, 404, 409, 410, 503]
@@ -18,11 +19,13 @@ REFUSALS = [401, 403, 404, 409, 410, 503]
 DETECTOR = """window.BarcodeDetector = class {
   static getSupportedFormats = async () => ["qr_code"];
   async detect(video) {
-    const canvas = Object.assign(document.createElement("canvas"), { width: 480, height: 480 });
-    if (!window.isCovered) canvas.getContext("2d").drawImage(video, 0, 0, 480, 480);
-    const texts = await decodeFrame(canvas.toDataURL("image/jpeg").split(",")[1]);
+    const canvas = Object.assign(document.createElement("canvas"),
+      { width: video.videoWidth, height: video.videoHeight });
+    if (!window.isCovered) canvas.getContext("2d").drawImage(video, 0, 0);
+    const codes = await decodeFrame(canvas.toDataURL("image/jpeg").split(",")[1]);
     window.frameCount = (window.frameCount ?? 0) + 1;
-    return texts.map((rawValue) => ({ rawValue }));
+    return codes.map(([rawValue, x, y, right, bottom]) =>
+      ({ rawValue, boundingBox: new DOMRect(x, y, right - x, bottom - y) }));
   }
 }"""
 # Notes each beep's pitch.
@@ -128,19 +131,29 @@ def sign_in_and_scan(browser, cluster):
         see(page, "This show doesn’t exist")
 
 
-def film(cluster, screenshot):
-    """Chromium's fake camera shows this file: one grey frame in the YUV4MPEG2 format."""
-    picture = Image.open(io.BytesIO(screenshot)).convert("L").rotate(8, Image.BICUBIC, True)
+def film(cluster, *tickets):
+    """Chromium's fake camera shows this file, which is one grey frame in the YUV4MPEG2 format. Each
+    ticket is a screenshot, and the height at which somebody holds it."""
+    frame = Image.new("L", (720, 1280), 90)
+    for screenshot, y in tickets:
+        picture = Image.open(io.BytesIO(screenshot)).convert("L")
+        frame.paste(picture, (360 - picture.width // 2, y - picture.height // 2))
     (cluster.folder.parent / "camera.y4m").write_bytes(
-        b"YUV4MPEG2 W720 H720 F10:1 Ip A1:1 C420jpeg\nFRAME\n"
-        + ImageOps.pad(picture, (720, 720)).tobytes() + b"\x80" * (720 * 720 // 2))
+        b"YUV4MPEG2 W720 H1280 F5:1 Ip A1:1 C420jpeg\nFRAME\n"
+        + frame.rotate(4, Image.BICUBIC, fillcolor=90).tobytes() + b"\x80" * (720 * 1280 // 2))
+
+
+def decode_frame(jpeg):
+    picture = Image.open(io.BytesIO(base64.b64decode(jpeg)))
+    return [[code.text, code.position.top_left.x, code.position.top_left.y,
+             code.position.bottom_right.x, code.position.bottom_right.y]
+            for code in zxingcpp.read_barcodes(picture, zxingcpp.QRCode)]
 
 
 def use_camera(browser, cluster):
     event, order, _ = show_with_tickets(cluster, "Camera", 2)
     with visit(browser, f"{cluster.url}/#order/{order}") as page:
-        one = page.locator(".ticket").first.screenshot()
-        both = page.locator(".order section").screenshot()
+        first, second = (page.locator(".ticket").nth(number).screenshot() for number in (0, 1))
 
     def watch(page, ms):
         page.evaluate("ms => { window.until = performance.now() + ms; window.frameCount = 0; }", ms)
@@ -149,14 +162,15 @@ def use_camera(browser, cluster):
         page.wait_for_function("count => frameCount > count + 1", arg=count)
 
     with scanner(browser, cluster, event, "North", permissions=["camera"]) as (page, _):
-        page.expose_function("decodeFrame", lambda jpeg: decode(base64.b64decode(jpeg)))
+        page.expose_function("decodeFrame", decode_frame)
         page.add_init_script(DETECTOR)
-        film(cluster, both)
+        film(cluster, (first, 510), (second, 780))
         page.reload()
         page.get_by_text("only one code shows").wait_for()
         assert inside(cluster, event) == (0, 0)
         page.get_by_role("button", name="Change").click()
-        film(cluster, one)
+        # The page cuts off the top of the picture.
+        film(cluster, (first, 640), (second, 200))
         page.reload()
         expect(page.locator(".verdict")).to_contain_text("AdmitStalls, row A, seat 1")
         check_looks(page, "the scanner with a camera")

@@ -2,6 +2,8 @@
 import { pause } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
 
+/** @typedef {{rawValue: string, boundingBox: DOMRectReadOnly}} Sighting */
+
 const framePauseMs = 100;
 /** A code counts as a new scan only after it has been out of view for this long. */
 const absenceMs = 2_000;
@@ -38,7 +40,7 @@ export async function runCamera(box, onCode, signal) {
 
 /**
  * @param {HTMLElement} box
- * @param {{detect(video: HTMLVideoElement): Promise<{rawValue: string}[]>}} detector
+ * @param {{detect(video: HTMLVideoElement): Promise<Sighting[]>}} detector
  * @param {(text: string) => void} onCode
  * @param {AbortSignal} signal
  */
@@ -55,7 +57,8 @@ async function watch(box, detector, onCode, signal) {
     for (; !signal.aborted; await pause(framePauseMs)) {
       if (!stream.active) throw new Error("The camera has stopped.");
       if (document.hidden) continue;
-      const inView = (await detector.detect(video)).map(({ rawValue }) => rawValue);
+      const inView = (await detector.detect(video))
+        .filter((code) => isShown(code, video)).map(({ rawValue }) => rawValue);
       const now = performance.now();
       for (const [text, seen] of held) {
         if (inView.includes(text)) held.set(text, now);
@@ -70,4 +73,15 @@ async function watch(box, detector, onCode, signal) {
   } finally {
     for (const track of stream.getTracks()) track.stop();
   }
+}
+
+/**
+ * The page shows only the middle of the camera's picture, and staff aim by what they see.
+ * @param {Sighting} code
+ * @param {HTMLVideoElement} video
+ */
+function isShown({ boundingBox: box }, { videoWidth, videoHeight, clientWidth, clientHeight }) {
+  const scale = Math.max(clientWidth / videoWidth, clientHeight / videoHeight);
+  return Math.abs(2 * box.x + box.width - videoWidth) * scale <= clientWidth
+    && Math.abs(2 * box.y + box.height - videoHeight) * scale <= clientHeight;
 }
