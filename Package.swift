@@ -100,7 +100,9 @@ let server = folder(
         // Header-only: Glibc's Swift module lacks epoll, eventfd, signalfd and accept4.
         .systemLibrary(name: "CLinux"),
         layer("CBuildCommit", defines: commit.map { ["HOLDFAST_COMMIT": $0] } ?? [:]),
-        layer("CPages", pages: ["pages", "pictures", "README.md", "OPERATOR.md", "ORGANIZER.md"]),
+        layer(
+            "CPages",
+            pages: ["pages", "pictures", "README.md", "OPERATOR.md", "ORGANIZER.md", "DOOR.md"]),
         layer("SystemIO", ["Primitives", "CLinux"]),
         layer("Telemetry", ["Primitives", "HTTPProtocol", "CBuildCommit"]),
         layer("HTTPConnections", ["Primitives", "HTTPProtocol", "SystemIO"]),

@@ -57,13 +57,13 @@ async function watch(box, detector, onCode, signal) {
     for (; !signal.aborted; await pause(framePauseMs)) {
       if (!stream.active) throw new Error("The camera has stopped.");
       if (document.hidden) continue;
-      const inView = (await detector.detect(video))
-        .filter((code) => isShown(code, video)).map(({ rawValue }) => rawValue);
+      const codes = await detector.detect(video);
       const now = performance.now();
       for (const [text, seen] of held) {
-        if (inView.includes(text)) held.set(text, now);
+        if (codes.some(({ rawValue }) => rawValue === text)) held.set(text, now);
         else if (now - seen > absenceMs) held.delete(text);
       }
+      const inView = codes.filter((code) => isShown(code, video)).map(({ rawValue }) => rawValue);
       // A printed sheet has several tickets, and not all of their guests may be here.
       crowded.hidden = inView.length < 2;
       if (inView.length !== 1 || held.has(inView[0]) || signal.aborted) continue;
