@@ -70,7 +70,8 @@ async function send(body) {
   try {
     const answer = await call("PUT", `/events/${chosen()}/queue`, { body, key: key() });
     isTouched = false;
-    showRoom(answer.body);
+    // The stream may have overtaken this answer, and doesn't repeat its news.
+    showRoom({ ...answer.body, serving: Math.max(answer.body.serving, room?.serving ?? 0) });
     write(byID("queue-answer"), `${words.done} ${byID("queue-state").textContent}`);
   } catch (refusal) {
     write(byID("queue-answer"), why(refusal));
