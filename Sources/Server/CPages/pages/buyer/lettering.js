@@ -245,7 +245,11 @@ export class Lettering {
     if (this.#isInDrawing(name, floor.area.box)) return false;
     const look = { size: scale < rowLettersFrom ? 10 : 13, colour: this.colours.ink };
     const choices = [[`${alone(name)} · ${this.#price(floor)}`], ...spellings(name)];
-    if (heading) return this.#fit(choices, heading.spot, look) && isIn(box, heading.spot.middle);
+    if (heading) {
+      // The whole name in small print is better than a part of it.
+      return [choices.slice(0, 4), choices].some((some) => this.#fit(some, heading.spot, look))
+        && isIn(box, heading.spot.middle);
+    }
     const tries = sides.flatMap((group) => choices.map((lines) => ({ lines, group })));
     for (const size of [look.size, 10]) {
       for (const { lines, group } of tries) {
@@ -271,7 +275,7 @@ export class Lettering {
     const [width, height] = size.map((length) => 1.1 ** Math.ceil(Math.log(length) * 10.5) + 0.9);
     const key = [index, side, width, height].join();
     if (this.#namePlaces.has(key)) return this.#namePlaces.get(key);
-    const { grid, shapes, floors } = this.scene.plan;
+    const { grid } = this.scene.plan;
     const reach = [width / 2 + 0.1, height / 2 + 0.1];
     // The centre of a horseshoe, or of two wings, is far from their seats.
     const middle = grid.within(boxAt(centre(area.box), 5, 5))
@@ -284,15 +288,25 @@ export class Lettering {
       const clear = Math.min(x[1], y[1]);
       if (Math.max(x[0], y[0]) < clear) steps = Math.max(steps, clear);
     }
-    const at = middle.map((value, axis) => value + side[axis] * steps);
-    const points = [-0.4, 0, 0.4].flatMap((x) =>
-      [-0.2, 0.2].map((y) => [at[0] + x * width, at[1] + y * height]));
-    const solids = [...shapes.filter((shape) => !shape.area.isUnderSeats),
-      ...floors.filter((floor) => floor.section.standing)];
-    const isFree = !grid.within(boxAt(at, width, height)).length
-      && !solids.some((solid) => points.some((point) => solid.area.has(point)));
-    this.#namePlaces.set(key, isFree ? at : undefined);
+    const places = [0, 0.4, 0.8, 1.2]
+      .map((more) => middle.map((value, axis) => value + side[axis] * (steps + more)));
+    this.#namePlaces.set(key, places.find((at) => this.#isClear(boxAt(at, width, height))));
     return this.#namePlaces.get(key);
+  }
+
+  /**
+   * Text may lie on a shape that has seats, but neither on its edge nor on any other shape.
+   * @param {Box} box the text, and half a seat around it
+   */
+  #isClear(box) {
+    const { grid, shapes, floors } = this.scene.plan;
+    const [a, b, c, d] = corners({ ...box, top: box.top + 0.45, bottom: box.bottom - 0.45 });
+    const points = [0.1, 0.5, 0.9].flatMap((part) => [between(a, b, part), between(d, c, part)]);
+    const others = [...shapes, ...floors.filter(({ section }) => section.standing)];
+    return !grid.within(box).length && others.every(({ area }) => {
+      const covered = points.filter((point) => area.has(point)).length;
+      return covered === 0 || (area.isUnderSeats && covered === points.length);
+    });
   }
 
   /**

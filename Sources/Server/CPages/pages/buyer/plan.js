@@ -51,7 +51,7 @@ export function layOut(venue, drawing) {
   }
   // The drawing's `size` is the sheet, which is often much larger than the hall on it.
   const box = boxAround([...floors, ...shapes].flatMap(({ area }) => corners(area.box)),
-    drawing ? 2 : 0);
+    drawing ? 1.5 : 0);
   return { floors, shapes, grid, box };
 }
 
