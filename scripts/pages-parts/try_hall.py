@@ -6,7 +6,7 @@ import re
 from playwright.sync_api import expect
 from visit import check_accessibility, visit
 
-# Curved rows, a turned row and a round table. Stalls A-1 is the nearest seat to Side Z-4.
+# Curved rows, a turned row and a round table.
 SEATS = {
     "STALLS": {row: [[300 + radius * math.sin(place / 12), radius * math.cos(place / 12)]
                      for place in range(-6, 6)] for row, radius in (("A", 300), ("B", 335))},
@@ -163,18 +163,18 @@ def use_fingers(browser, cluster):
 
 
 def lose_seat(browser, cluster):
-    """The nearest seat is the nearest in the drawing. Without one it is in the same section."""
-    for is_drawn, nearest in ((True, "Stalls, row A, seat 1"), (False, "Side, row Z, seat 1")):
+    """When a section sells out, the drawing says what is nearest, or else the layout's order."""
+    for is_drawn, nearest in ((True, "Stalls, row A, seat 12"), (False, "Side, row Z, seat 1")):
         event = make_hall(cluster, is_drawn)
         with visit(browser, "about:blank", refusals=[409]) as page:
             enter(page, cluster, event)
-            for summary in ("Choose from a list", "Side", "Row Z"):
+            for summary in ("Choose from a list", "Table", "Row 1"):
                 page.locator("summary", has_text=summary).click()
-            page.get_by_role("button", name="Side, row Z, seat 4,").click()
+            page.get_by_role("button", name="Table, row 1, seat 5,").click()
             cluster.ask("POST", f"/events/{event}/blocks", {
-                "seat_ids": ["SIDE-Z-2", "SIDE-Z-3", "SIDE-Z-4"], "blocked": True})
+                "seat_ids": [f"TABLE-1-{seat}" for seat in range(1, 7)], "blocked": True})
             page.get_by_role("button", name="Reserve 1 seat").click()
-            expect(page.locator(".chosen")).to_contain_text(f"{nearest}.")
+            page.get_by_role("button", name=f"Remove {nearest}", exact=True).wait_for()
 
 
 def see_blocks(browser, cluster):
