@@ -95,6 +95,8 @@ def ask_the_bank(browser, shop):
         page.get_by_role("heading", name="Test bank").wait_for()
         page.goto(f"{shop.url}/#event/{event}")
         page.get_by_text("Please approve this payment").wait_for()
+        page.get_by_text("Don’t want to pay this way?").click()
+        page.get_by_text("To keep these seats and pay another way").wait_for()
         check_accessibility(page, "a payment to approve")
         page.get_by_role("link", name="Approve payment").click()
         page.get_by_role("link", name="Authorize test payment").click()

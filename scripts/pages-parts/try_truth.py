@@ -3,7 +3,8 @@
 import re
 
 from playwright.sync_api import expect
-from try_buyer import HALL, PRICES, basket, choose, open_event, pay_with, see_seats, see_ticket, take
+from try_buyer import (
+    HALL, PRICES, basket, choose, open_event, pay_with, see_seats, see_ticket, take)
 from visit import check_accessibility, visit
 
 LONG = "Donaudampfschifffahrtsgesellschaftskapitänsmützenausstellung"
@@ -104,6 +105,8 @@ def lose_race(browser, cluster):
         expect(page.locator(".chosen li > span:first-child")).to_have_text(
             [f"Stalls, row A, seat {seat}" for seat in (5, 6, 7)])
         check_looks(page, "the lost race")
+        page.set_viewport_size({"width": 320, "height": 640})
+        expect(reserve_three).to_be_in_viewport(ratio=1)
         take(cluster, event, 7)
         reserve_three.click()
         page.get_by_text("aren’t enough seats left side by side").wait_for()

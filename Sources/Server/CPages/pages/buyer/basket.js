@@ -105,8 +105,7 @@ export class Basket {
     const price = priceText(hold.amount, hold.currency);
     this.#tick();
     fill(this.#above, make("p", {}, `${words.heldFor} `, this.#time), this.#seats(true),
-      make("p.total", {}, make("span", {}, words.totalFor(hold.seat_ids.length)),
-        make("strong", {}, price)));
+      this.#total());
     this.#holder.show(hold.holder);
     this.#form.show(hold);
     fill(this.#below,
@@ -125,6 +124,12 @@ export class Basket {
   /** Once the buyer pays, neither the seats nor their price may change. */
   #button(label, work, options) {
     return button(label, () => !this.#isPaying && work(), this.#alert.tell, options);
+  }
+
+  #total() {
+    const { seat_ids: seats, amount, currency } = this.hold;
+    return make("p.total", {}, make("span", {}, words.totalFor(seats.length)),
+      make("strong", {}, priceText(amount, currency)));
   }
 
   #seats(canDrop) {
@@ -265,7 +270,7 @@ export class Basket {
       await this.#showPaying(progress);
       this.focus();
     };
-    fill(this.#above, this.#seats(false));
+    fill(this.#above, this.#seats(false), !this.isGivenUp && this.#total());
     const hasLimit = Boolean(this.event.max_seats_per_user);
     if (!action) fill(this.#below, waiting(progress, this.hold.amount === 0));
     else if (step) fill(this.#below, asking(step, action.expires_at, () => turn(true)));

@@ -52,7 +52,7 @@ export async function show(main, _, signal) {
   };
   const mine = make("div.shelf");
   fill(main, location.hash === "#back" && make("p.note", { role: "status" }, words.paidElsewhere),
-    make("h1", {}, words.events), mine, search, trouble.box, list, more);
+    mine, make("h1", {}, words.events), search, trouble.box, list, more);
   await Promise.all([load(), ownPurchases(signal).then((links) => fill(mine, links))]);
 }
 

@@ -103,9 +103,11 @@ export class Picker {
     this.#setQuantity(pick.quantity);
     if (this.price?.each > pick.price_max) return this.#alert.tell(words.priceGone);
     const apart = { ...this.#wish(), together: false }, price = quote(this.scene, apart);
+    const mayPart = Boolean(pick.together && price && (available || !pick.accessible));
     // With `accessible`, the API counts only wheelchair spaces.
-    this.#alert.tell(pick.accessible && available ? words.noCompanions : words.fewLeft(available));
-    return fill(this.#offer, Boolean(pick.together && price && available) && button(
+    if (pick.accessible && available) this.#alert.tell(words.noCompanions);
+    else this.#alert.tell(mayPart ? words.notTogether : words.fewLeft(available));
+    return fill(this.#offer, mayPart && button(
       this.#withPrice(words.takeApart, price), () => this.#ask(apart, price), this.#alert.tell,
       { id: "apart" }));
   }

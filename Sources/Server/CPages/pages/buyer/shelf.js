@@ -8,7 +8,7 @@ import { showTime, words } from "./words.js";
 /** @typedef {(path: string) => Promise<any>} Read */
 
 /**
- * A link for each purchase that this browser remembers.
+ * A heading and a link for each purchase that this browser remembers, or nothing.
  * @param {AbortSignal} signal
  */
 export async function ownPurchases(signal) {
@@ -27,7 +27,7 @@ export async function ownPurchases(signal) {
       return undefined;
     }
   }));
-  return links.filter(Boolean);
+  return links.some(Boolean) ? [make("h2", {}, words.yours), ...links] : [];
 }
 
 /**

@@ -24,6 +24,7 @@ export default {
     refunded: "Erstattet",
     partlyRefunded: "Teilweise erstattet",
   },
+  yours: "Ihre Buchungen",
   toBasket: "Zum Warenkorb",
   toPayment: "Stand der Zahlung ansehen",
   toTicket: "Ticket anzeigen",
@@ -106,11 +107,12 @@ export default {
   nearestApart: "Nebeneinander sind nicht mehr genug Plätze frei. Wir haben deshalb getrennte "
     + "Plätze in der Nähe ausgewählt.",
   noneNear: "Zu diesem Preis ist nichts mehr frei. Bitte wählen Sie neu.",
+  notTogether: "So viele Plätze nebeneinander gibt es nicht mehr.",
   priceGone: "Die Plätze zu diesem Preis wurden leider gerade vergeben. Oben sehen Sie, was die "
     + "besten freien Plätze jetzt kosten.",
   seatsGone: "Diese Plätze sind leider nicht mehr frei. Bitte wählen Sie neu.",
   fewLeft: (count) => (count
-    ? `So viele Plätze nebeneinander gibt es nicht mehr. Insgesamt noch frei: ${count}.`
+    ? `Wir haben nur ${seats(count)} gefunden. Bitte ändern Sie Anzahl, Preis oder Bereich.`
     : "Keine passenden Plätze frei. Bitte wählen Sie einen anderen Preis oder Bereich."),
   allTaken: "Sobald Plätze frei werden, erscheinen sie hier.",
   noCompanions: "Es gibt keinen Rollstuhlplatz mit so vielen Plätzen daneben. Versuchen Sie es "

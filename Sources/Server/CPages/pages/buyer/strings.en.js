@@ -24,6 +24,7 @@ export default {
     refunded: "Refunded",
     partlyRefunded: "Partly refunded",
   },
+  yours: "Your bookings",
   toBasket: "Go to your basket",
   toPayment: "Check your payment",
   toTicket: "View your ticket",
@@ -101,11 +102,12 @@ export default {
   nearestApart: "There aren’t enough seats left side by side, so we’ve selected the closest "
     + "separate ones.",
   noneNear: "There are no other seats at this price. Please choose again.",
+  notTogether: "There aren’t that many seats left side by side.",
   priceGone: "Sorry, the seats at that price have just been taken. The button now shows the price "
     + "of the best remaining seats.",
   seatsGone: "Sorry, these seats are no longer available. Please choose again.",
   fewLeft: (count) => (count
-    ? `There aren’t that many seats left together. Seats left in total: ${count}.`
+    ? `We could find only ${seats(count)}. Try fewer seats, or another price or section.`
     : "No seats match. Try another price or section."),
   allTaken: "If seats become available, they’ll appear here immediately.",
   noCompanions: "There’s no wheelchair space with that many seats beside it. Try fewer seats, "

@@ -27,6 +27,7 @@ const words = {
     refunded: "Reembolsado",
     partlyRefunded: "Reembolsado en parte",
   },
+  yours: "Tus reservas",
   toBasket: "Ver tu cesta",
   toPayment: "Ver el estado del pago",
   toTicket: "Ver tu entrada",
@@ -107,11 +108,12 @@ const words = {
   nearestApart: "No quedan suficientes asientos juntos, así que hemos seleccionado los más "
     + "cercanos por separado.",
   noneNear: "No quedan más asientos a este precio. Elige otra vez, por favor.",
+  notTogether: "Ya no quedan tantos asientos juntos.",
   priceGone: "Lo sentimos, los asientos a ese precio acaban de agotarse. El botón muestra ahora "
     + "el precio de los mejores que quedan.",
   seatsGone: "Lo sentimos, estos asientos ya no están disponibles. Elige otros, por favor.",
   fewLeft: (count) => (count
-    ? `Ya no quedan tantos asientos juntos. Entradas disponibles en total: ${count}.`
+    ? `Solo hemos encontrado ${seats(count)}. Cambia la cantidad, el precio o la zona.`
     : "No hay asientos con esos criterios. Prueba con otro precio u otra zona."),
   allTaken: "Si se libera alguna entrada, aparecerá aquí al instante.",
   noCompanions: "No hay ningún espacio para silla de ruedas con tantos asientos al lado. Prueba "

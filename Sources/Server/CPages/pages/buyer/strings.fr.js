@@ -26,6 +26,7 @@ const words = {
     refunded: "Remboursé",
     partlyRefunded: "Remboursé en partie",
   },
+  yours: "Vos réservations",
   toBasket: "Voir votre panier",
   toPayment: "Suivre votre paiement",
   toTicket: "Voir votre billet",
@@ -108,11 +109,12 @@ const words = {
   nearestApart: "Il ne reste pas assez de places côte à côte. Nous avons donc sélectionné les "
     + "places séparées les plus proches.",
   noneNear: "Il n’y a plus d’autres places à ce prix. Veuillez choisir à nouveau.",
+  notTogether: "Il n’y a plus autant de places côte à côte.",
   priceGone: "Désolé, les places à ce prix viennent de partir. Le bouton indique maintenant le "
     + "prix des meilleures places restantes.",
   seatsGone: "Désolé, ces places ne sont plus disponibles. Veuillez en choisir d’autres.",
   fewLeft: (count) => (count
-    ? `Il n’y a plus autant de places côte à côte. Places restantes en tout\u00a0: ${count}.`
+    ? `Nous n’avons trouvé que ${seats(count)}. Modifiez le nombre, le prix ou la zone.`
     : "Aucune place ne correspond. Essayez un autre prix ou une autre zone."),
   allTaken: "Si des places se libèrent, elles apparaissent ici aussitôt.",
   noCompanions: "Aucun emplacement fauteuil roulant n’a autant de places à côté. Essayez "

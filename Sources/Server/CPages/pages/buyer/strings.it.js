@@ -25,6 +25,7 @@ const words = {
     refunded: "Rimborsato",
     partlyRefunded: "Rimborsato in parte",
   },
+  yours: "Le tue prenotazioni",
   toBasket: "Vai al carrello",
   toPayment: "Controlla il pagamento",
   toTicket: "Vedi il biglietto",
@@ -105,11 +106,12 @@ const words = {
   nearestApart: "Non ci sono più abbastanza posti affiancati, quindi abbiamo selezionato i posti "
     + "separati più vicini.",
   noneNear: "Non ci sono altri posti a questo prezzo. Scegli di nuovo.",
+  notTogether: "Non ci sono più così tanti posti affiancati.",
   priceGone: "Purtroppo i posti a quel prezzo sono appena finiti. Ora il pulsante mostra il "
     + "prezzo dei migliori posti rimasti.",
   seatsGone: "Purtroppo questi posti non sono più disponibili. Scegline altri.",
   fewLeft: (count) => (count
-    ? `Non ci sono più così tanti posti vicini. Posti rimasti in totale: ${count}.`
+    ? `Abbiamo trovato solo ${seats(count)}. Cambia il numero, il prezzo o il settore.`
     : "Nessun posto corrisponde. Prova un altro prezzo o un altro settore."),
   allTaken: "Se si liberano dei posti, compaiono subito qui.",
   noCompanions: "Non c’è uno spazio per sedia a rotelle con così tanti posti accanto. Prova "

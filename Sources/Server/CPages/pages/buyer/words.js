@@ -89,6 +89,5 @@ export const onSaleFrom = ({ on_sale_at: from, time_zone: zone }) =>
   words.onSaleFrom(day({ from, zone }));
 
 /** The buyer's own deadlines are on the buyer's own clock. */
-export const clockTime = (time) => new Intl.DateTimeFormat(locale, {
-  hour: "numeric", minute: "2-digit",
-}).format(new Date(time));
+export const clockTime = (time) =>
+  new Intl.DateTimeFormat(locale, { timeStyle: "short" }).format(new Date(time));
