@@ -149,13 +149,6 @@ def buy_best(browser, cluster):
         page.get_by_role("button", name="Pay €60").wait_for()
 
 
-def take(cluster, event, *seats):
-    """Somebody else is faster."""
-    cluster.ask("POST", f"/events/{event}/reservations", {
-        "client_reservation_id": f"other-{seats}", "user_id": "other",
-        "seat_ids": [f"STALLS-A-{seat}" for seat in seats]})
-
-
 def lose_leader(browser, cluster):
     """Killed before the hold is asked for, and then another node before the payment."""
     event = cluster.make_event("Leader", HALL, PRICES)

@@ -3,8 +3,7 @@
 import re
 
 from playwright.sync_api import expect
-from try_buyer import (
-    HALL, PRICES, basket, choose, open_event, pay_with, see_seats, see_ticket, take)
+from try_buyer import HALL, PRICES, basket, choose, open_event, pay_with, see_seats, see_ticket
 from visit import check_accessibility, visit
 
 LONG = "Donaudampfschifffahrtsgesellschaftskapitänsmützenausstellung"
@@ -29,6 +28,13 @@ def reserve(page, seat):
     choose(page, seat)
     page.get_by_role("button", name="Reserve 1 seat").click()
     see_seats(page, seat)
+
+
+def take(cluster, event, *seats):
+    """Somebody else is faster."""
+    cluster.ask("POST", f"/events/{event}/reservations", {
+        "client_reservation_id": f"other-{seats}", "user_id": "other",
+        "seat_ids": [f"STALLS-A-{seat}" for seat in seats]})
 
 
 def pay_offline(browser, cluster):

@@ -5,8 +5,8 @@ extension RouteGroup {
     static let pages = RouteGroup(
         routes: [
             Route(
-                .readBuyerPage, .get, "/", for: .open, "Load the page for buyers", [.tagged],
-                answers: [.other("text/html")]
+                .readBuyerPage, .get, "/", for: .open, "Load the page for buyers",
+                [.long, .tagged], answers: [.other("text/html")]
             ) { _, _ in .page },
             Route(
                 .readOperatorPage, .get, "/operate", for: .open, "Load the page for operators",

@@ -21,6 +21,8 @@ package struct WebPages: Sendable {
     private let members: Page
     /// The members that all pages may call.
     private let openMembers: [String]
+    /// What the buyer's page contains, by the policy's directive that must allow it.
+    private let buyerHashes: [String: [String]]
     private let policy: HTTPHeaderValue
     private let operatorPolicy: HTTPHeaderValue
     private let configuration: APIConfiguration
@@ -44,6 +46,11 @@ package struct WebPages: Sendable {
         var pages = Dictionary(
             files.map { ($0.path, Page($0.bytes, $0.path)) }, uniquingKeysWith: { $1 })
         pages[Self.membersPath] = isOpen ? members : Self.list([])
+        let buyer = JoinedPage(at: Self.buyerPath) { [pages] path in
+            pages[path].map { String(decoding: $0.bytes, as: UTF8.self) }
+        }
+        if let buyer { pages[Self.buyerPath] = Page(Array(buyer.html.utf8), Self.buyerPath) }
+        buyerHashes = buyer?.hashes ?? [:]
         self.pages = pages
         openMembers = isOpen ? urls : []
         policy = Self.policy(calling: openMembers)
@@ -58,7 +65,7 @@ package struct WebPages: Sendable {
 
     /// - Parameter form: its scripts, frames and calls are allowed, too.
     private static func policy(
-        calling others: [String], _ form: PaymentForm? = nil
+        calling others: [String], _ form: PaymentForm? = nil, hashes: [String: [String]] = [:]
     ) -> HTTPHeaderValue {
         let own: [(directive: String, origins: [String])] = [
             ("script-src", ["'self'"]), ("style-src", ["'self'"]),
@@ -67,7 +74,8 @@ package struct WebPages: Sendable {
         ]
         let sources = own.map { directive, origins in
             let more = form?.sources.first { $0.directive == directive }?.origins ?? []
-            return ([directive] + origins + more).joined(separator: " ")
+            let inline = hashes[directive] ?? []
+            return ([directive] + origins + inline + more).joined(separator: " ")
         }
         // A page without frames needs no rule for them.
         .filter { $0 != "frame-src" }
@@ -79,7 +87,7 @@ package struct WebPages: Sendable {
     private func policy(of path: String) -> HTTPHeaderValue {
         switch path {
         case Self.operatorPath: operatorPolicy
-        case Self.buyerPath where hasForm: Self.policy(calling: openMembers, paymentForm)
+        case Self.buyerPath: Self.policy(calling: openMembers, paymentForm, hashes: buyerHashes)
         case _: policy
         }
     }

@@ -49,7 +49,7 @@ export class Sale {
     return [...this.#baskets.values()].filter((basket) => !basket.isGivenUp);
   }
 
-  /** Why a hold is gone that the buyer didn't release. A cancelled event has a notice of its own. */
+  /** Why a hold is gone that the buyer didn't release. A cancelled event has its own notice. */
   #whyLapsed(purchase) {
     if (purchase.isGivenUp || this.event.status === "cancelled") return "";
     return isPaying(purchase) ? words.unpaid : words.expired;

@@ -47,5 +47,5 @@ async function stateOf(purchase, read) {
   const { status, moved_to: next, refunded, amount } = await read(`/orders/${purchase.order}`);
   if (status !== "cancelled" || next) return words.toTicket;
   if (!refunded) return words.notValid;
-  return refunded < amount ? words.labels.partlyRefunded : words.labels.refunded;
+  return refunded < amount ? words.labels.partlyRefunded : words.refunded;
 }

@@ -21,7 +21,6 @@ export default {
     paused: "Verkauf unterbrochen",
     ended: "Verkauf beendet",
     cancelled: "Abgesagt",
-    refunded: "Erstattet",
     partlyRefunded: "Teilweise erstattet",
   },
   yours: "Ihre Buchungen",

@@ -21,7 +21,6 @@ export default {
     paused: "Sales paused",
     ended: "Sales ended",
     cancelled: "Cancelled",
-    refunded: "Refunded",
     partlyRefunded: "Partly refunded",
   },
   yours: "Your bookings",
@@ -232,7 +231,7 @@ export default {
   restCancelled: "These seats were returned. The exchanged ones aren’t affected.",
   toNewSeats: "Show the latest seats",
   orderFailed: "This order wasn’t paid.",
-  yourTickets: (count) => (count === 1 ? "Your ticket" : "Your tickets"),
+  yourTickets: (count) => `Your ${count === 1 ? "ticket" : "tickets"}`,
   linkIsTicket: "This link is your ticket.",
   keepLink: "We don’t email it, so save it or send it to yourself. Anyone who has it can use your "
     + "seats.",

@@ -24,7 +24,6 @@ const words = {
     paused: "Venta en pausa",
     ended: "Venta finalizada",
     cancelled: "Cancelado",
-    refunded: "Reembolsado",
     partlyRefunded: "Reembolsado en parte",
   },
   yours: "Tus reservas",

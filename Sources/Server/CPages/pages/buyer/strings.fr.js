@@ -23,7 +23,6 @@ const words = {
     paused: "Vente suspendue",
     ended: "Vente terminée",
     cancelled: "Annulé",
-    refunded: "Remboursé",
     partlyRefunded: "Remboursé en partie",
   },
   yours: "Vos réservations",

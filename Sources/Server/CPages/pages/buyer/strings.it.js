@@ -22,7 +22,6 @@ const words = {
     paused: "Vendita sospesa",
     ended: "Vendita terminata",
     cancelled: "Annullato",
-    refunded: "Rimborsato",
     partlyRefunded: "Rimborsato in parte",
   },
   yours: "Le tue prenotazioni",

@@ -15,7 +15,7 @@ export class Refusal extends Error {
 /** Nobody has answered for so long: what was asked for may have been done. */
 export class NoAnswer extends Error {}
 
-/** The page's own node, and the others, for when it has ended. Behind an edge there is only that. */
+/** The page's own node, then the others in case it dies. Behind an edge there is only one place. */
 const places = nodes.includes(location.origin)
   ? ["", ...nodes.filter((node) => node !== location.origin)] : [""];
 let place = 0;
@@ -37,6 +37,11 @@ const pausesMs = [100, 200, 500, 1_000, 2_000];
  * Makes a call, and makes it again as long as nobody can say what became of it, for `patienceMs` at
  * most. So give every write its key before the first try, as the API asks for: in the body, or as
  * `idempotencyKey`. Returns `{status, body, headers, sentAt}`; throws a `Refusal`, or `NoAnswer`.
+ * @param {string} method
+ * @param {string} path
+ * @param {{body?: unknown, key?: string, idempotencyKey?: string, headers?: object,
+ *   signal?: AbortSignal, patienceMs?: number}} [options]
+ * @returns {Promise<{status: number, body: any, headers: Headers, sentAt: number}>}
  */
 export async function call(method, path, {
   body, key, idempotencyKey, headers, signal, patienceMs = 20_000,

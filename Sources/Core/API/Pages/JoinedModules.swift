@@ -1,0 +1,110 @@
+/// A JavaScript module and everything that it imports, as one script. Each module becomes a block
+/// of its own, after the modules that it needs:
+///
+/// ```js
+/// { // buyer/home.js
+/// const { call } = $exports["common/api.js"];
+/// async function show() { … }
+/// $exports["buyer/home.js"] = { show };
+/// }
+/// ```
+///
+/// This is not a parser. It reads `import { a, b as c } from "./file.js";` and `export` before a
+/// `const`, `function` or `class`, each at the start of a line. Modules behind `import()` stay
+/// separate files.
+struct JoinedModules {
+    private let read: (String) -> String?
+    private var blocks: [(path: String, code: String)] = []
+    /// By module, the names that other modules import from it.
+    private var wanted: [String: Set<Substring>] = [:]
+
+    private static let declarations = ["const ", "function", "async function", "class "]
+
+    /// Nil if a module is missing, is part of a cycle, or imports or exports in another way.
+    /// - Parameter read: gives the file at a path such as `buyer/app.js`.
+    static func script(of entry: String, _ read: @escaping (String) -> String?) -> String? {
+        var joined = JoinedModules(read: read)
+        guard joined.add(entry, importers: []) else { return nil }
+        return joined.blocks.reduce("const $exports = {};\n") { script, block in
+            let names = joined.wanted[block.path, default: []].sorted().joined(separator: ", ")
+            return script + "{ // \(block.path)\n\(block.code)"
+                + "$exports[\"\(block.path)\"] = { \(names) };\n}\n"
+        }
+    }
+
+    private mutating func add(_ path: String, importers: [String]) -> Bool {
+        if blocks.contains(where: { $0.path == path }) { return true }
+        guard !importers.contains(path), let source = read(path) else { return false }
+        let folder = path.prefix { $0 != "/" }
+        var code = ""
+        var lines = source.sourceLines[...]
+        while var line = lines.popFirst() {
+            if line.hasPrefix("import ") {
+                while !line.contains("\""), let next = lines.popFirst() { line += next }
+                guard let found = Import(line, in: folder),
+                    add(found.path, importers: importers + [path])
+                else { return false }
+                wanted[found.path, default: []].formUnion(found.names.map(\.exported))
+                line = found.declaration[...]
+            } else if line.hasPrefix("export ") {
+                line = line.dropFirst("export ".count)
+                guard Self.declarations.contains(where: line.hasPrefix) else { return false }
+            }
+            code += Self.anchoringImports(of: line, in: folder) + "\n"
+        }
+        blocks.append((path, code))
+        return true
+    }
+
+    /// The joined script has the page's address, so a relative `import()` needs its folder.
+    private static func anchoringImports(of line: Substring, in folder: Substring) -> Substring {
+        guard line.includes("import(") else { return line }
+        return ["import(\"", "import(`"].reduce(line) { line, start in
+            line.replacing("\(start).", with: "\(start)/pages/\(folder)/.")
+        }
+    }
+}
+
+private struct Import {
+    let path: String
+    private(set) var names: [(exported: Substring, local: Substring)] = []
+
+    init?(_ statement: Substring, in folder: Substring) {
+        let parts = statement.split(separator: "\"")
+        guard parts.count == 3, parts[2] == ";", parts[0].hasPrefix("import {"),
+            parts[0].hasSuffix("} from ")
+        else { return nil }
+        if parts[1].hasPrefix("./") {
+            path = "\(folder)\(parts[1].dropFirst())"
+        } else if parts[1].hasPrefix("../") {
+            path = String(parts[1].dropFirst(3))
+        } else {
+            return nil
+        }
+        let list = parts[0].dropFirst("import {".count).dropLast("} from ".count)
+        for entry in list.split(separator: ",") {
+            let words = entry.split(separator: " ")
+            if let first = words.first, let last = words.last { names.append((first, last)) }
+        }
+    }
+
+    var declaration: String {
+        let list = names.map { $0 == $1 ? String($0) : "\($0): \($1)" }.joined(separator: ", ")
+        return "const { \(list) } = $exports[\"\(path)\"];"
+    }
+}
+
+// Every request thread joins the page as it starts. Bytes are much faster to search than characters.
+extension StringProtocol {
+    var sourceLines: [Substring] {
+        String(self).utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+            .map(Substring.init)
+    }
+
+    func includes(_ text: String) -> Bool {
+        let (bytes, wanted) = (Array(utf8), Array(text.utf8))
+        return bytes.indices.contains {
+            bytes[$0] == wanted[0] && bytes[$0...].starts(with: wanted)
+        }
+    }
+}

@@ -1,0 +1,88 @@
+"""What the buyer's page needs before it shows something, in round trips and bytes. The checks hold
+requests back instead of reading a clock, because a busy machine would fail any limit on time."""
+
+import re
+import urllib.parse
+
+from try_buyer import HALL, PRICES
+from visit import visit
+
+# Slow 4G, as Chromium's developer tools define it.
+SLOW_4G = {"offline": False, "latency": 562.5, "downloadThroughput": 180_000,
+           "uploadThroughput": 84_375}
+# Two round trips leave 375 of 1,500 ms, in which 67 kB arrive. Half is kept for the processor.
+BEFORE_FIRST_WORDS_BYTES_MAX = 32_000
+PAGE_BYTES_MAX = 250_000
+# The time that the page gets to ask for all that it can, or to show what it has.
+SETTLE_MS = 3_000
+NAME = "First Words"
+
+NOTE_TIMES = """(selectors) => {
+    window.times = {};
+    new MutationObserver(() => selectors.filter((one) => document.querySelector(one)).forEach(
+        (one) => requestAnimationFrame(() => times[one] ??= performance.now()),
+    )).observe(document, {childList: true, subtree: true});
+}"""
+
+
+def count_round_trips(browser, url, goal):
+    """Lets requests through in waves, and returns the paths of each. A wave has all that the page
+    asks for until it is stuck, but at most six, because a browser has six connections."""
+    with visit(browser, "about:blank", refusals=[404]) as page:
+        waiting, waves = [], [["/"]]
+        page.route(re.compile("//[^/]+/[^#]"), lambda route: waiting.append(route))
+        page.goto(url, wait_until="commit")
+        for _ in range(20):
+            page.wait_for_timeout(SETTLE_MS)
+            if page.locator(goal).count():
+                break
+            wave, waiting[:] = waiting[:6], waiting[6:]
+            if wave:
+                waves.append([urllib.parse.urlsplit(route.request.url).path for route in wave])
+            for route in wave:
+                with page.expect_response(route.request.url):
+                    route.continue_()
+        else:
+            raise AssertionError(f"{goal} is missing after {waves}")
+    return waves
+
+
+def see_first_words(browser, cluster, url, goal):
+    """The start of the page and one call are enough: the rest of the page never comes."""
+    with visit(browser, "about:blank") as page:
+        whole = page.request.get(cluster.url)
+        assert len(whole.body()) <= PAGE_BYTES_MAX, len(whole.body())
+        start = whole.body()[:BEFORE_FIRST_WORDS_BYTES_MAX]
+        headers = {name: value for name, value in whole.headers.items() if name != "content-length"}
+        page.route(f"{cluster.url}/", lambda route: route.fulfill(headers=headers, body=start))
+        page.route("**/pages/**", lambda route: route.fulfill(content_type="text/javascript"))
+        page.goto(url)
+        page.locator(goal, has_text=NAME).first.wait_for()
+
+
+def measure(browser, url, words, ready):
+    """For the README. Nothing depends on these times."""
+    with visit(browser, "about:blank", phone=True, refusals=[404]) as page:
+        page.add_init_script(f"({NOTE_TIMES})({[words, ready]})")
+        network = page.context.new_cdp_session(page)
+        network.send("Network.enable")
+        network.send("Network.emulateNetworkConditions", SLOW_4G)
+        page.goto(url)
+        page.locator(ready).first.wait_for()
+        times = page.evaluate("new Promise((done) => requestAnimationFrame(() => done(times)))")
+        print(f"on slow 4G: first words after {times[words]:.0f} ms, ready after "
+              f"{times[ready]:.0f} ms", flush=True)
+
+
+def run(browser, cluster):
+    event = cluster.make_event(NAME, HALL, PRICES, starts_at="2027-01-01T00:00:00Z",
+                               ends_at="2037-01-01T00:00:00Z")
+    # The page; its strings and the events; for an event, its venue and seats.
+    for view, words, ready, waves_max in (("", ".events h2", ".events .price", 2),
+                                          (f"#event/{event}", "h1", "canvas", 3)):
+        url = f"{cluster.url}/{view}"
+        waves = count_round_trips(browser, url, ready)
+        print(f"/{view[:6]} takes {len(waves)} round trips", flush=True)
+        assert len(waves) <= waves_max, waves
+        see_first_words(browser, cluster, url, words)
+        measure(browser, url, words, ready)
