@@ -275,6 +275,6 @@ def kill_the_leader(browser, url, cluster):
         page.get_by_role("button", name="Cancel").click()
         cluster.do("up")
         page.get_by_role("heading", name="All is well").wait_for()
-        page.get_by_text(f"Node {leader} is responding again").wait_for()
+        page.get_by_text(f"Node {leader} is responding again").first.wait_for()
         page.reload()
         page.get_by_text(f"Node {leader} counted them, and has restarted since").first.wait_for()
