@@ -102,7 +102,10 @@ let server = folder(
         layer("CBuildCommit", defines: commit.map { ["HOLDFAST_COMMIT": $0] } ?? [:]),
         layer(
             "CPages",
-            pages: ["pages", "pictures", "README.md", "OPERATOR.md", "ORGANIZER.md", "DOOR.md"]),
+            pages: [
+                "pages", "pictures", "README.md", "OPERATOR.md", "ORGANIZER.md",
+                "DOOR.md", "EDITOR.md",
+            ]),
         layer("SystemIO", ["Primitives", "CLinux"]),
         layer("Telemetry", ["Primitives", "HTTPProtocol", "CBuildCommit"]),
         layer("HTTPConnections", ["Primitives", "HTTPProtocol", "SystemIO"]),

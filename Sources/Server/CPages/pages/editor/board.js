@@ -38,6 +38,7 @@ export class Board {
   /** @type {import("./geometry.js").Box | undefined} */ #lasso;
   /** @type {unknown} the hall after a drag that ended in sight, for which the view stays still */
   #dropped;
+  #frame = 0;
 
   /** @param {import("./desk.js").Desk} desk */
   constructor(desk) {
@@ -60,8 +61,8 @@ export class Board {
         this.zoomBy(Math.exp(-clamp(event.deltaY * speed, -0.3, 0.3)), this.#pixelOf(event));
       },
     }, this.canvas, this.handles), make("div.zoom", {},
-      iconButton("Zoom out", "minus", () => this.zoomBy(1 / 1.5)),
       iconButton("Zoom in", "plus", () => this.zoomBy(1.5)),
+      iconButton("Zoom out", "minus", () => this.zoomBy(1 / 1.5)),
       iconButton("Show the whole hall", "fit", () => this.fit())));
   }
 
@@ -99,13 +100,17 @@ export class Board {
     this.desk.onChange();
   }
 
-  draw() {
+  drawSoon() { this.#frame ||= requestAnimationFrame(() => this.#draw()); }
+
+  #draw() {
+    this.#frame = 0;
     const { hall, picks } = this.desk, { size } = this;
     if (this.isFitted && !this.#gesture && hall !== this.#dropped) {
+      // The margins leave room for the handles, and for the buttons on the right.
       const box = boxOf(hall.items), [width, depth] = plus(sizeOf(box), [3, 1]);
-      const zoom = Math.min((size[0] - 56) / width, (size[1] - 92) / depth);
+      const zoom = Math.min((size[0] - 84) / width, (size[1] - 52) / depth);
       this.zoom = clamp(zoom, 0.1, fittedZoomMax);
-      this.origin = [size[0] / 2 - middle(box)[0] * this.zoom, 28 - box.top * this.zoom];
+      this.origin = [size[0] / 2 - 24 - middle(box)[0] * this.zoom, 22 - box.top * this.zoom];
     }
     const { origin, zoom, faulty } = this, places = handlePlaces(hall, picks);
     paint(this.canvas, { hall, picks, faulty, size, origin, zoom, lasso: this.#lasso });
@@ -144,13 +149,13 @@ export class Board {
     /** @type {(drag: import("./handles.js").Drag, to: Point) => void} */
     const preview = (drag, to) =>
       desk.preview((hall) => drag(hall, desk.picks, from, this.#inHall(to)));
-    if (handle) return { move: (to) => preview(handleDrags[handle], to) };
     const isAdding = event.shiftKey || desk.isAdding;
     const click = () => {
       desk.select(afterClick(desk.picks, hit, isAdding));
       const isFiddly = event.pointerType === "touch" && levelOf(desk.picks) === "seat";
       if (isFiddly && this.zoom < fingerZoom) this.zoomBy(fingerZoom / this.zoom, pixel);
     };
+    if (handle) return { click: hit && click, move: (to) => preview(handleDrags[handle], to) };
     const isPicked = () => hit && desk.picks.some((pick) => covers(pick, hit));
     // A finger moves only what is selected, because it also has to pan over a screen of seats.
     // For the same reason, the mouse doesn't grab the walls and floors of a traced plan.

@@ -49,8 +49,9 @@ export function showImport(parent, ask, board) {
   const pasted = make("textarea", { rows: 6, placeholder: example, oninput: () => offer() });
   const file = make("input", { type: "file", onchange: async () => {
     if (file.files[0]) await read(await textOf(file.files[0]));
-    file.value = "";
   } });
+  // Without this, choosing the same file again after correcting it isn't a change.
+  file.onclick = () => { file.value = ""; };
   const next = button("Read the table", () => {
     const hall = found;
     if (!hall) return read(pasted.value);

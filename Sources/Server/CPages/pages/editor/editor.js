@@ -4,7 +4,7 @@ import { Board } from "./board.js";
 import { button, dialog, form, icon, iconButton } from "./controls.js";
 import { Desk } from "./desk.js";
 import { showImport, showNaming } from "./dialogs.js";
-import { continueNumbers } from "./edits.js";
+import { continueNumbers, continueRows } from "./edits.js";
 import { faultsOf, tooLarge } from "./faults.js";
 import { capacityText, seatCountMax } from "./hall.js";
 import { pressKey } from "./keys.js";
@@ -59,7 +59,7 @@ class Editor {
   /** @type {Field | undefined} what happened last, such as a failed save */ news;
   isSaving = false;
   isKept = true;
-  frame = 0;
+  isStale = false;
 
   /** @param {HTMLElement} main @param {Job} job @param {Draft} stored what the cluster has */
   constructor(main, job, stored) {
@@ -139,7 +139,8 @@ class Editor {
       this.news = undefined;
       this.note({ ...this.draft, hall, attempt: undefined });
     }
-    this.frame ||= requestAnimationFrame(() => this.render());
+    if (!this.isStale) queueMicrotask(() => this.render());
+    this.isStale = true;
   }
 
   /** @param {Draft} draft */
@@ -149,7 +150,7 @@ class Editor {
   }
 
   render() {
-    this.frame = 0;
+    this.isStale = false;
     if (this.job.signal.aborted) return;
     const { desk, view, board } = this, { hall } = desk;
     // During a drag, a notice that comes or goes would move the drawing under the pointer.
@@ -169,9 +170,11 @@ class Editor {
     view.start.hidden = hall.sections.length > 0 || hall.items.length > 1;
     view.saver.textContent = this.isSaving ? "Saving…" : "Save";
     view.showNotices(this.notices());
-    view.showPanel(fieldsFor(desk));
+    const fields = fieldsFor(desk);
+    if (hall.isFixed) fields.splice(desk.picks.length ? fields.length : 1, 0, this.fixedNotice());
+    view.showPanel(fields);
     view.root.style.setProperty("--above", `${view.root.getBoundingClientRect().top + scrollY}px`);
-    board.draw();
+    board.drawSoon();
   }
 
   check() {
@@ -182,19 +185,25 @@ class Editor {
   /** @returns {import("./controls.js").Fields} */
   notices() {
     const { desk, faults: [fault] } = this, key = fault?.renumber;
-    const renumber = () => desk.apply((hall) => continueNumbers(hall, key ?? 0));
-    const guess = this.job.venueId && !this.draft.etag
-      ? "This hall has no drawing yet, so these blocks are a guess. " : "";
     return [
       this.news,
       !this.isKept && notice("Storage", "This browser has no room for your unsaved work. Save "
         + "before you leave the page.", "bad"),
-      desk.hall.isFixed && notice("Fixed", `${guess}You can move things, even during `
-        + "a sale. Seats, their names and their neighbours are fixed.", "calm",
-      this.job.venueId ? [["Use as the start of a new hall", () => this.copy()]] : []),
-      fault && notice(`Fault ${fault.stopsSaving}`, fault.text, fault.stopsSaving ? "bad" : "odd",
-        key === undefined ? [] : [["Continue the seat numbers", renumber]]),
+      fault && notice("Fault", fault.text, "bad", key === undefined ? [] : [
+        ["Continue row names", () => desk.apply((hall) => continueRows(hall, key))],
+        ["Continue seat numbers", () => desk.apply((hall) => continueNumbers(hall, key))],
+      ]),
     ];
+  }
+
+  /** Says what can't change in a venue that exists, where a new hall has the fields for it. */
+  fixedNotice() {
+    const { venueId } = this.job;
+    const guess = venueId && !this.draft.etag
+      ? "This hall has no drawing yet, so these blocks are a guess. " : "";
+    return notice("Fixed", `${guess}You can move things, even during a sale. Seats, their names `
+      + "and their neighbours are fixed.", "calm",
+    venueId ? [["Use as the start of a new hall", () => this.copy()]] : []);
   }
 
   askToSave() {

@@ -3,7 +3,7 @@ import { clamp, minus, plus, sizeOf, stretched, turned, wrapped } from "./geomet
 import { blocksOf, itemOf, levelOf, longestRow, nextKey, plain, rowLengthMax, sectionOf }
   from "./hall.js";
 import { boxOf, centreOf, layoutOf, pivotOf, rowDistance } from "./layout.js";
-import { nameAfter } from "./numbering.js";
+import { nameAfter, rowStyles } from "./numbering.js";
 
 /** @typedef {import("./geometry.js").Point} Point */
 /** @typedef {import("./hall.js").Hall} Hall */
@@ -104,7 +104,7 @@ export function setLength({ seats }, to) {
     const difference = Number(last.label) - Number(before?.label);
     const step = [-2, -1, 2].includes(difference) ? difference : 1;
     seats.push({
-      label: last.label && nameAfter(last.label, undefined, step),
+      label: seats[0].label && last.label && nameAfter(last.label, undefined, step),
       traced: last.traced
         && plus(last.traced, isEvenly ? minus(last.traced, before.traced ?? [0, 0]) : [1, 0]),
     });
@@ -186,14 +186,37 @@ export function setSection(hall, picks, name) {
 }
 
 /**
+ * The rows of the section's other blocks.
+ * @param {Hall} hall 
+ * @param {Item} item
+ */
+const otherRows = (hall, item) => blocksOf(hall)
+  .filter((one) => one !== item && one.section === item.section)
+  .flatMap((one) => layoutOf(one).rows);
+
+/**
+ * Starts a block's rows after the last row of its section.
+ * @param {Hall} hall 
+ * @param {number} key
+ */
+export function continueRows(hall, key) {
+  const [last] = otherRows(hall, itemOf(hall, { key })).map((row) => row.name)
+    .sort((one, other) => other.length - one.length || (one < other ? 1 : -1));
+  return editBlocks(hall, last ? [{ key }] : [], (block) => {
+    const letters = block.rowStyle === "clearLetters" ? block.rowStyle : "letters";
+    block.rowStyle = /\d$/.test(last) ? "numbers" : letters;
+    block.firstRow = nameAfter(last, rowStyles[letters].alphabet);
+    for (const row of block.rows) delete row.name;
+  });
+}
+
+/**
  * Starts each row of a block after the highest number that the row has in other blocks.
  * @param {Hall} hall 
  * @param {number} key
  */
 export function continueNumbers(hall, key) {
-  const item = itemOf(hall, { key });
-  const others = blocksOf(hall).filter((one) => one !== item && one.section === item.section)
-    .flatMap((one) => layoutOf(one).rows);
+  const item = itemOf(hall, { key }), others = otherRows(hall, item);
   const firsts = layoutOf(item).rows.map(({ name }) => others.filter((row) => row.name === name)
     .flatMap((row) => row.seats).reduce((most, seat) => Math.max(most, +seat.label || 0), 0) + 1);
   return editBlocks(hall, [{ key }], (block) => {

@@ -9,7 +9,7 @@ import { sectionsOf } from "./writing.js";
  * @property {string} text
  * @property {boolean} stopsSaving
  * @property {PlacedSeat[]} seats the ones to mark
- * @property {number} [renumber] the key of a block whose seats could be numbered on
+ * @property {number} [renumber] the key of the newer block, if two blocks have the same seat
  */
 
 const idBytesMax = 128;
@@ -46,8 +46,10 @@ export function faultsOf(hall) {
     const repeated = all.filter(({ id, seat }) => firsts.get(id) !== seat);
     report(repeated, true, (first) =>
       `${first} exists twice. Change the numbering or the section.`);
-    const keys = repeated.length ? [repeated[0].seat, firsts.get(repeated[0].id)] : [];
-    if (keys[0]?.pick.key !== keys[1]?.pick.key) faults[0].renumber = keys[0]?.pick.key;
+    if (repeated.length) {
+      const keys = [repeated[0].seat, firsts.get(repeated[0].id)].map((one) => one?.pick.key ?? 0);
+      if (keys[0] !== keys[1]) faults[0].renumber = Math.max(...keys);
+    }
     const encoder = new TextEncoder();
     report(all.filter(({ id }) => id.length > 40 && encoder.encode(id).length > idBytesMax), true,
       (first) => `The name of ${first} is too long.`);

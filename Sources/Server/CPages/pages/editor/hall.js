@@ -156,8 +156,9 @@ export const counted = (count, noun) =>
  */
 export function capacityText(items) {
   const { seats, standing } = capacity(items);
-  return [(seats || !standing) && counted(seats, "seat"),
-    standing && `${standing.toLocaleString("en")} standing`].filter(Boolean).join(", ");
+  if (!standing) return counted(seats, "seat");
+  return seats ? `${counted(seats, "seat")}, ${standing.toLocaleString("en")} standing`
+    : counted(standing, "place");
 }
 
 /**

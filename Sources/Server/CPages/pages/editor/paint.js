@@ -1,11 +1,10 @@
 // Paints the hall on a canvas, which stays fast where thousands of elements wouldn't.
 import { angleOf, contains, corners, minus, plus, radians, times, turned } from "./geometry.js";
-import { blocksOf, isTraced, sectionOf, shapesOf } from "./hall.js";
+import { blocksOf, isTraced, itemOf, levelOf, sectionOf, shapesOf } from "./hall.js";
 import { frameOf, layoutOf, rowEnds, seatsOf } from "./layout.js";
 
 /** @typedef {import("./geometry.js").Point} Point */
 /** @typedef {import("./hall.js").Hall} Hall */
-/** @typedef {import("./hall.js").Item} Item */
 /** @typedef {import("./layout.js").PlacedSeat} PlacedSeat */
 /**
  * @typedef {object} Scene
@@ -35,6 +34,7 @@ export function paint(canvas, scene) {
   Object.assign(canvas, { width, height });
   const painter = new Painter(canvas, scene), blocks = blocksOf(scene.hall);
   for (const shape of shapesOf(scene.hall)) painter.shape(shape);
+  painter.frames();
   for (const block of blocks) painter.names(block);
   for (const block of blocks) painter.seats(block);
   painter.dots(scene.faulty, 0.5, painter.colour("warn"), 2.5);
@@ -122,7 +122,10 @@ class Painter {
     pen.translate(...this.pixel(plus(centre, turned([0, -1.3], block.turn))));
     pen.rotate(radians(angleOf(along)));
     this.type(this.colour(`price-${colourIndex(hall, block)}`), Math.max(11, zoom * 0.62));
-    pen.fillText(sectionOf(hall, block)?.name ?? "", 0, 0);
+    const name = sectionOf(hall, block)?.name ?? "";
+    pen.setLineDash([]);
+    Object.assign(pen, { strokeStyle: this.colour("floor"), lineWidth: 8 }).strokeText(name, 0, 0);
+    pen.fillText(name, 0, 0);
     pen.restore();
   }
 
@@ -141,7 +144,7 @@ class Painter {
       if (!contains(this.visible, at)) continue;
       const [x, y] = this.pixel(at);
       pen.beginPath();
-      if (size < 3 || seat.wheelchair) pen.rect(x - size, y - size, 2 * size, 2 * size);
+      if (size < 1.5 || seat.wheelchair) pen.rect(x - size, y - size, 2 * size, 2 * size);
       else pen.arc(x, y, size, 0, 2 * Math.PI);
       if (line) pen.stroke();
       else pen.fill();
@@ -179,22 +182,21 @@ class Painter {
     }
   }
 
-  selection() {
-    const { hall, picks, lasso } = this.scene, colour = this.colour("chosen");
-    const items = new Map(hall.items.map((item) => [item.key, item]));
-    /** @type {PlacedSeat[]} */
-    const seats = [];
-    for (const pick of picks) {
-      const item = /** @type {Item} */ (items.get(pick.key));
-      if (pick.row === undefined) {
-        this.trace(frameOf(item));
-        this.stroke(this.colour("main"), 1.5, [5, 5]);
-      } else {
-        const row = layoutOf(item).rows[pick.row].seats;
-        seats.push(...pick.seat === undefined ? row : [row[pick.seat]]);
-      }
+  frames() {
+    const { hall, picks } = this.scene;
+    for (const pick of levelOf(picks) === "item" ? picks : []) {
+      this.trace(frameOf(itemOf(hall, pick)));
+      this.stroke(this.colour("main"), 1.5, [5, 5]);
     }
-    this.dots(seats, 0.52, colour, 2.5);
+  }
+
+  /** Rings around the selected seats, and the lasso. */
+  selection() {
+    const { hall, picks, lasso } = this.scene;
+    this.dots(picks.flatMap((pick) => {
+      const seats = pick.row === undefined ? [] : layoutOf(itemOf(hall, pick)).rows[pick.row].seats;
+      return pick.seat === undefined ? seats : [seats[pick.seat]];
+    }), 0.52, this.colour("chosen"), 2.5);
     if (!lasso) return;
     this.trace(corners(lasso));
     this.fill(this.colour("main"), 0.12);

@@ -165,7 +165,7 @@ function blockFields(desk, block) {
     isGrid && number("Aisles", block.aisles, [0, 6], field("aisles")),
     angle("Bend", block.bend, [-bendMax, bendMax], field("bend")),
     turning(desk, (now) => itemOf(now, picks[0]).turn),
-    isOpen && picks.length === 1 && note("For a wheelchair place or a pillar, select its seat."),
+    isOpen && picks.length === 1 && note("Select a seat to mark a wheelchair place."),
     isOpen && group("Numbering", numberingFields(desk, block)),
     group(isOpen ? "Row lengths and spacing" : "Spacing", [
       isOpen && { ...text("Seats in each row", lengths.join(", "), each((one, list) => {

@@ -12,7 +12,7 @@ export const gap = 2.5;
 
 /** @param {Hall} hall */
 export const stageOf = (hall) => shapesOf(hall).find(({ text }) =>
-  /stage|screen|bühne|leinwand|scène|escenario|palco|podium/i.test(text ?? ""));
+  /\bstage|screen|bühne|leinwand|scène|escenario|palco|podium/i.test(text ?? ""));
 
 /**
  * Adds an item behind all others, in line with the stage.

@@ -111,7 +111,8 @@ function seatSize(rows, drawing) {
 
 /**
  * Enough to write every number of a drawing back as it was, and to move by a hundredth of a seat.
- * @param {Drawing} drawing @param {number} scale
+ * @param {Drawing} drawing 
+ * @param {number} scale
  */
 function decimalsOf({ seats, shapes = [] }, scale) {
   const numbers = [Object.values(seats).map(Object.values), shapes.map((it) => it.points)].flat(4);
