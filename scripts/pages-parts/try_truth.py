@@ -52,6 +52,23 @@ def pay_offline(browser, cluster):
         assert not cluster.ask("GET", f"/events/{event}/orders")["data"]
 
 
+def leave_before_paying(browser, cluster):
+    """A buyer who leaves before the payment is sent doesn't pay by coming back."""
+    event = cluster.make_event("Second thoughts", HALL, PRICES)
+    with open_event(browser, cluster, event) as page:
+        reserve(page, 1)
+        held_up = []
+        page.route("**/reservations/*", lambda route: held_up.append(route), times=1)
+        with page.expect_request("**/reservations/*"):
+            pay_with(page, "Test card")
+        page.get_by_role("link", name="All events").click()
+        page.get_by_role("link", name="Go to your basket").wait_for()
+        with page.expect_request_finished(lambda request: request == held_up[0].request):
+            held_up[0].continue_()
+        page.get_by_role("link", name="Go to your basket").click()
+        see_seats(page, 1)
+
+
 def lose_the_payment(browser, cluster):
     """The connection breaks during the commit. The page can't tell whether it has arrived."""
     event = cluster.make_event("Unknown", HALL, PRICES)
@@ -241,9 +258,9 @@ def point_at_things(browser, cluster):
                 assert thing.evaluate(look) != before, f"{thing} ignores the mouse"
 
 
-PARTS = (pay_offline, lose_the_payment, give_up_at_the_bank, lose_race, see_the_price_first,
-         read_no_api_text, see_labels, preview_a_draft, lose_the_show, read_long_names,
-         point_at_things)
+PARTS = (pay_offline, leave_before_paying, lose_the_payment, give_up_at_the_bank, lose_race,
+         see_the_price_first, read_no_api_text, see_labels, preview_a_draft, lose_the_show,
+         read_long_names, point_at_things)
 
 
 def run(browser, cluster):

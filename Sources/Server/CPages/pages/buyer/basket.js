@@ -217,6 +217,8 @@ export class Basket {
       this.#isPaying = false;
       throw isUnanswered(error) && this.hold.amount > 0 ? new Explained(words.notSent) : error;
     }
+    // The buyer has left meanwhile, and wouldn't expect a payment on their return.
+    if (this.#closing.signal.aborted) return;
     await this.#settle((purchase, ...rest) => pay(purchase, token, ...rest), "sending");
   }
 
