@@ -280,13 +280,14 @@ export class Lettering {
     // The centre of a horseshoe, or of two wings, is far from their seats.
     const middle = grid.within(boxAt(centre(area.box), 5, 5))
       .some((seat) => seat >= first && seat < first + count) ? centre(area.box) : area.spot.middle;
+    const [signX, signY] = side.map((sign) => sign || 1), [speedX, speedY] = side.map(Math.abs);
     let steps = 0;
     for (let seat = first; seat < first + count; seat += 1) {
-      // The steps after which the text begins and ceases to cover this seat, on each axis.
-      const [x, y] = grid.at(seat).map((value, axis) => [-1, 1].map((end) =>
-        ((value - middle[axis]) * (side[axis] || 1) + end * reach[axis]) / Math.abs(side[axis])));
-      const clear = Math.min(x[1], y[1]);
-      if (Math.max(x[0], y[0]) < clear) steps = Math.max(steps, clear);
+      const x = (grid.x[seat] - middle[0]) * signX, y = (grid.y[seat] - middle[1]) * signY;
+      // The text covers this seat between these numbers of steps.
+      const from = Math.max((x - reach[0]) / speedX, (y - reach[1]) / speedY);
+      const until = Math.min((x + reach[0]) / speedX, (y + reach[1]) / speedY);
+      if (from < until) steps = Math.max(steps, until);
     }
     const places = [0, 0.4, 0.8, 1.2]
       .map((more) => middle.map((value, axis) => value + side[axis] * (steps + more)));

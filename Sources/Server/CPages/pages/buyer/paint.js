@@ -1,5 +1,5 @@
 // How the hall looks on the canvas. State is told by shape, price by colour and in words.
-import { between, boxAround, corners, isIn, overlap } from "./geometry.js";
+import { between, boxAround, corners, overlap } from "./geometry.js";
 import { Lettering } from "./lettering.js";
 import { free, held } from "./seats.js";
 
@@ -138,13 +138,13 @@ export class Painter {
   }
 
   /** Returns the seats in view. */
-  #paintSeats(floors, box, view) {
+  #paintSeats(floors, { left, top, right, bottom }, view) {
     const { x, y } = this.scene.venue, zoom = view.scale * view.ratio;
     this.#drawPictures(zoom);
     const side = this.#side, seats = [];
     for (const { section: { first, count } } of floors) {
       for (let seat = first; seat < first + count; seat += 1) {
-        if (!isIn(box, [x[seat], y[seat]])) continue;
+        if (x[seat] < left || x[seat] > right || y[seat] < top || y[seat] > bottom) continue;
         seats.push(seat);
         this.context.drawImage(this.#pictures, this.#pictureOf(seat) * side, 0, side, side,
           Math.round((x[seat] - view.x) * zoom - side / 2),
