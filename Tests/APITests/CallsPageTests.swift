@@ -43,6 +43,6 @@ private func role(_ access: Access) -> String {
     case .open: "no key"
     case .keyedBuyer: "buyer, always with a key"
     case .organizerOrOperator: "organizer or operator"
-    case .monitoring, .buyer, .seller, .organizer, .operator, .admin: "\(access)"
+    case .monitoring, .buyer, .seller, .organizer, .door, .operator, .admin: "\(access)"
     }
 }

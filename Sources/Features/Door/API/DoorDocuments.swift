@@ -180,7 +180,7 @@ extension CheckInRow {
     fileprivate func writeDuplicate(to duplicate: inout JSONObjectWriter, _ layout: Layout) {
         duplicate.field("seat_id", SeatName(seat: seat, layout: layout))
         duplicate.array("admissions") { list in
-            for admission in checkIns {
+            for admission in conflicting {
                 list.object { object in
                     object.timeAndGate(of: admission)
                     object.field("scan_id", admission.scanID)

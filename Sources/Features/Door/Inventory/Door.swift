@@ -16,6 +16,8 @@ package struct CheckIn: Hashable, Sendable {
     }
 
     package var isInside: Bool { leftAt == nil && !isDuplicate }
+
+    func lasts(beyond time: WallTime) -> Bool { leftAt.map { time < $0 } ?? true }
 }
 
 /// The check-ins of one seat. If the seat is sold again, its new ticket replaces the row.
@@ -35,6 +37,13 @@ package struct CheckInRow: Hashable, Sendable {
     }
 
     package var inside: CheckIn? { checkIns.first(where: \.isInside) }
+
+    /// The duplicates, and the check-ins that they clashed with.
+    package var conflicting: [CheckIn] {
+        checkIns.indices.filter { place in
+            checkIns[place...].contains { $0.isDuplicate && checkIns[place].lasts(beyond: $0.at) }
+        }.map { checkIns[$0] }
+    }
 
     mutating func append(_ checkIn: CheckIn) {
         if checkIns.count == Self.checkInsMax,

@@ -86,10 +86,7 @@ extension EventShard {
         var checkIn = CheckIn(at: scan.admittedAt ?? now, gate: scan.gate, scanID: scan.id)
         var changed = row
         // A late report may be about a time before the other guest went out.
-        let other = row.checkIns.first { other in
-            guard !other.isDuplicate, let leftAt = other.leftAt else { return other.isInside }
-            return scan.admittedAt.map { $0 < leftAt } ?? false
-        }
+        let other = row.checkIns.first { !$0.isDuplicate && $0.lasts(beyond: checkIn.at) }
         guard let other = other ?? known, !Mutant.admittedTwice.isPlanted else {
             changed.append(checkIn)
             return (admitted(checkIn, changed), changed)

@@ -36,7 +36,7 @@ extension RouteGroup {
             guard rendering.exchange.endpoint == .setDrawing else {
                 return rendering.conditional(
                     tag, revision: nil,
-                    cacheControl: rendering.configuration.cacheControl("no-cache")
+                    cacheControl: rendering.configuration.cacheControl("max-age=5")
                 ) { drawing.document }
             }
             return rendering.exchange.response(.ok, drawing.document) { headers in

@@ -37,7 +37,7 @@ import Testing
     /// Guests and tickets by section, and the gates of each duplicate.
     private func attendance(in inventory: Inventory? = nil) -> String {
         guard let found = (inventory ?? world.inventory).attendance(at: event) else { return "" }
-        let gates = found.duplicates.map { $0.checkIns.compactMap(\.gate).joined(separator: "+") }
+        let gates = found.duplicates.map { $0.conflicting.compactMap(\.gate).joined(separator: "+") }
         return (found.sections.map { "\($0.admitted)/\($0.tickets)" } + gates)
             .joined(separator: " ")
     }
@@ -88,6 +88,9 @@ import Testing
         // This guest came while the first one was inside.
         #expect(
             admit(Scan(code: code, gate: "east", at: world.now + .seconds(-1))) == "in at north")
+        _ = admit(Scan(code: code, gate: "west"))
+        #expect(attendance() == "1/1 0/1 north+east")
+        letOut()
         for visit in 1...20 {
             #expect(
                 admit(Scan(code: code, gate: "\(visit)"), Scan(code: code)).hasSuffix("\(visit)"))
