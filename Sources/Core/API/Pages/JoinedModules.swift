@@ -94,7 +94,7 @@ private struct Import {
     }
 }
 
-// Every request thread joins the page as it starts. Bytes are much faster to search than characters.
+// Every request thread joins the page as it starts, and bytes are faster to search than characters.
 extension StringProtocol {
     var sourceLines: [Substring] {
         String(self).utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
