@@ -5,7 +5,7 @@ import Primitives
 /// module only when it has the module that imports it.
 struct JoinedPage {
     private(set) var html = ""
-    /// By directive of the security policy, the hashes of the scripts and styles that it must allow.
+    /// The hashes of its scripts and styles, by the directive of the policy that must allow them.
     private(set) var hashes: [String: [String]] = [:]
 
     /// Replaces each `<link rel="stylesheet">` and `<script>` that has a line of its own. If a file
