@@ -188,8 +188,9 @@ private let callers: [String?] = [
             Issue.record("\(endpoint)")
             continue
         }
-        let isLarge = [.createVenue, .readSeatingPlan].contains(endpoint)
-        #expect(bodyBytesMax == (isLarge ? 16 << 20 : 64 << 10))
+        let isLarge = [.createVenue, .readSeatingPlan, .setDrawing].contains(endpoint)
+        let usual = endpoint == .admitGuests ? 256_000 : 64 << 10
+        #expect(bodyBytesMax == (isLarge ? 16 << 20 : usual))
     }
 }
 

@@ -13,7 +13,7 @@ func everyEndpointIsFoundByItsMethodAndPath(_ endpoint: Endpoint) {
         .replacing("{hash}", with: "x%2Fy").replacing("{provider}", with: "x%2Fy")
         .replacing("{ticket}", with: "z").replacing("{name}", with: "z")
         .replacing("{seat}", with: "z").replacing("{folder}", with: "x%2Fy")
-        .replacing("{file}", with: "z")
+        .replacing("{file}", with: "z").replacing("{code}", with: "z")
     let hasSecond = path.hasSuffix("/z") || path.contains("/z/")
     let parameter = (path.contains("%") ? "x/y" : "") + (hasSecond ? "/z" : "")
     let result = Router().route(endpoint.method, Array(path.utf8)[...])

@@ -180,3 +180,13 @@ struct JSONReaderTests {
         #expect(error("{,}")?.message == "is malformed at byte 1: unexpected character")
     }
 }
+
+@Test(arguments: ["\u{301}\u{316}", #"\u0301\u0316"#, "\u{301}\u{200B}"])
+func aLetterWithHundredsOfAccentsIsRefused(marks: String) throws {
+    let (letter, heap) = ("a" + marks, "a" + String(repeating: marks, count: 200))
+    _ = try JSONValue(parsing: Array(#""\#(String(repeating: letter, count: 999))""#.utf8))
+    for text in [#""\#(heap)""#, #"{"\#(heap)":1}"#] {
+        let error = #expect(throws: JSONError.self) { try JSONValue(parsing: Array(text.utf8)) }
+        #expect(error?.reason == .malformed(.tooManyMarks))
+    }
+}

@@ -138,11 +138,13 @@ enum Sample {
         _ status: String = "confirmed", confirmedAt: String = #""2026-11-22T10:35:30.000Z""#,
         payment: String = paymentText, _ paymentStatus: String = "succeeded"
     ) -> String {
-        #"{"order_id":"ord_001g0000000000000000000000008","#
+        let ticket = #"{"seat_id":"P-A-1","code":"TMDRK3XT209RP8GK82Y2"}"#
+        return #"{"order_id":"ord_001g0000000000000000000000008","#
             + #""hold_id":"hold_001g0000000000000000000000006","#
             + #""event_id":"evt_001g0000000000000000000000004","user_id":"user-1","#
             + #""seat_ids":["P-A-1"],"#
             + #""seats":[{"seat_id":"P-A-1","amount":4500,"ticket_type":null}],"#
+            + #""tickets":[\#(status == "confirmed" ? ticket : "")],"#
             + #""status":"\#(status)","amount":9900,"currency":"EUR","#
             + #""refunded":0,"confirmed_at":\#(confirmedAt),"#
             + #""payment":{"payment_id":"\#(payment)","provider":"simulated","#

@@ -84,7 +84,7 @@ struct PretixReader {
                 "areas whose shape can't be read were left out: \($0)\(others)"
             },
             shapes.count > PlanLimits.shapes
-                ? "only the first \(PlanLimits.shapes) of \(shapes.count) shapes were kept" : nil,
+                ? "only the first \(PlanLimits.shapes) shapes were kept" : nil,
         ].compactMap(\.self)
     }
 
@@ -92,7 +92,7 @@ struct PretixReader {
         let name = [zone["name"]?.label, zone["zone_id"]?.label].compactMap(\.self)
             .first { !$0.isEmpty }
         let corner = Position(zone["position"]) ?? .zero
-        for area in zone.elements("areas") ?? [] {
+        for area in zone.elements("areas") ?? [] where shapes.count <= PlanLimits.shapes {
             let read = PretixArea(node: area).shapes(from: corner)
             shapes += read ?? []
             if read == nil { unreadAreas.append(area.path) }

@@ -43,6 +43,7 @@ package struct JSONError: Error, Hashable, Sendable {
         case loneSurrogate
         case invalidUTF8
         case tooDeep
+        case tooManyMarks
     }
 
     /// The problem, in words that continue "the field …".
@@ -93,6 +94,7 @@ extension JSONError.Malformation {
         case .loneSurrogate: "lone surrogate in a string"
         case .invalidUTF8: "invalid UTF-8"
         case .tooDeep: "nested too deeply"
+        case .tooManyMarks: "too many accents on one letter"
         }
     }
 }

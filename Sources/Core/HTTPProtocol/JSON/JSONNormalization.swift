@@ -44,7 +44,8 @@ extension JSONError {
                 let byte = String(bytes[offset], radix: 16, uppercase: true)
                 return "\(TextPosition(at: offset, of: bytes)): the byte \(byte) is not valid UTF-8"
             }
-        case .unexpectedEnd, .invalidNumber, .invalidEscape, .nul, .loneSurrogate, .tooDeep:
+        case .unexpectedEnd, .invalidNumber, .invalidEscape, .nul, .loneSurrogate, .tooDeep,
+            .tooManyMarks:
             return "\(position): \(message)"
         }
     }

@@ -14,11 +14,26 @@ extension JSONReader {
             guard let text = String(validating: bytes[range], as: UTF8.self) else {
                 throw malformed(.invalidUTF8, at: range.lowerBound - 1)
             }
+            try limitMarks(in: bytes[range], at: range.lowerBound)
             return text
         case .escaped:
             let text = try unescaped(range)
             guard !text.contains(0) else { throw malformed(.nul, at: range.lowerBound - 1) }
+            try limitMarks(in: text[...], at: range.lowerBound)
             return String(decoding: text, as: UTF8.self)
+        }
+    }
+
+    /// Comparing, hashing or normalizing a text sorts the marks on each letter, in quadratic time.
+    /// So 30,000 accents would stop a node for half a second. Real texts have at most 30 (Unicode
+    /// Standard Annex #15, §13).
+    private mutating func limitMarks(in text: ArraySlice<UInt8>, at start: Int) throws(JSONError) {
+        let marksMax = 256
+        guard text.count > 2 * marksMax else { return }
+        var marks = 0
+        for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
+            marks = scalar.value >= 0xAD && scalar.isMarkOrInvisible ? marks + 1 : 0
+            if marks > marksMax { throw malformed(.tooManyMarks, at: start - 1) }
         }
     }
 
@@ -36,9 +51,11 @@ extension JSONReader {
         switch content {
         case .ascii, .utf8:
             try validate(bytes[range], from: range.lowerBound)
+            try limitMarks(in: bytes[range], at: range.lowerBound)
             return JSONKey(bytes, range)
         case .escaped:
             let key = try unescaped(range)
+            try limitMarks(in: key[...], at: range.lowerBound)
             return JSONKey(key, 0..<key.count)
         }
     }
@@ -167,5 +184,12 @@ extension JSONReader {
         guard String(validating: text, as: UTF8.self) != nil else {
             throw malformed(.invalidUTF8, at: offset - 1)
         }
+    }
+}
+
+extension Unicode.Scalar {
+    fileprivate var isMarkOrInvisible: Bool {
+        properties.isGraphemeExtend || properties.isDefaultIgnorableCodePoint
+            || properties.canonicalCombiningClass != .notReordered
     }
 }

@@ -16,8 +16,6 @@ package struct CheckIn: Hashable, Sendable {
     }
 
     package var isInside: Bool { leftAt == nil && !isDuplicate }
-
-    func lasts(beyond time: WallTime) -> Bool { leftAt.map { time < $0 } ?? true }
 }
 
 /// The check-ins of one seat. If the seat is sold again, its new ticket replaces the row.
@@ -38,10 +36,10 @@ package struct CheckInRow: Hashable, Sendable {
 
     package var inside: CheckIn? { checkIns.first(where: \.isInside) }
 
-    /// The duplicates, and the check-ins that they clashed with.
+    /// The duplicates, and before each one the check-in that it clashed with.
     package var conflicting: [CheckIn] {
         checkIns.indices.filter { place in
-            checkIns[place...].contains { $0.isDuplicate && checkIns[place].lasts(beyond: $0.at) }
+            checkIns[place...].prefix(2).contains(where: \.isDuplicate)
         }.map { checkIns[$0] }
     }
 

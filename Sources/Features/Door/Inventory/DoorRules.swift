@@ -13,7 +13,7 @@ extension EventShard {
         case .admit(let admission):
             var verdicts: [ScanVerdict] = []
             for scan in admission.scans {
-                let step = step(of: scan, event, at: now)
+                let step = step(of: scan, in: admission, event, at: now)
                 guard step.row == nil else { return nil }
                 verdicts.append(step.verdict)
             }
@@ -29,7 +29,7 @@ extension EventShard {
             case .admit(let admission):
                 var verdicts: [ScanVerdict] = []
                 for scan in admission.scans {
-                    let step = shard.step(of: scan, event, at: now)
+                    let step = shard.step(of: scan, in: admission, event, at: now)
                     if let row = step.row { shard.record(row) }
                     verdicts.append(step.verdict)
                 }
@@ -73,26 +73,29 @@ extension EventShard {
         return .valid(row?.orderNumber == unused.orderNumber ? row ?? unused : unused)
     }
 
-    private func step(of scan: Scan, _ event: Int, at now: WallTime) -> Step {
+    private func step(
+        of scan: Scan, in command: AdmitGuests, _ event: Int, at now: WallTime
+    ) -> Step {
         switch ticket(scan.code, ofEvent: event) {
         case .invalid(let verdict): (verdict, nil)
-        case .valid(let row): step(of: scan, row, at: now)
+        case .valid(let row): step(of: scan, row, isReport: command.isBatch, at: now)
         }
     }
 
-    private func step(of scan: Scan, _ row: CheckInRow, at now: WallTime) -> Step {
+    /// Scanners' clocks aren't trusted. Only the log's order decides who is inside.
+    private func step(of scan: Scan, _ row: CheckInRow, isReport: Bool, at now: WallTime) -> Step {
         let known = row.checkIns.first { $0.isFrom(scan) }
-        if let known, !known.isDuplicate { return (admitted(known, row), nil) }
+        // A single scan without an id could be another guest, even with the same time and gate.
+        let repeated = isReport || scan.id != nil ? known : nil
+        if let repeated, !repeated.isDuplicate { return (admitted(repeated, row), nil) }
         var checkIn = CheckIn(at: scan.admittedAt ?? now, gate: scan.gate, scanID: scan.id)
         var changed = row
-        // A late report may be about a time before the other guest went out.
-        let other = row.checkIns.first { !$0.isDuplicate && $0.lasts(beyond: checkIn.at) }
-        guard let other = other ?? known, !Mutant.admittedTwice.isPlanted else {
+        guard let other = row.inside ?? repeated, !Mutant.admittedTwice.isPlanted else {
             changed.append(checkIn)
             return (admitted(checkIn, changed), changed)
         }
         let seat = name(of: row.seat, ofEvent: Int(row.eventNumber) - 1)
-        // If the guest is already in, the gate that admitted them first must learn of it.
+        // If this guest was let in, too, the gate that admitted the other one must learn of it.
         checkIn.isDuplicate = true
         changed.append(checkIn)
         let isNews = scan.admittedAt != nil && known == nil
@@ -141,10 +144,10 @@ extension EventShard {
 }
 
 extension CheckIn {
-    /// Without an id, a report is recognised by its time and its gate.
+    /// Two gates may choose the same ids. A scan without an id is recognised by its time.
     fileprivate func isFrom(_ scan: Scan) -> Bool {
-        if let id = scan.id { return scanID?.hasSameUTF8(as: id) == true }
-        return scan.admittedAt == at && (gate ?? "").hasSameUTF8(as: scan.gate ?? "")
+        guard (gate ?? "").hasSameUTF8(as: scan.gate ?? "") else { return false }
+        return scan.id.map { scanID?.hasSameUTF8(as: $0) == true } ?? (scan.admittedAt == at)
     }
 }
 

@@ -30,26 +30,23 @@ struct DrawingBody: RequestBody {
     }
 
     func drawing(of venue: VenueID, seen: UInt128?) throws(Problem) -> NewDrawing {
-        var positions: [String: [String: Int]] = [:]
+        let document = document
+        var drawing = NewDrawing(
+            venue: venue, parts: DrawingPart.parts(of: document, for: venue, replacing: seen))
         for section in seats ?? [] {
-            guard positions.updateValue([:], forKey: section.id) == nil else {
-                throw .invalid("seats.\(section.id)", "occurs twice")
+            if drawing.add(0, section: section.id) {
+                throw .invalid("seats.\(section.id)", "is given twice")
             }
             for row in section.rows
-            where positions[section.id]?.updateValue(row.points.count, forKey: row.id) != nil {
-                throw .invalid("seats.\(section.id).\(row.id)", "occurs twice")
+            where drawing.add(row.points.count, section: section.id, row: row.id) {
+                throw .invalid("seats.\(section.id).\(row.id)", "is given twice")
             }
         }
-        let document = document
-        // The leader's thread compares the rows with the layout.
-        guard positions.count <= Layout.sectionCountMax,
-            positions.values.reduce(0, { $0 + $1.count }) <= Layout.rowCountMax,
+        for case let section? in (shapes ?? []).map(\.section) { drawing.add(1, section: section) }
+        guard drawing.idCount <= Layout.sectionCountMax + Layout.rowCountMax,
             document.count <= ImportVenuePart.layoutBytesMax
         else { throw Problem(.limitExceeded, field: "seats", "is larger than any venue") }
-        let named = (shapes ?? []).compactMap { $0.section.map { ($0.normalized, 1) } }
-        return NewDrawing(
-            venue: venue, parts: DrawingPart.parts(of: document, for: venue, replacing: seen),
-            positions: positions, shapes: Dictionary(named, uniquingKeysWith: +))
+        return drawing
     }
 
     private var document: [UInt8] {
@@ -58,8 +55,8 @@ struct DrawingBody: RequestBody {
             drawing.field("size", size)
             drawing.object("seats") { sections in
                 for section in seats ?? [] {
-                    sections.object(key: section.id) { rows in
-                        for row in section.rows { rows.field(key: row.id, row.points) }
+                    sections.object(key: section.id.normalized) { rows in
+                        for row in section.rows { rows.field(key: row.id.normalized, row.points) }
                     }
                 }
             }
@@ -83,7 +80,8 @@ private struct ShapeFields: RequestBody {
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         fields.required(
             "points", &points,
-            PointsKind().saying("One point is a label, two are a line, and more are a polygon."))
+            PointsKind(counts: Self.pointCounts).saying(
+                "One point is a label, two are a line, and more are a polygon."))
         fields.nullable("text", &text, .word)
         fields.nullable("color", &color, .text(.word.such(as: "#cdd3df")))
         fields.nullable("section", &section, .word.saying("The section that this shape outlines."))
@@ -99,12 +97,9 @@ private struct ShapeFields: RequestBody {
             throw .unprocessable(
                 "\(field).text", "must have at most \(Self.charactersMax) characters")
         }
-        guard section?.utf8.count ?? 0 <= FieldRule.idBytesMax else {
-            throw .unprocessable("\(field).section", "is not a section of this venue")
-        }
         guard let color else { return }
         guard color.first == "#", [4, 7].contains(color.utf8.count),
-            color.dropFirst().allSatisfy(\.isHexDigit)
+            color.dropFirst().allSatisfy({ $0.isASCII && $0.isHexDigit })
         else { throw .unprocessable("\(field).color", "must be a colour such as #cdd3df") }
     }
 
@@ -133,22 +128,26 @@ private struct SectionPositions {
 
 private struct PointKind: FieldKind {
     var remark: StaticString?
-    var schema: Schema { .list(of: Schema("number"), 2...2) }
+    var schema: Schema {
+        .list(of: Schema("number").with("examples", .array([.integer(24)])), 2...2)
+    }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> JSONValue {
         let point = try body.json.value()
         let isSound = point[2] == nil && point[0]?.coordinate != nil && point[1]?.coordinate != nil
         // Finding the path reads the body again, so only the first fault does it.
         if !isSound, body.fault == nil {
-            body.note(.invalid(body.json.path, "must be two numbers from -1000000 to 1000000"))
+            body.note(
+                .unprocessable(body.json.path, "must be two numbers from -1000000 to 1000000"))
         }
         return point
     }
 }
 
 private struct PointsKind: FieldKind {
+    var counts: ClosedRange<Int>?
     var remark: StaticString?
-    var schema: Schema { .list(of: PointKind().schema) }
+    var schema: Schema { .list(of: PointKind().schema, counts) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Points {
         var points = Points()
@@ -170,19 +169,14 @@ private struct PositionsKind: FieldKind {
         var sections: [SectionPositions] = []
         try body.json.beginObject()
         while let key = try body.json.nextKey() {
-            var section = SectionPositions(id: Self.id(key))
+            var section = SectionPositions(id: key.text)
             try body.json.beginObject()
             while let row = try body.json.nextKey() {
-                section.rows.append((Self.id(row), try PointsKind().read(&body)))
+                section.rows.append((row.text, try PointsKind().read(&body)))
             }
             sections.append(section)
         }
         return sections
-    }
-
-    /// A key that is too long for an id stays too long, but doesn't slow down the leader.
-    private static func id(_ key: JSONKey) -> String {
-        String(decoding: key.text.normalized.utf8.prefix(FieldRule.idBytesMax + 1), as: UTF8.self)
     }
 }
 

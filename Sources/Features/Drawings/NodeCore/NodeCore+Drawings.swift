@@ -3,51 +3,71 @@ import Primitives
 
 /// A drawing that is well formed, but not yet compared with its venue's layout.
 package struct NewDrawing: Sendable {
-    package var venue: VenueID
+    package let venue: VenueID
     /// Already split, because the node's thread has no time for that.
-    package var parts: [DrawingPart]
-    /// The number of positions, by section and row.
-    package var positions: [String: [String: Int]]
-    /// The number of shapes that name each section.
-    package var shapes: [String: Int]
+    package let parts: [DrawingPart]
+    /// How many positions each row has. Without a row: how many shapes name the section.
+    private var counts: [(section: String, row: String?, count: Int)] = []
+    /// Places in `counts`, by a hash of the ids' bytes. Comparing 20,000 ids as texts would take
+    /// longer than a node's step may.
+    private var places: [UInt64: Int] = [:]
 
-    package init(
-        venue: VenueID, parts: [DrawingPart], positions: [String: [String: Int]],
-        shapes: [String: Int]
-    ) {
+    package init(venue: VenueID, parts: [DrawingPart]) {
         self.venue = venue
         self.parts = parts
-        self.positions = positions
-        self.shapes = shapes
+    }
+
+    package var idCount: Int { counts.count }
+
+    /// Counts positions of a row, or shapes of a section.
+    /// - Returns: whether the drawing has named it before.
+    @discardableResult
+    package mutating func add(_ count: Int, section: String, row: String? = nil) -> Bool {
+        let (id, rowID) = (section.normalized, row?.normalized)
+        let known = places[Self.key(id, rowID)]
+        if known == nil { counts.append((id, rowID, 0)) }
+        let place = known ?? counts.count - 1
+        counts[place].count += count
+        places[Self.key(id, rowID)] = place
+        // The first release kept a layout's ids as they were sent.
+        places[Self.key(section, row)] = place
+        return known != nil
+    }
+
+    private static func key(_ section: String, _ row: String?) -> UInt64 {
+        var hash = StableHash()
+        hash.combine(section)
+        if let row { hash.combine(row) }
+        return hash.value
     }
 
     /// The first difference from the layout. A misspelt row is reported before the row that it
     /// leaves without positions.
     fileprivate func difference(from layout: Layout) -> DrawingRefusal? {
-        let known = Set(layout.sections.map(\.id.normalized))
-        let unknown = [Array(positions.keys), Array(shapes.keys)].joined().lazy
-        if let id = unknown.filter({ !known.contains($0) }).min() { return .unknownSection(id) }
+        var isKnown = Array(repeating: false, count: counts.count)
+        func count(_ section: String, _ row: String?) -> Int {
+            guard let place = places[Self.key(section, row)] else { return 0 }
+            isKnown[place] = true
+            return counts[place].count
+        }
+        var first: DrawingRefusal?
         for section in layout.sections {
-            let id = section.id.normalized
-            let given = positions[id] ?? [:]
-            let rows = section.rows.filter { !$0.isStanding }
-            let wrong = rows.first { given[$0.id.normalized] != $0.seats.count }
-            if wrong != nil || given.count > rows.count {
-                let ids = Set(rows.map(\.id.normalized))
-                if let row = given.keys.lazy.filter({ !ids.contains($0) }).min() {
-                    return .unknownRow(section: id, row: row)
+            let shapes = count(section.id, nil)
+            for row in section.rows {
+                let given = row.isStanding ? shapes : count(section.id, row.id)
+                guard first == nil, given != (row.isStanding ? 1 : row.seats.count) else {
+                    continue
                 }
-            }
-            if let wrong {
-                return .positions(
-                    section: id, row: wrong.id, given: given[wrong.id.normalized] ?? 0,
-                    seats: wrong.seats.count)
-            }
-            if rows.isEmpty, shapes[id] != 1 {
-                return .standingShapes(section: id, given: shapes[id] ?? 0)
+                first =
+                    row.isStanding
+                    ? .standingShapes(section: section.id, given: given)
+                    : .positions(
+                        section: section.id, row: row.id, given: given, seats: row.seats.count)
             }
         }
-        return nil
+        guard let unknown = isKnown.firstIndex(of: false).map({ counts[$0] }) else { return first }
+        return unknown.row.map { .unknownRow(section: unknown.section, row: $0) }
+            ?? .unknownSection(unknown.section)
     }
 }
 

@@ -26,9 +26,9 @@ package struct OrderSearch: Sendable {
 
     func pass(overEvent index: Int, in shard: borrowing EventShard) -> Pass {
         let order = if let code { shard.order(with: code, ofEvent: index) } else { Int?.none }
-        return Pass(
-            search: self, seat: shard.events[index].content?.layout.index(ofSeat: text),
-            orderOfCode: order)
+        let layout = shard.events[index].content?.layout
+        let seat = layout?.index(ofSeat: text) ?? layout?.index(ofSeat: text.uppercased())
+        return Pass(search: self, seat: seat, orderOfCode: order)
     }
 
     fileprivate func names(_ id: String) -> Bool {

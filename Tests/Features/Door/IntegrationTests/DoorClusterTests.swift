@@ -32,6 +32,10 @@ extension ClusterTests {
                     again["admitted_at"] == first["admitted_at"] && again["gate"]?.text == "North")
                 let new = try globe.code(of: try globe.sell(3, exchanging: (orders[1], 2)))
                 try scan(codes[1]).expect(410)
+                let timed = try globe.code(of: try globe.sell(4))
+                for status in [200, 409] {
+                    try scan(timed, #","admitted_at":"2029-12-31T19:00:00Z""#).expect(status)
+                }
                 try scan(String(repeating: "x", count: 999)).expect(404)
                 let late = [codes[0], new].map {
                     #"{"code":"\#($0)","admitted_at":"2029-12-31T19:00:00Z"}"#
@@ -43,12 +47,12 @@ extension ClusterTests {
                 #expect(report["conflicts"]?[0]?["gate"]?.text == "North")
                 try globe.ask(.delete("\(door)/\(codes[0])"), as: key).expect(204)
                 let counts = try globe.ask(.get(door), as: key)
-                #expect(counts["tickets"]?.integer == 2 && counts["admitted"]?.integer == 1)
+                #expect(counts["tickets"]?.integer == 3 && counts["admitted"]?.integer == 2)
                 #expect(counts["duplicates"]?[0]?["admissions"]?[1]?["gate"]?.text == "South")
                 let digests = try globe.ask(.get(door + "/list"), as: key).elements
                 #expect(
                     digests.map { $0["digest"]?.text }
-                        == [codes[0], new].map {
+                        == [codes[0], new, timed].map {
                             String(Hex.encode(SHA256.digest(Array($0.utf8)).bytes).prefix(16))
                         })
                 #expect(try cluster.digestsWhenEqual(Array(cluster.nodes)).count == 1)

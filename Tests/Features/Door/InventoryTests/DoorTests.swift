@@ -37,7 +37,9 @@ import Testing
     /// Guests and tickets by section, and the gates of each duplicate.
     private func attendance(in inventory: Inventory? = nil) -> String {
         guard let found = (inventory ?? world.inventory).attendance(at: event) else { return "" }
-        let gates = found.duplicates.map { $0.conflicting.compactMap(\.gate).joined(separator: "+") }
+        let gates = found.duplicates.map {
+            $0.conflicting.compactMap(\.gate).joined(separator: "+")
+        }
         return (found.sections.map { "\($0.admitted)/\($0.tickets)" } + gates)
             .joined(separator: " ")
     }
@@ -56,6 +58,7 @@ import Testing
         #expect(admit(Scan(code: code, gate: "north", id: "1")) == "S-A-1")
         #expect(
             admit(Scan(code: code, gate: "north", id: "2"), Scan(code: code)).starts(with: "in"))
+        #expect(admit(Scan(code: code, gate: "south", id: "1")) == "in at north")
         let other = order.tickets[1].code.text
         #expect(admit(Scan(code: other), Scan(code: other)) == "T-Z-x, in at -")
         #expect(try [attendance(), attendance(in: world.restored())] == ["1/1 1/1", "1/1 1/1"])
@@ -85,11 +88,13 @@ import Testing
         _ = admit(first)
         letOut()
         #expect(admit(first) == "S-A-1" && attendance() == "0/1 0/1")
-        // This guest came while the first one was inside.
+        // This gate's clock is slow.
         #expect(
-            admit(Scan(code: code, gate: "east", at: world.now + .seconds(-1))) == "in at north")
+            admit(Scan(code: code, gate: "east", at: world.now + .seconds(-1))) == "S-A-1")
+        #expect(admit(Scan(code: code, gate: "south", at: world.now)) == "in at east")
+        letOut()
         _ = admit(Scan(code: code, gate: "west"))
-        #expect(attendance() == "1/1 0/1 north+east")
+        #expect(attendance() == "1/1 0/1 east+south")
         letOut()
         for visit in 1...20 {
             #expect(

@@ -16,7 +16,7 @@ extension ClusterTests {
                         .map { $0["order_id"]?.text }
                 }
                 for text in [
-                    "mull", "MUELLER%20joerg", "inv-77", "jm%40example.com", "S-A-2", orders[1],
+                    "mull", "MUELLER%20joerg", "inv-77", "jm%40example.com", "s-a-2", orders[1],
                     try globe.code(of: orders[1]).lowercased(),
                 ] {
                     #expect(try found(text) == [orders[1]], "\(text)")

@@ -116,7 +116,7 @@ extension ClusterTests {
                 }
                 var tried = Self.harmless
                 for (route, call) in try routes(cluster)
-                where call.path.hasPrefix("/cluster") || call.path == "/metrics" {
+                where call.path.hasPrefix("/cluster") || call.path.hasPrefix("/metrics") {
                     #expect(try ask(call, rose).status == 403, "\(route)")
                     tried.insert(route)
                 }

@@ -123,7 +123,7 @@ import Testing
         },
         delta(2) { $0.features.queues.rows = [rows[1]] },
     ])
-    #expect(store.format == FileFormat.present.number)
+    #expect(store.format == 13)
     #expect(try openShard(directory, mode: .existing).load().features.queues.rows == rows)
     try store.write([
         delta(3) {
