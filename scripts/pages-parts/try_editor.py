@@ -118,7 +118,9 @@ def draw_at_a_desk(browser, cluster):
         page.mouse.click(x - 15, y)
         field(page, "No seat here (a pillar, for example)").check()
         field(page, "Which seat").select_option("0")
-        field(page, "Wheelchair place").check()
+        field(page, "Wheelchair space").check()
+        # The organizer's style sheet applies here, too, and must not squeeze the labels.
+        assert page.get_by_text("Wheelchair space", exact=True).bounding_box()["width"] > 150
         check_looks(page, "a seat's settings")
         press(page, "Block", "Duplicate")
         page.get_by_text("Numbering", exact=True).click()

@@ -250,7 +250,7 @@ def exchange(page, cluster, _event):
     page.get_by_role("link", name="Zoë Adams").click()
     press(page, "Exchange selected seats")
     choose(page, 1)
-    see(page, "The buyer gets €40.10 back. It goes back to the buyer’s card")
+    see(page, "The buyer gets €40.10 back. It goes to the card")
     page.get_by_label("Show for the new seats").select_option(other)
     see(page, re.compile(r"Choose seats on the map\.$"))
     choose(page, 1, 2)

@@ -130,7 +130,7 @@ const builders = {
     const read = () => input.value === "" ? undefined
       : clamp(step === 1 ? Math.round(input.value) : Number(input.value), min, max);
     const [less, more] = [-1, 1].map((sign) => iconButton(
-      `${field.label}: ${sign < 0 ? "less" : "more"}`, sign < 0 ? "minus" : "plus",
+      `${field.label}: ${sign < 0 ? "fewer" : "more"}`, sign < 0 ? "minus" : "plus",
       () => report(clamp(Number(input.value) + sign * step, min, max))));
     return labelled(field, input, report, { read, around: [less, input, more] });
   },

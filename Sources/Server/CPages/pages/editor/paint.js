@@ -130,7 +130,7 @@ class Painter {
   }
 
   /**
-   * Fills seats, or draws rings if `line` is given. Wheelchair places are square.
+   * Fills seats, or draws rings if `line` is given. Wheelchair spaces are square.
    * @param {PlacedSeat[]} seats 
    * @param {number} radius 
    * @param {string} colour 

@@ -165,7 +165,7 @@ function blockFields(desk, block) {
     isGrid && number("Aisles", block.aisles, [0, 6], field("aisles")),
     angle("Bend", block.bend, [-bendMax, bendMax], field("bend")),
     turning(desk, (now) => itemOf(now, picks[0]).turn),
-    isOpen && picks.length === 1 && note("Select a seat to mark a wheelchair place."),
+    isOpen && picks.length === 1 && note("Select a seat to mark a wheelchair space."),
     isOpen && group("Numbering", numberingFields(desk, block)),
     group(isOpen ? "Row lengths and spacing" : "Spacing", [
       isOpen && { ...text("Seats in each row", lengths.join(", "), each((one, list) => {
@@ -246,7 +246,7 @@ function seatFields(desk, block) {
       editSeats(now, picks, (one) => {
         one.label = plain(name) || (block.seatStyle === "kept" ? one.label : undefined);
       })),
-    mark("Wheelchair place", "wheelchair"), mark("Aisle to the right", "aisle"),
+    mark("Wheelchair space", "wheelchair"), mark("Aisle to the right", "aisle"),
     mark("No seat here (a pillar, for example)", "removed"),
     line("Seats", picks.length > 1 ? [turner("Turn left", -15), turner("Turn right", 15)] : [
       action("Select this seat in every row", () => desk.select(columnOf(hall, picks[0]))),

@@ -11,7 +11,14 @@ import { ask, keep, kept } from "./session.js";
  * @property {{client_reservation_id: string} & Record<string, unknown>} hold the request for it
  * @property {number} amount what the user was told is due; negative for a refund
  * @property {string} method how the money is taken
+ * @property {number} [resumeUntil] until this time, a reload goes on with it without asking
  */
+
+const resumeWithinMs = 60_000;
+
+/** @param {unknown} error */
+const isFinal = (error) => error instanceof Mistake
+  || error instanceof Refusal && error.status < 500 && ![401, 429].includes(error.status);
 
 /**
  * @param {string} place names the view that made the booking
@@ -26,17 +33,32 @@ export const unanswered = (place) => kept(`booking/${place}`);
  * @returns {Promise<string>}
  */
 export async function book(place, booking) {
-  keep(`booking/${place}`, booking);
+  keep(`booking/${place}`, { ...booking, resumeUntil: Date.now() + resumeWithinMs });
   try {
     const id = await holdAndCommit(booking);
     keep(`booking/${place}`, undefined);
     return id;
   } catch (error) {
-    const isFinal = error instanceof Mistake
-      || error instanceof Refusal && error.status < 500 && error.status !== 429;
-    if (isFinal) keep(`booking/${place}`, undefined);
+    // After a failure the buyer may leave without paying, so only the user can try again.
+    keep(`booking/${place}`, isFinal(error) ? undefined : { ...booking, resumeUntil: 0 });
     throw error;
   }
+}
+
+/**
+ * Gives up a booking and frees its seats. Returns the order's id if it was booked after all.
+ * @param {string} place
+ * @param {Booking} booking
+ * @returns {Promise<string | undefined>}
+ */
+export async function abandon(place, { event, hold: body }) {
+  const answer = await ask("POST", `/events/${event}/reservations`, { body })
+    .catch((error) => { if (!isFinal(error)) throw error; });
+  const { status, hold_id: hold, order_id: order } = answer?.body ?? {};
+  if (status === "payment_pending") throw new Mistake("It’s being booked right now. Try again.");
+  if (status === "held") await ask("DELETE", `/reservations/${hold}`);
+  keep(`booking/${place}`, undefined);
+  return status === "booked" ? order : undefined;
 }
 
 /** @param {Booking} booking */

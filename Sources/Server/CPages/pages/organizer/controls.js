@@ -32,7 +32,7 @@ const refusals = {
 /** @param {unknown} error */
 export function explain(error) {
   if (error instanceof Mistake) return error.message;
-  if (error instanceof NoAnswer) return "Holdfast doesn’t answer. It’s safe to try again.";
+  if (error instanceof NoAnswer) return "Holdfast isn’t answering. It’s safe to try again.";
   if (error instanceof Refusal) return refusals[error.code] ?? error.message;
   reportError(error);
   return "Something went wrong on this page. Please reload it.";

@@ -35,9 +35,9 @@ function cards(fields, hall, { place, currency, listing }) {
     hint(zoneHint(hall.time_zone))),
     priceCards(fields, hall, currency),
     card("Sales", make("div.entries", {},
-      entry("Sales open", time("on_sale_at"), "If empty, as soon as you put it on sale."),
+      entry("Sales open", time("on_sale_at"), "If empty, sales open when you start selling."),
       entry("Sales close", time("off_sale_at"),
-        "If empty, they go on even after the start. The box office can always sell later."),
+        "If empty, sales continue after the show starts. The box office ignores this time."),
       entry("Seats per buyer", bound(fields, "seatsMax", { type: "number", min: 1 }),
         "If empty, there is no limit."),
       entry("Minutes to pay", bound(fields, "holdMinutes",
@@ -110,8 +110,10 @@ export async function showNewShow(main, [hallID, original], signal) {
 export function showDetails(panel, { show, tag, hall }) {
   const copy = link("Copy to another date", `#new/${hall.venue_id}/${show.event_id}`);
   if (isOver(show)) {
-    return fill(panel, note(`${show.status === "ended" ? "Sales have ended" : "It is cancelled"}, `
-      + "so this show can’t be changed any more."), make("div.actions", {}, copy));
+    return fill(panel, note(show.status === "ended"
+      ? "Sales have ended, so this show can’t be changed any more."
+      : "This show is cancelled, so it can’t be changed any more."),
+    make("div.actions", {}, copy));
   }
   const place = `details/${show.event_id}`;
   /** @type {{fields: Fields, before: Fields, known: {show: any, tag: string}}} */

@@ -17,7 +17,7 @@ import { when } from "./zones.js";
  * @typedef {{show: Show, venue: any, orders: Order[], signal: AbortSignal}} Sold
  */
 
-const tick = () => make("span.tick");
+const tick = () => make("span.tick-box");
 
 /** @param {Sold} sold */
 function byName({ show, venue, orders }) {

@@ -3,7 +3,7 @@ import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
 import { parseAmount, total } from "./amounts.js";
 import {
-  button, card, choice, counted, entry, hint, input, link, Mistake, question, title, toast,
+  button, card, choice, counted, entry, hint, input, link, Mistake, note, question, title, toast,
 } from "./controls.js";
 import { orderBadge } from "./orders.js";
 import { buyerOf, payouts } from "./payouts.js";
@@ -15,6 +15,8 @@ import { when } from "./zones.js";
  * @typedef {import("./types.js").Order} Order
  * @typedef {import("./types.js").PricedSeat} PricedSeat
  * @typedef {import("./types.js").Show} Show
+ * @typedef {Map<string, string> | undefined} Admitted by seat id, when its guest came in. It is
+ *   undefined if the show is archived.
  */
 
 /**
@@ -31,6 +33,30 @@ export async function withOrigins(order, signal) {
 }
 
 /**
+ * @param {Order} order
+ * @param {AbortSignal} signal
+ * @returns {Promise<Admitted>}
+ */
+export async function admissionsOf({ event_id: event, status }, signal) {
+  if (status !== "confirmed") return new Map();
+  const tickets = await readAll(`/events/${event}/admissions/list`, signal)
+    .catch((error) => { if (!isRefusal(error, "event_archived")) throw error; });
+  return tickets ? new Map(tickets.map((one) => [one.seat_id, one.admitted_at])) : undefined;
+}
+
+/**
+ * Warns before tickets that were used are taken back. False if none was.
+ * @param {any} venue
+ * @param {string[]} ids
+ * @param {Admitted} admitted
+ */
+export function usedWarning(venue, ids, admitted, consequence = "") {
+  const used = ids.filter((id) => admitted?.get(id));
+  return used.length > 0
+    && note(`Already used at the door: ${nameSeats(venue, used)}. ${consequence}`);
+}
+
+/**
  * Says how much the buyer gets back, and how.
  * @param {number} amount
  * @param {Order[]} orders from `withOrigins`
@@ -42,7 +68,7 @@ export const moneyBack = (amount, orders) => [
 /** @param {Order[]} orders */
 function wayBack(orders) {
   const providers = orders.flatMap(({ payment }) => (payment ? [payment.provider] : []));
-  if (!providers.includes("external")) return "It goes back to the buyer’s card or account.";
+  if (!providers.includes("external")) return "It goes to the card or account that paid.";
   return providers.every((one) => one === "external")
     ? "You pay it out yourself, because you took the money."
     : "The part that was paid online goes back automatically, and you pay out the rest.";
@@ -75,7 +101,8 @@ export async function showOrder(main, [id], signal) {
   const show = await read(`/events/${order.event_id}`, signal);
   const [hall, orders] =
     await Promise.all([read(`/venues/${show.venue_id}`, signal), withOrigins(order, signal)]);
-  const refunds = await refundsOf(orders, signal);
+  const [refunds, admitted] =
+    await Promise.all([refundsOf(orders, signal), admissionsOf(order, signal)]);
   const isValid = order.status === "confirmed";
   fill(main,
     make("div", {}, title(buyerOf(order), isValid && link("Open ticket", `/#order/${id}`)),
@@ -84,7 +111,7 @@ export async function showOrder(main, [id], signal) {
         ` · ${when(show.starts_at, show.time_zone)}`))),
     payouts(refunds, order.currency, new Map(orders.map((one) => [one.order_id, one]))),
     make("div.halves", {},
-      order.seats.length > 0 && seatsCard(orders, show, venueOf({ show, hall })),
+      order.seats.length > 0 && seatsCard(orders, show, venueOf({ show, hall }), admitted),
       card("Details", facts(order, show), order.confirmed_at !== null
         && make("div.actions", {}, button("Change name or email", () => rename(order))))));
 }
@@ -93,8 +120,9 @@ export async function showOrder(main, [id], signal) {
  * @param {Order[]} orders from `withOrigins`
  * @param {Show} show
  * @param {any} venue
+ * @param {Admitted} admitted
  */
-function seatsCard(orders, show, venue) {
+function seatsCard(orders, show, venue, admitted) {
   const [order] = orders, isValid = order.status === "confirmed";
   const boxes = order.seats.map(() => input({ type: "checkbox", checked: true }));
   function selected() {
@@ -107,14 +135,17 @@ function seatsCard(orders, show, venue) {
     location.hash = `#exchange/${order.order_id}`;
   }
   const lines = order.seats.map((seat, index) => {
-    const name = venue.name(numberOf(venue, seat));
+    const name = venue.name(numberOf(venue, seat)), time = admitted?.get(seat.seat_id);
     return make("li", {}, isValid ? choice(name, boxes[index]) : make("span", {}, name),
       make("span.hint", {}, [typeName(show, seat), money(seat.amount, order.currency)]
-        .filter(Boolean).join(" · ")));
+        .filter(Boolean).join(" · ")),
+      Boolean(time) && make("span.hint.below", {},
+        `Admitted at ${when(time ?? "", show.time_zone, {})}`));
   });
   return card("Seats", make("ul.items", {}, lines), isValid && make("div.actions", {},
-    button("Exchange selected seats", exchange),
-    button("Refund selected seats", () => askToRefund(orders, selected(), venue), ".danger")));
+    admitted && button("Exchange selected seats", exchange),
+    button("Refund selected seats", () => askToRefund(orders, selected(), venue, admitted),
+      ".danger")));
 }
 
 /**
@@ -134,7 +165,7 @@ function facts(order, show) {
     "Exchanged for": next && another(next, "the new order"),
     "Order number": order.order_id,
   };
-  return make("dl.facts", {}, Object.entries(all).flatMap(([label, value]) =>
+  return make("dl.terms", {}, Object.entries(all).flatMap(([label, value]) =>
     (value ? [make("dt", {}, label), make("dd", {}, value)] : [])));
 }
 
@@ -156,8 +187,9 @@ function rename(order) {
  * @param {Order[]} orders from `withOrigins`
  * @param {PricedSeat[]} seats
  * @param {any} venue
+ * @param {Admitted} admitted
  */
-function askToRefund(orders, seats, venue) {
+function askToRefund(orders, seats, venue, admitted) {
   const ids = seats.map((seat) => seat.seat_id);
   const [{ order_id: id, currency }] = orders, price = total(seats);
   const fee = input({ id: "fee", inputMode: "decimal", placeholder: "0" });
@@ -182,15 +214,15 @@ function askToRefund(orders, seats, venue) {
       toast("Some of these seats were already refunded or exchanged. Please check the order.");
     } else {
       await ask("POST", `/orders/${id}/cancel`, { body });
-      toast(`${counted(seats.length, "ticket")} cancelled.`);
+      toast(`${counted(seats.length, "ticket")} ${body.refund ? "refunded" : "cancelled"}.`);
     }
     refresh();
   }
   fee.oninput = tell;
   tell();
   question(`Refund ${counted(seats.length, "seat")}?`, [
-    make("p", {}, nameSeats(venue, ids)),
-    make("p", {}, "Refunded tickets stop working, and their seats go back on sale."),
+    make("p", {}, nameSeats(venue, ids)), usedWarning(venue, ids, admitted),
+    admitted && make("p", {}, "Refunded tickets stop working, and their seats become available."),
     price > 0 && entry(`Fee to keep (${currency})`, fee), outcome,
   ], { label: "Refund", kind: ".danger", work });
 }

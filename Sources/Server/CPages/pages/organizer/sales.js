@@ -110,7 +110,7 @@ function overview(venue, sold, seats, currency) {
       Revenue: money(total(sold.flat()), currency),
     }),
     card("By section", table(["Section", "Sold", "In baskets", "Available", "Revenue"], rows),
-      !seats ? hint("This show is archived.") : heldBack > 0
+      !seats ? hint("This show is archived, so it can’t be changed any more.") : heldBack > 0
         && hint(`${counted(heldBack, "seat")} blocked or kept for presales.`)),
   ];
 }
@@ -125,8 +125,9 @@ export async function showSales(panel, opened, signal) {
   const [summary, lists] = [make("div.stack"), make("div.stack")];
   /** @type {ReturnType<typeof soldBySection>} */
   let sold = [];
-  fill(panel, isDraft(show) && note("This is a draft, so buyers can’t find it or buy tickets. "
-    + "Check the preview, then put it on sale."), summary, lists);
+  const advice = note("This is a draft, so buyers can’t find it or buy tickets. "
+    + "Check the preview, then put it on sale.");
+  fill(panel, isDraft(show) && advice, summary, lists);
   await watch(summary, redrawEveryMs, signal, async () => {
     await seats?.load(signal, true).catch((/** @type {unknown} */ error) => {
       if (!isRefusal(error, "event_archived")) throw error;
@@ -136,6 +137,7 @@ export async function showSales(panel, opened, signal) {
     if (haveBooksChanged) {
       const orders = [...books.orders.values()], newest = latest(orders, latestCount);
       sold = soldBySection(venue, orders);
+      advice.hidden = !seats || orders.length > 0;
       fill(lists, payouts([...books.refunds.values()], show.currency, books.orders),
         make("h2", {}, "Latest orders"),
         newest.length === 0 && hint("No orders yet. They appear here as they come in."),

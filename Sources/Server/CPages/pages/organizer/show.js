@@ -9,7 +9,7 @@ import { showPresales } from "./presales.js";
 import { showQueue } from "./queue.js";
 import { showSales } from "./sales.js";
 import { ask, isRefusal, newest, read } from "./session.js";
-import { badge, isDraft, statusButtons } from "./status.js";
+import { badge, isAhead, isDraft, statusButtons } from "./status.js";
 import { showBoxOffice } from "./till.js";
 import { when } from "./zones.js";
 
@@ -31,23 +31,41 @@ const tabs = new Map([
   ["lists", ["Lists", showLists]],
 ]);
 
+const tabsWhenArchived = ["sales", "orders", "lists"];
+
+/**
+ * An event doesn't say that it is archived, but calls for its seats and its door do.
+ * @param {import("./types.js").Show} show
+ * @param {AbortSignal} signal
+ */
+async function checkArchived(show, signal) {
+  if (isAhead(show.ends_at ?? show.starts_at)) return false;
+  return read(`/events/${show.event_id}/admissions`, signal)
+    .then(() => false, (error) => isRefusal(error, "event_archived") || Promise.reject(error));
+}
+
 /** @type {import("./app.js").View} */
 export async function showShow(main, [id, wanted, part], signal) {
   const { body: show, headers } = await ask("GET", newest(`/events/${id}`), { signal });
-  const hall = await read(`/venues/${show.venue_id}`, signal);
+  const [hall, isArchived] =
+    await Promise.all([read(`/venues/${show.venue_id}`, signal), checkArchived(show, signal)]);
   const opened = { show, hall, tag: headers.get("ETag") ?? "" };
-  const current = tabs.has(wanted) ? wanted : "sales";
+  const offered = isArchived ? tabsWhenArchived : [...tabs.keys()];
+  const current = offered.includes(wanted) ? wanted : "sales";
   const panel = make("div.stack");
-  const actions = make("div.actions", {},
-    link(isDraft(show) ? "Preview" : "Buyer’s page", `/#event/${id}`), statusButtons(opened));
+  const actions = isArchived ? link("Copy to another date", `#new/${hall.venue_id}/${id}`)
+    : make("div.actions", {},
+      link(isDraft(show) ? "Preview" : "Buyer’s page", `/#event/${id}`), statusButtons(opened));
   fill(main,
     make("div.title.screen", {},
-      make("div", {}, title(show.name), hint(make("span", {}, badge(show),
+      make("div", {}, title(show.name), hint(make("span", {},
+        isArchived && show.status !== "cancelled"
+          ? make("span.badge", {}, "Archived") : badge(show),
         ` ${when(show.starts_at, show.time_zone)} · ${hall.name}`))),
       current === "sales" && actions),
-    make("nav.tabs.screen", { "aria-label": "This show" }, Array.from(tabs, ([name, [label]]) =>
+    make("nav.tabs.screen", { "aria-label": "This show" }, offered.map((name) =>
       make("a", { href: `#show/${id}/${name}`, ariaCurrent: name === current ? "page" : null },
-        label))),
+        tabs.get(name)?.[0]))),
     panel);
   try {
     await tabs.get(current)?.[1](panel, opened, signal, part);

@@ -66,10 +66,12 @@ async function set(opened, changes, news) {
 }
 
 /** @param {Opened} opened */
-function askToSell(opened) {
-  const { name, on_sale_at: from, time_zone: zone } = opened.show;
+async function askToSell(opened) {
+  const { event_id: id, name, on_sale_at: from, time_zone: zone } = opened.show;
   const start = from && isAhead(from) ? `from ${when(from, zone)}` : "from now on";
-  const listed = input({ type: "checkbox", checked: true });
+  // A private show that is paused looks like a draft, but it should stay private.
+  const orders = await readAll(`/events/${id}/orders`, undefined, { limit: "1" }, 1);
+  const listed = input({ type: "checkbox", checked: orders.length === 0 });
   question(`Put ${name} on sale?`, [make("p", {}, `Buyers can buy tickets ${start}.`),
     choice("Show it in the public list of shows", listed)], {
     label: "Start selling",

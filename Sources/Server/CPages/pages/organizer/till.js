@@ -4,14 +4,15 @@ import { money } from "../buyer/words.js";
 import { newKey } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
 import { total } from "./amounts.js";
-import { book, unanswered } from "./booking.js";
+import { abandon, book, unanswered } from "./booking.js";
 import {
-  bound, card, counted, entry, explain, form, hint, link, Mistake, note, select, title, toast,
+  bound, button, card, counted, entry, explain, form, hint, link, Mistake, note, select, title,
+  toast,
 } from "./controls.js";
-import { moneyBack, withOrigins } from "./order.js";
+import { admissionsOf, moneyBack, usedWarning, withOrigins } from "./order.js";
 import { buyerOf } from "./payouts.js";
 import { inOrder, loadSeats, nameSeats, numberOf, seatPicker, venueOf } from "./seating.js";
-import { isRefusal, keep, kept, read } from "./session.js";
+import { isRefusal, keep, kept, read, refresh } from "./session.js";
 import { currentShows } from "./shows.js";
 import { isAhead } from "./status.js";
 import { when } from "./zones.js";
@@ -148,6 +149,37 @@ async function finish(place, booking) {
 }
 
 /**
+ * Takes the place of the map while nobody knows whether a booking was made, because "Try again"
+ * books its seats at its price, whatever is chosen by then.
+ * @param {HTMLElement} panel
+ * @param {Basket} basket
+ * @param {import("./booking.js").Booking} booking
+ */
+function showUnfinished(panel, { place, venue, show }, booking) {
+  const { amount, hold } = booking, kind = hold.exchange ? "exchange" : "sale";
+  const work = () => finish(place, booking).catch((error) => {
+    if (unanswered(place)) throw error;
+    toast(explain(error));
+    refresh();
+  });
+  async function discard() {
+    const id = await abandon(place, booking);
+    keep(`basket/${place}`, undefined);
+    toast(id ? `The ${kind} had already gone through. Here is its order.` : "Nothing was booked.");
+    if (id) location.hash = `#order/${id}`;
+    else refresh();
+  }
+  const sum = money(Math.abs(amount), show.currency);
+  fill(panel, card(`Unfinished ${kind}`, form([
+    make("p.note", { role: "alert" },
+      `Holdfast didn’t answer, so this ${kind} may or may not have gone through.`),
+    make("p", {}, nameSeats(venue, /** @type {string[]} */ (hold.seat_ids))),
+    amount !== 0 && make("strong", {}, `The buyer ${amount > 0 ? "pays" : "gets back"} ${sum}.`),
+    hint("Trying again never books twice. If the buyer has left, discard it."),
+  ], { label: "Try again", work, beside: [button("Discard", discard)] })));
+}
+
+/**
  * @param {HTMLElement} panel
  * @param {Staged} staged
  * @param {AbortSignal} signal
@@ -158,10 +190,11 @@ async function showTill(panel, staged, signal, returned) {
   const basket = new Basket(show, seats.venue, returned), { chosen, fields, place } = basket;
   const earlier = unanswered(place);
   try {
-    if (earlier) return await finish(place, earlier);
+    if (earlier && Date.now() < (earlier.resumeUntil ?? 0)) return await finish(place, earlier);
   } catch (error) {
     toast(explain(error));
   }
+  if (earlier && unanswered(place)) return showUnfinished(panel, basket, earlier);
   if (whyNotSelling(show)) return fill(panel, note(whyNotSelling(show)));
   const dropTaken = () => {
     for (const seat of chosen) if (seats.states[seat] !== free) chosen.delete(seat);
@@ -172,23 +205,29 @@ async function showTill(panel, staged, signal, returned) {
   const payment = entry("Payment", method);
   function changed() {
     fields.method = method.value;
-    basket.remember();
+    element.dispatchEvent(new Event("input"));
     fill(list, basketLines(basket, picker.redraw));
     fill(outcome, chosen.size ? basket.outcome()
-      : ["Choose seats on the map.", isHere && " It also marks the seats that are returned."]);
+      : ["Choose seats on the map.", isHere && " The returned seats have a tick."]);
     payment.hidden = basket.difference <= 0;
   }
   const isHere = returned?.orders[0].event_id === show.event_id;
   const mine = new Set(isHere ? returned?.seats.map((one) => numberOf(seats.venue, one)) : []);
   const picker = seatPicker(staged, seats, { chosen, mine, changed }, signal);
-  const work = () => finish(place, unanswered(place) ?? basket.booking()).catch(async (error) => {
-    if (isRefusal(error, "seats_unavailable")) {
-      await seats.load(signal, true);
-      dropTaken();
-      picker.redraw();
+  async function work() {
+    const booking = basket.booking();
+    try {
+      await finish(place, booking);
+    } catch (error) {
+      if (unanswered(place)) return showUnfinished(panel, basket, booking);
+      if (isRefusal(error, "seats_unavailable")) {
+        await seats.load(signal, true);
+        dropTaken();
+        picker.redraw();
+      }
+      throw error;
     }
-    throw error;
-  });
+  }
   const element = form([list, !returned && [
     entry("Name (optional)", bound(fields, "name", { maxLength: 256 })),
     entry("Email (optional)", bound(fields, "email", { type: "email" })),
@@ -218,7 +257,8 @@ export async function showExchange(main, [id, otherShow], signal) {
     return { show, hall: await read(`/venues/${show.venue_id}`, signal) };
   };
   const from = await stage(order.event_id), to = otherShow ? await stage(otherShow) : from;
-  const [shows, orders] = await Promise.all([currentShows(signal), withOrigins(order, signal)]);
+  const [shows, orders, admitted] = await Promise.all(
+    [currentShows(signal), withOrigins(order, signal), admissionsOf(order, signal)]);
   const ids = kept(`returned/${id}`) ?? order.seat_ids;
   const seats = order.seats.filter((seat) => ids.includes(seat.seat_id));
   const isGone = order.status !== "confirmed" || seats.length < ids.length;
@@ -230,8 +270,9 @@ export async function showExchange(main, [id, otherShow], signal) {
   target.onchange = () => location.replace(`#exchange/${id}/${target.value}`);
   const panel = make("div.stack");
   fill(main, make("div", {}, title("Exchange seats", link("Back to the order", `#order/${id}`)),
-    hint(`${buyerOf(order)} returns ${counted(seats.length, "seat")} worth `
+    !isGone && hint(`${buyerOf(order)} returns ${counted(seats.length, "seat")} worth `
       + `${money(total(seats), order.currency)} (${nameSeats(venueOf(from), ids)}).`)),
+  usedWarning(venueOf(from), ids, admitted, "A new ticket admits a guest again."),
   entry("Show for the new seats", target), panel);
   return showTill(panel, to, signal, { orders, seats });
 }
