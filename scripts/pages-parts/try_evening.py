@@ -53,7 +53,7 @@ def scan_twice(page, code):
         press(page, "Check")
         page.get_by_role("heading", name=verdict, exact=True).wait_for()
         see(page, "Balcony, row")
-    see(page, re.compile("Scanned at .* Foyer"))
+    see(page, re.compile(r"Scanned at .*\sGate: Foyer"))
 
 
 def run(browser, cluster):
