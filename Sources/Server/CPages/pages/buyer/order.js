@@ -79,7 +79,8 @@ function draw(main, orders, parts) {
     make("h1", {}, count > 0 ? words.yourTickets(count) : words.order),
     exchangeNote(orders, parts.length > 0 || Boolean(next)),
     count > 0 && keepsake(),
-    parts.map(section),
+    // At the door, the first code must be one that admits.
+    [...parts.filter(admits), ...parts.filter((part) => !admits(part))].map(section),
     Boolean(next) && make("a", { href: `#order/${next}` }, words.toNewSeats)));
 }
 
@@ -98,7 +99,9 @@ function section(part) {
     note && make("p.note", { role: "status" }, note),
     ticketsOf(part, stamp),
     make("div.receipt", {},
-      order.amount > 0 && sum(isPaid ? words.paid : words.total, order.amount),
+      // After an exchange, the refund can include money for seats that the amount leaves out.
+      order.amount > 0 && (isPaid || order.refunded <= order.amount)
+        && sum(isPaid ? words.paid : words.total, order.amount),
       order.refunded > 0 && !isPaid && sum(words.refunded, order.refunded),
       make("p.number", {}, `${words.order} `, make("code", {}, order.order_id))));
 }

@@ -253,7 +253,7 @@ export default {
   copyLink: "Link kopieren",
   linkCopied: "Link kopiert",
   share: "Teilen",
-  mail: "E-Mail",
+  mail: "An mich senden",
   qrCode: "QR-Code für den Einlass",
   noCode: "Zeigen Sie am Einlass diese Bestellnummer.",
   refunded: "Erstattet",

@@ -239,7 +239,7 @@ export default {
   copyLink: "Copy link",
   linkCopied: "Link copied",
   share: "Share",
-  mail: "Email",
+  mail: "Send to myself",
   qrCode: "QR code to show at the entrance",
   noCode: "Show this order number at the entrance.",
   refunded: "Refunded",

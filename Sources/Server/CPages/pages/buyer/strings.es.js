@@ -247,7 +247,7 @@ const words = {
   copyLink: "Copiar enlace",
   linkCopied: "Enlace copiado",
   share: "Compartir",
-  mail: "Correo",
+  mail: "Enviármelo",
   qrCode: "Código QR para enseñar en la puerta",
   noCode: "Enseña este número de pedido en la puerta.",
   refunded: "Reembolsado",

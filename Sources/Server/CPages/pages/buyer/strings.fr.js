@@ -252,7 +252,7 @@ const words = {
   copyLink: "Copier le lien",
   linkCopied: "Lien copié",
   share: "Partager",
-  mail: "E-mail",
+  mail: "Me l’envoyer",
   qrCode: "Code QR à présenter à l’entrée",
   noCode: "Présentez ce numéro de commande à l’entrée.",
   refunded: "Remboursé",

@@ -246,7 +246,7 @@ const words = {
   copyLink: "Copia link",
   linkCopied: "Link copiato",
   share: "Condividi",
-  mail: "Email",
+  mail: "Invia a me",
   qrCode: "Codice QR da mostrare all’ingresso",
   noCode: "Mostra questo numero d’ordine all’ingresso.",
   refunded: "Rimborsato",
