@@ -32,12 +32,16 @@ extension ClusterTests {
                 let order = try #require(paid["order_id"]?.text)
                 let payment = try #require(paid["payment"]?["payment_id"]?.text)
                 let confirmedAt = try #require(paid["confirmed_at"]?.text)
+                let codes = try [0, 1].map { try #require(paid["tickets"]?[$0]?["code"]?.text) }
+                let tickets =
+                    #""tickets":[{"seat_id":"S-A-1","code":"\#(codes[0])"},"#
+                    + #"{"seat_id":"S-A-2","code":"\#(codes[1])"}],"#
                 let common =
                     #"{"order_id":"\#(order)","hold_id":"\#(hold)","event_id":"\#(sale.event)","#
                     + #""user_id":"ann","seat_ids":["S-A-1","S-A-2"],"seats":["#
                     + #"{"seat_id":"S-A-1","amount":5000,"ticket_type":null},"#
                     + #"{"seat_id":"S-A-2","amount":5000,"ticket_type":null}],"#
-                    + #""status":"confirmed","#
+                    + #"\#(tickets)"status":"confirmed","#
                     + #""amount":10000,"currency":"EUR","refunded":0,"#
                     + #""confirmed_at":"\#(confirmedAt)","#
                     + #""payment":{"payment_id":"\#(payment)","provider":"simulated","#

@@ -40,7 +40,7 @@ extension ClusterTests {
         func sellASeatThoughTheLeaderDies() throws {
             let result = try type(try blocks("sh", of: "README.md").prefix(2).joined())
             #expect(result.exitCode == 0, "\(result.output)\(result.errors)")
-            let answer = #""STALLS-A-1","amount":4500,"ticket_type":null}],"status":"confirmed""#
+            let answer = #"}],"status":"confirmed","amount":4500"#
             #expect(result.output.contains(answer), "\(result.output)\(result.errors)")
         }
 
