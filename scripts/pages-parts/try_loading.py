@@ -44,6 +44,9 @@ def count_round_trips(browser, url, goal):
                     route.continue_()
         else:
             raise AssertionError(f"{goal} is missing after {waves}")
+        while waiting:
+            waiting.pop().continue_()
+        page.unroute_all(behavior="ignoreErrors")
     return waves
 
 

@@ -42,6 +42,9 @@ def visit(browser, url, phone=False, refusals=(), locale="en-GB", **options):
 
 def check_accessibility(page, view):
     """Fails if axe-core finds something serious or critical in what the page shows now."""
+    # Colours fade when the scheme changes, and axe-core would judge one in between.
+    page.evaluate("""() => document.getAnimations()
+        .forEach((one) => one instanceof CSSTransition && one.finish())""")
     found = Axe().run(page).response["violations"]
     serious = [f"{one['id']}: {one['help']} ({node['html'][:200]})" for one in found
                if one["impact"] in ("serious", "critical") for node in one["nodes"]]
