@@ -89,9 +89,10 @@ class Books {
  * @param {any} venue
  * @param {import("./types.js").PricedSeat[][]} sold
  * @param {any} seats undefined if the show is archived
- * @param {string} currency
+ * @param {{currency: string, status: string}} show
  */
-function overview(venue, sold, seats, currency) {
+function overview(venue, sold, seats, { currency, status }) {
+  const rest = ["ended", "cancelled"].includes(status) ? "Unsold" : "Available";
   /** @param {any} section @param {number} state */
   const count = (section, state) =>
     seatsIn(section).filter((seat) => seats?.states[seat] === state).length;
@@ -106,10 +107,10 @@ function overview(venue, sold, seats, currency) {
   const heldBack = Math.max(0, venue.count - sum(1) - sum(2) - sum(3));
   return [
     figures({
-      Sold: sum(1), "In baskets": sum(2), Available: sum(3),
+      Sold: sum(1), "In baskets": sum(2), [rest]: sum(3),
       Revenue: money(total(sold.flat()), currency),
     }),
-    card("By section", table(["Section", "Sold", "In baskets", "Available", "Revenue"], rows),
+    card("By section", table(["Section", "Sold", "In baskets", rest, "Revenue"], rows),
       !seats ? hint("This show is archived, so it can’t be changed any more.") : heldBack > 0
         && hint(`${counted(heldBack, "seat")} blocked or kept for presales.`)),
   ];
@@ -145,6 +146,6 @@ export async function showSales(panel, opened, signal) {
     }
     if (!haveBooksChanged && states === shownStates) return;
     shownStates = states;
-    fill(summary, overview(venue, sold, seats, show.currency));
+    fill(summary, overview(venue, sold, seats, show));
   });
 }
