@@ -123,8 +123,10 @@ def see_load(browser, url, cluster, event):
 def see_the_day(browser, url):
     """The load is over before this page opens."""
     with visit(browser, url) as page:
+        # Earlier checks may have killed a leader, whose counts are then missing.
+        some = re.compile(r"^(at least\s)?[1-9]")
         for name in ("holds", "payments"):
-            page.locator(f"#day-{name} strong", has_text=re.compile("^[1-9]")).wait_for()
+            page.locator(f"#day-{name} strong", has_text=some).wait_for()
         page.get_by_text("The records begin at").wait_for()
 
 
