@@ -375,68 +375,42 @@ let everything =
 
 /// What the sale can do besides selling seats. A feature adds files to some layers and their tests:
 /// `Sources/Features/WaitingRoom/Inventory` and `Sources/Core/Inventory` are one target.
-let features: [(name: String, targets: String)] = [
-    (
-        "Allotments",
-        "API Inventory NodeCore NodeDirectory SaleChecks Simulation Storage holdfast APITests"
-            + " HoldfastTests IntegrationTests InventoryTests NodeCoreTests SeatStoreTests "
-            + "WholeLifeTests WireTests"
-    ),
-    ("Annotations", "API Inventory NodeCore IntegrationTests InventoryTests"),
-    (
-        "Archiving",
-        "Inventory NodeCore Storage IntegrationTests InventoryTests NodeCoreTests "
-            + "SeatStoreTests"
-    ),
-    ("ChosenSeats", "API Inventory InventoryTests"),
-    ("Disputes", "Inventory InventoryTests"),
-    (
-        "Door",
-        "API Inventory NodeCore SaleChecks Simulation Storage CallCostsTests IntegrationTests"
-            + " InventoryTests WholeLifeTests WireTests"
-    ),
-    (
-        "Drawings",
-        "API Inventory NodeCore Storage CallCostsTests IntegrationTests InventoryTests "
-            + "WholeLifeTests WireTests"
-    ),
-    (
-        "EventChanges",
-        "API Inventory Simulation Storage holdfast APITests IntegrationTests InventoryTests "
-            + "SeatStoreTests"
-    ),
-    ("Exchanges", "API Inventory NodeCore IntegrationTests InventoryTests NodeCoreTests"),
-    (
-        "EventLog",
-        "API Inventory NodeCore Storage IntegrationTests InventoryTests SeatStoreTests "
-            + "WholeLifeTests WireTests"
-    ),
-    ("Feed", "API Inventory NodeCore SaleChecks InventoryTests"),
-    (
-        "Keys",
-        "API Inventory NodeCore NodeRuntime Storage IntegrationTests InventoryTests "
-            + "SeatStoreTests WholeLifeTests WireTests"
-    ),
-    ("OrderSearch", "Inventory IntegrationTests"),
-    ("Organizations", "API Inventory NodeCore IntegrationTests"),
-    ("Presales", "IntegrationTests InventoryTests"),
-    ("SeatHistory", "API Inventory NodeCore InventoryTests"),
-    (
-        "SellerPayments",
-        "API Inventory NodeCore APITests IntegrationTests InventoryTests NodeCoreTests"
-    ),
-    ("SellerRights", "Inventory NodeCore IntegrationTests"),
-    ("TicketTypes", "API Inventory NodeCore IntegrationTests InventoryTests"),
-    ("VenueChanges", "API Inventory NodeCore Storage IntegrationTests"),
-    (
-        "WaitingRoom",
-        "API Inventory NodeCore NodeDirectory NodeRuntime SaleChecks Simulation Storage "
-            + "holdfast holdfast-bench APITests CallCostsTests Fuzzing HoldfastBenchTests "
-            + "HoldfastTests InspectionTests IntegrationTests InventoryTests NodeCoreTests "
-            + "SeatStoreTests WholeLifeTests WireTests"
-    ),
-    ("Webhooks", "PaymentGateway holdfast HoldfastTests"),
-]
+let features = """
+    Allotments: API Inventory NodeCore NodeDirectory SaleChecks Simulation Storage holdfast APITests
+        HoldfastTests IntegrationTests InventoryTests NodeCoreTests SeatStoreTests WholeLifeTests
+        WireTests;
+    Annotations: API Inventory NodeCore IntegrationTests InventoryTests;
+    Archiving: Inventory NodeCore Storage IntegrationTests InventoryTests NodeCoreTests
+        SeatStoreTests;
+    ChosenSeats: API Inventory InventoryTests;
+    Disputes: Inventory InventoryTests;
+    Door: API Inventory NodeCore SaleChecks Simulation Storage CallCostsTests IntegrationTests
+        InventoryTests WholeLifeTests WireTests;
+    Drawings: API Inventory NodeCore Storage CallCostsTests IntegrationTests InventoryTests
+        WholeLifeTests WireTests;
+    Draws: API Inventory NodeCore NodeRuntime holdfast;
+    EventChanges: API Inventory Simulation Storage holdfast APITests IntegrationTests InventoryTests
+        SeatStoreTests;
+    EventLog: API Inventory NodeCore Storage IntegrationTests InventoryTests SeatStoreTests
+        WholeLifeTests WireTests;
+    Exchanges: API Inventory NodeCore IntegrationTests InventoryTests NodeCoreTests;
+    Feed: API Inventory NodeCore SaleChecks InventoryTests;
+    Keys: API Inventory NodeCore NodeRuntime Storage IntegrationTests InventoryTests SeatStoreTests
+        WholeLifeTests WireTests;
+    OrderSearch: Inventory IntegrationTests;
+    Organizations: API Inventory NodeCore IntegrationTests;
+    Presales: IntegrationTests InventoryTests;
+    SeatHistory: API Inventory NodeCore InventoryTests;
+    SellerPayments: API Inventory NodeCore APITests IntegrationTests InventoryTests NodeCoreTests;
+    SellerRights: Inventory NodeCore IntegrationTests;
+    TicketTypes: API Inventory NodeCore IntegrationTests InventoryTests;
+    VenueChanges: API Inventory NodeCore Storage IntegrationTests;
+    WaitingRoom: API Inventory NodeCore NodeDirectory NodeRuntime SaleChecks Simulation Storage
+        holdfast holdfast-bench APITests CallCostsTests Fuzzing HoldfastBenchTests HoldfastTests
+        InspectionTests IntegrationTests InventoryTests NodeCoreTests SeatStoreTests WholeLifeTests
+        WireTests;
+    Webhooks: PaymentGateway holdfast HoldfastTests;
+    """.split(separator: ";").map { $0.split { $0.isWhitespace || $0 == ":" } }
 
 /// What is below the folder, but not among the files or folders of `own`. SwiftPM warns about each
 /// file that a target neither has nor excludes.
@@ -450,11 +424,11 @@ func strangers(to own: [String], in root: String, _ folder: String = "") -> [Str
 }
 
 for target in everything {
-    let parts = features.filter { $0.targets.split(separator: " ").contains(target.name[...]) }
+    let parts = features.filter { $0.dropFirst().contains(target.name[...]) }
     guard !parts.isEmpty else { continue }
     let root = target.path?.hasPrefix("Sources/") == true ? "Sources" : "Tests"
     let place = target.path.map { String($0.dropFirst("\(root)/".count)) } ?? target.name
-    let own = [place] + parts.map { "Features/\($0.name)/\(target.name)" }
+    let own = [place] + parts.map { "Features/\($0[0])/\(target.name)" }
     target.path = root
     target.sources = own
     target.exclude = target.exclude.map { "\(place)/\($0)" } + strangers(to: own, in: root)

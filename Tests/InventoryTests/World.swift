@@ -404,6 +404,7 @@ extension FeatureRefusal {
     fileprivate var tag: String {
         switch self {
         case .waitingRoom(let refusal): refusal.tag
+        case .draw(let fault): "draw \(fault)"
         case .keys, .drawing, .soldByAnother: "\(self)"
         }
     }

@@ -121,6 +121,7 @@ extension FeatureRefusal {
     fileprivate var word: String {
         switch self {
         case .waitingRoom(let refusal): refusal.word
+        case .draw(let fault): "draw \(fault)"
         case .keys, .drawing, .soldByAnother: "\(self)"
         }
     }

@@ -21,6 +21,7 @@ package enum FeatureOutcome: Sendable {
 
 package enum FeatureRefusal: Hashable, Sendable {
     case waitingRoom(WaitingRoomRefusal)
+    case draw(DrawFault)
     case keys(KeyRefusal)
     case drawing(DrawingRefusal)
     /// A seller wants to undo a sale that another key has made.

@@ -34,7 +34,7 @@ package enum FeatureAnswer: Sendable {
     case seatHistory(SeatHistoryView)
     /// `next` is the number that the next page skips. Nil at the end.
     case venues([VenueView], next: Int?)
-    case drawEntries(DrawEntries)
+    case listPage(ListPage)
     case eventLog(EventLogPage)
     case keys([KeyRow], hasMore: Bool)
     case attendance(Attendance)

@@ -33,7 +33,12 @@ package struct Shuffle: Sendable {
     }
 
     /// The place's position in the new order. Both count from 0.
-    package func rank(of place: UInt32) -> UInt32 {
+    package func rank(of place: UInt32) -> UInt32 { move(place, through: rounds) }
+
+    /// The place that has this position. Each round undoes itself.
+    package func place(at rank: UInt32) -> UInt32 { move(rank, through: rounds.reversed()) }
+
+    private func move(_ place: UInt32, through rounds: some Sequence<Round>) -> UInt32 {
         invariant(place < count, "place \(place) of \(count)")
         var place = UInt64(place)
         for round in rounds {

@@ -22,6 +22,7 @@ struct RouteGroup: Sendable {
         .drawings, .seatingPlans,
         .allotments,
         .seatHistory,
+        .draws,
         .waitingRoom,
         .holds, .payments,
         .sellerPayments,

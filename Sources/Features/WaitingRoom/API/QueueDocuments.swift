@@ -15,22 +15,6 @@ extension NamedSchema {
             .maybe("admitted", .count),
         ])
 
-    static let draw = NamedSchema(
-        "Draw",
-        [
-            .always("commitment", .word), .maybe("secret", .word),
-            .maybe("beacon", .named(.beacon)), .maybe("entries", .count),
-            .maybe("entries_digest", .word), .maybe("closed_at", .time),
-            .maybe("rests_on", .oneOf(["beacon", "secret"])),
-        ])
-
-    static let beacon = NamedSchema(
-        "Beacon",
-        [
-            .always("chain", .text()), .always("round", .integer(1...Int64.max)),
-            .maybe("value", .word),
-        ])
-
     static let ticket = NamedSchema(
         "Ticket",
         [
@@ -76,29 +60,6 @@ extension Rendering {
     }
 }
 
-extension Exchange {
-    /// The response head for a draw's list of entries. The list never changes.
-    package var entriesResponse: HTTPResponse {
-        response(.ok) { headers in
-            headers.add("Content-Type", "text/plain; charset=utf-8")
-            headers.add("Cache-Control", "public, max-age=86400, immutable")
-        }
-    }
-}
-
-extension DrawEntries {
-    /// One line for each ticket, with the ticket's SHA-256.
-    package var lines: [UInt8] {
-        [UInt8](unsafeUninitializedCapacity: tickets.count * 65) { text, count in
-            for ticket in tickets {
-                Hex.writeHex(ticket.entry, to: text.extracting(count..<count + 64))
-                text[count + 64] = UInt8(ascii: "\n")
-                count += 65
-            }
-        }
-    }
-}
-
 extension QueueView {
     /// An open or paused room shows `sold_out` when there is nothing left to wait for.
     var word: String {
@@ -114,28 +75,7 @@ extension QueueView {
         queue.field("joined", joined)
         queue.field("rate_per_second", Int(ratePerSecond))
         queue.field("remaining", remaining)
-        guard let draw else { return }
-        queue.object("draw") { object in
-            object.field("commitment", Hex.encode(draw.commitment.bytes))
-            if let secret = draw.secret { object.field("secret", Hex.encode(secret.bytes)) }
-            if let beacon = draw.beacon { beacon.writeBeacon(to: &object) }
-            guard let entries = draw.entries else { return }
-            object.field("entries", Int(entries.count))
-            object.field("entries_digest", Hex.encode(entries.digest.bytes))
-            object.field("closed_at", Timestamp(entries.closedAt))
-            guard draw.secret != nil else { return }
-            object.field("rests_on", draw.beacon?.value == nil ? "secret" : "beacon")
-        }
-    }
-}
-
-extension DrawBeacon {
-    fileprivate func writeBeacon(to draw: inout JSONObjectWriter) {
-        draw.object("beacon") { object in
-            object.field("chain", chain)
-            object.field("round", Int(round))
-            if let value { object.field("value", Hex.encode(value.bytes)) }
-        }
+        draw?.writeDraw(to: &queue)
     }
 }
 

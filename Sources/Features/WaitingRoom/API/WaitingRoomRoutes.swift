@@ -51,7 +51,7 @@ extension RouteGroup {
                 try request.read(.drawEntries(try request.id(.event), from: 0))
             },
         ],
-        documents: [.queueSettings, .beaconSettings, .newTicket, .queue, .draw, .beacon, .ticket],
+        documents: [.queueSettings, .newTicket, .queue, .ticket],
         problem: { refusal, _ in
             switch refusal {
             case .feature(.waitingRoom(.admissionRequired(let fault))):
@@ -61,8 +61,6 @@ extension RouteGroup {
                 Problem(
                     .notFound,
                     "This event has no open waiting room. You can hold seats without a ticket.")
-            case .notFound(.draw):
-                Problem(.notFound, "This event has no draw, or its entries can't be read yet.")
             case .notFound(.ticket): .noTicket
             case _: nil
             }
@@ -122,19 +120,6 @@ extension QueueFault {
         switch self {
         case .outOfRange: Problem(.invalidField, "A setting of the waiting room is out of range.")
         case .noState: .invalid("state", "is missing; a new waiting room requires it")
-        case .drawFixed:
-            .unprocessable("draw", "can't change after the first buyer has joined")
-        case .beaconFixed:
-            .unprocessable("beacon", "can't change after the first buyer has joined")
-        case .noBeacon:
-            .unprocessable(
-                "beacon", "requires a draw, and must be set before the first buyer joins")
-        case .beaconTooEarly:
-            .unprocessable(
-                "beacon.value",
-                "can't be set before on_sale_at, because it would reveal the draw's result")
-        case .drawStands:
-            .unprocessable("beacon.value", "can't be set after the draw")
         }
     }
 }

@@ -17,6 +17,19 @@ package struct DrawEntries: Sendable {
     static let countMax: UInt32 = 1_024
 }
 
+extension DrawEntries {
+    /// One line for each ticket, with the ticket's SHA-256.
+    package var lines: [UInt8] {
+        [UInt8](unsafeUninitializedCapacity: tickets.count * 65) { text, count in
+            for ticket in tickets {
+                Hex.writeHex(ticket.entry, to: text.extracting(count..<count + 64))
+                text[count + 64] = UInt8(ascii: "\n")
+                count += 65
+            }
+        }
+    }
+}
+
 extension Inventory {
     /// The page of the draw's list that begins at `place`. Nil while the list may still grow.
     package func drawEntries(of id: EventID, from place: UInt32) -> DrawEntries? {

@@ -11,20 +11,19 @@ extension SetQueue {
         _ level: FeatureLevel
     ) throws(Refusal) {
         if let hasDraw, hasDraw != (row.secret != nil) {
-            guard isEmpty else { throw .queueInvalid(.drawFixed) }
+            guard isEmpty else { throw .drawInvalid(.drawFixed) }
             row.secret = hasDraw ? secret : nil
             row.setDraw(hasDraw && level.drawsEntries ? EntryDraw() : nil, at: now)
         }
         if let beacon, row.terms?.draw?.beacon?.isSameRound(as: beacon) != true {
-            guard row.secret != nil else { throw .queueInvalid(.noBeacon) }
-            guard isEmpty else { throw .queueInvalid(.beaconFixed) }
+            guard row.secret != nil else { throw .drawInvalid(.noBeacon) }
+            guard isEmpty else { throw .drawInvalid(.beaconFixed) }
             row.setDraw(EntryDraw(beacon: beacon), at: now)
         }
-        guard let beaconValue, row.terms?.draw?.beacon?.value != beaconValue else { return }
-        guard let draw = row.terms?.draw, draw.beacon != nil else { throw .queueInvalid(.noBeacon) }
-        guard row.drawnAt == nil else { throw .queueInvalid(.drawStands) }
-        guard isOpening || draw.closedAt != nil else { throw .queueInvalid(.beaconTooEarly) }
-        row.terms?.draw?.beacon?.value = beaconValue
+        guard let beaconValue else { return }
+        guard var draw = row.terms?.draw else { throw .drawInvalid(.noBeacon) }
+        try draw.accept(beaconValue, isDrawn: row.drawnAt != nil, isOpening: isOpening)
+        row.terms?.draw = draw
     }
 }
 
@@ -36,10 +35,4 @@ extension QueueRow {
     }
 
     var hasBeaconValue: Bool { terms?.draw?.beacon?.value != nil }
-}
-
-extension DrawBeacon {
-    fileprivate func isSameRound(as other: DrawBeacon) -> Bool {
-        round == other.round && chain.hasSameUTF8(as: other.chain)
-    }
 }

@@ -130,13 +130,3 @@ extension AdmitNext: CommandRecord {
 }
 
 extension QueueState: FieldValue { package static var blank: Self { .off } }
-
-extension DrawBeacon: FieldValue {
-    package static var blank: Self { DrawBeacon(chain: "", round: 0) }
-    package mutating func visit<Visitor: FieldVisitor>(
-        _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("chain", &chain)
-        try visitor.field("round", &round)
-    }
-}

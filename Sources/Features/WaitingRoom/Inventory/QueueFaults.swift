@@ -14,15 +14,4 @@ package enum QueueFault: Hashable, Sendable {
     case outOfRange
     /// A new waiting room needs a state.
     case noState
-    /// Somebody has already joined, and was told whether there is a draw.
-    case drawFixed
-    /// Somebody has already joined, and was told which public value decides the draw.
-    case beaconFixed
-    /// There is no draw, or the draw doesn't use a public value.
-    case noBeacon
-    /// The lobby is still open. If the value were known while people join, some of them could
-    /// choose their places.
-    case beaconTooEarly
-    /// The draw has already taken place, with a different value or without one.
-    case drawStands
 }

@@ -137,7 +137,7 @@ extension EventShard {
 
     struct AdmissionPlan {
         var queue: Int
-        var lobbyStep: WaitingRoom.LobbyStep?
+        var lobbyStep: EntryDraw.Step?
         var turns: TurnClock?
         var count: UInt32
         /// The credit left after these admissions, in thousandths of an admission.

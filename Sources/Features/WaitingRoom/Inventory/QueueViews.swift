@@ -2,42 +2,6 @@ package import Primitives
 
 /// An event's waiting room as clients see it.
 package struct QueueView: Hashable, Sendable {
-    /// The public details of a draw.
-    package struct Draw: Hashable, Sendable {
-        /// SHA-256 of the secret.
-        package var commitment: Digest256
-        /// Nil until the draw has taken place.
-        package var secret: Digest256?
-        /// Whether the draw depends on the list of its entries.
-        package var isOfEntries = true
-        /// Nil if the draw uses no public value.
-        package var beacon: DrawBeacon?
-        /// Nil until the lobby is closed.
-        package var entries: Entries?
-        package init(
-            commitment: Digest256, secret: Digest256?, beacon: DrawBeacon? = nil,
-            entries: Entries? = nil
-        ) {
-            self.commitment = commitment
-            self.secret = secret
-            self.beacon = beacon
-            self.entries = entries
-        }
-    }
-
-    /// A summary of the draw's list of entries.
-    package struct Entries: Hashable, Sendable {
-        package var count: UInt32
-        package var digest: Digest256
-        /// When the list became complete.
-        package var closedAt: WallTime
-        package init(count: UInt32, digest: Digest256, closedAt: WallTime) {
-            self.count = count
-            self.digest = digest
-            self.closedAt = closedAt
-        }
-    }
-
     package var event: EventID
     package var state: QueueState
     /// Whether every seat is booked or blocked, so no hold can expire and free one. A cancelled
@@ -54,11 +18,11 @@ package struct QueueView: Hashable, Sendable {
     package var sessionSeconds: UInt32
     /// How many seats can be held now.
     package var remaining: Int
-    package var draw: Draw?
+    package var draw: DrawView?
     package init(
         event: EventID, state: QueueState, isSoldOut: Bool, serving: UInt32, joined: Int,
         active: Int, ratePerSecond: UInt32, activeMax: UInt32, sessionSeconds: UInt32,
-        remaining: Int, draw: Draw?
+        remaining: Int, draw: DrawView?
     ) {
         self.event = event
         self.state = state
@@ -117,15 +81,15 @@ extension EventShard {
             draw: drawView(queue))
     }
 
-    private func drawView(_ queue: Int) -> QueueView.Draw? {
+    private func drawView(_ queue: Int) -> DrawView? {
         let row = waitingRooms.rooms[queue].row
         guard let commitment = waitingRooms.rooms[queue].commitment else { return nil }
-        var draw = QueueView.Draw(
+        var draw = DrawView(
             commitment: commitment, secret: row.drawnAt == nil ? nil : row.secret,
             beacon: row.terms?.draw?.beacon)
         draw.isOfEntries = row.terms?.draw != nil
         draw.entries = waitingRooms.rooms[queue].entriesDigest.map {
-            QueueView.Entries(
+            LobbyView(
                 count: row.lobbyCount, digest: $0, closedAt: row.terms?.draw?.closedAt ?? .zero)
         }
         return draw

@@ -92,22 +92,14 @@ struct WaitingRoom: Sendable {
 
     // MARK: the lobby
 
-    enum LobbyStep {
-        case close
-        /// Also closes the lobby if it is still open.
-        case draw
-    }
-
     /// - Parameter isOpening: whether the sale's opening time has come.
-    func lobbyStep(at now: WallTime, isOpening: Bool) -> LobbyStep? {
-        guard !isDrawn, isLobbyClosed || isOpening else { return nil }
-        guard let draw = row.terms?.draw, let beacon = draw.beacon else { return .draw }
-        let deadline = (draw.closedAt ?? now) + EntryDraw.beaconPatience
-        let isReady = beacon.value != nil || row.lobbyCount == 0 || deadline <= now
-        return isReady ? .draw : isLobbyClosed ? nil : .close
+    func lobbyStep(at now: WallTime, isOpening: Bool) -> EntryDraw.Step? {
+        guard !isDrawn else { return nil }
+        return (row.terms?.draw ?? EntryDraw())
+            .step(at: now, isOpening: isOpening, entries: row.lobbyCount)
     }
 
-    mutating func take(_ step: LobbyStep, at now: WallTime, _ changes: inout QueueChanges) {
+    mutating func take(_ step: EntryDraw.Step, at now: WallTime, _ changes: inout QueueChanges) {
         update(&changes) { row in
             if row.terms?.draw != nil, row.terms?.draw?.closedAt == nil {
                 row.terms?.draw?.closedAt = now
@@ -153,7 +145,7 @@ struct WaitingRoom: Sendable {
         draw = row.secret.map { secret in
             row.terms?.draw == nil
                 ? .ofTickets(DrawOrder(secret: secret, shard: shard))
-                : .ofEntries(Lobby(shard: shard))
+                : .ofEntries(Lobby())
         }
         commitment = row.secret.map { SHA256.digest($0.bytes) }
     }
@@ -201,7 +193,7 @@ struct WaitingRoom: Sendable {
             order.append(ticketBits)
             draw = .ofTickets(order)
         case .ofEntries(var lobby)?:
-            lobby.append(ticketBits)
+            lobby.append(TicketID(shard: shard, bits: ticketBits).entry)
             draw = .ofEntries(lobby)
         case nil: break
         }

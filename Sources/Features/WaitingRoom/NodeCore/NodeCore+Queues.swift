@@ -59,8 +59,11 @@ extension NodeCore {
 
     private func read(drawEntriesOf event: EventID, from place: UInt32) -> Answer {
         found(event, .event) {
-            inventory.drawEntries(of: event, from: place).map { .feature(.drawEntries($0)) }
-                ?? .outcome(.refused(inventory.refusal(ofMissingEntries: event)))
+            guard let entries = inventory.drawEntries(of: event, from: place) else {
+                return .outcome(.refused(inventory.refusal(ofMissingEntries: event)))
+            }
+            let next = entries.next.map { ReadOperation.drawEntries(event, from: $0) }
+            return .feature(.listPage(ListPage(lines: entries.lines, next: next)))
         }
     }
 }

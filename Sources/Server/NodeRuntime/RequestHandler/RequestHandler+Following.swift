@@ -13,7 +13,7 @@ extension RequestHandler {
     /// Asks for the next page of a table, or once more for a change that a reader waits for.
     /// - Returns: false when the answer is complete.
     func goesOn(_ request: PendingRequest, after answer: Answer) -> Bool {
-        if continuesEntries(request, after: answer) { return true }
+        if continuesList(request, after: answer) { return true }
         if continuesWithKeys(request, after: answer) { return true }
         switch answer {
         case .eventOrders(let page) where request.exchange.wantsTable:

@@ -39,8 +39,8 @@ package final class RequestHandler {
     /// Requests that wait for the leader's answer; the sweep is idle without them.
     private var forwardedCount = 0
     var feedReaderCount = 0
-    /// Those who receive a draw's list.
-    var entryReaderCount = 0
+    /// Those who receive a public list.
+    var listReaderCount = 0
     private(set) var followers: Followers?
     /// Those that the gauge of all followers counts.
     private var countedFollowers = 0

@@ -166,7 +166,7 @@ func whoeverIsNotAdmittedIsToldWhy(_ fault: AdmissionFault, _ words: String) thr
     #expect(try received { $0.isSoldOut = true }.document?["state"]?.text == "sold_out")
     let closed = try received { view in
         view.draw?.beacon = DrawBeacon(chain: "c", round: 9)
-        view.draw?.entries = QueueView.Entries(
+        view.draw?.entries = LobbyView(
             count: 81_500, digest: Digest256(high: 0, low: 7), closedAt: Sample.now)
     }
     let draw = try #require(closed.document?["draw"])

@@ -20,7 +20,7 @@ extension World {
         try (0..<count).map { try #require(join(event, "u\($0)").ticket).ticket }
     }
 
-    fileprivate func draw(_ event: EventID) -> QueueView.Draw? { inventory.queue(of: event)?.draw }
+    fileprivate func draw(_ event: EventID) -> DrawView? { inventory.queue(of: event)?.draw }
 
     /// The numbers that follow from what the draw shows.
     fileprivate func promisedStates(_ tickets: [TicketID], _ event: EventID) throws -> [String] {
@@ -100,8 +100,8 @@ extension World {
         _ = world.setQueue(event, draw: true)
         #expect(world.setBeacon(event, round: 9).tag == "queue open")
         let tickets = try world.joined(event, count: 20)
-        #expect(world.setBeacon(event, round: 8).tag == "refused queue beaconFixed")
-        #expect(world.setBeacon(event, value: Self.value).tag == "refused queue beaconTooEarly")
+        #expect(world.setBeacon(event, round: 8).tag == "refused draw beaconFixed")
+        #expect(world.setBeacon(event, value: Self.value).tag == "refused draw beaconTooEarly")
         open()
         let closed = try #require(world.draw(event))
         #expect(closed.secret == nil && closed.entries?.count == 20)
@@ -116,7 +116,7 @@ extension World {
         #expect(world.states(tickets, event) == (try world.promisedStates(tickets, event)))
         #expect(world.draw(event)?.beacon?.value == Self.value)
         #expect(world.setBeacon(event, value: Self.value).tag == "queue open")
-        #expect(world.setBeacon(event, value: .zero).tag == "refused queue drawStands")
+        #expect(world.setBeacon(event, value: .zero).tag == "refused draw drawStands")
         try world.expectSameRoomsAfterRestart()
         world.admit(event)
         #expect(world.inventory.queue(of: event)?.serving == 21)
@@ -131,16 +131,16 @@ extension World {
         #expect(world.state(tickets[0], event) == "lobby")
         world.admit(event, after: Milliseconds(1))
         #expect(world.states(tickets, event) == (try world.promisedStates(tickets, event)))
-        #expect(world.setBeacon(event, value: Self.value).tag == "refused queue drawStands")
+        #expect(world.setBeacon(event, value: Self.value).tag == "refused draw drawStands")
     }
 
     @Test mutating func isPromisedBeforeAnybodyJoins() throws {
         _ = world.setQueue(event, draw: true)
         _ = world.setQueue(event, draw: false)
-        #expect(world.setBeacon(event, round: 9).tag == "refused queue noBeacon")
+        #expect(world.setBeacon(event, round: 9).tag == "refused draw noBeacon")
         _ = world.join(event, "ann")
-        #expect(world.setQueue(event, draw: true).tag == "refused queue drawFixed")
-        #expect(world.setBeacon(event, value: Self.value).tag == "refused queue noBeacon")
+        #expect(world.setQueue(event, draw: true).tag == "refused draw drawFixed")
+        #expect(world.setBeacon(event, value: Self.value).tag == "refused draw noBeacon")
     }
 
     /// Nobody can come before a sale that has begun, and nobody is waited for.
@@ -176,7 +176,7 @@ extension World {
         var tickets = try world.joined(event, count: 100)
         world.level = .current
         tickets += try (100..<200).map { try #require(world.join(event, "u\($0)").ticket).ticket }
-        #expect(world.setBeacon(event, round: 9).tag == "refused queue beaconFixed")
+        #expect(world.setBeacon(event, round: 9).tag == "refused draw beaconFixed")
         world.now = opensAt
         let late = try world.joined(event, "late")[0]
         #expect(world.state(late, event) == "waiting 201 behind 200")

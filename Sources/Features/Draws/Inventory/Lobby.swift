@@ -3,17 +3,20 @@ package import Primitives
 /// The people who joined before the sale, for a draw that depends on the list of all entries. The
 /// lobby keeps a running digest, so closing it costs nothing even with a million entries.
 struct Lobby: Sendable {
-    private let shard: ShardID
     private var running = SHA256()
     private(set) var count: UInt32 = 0
     /// The SHA-256 of the public list of entries. Nil until the list is complete.
     private(set) var digest: Digest256?
     private var order: Shuffle?
 
-    init(shard: ShardID) { self.shard = shard }
+    /// Adds a line of the public list, which ends with its newline.
+    mutating func append(line: [UInt8]) {
+        running.update(line)
+        count += 1
+    }
 
-    mutating func append(_ ticketBits: UInt128) {
-        let entry = TicketID(shard: shard, bits: ticketBits).entry
+    /// Adds a line that has only the entry.
+    mutating func append(_ entry: Digest256) {
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 65) { line in
             Hex.writeHex(entry, to: line)
             line[64] = UInt8(ascii: "\n")
@@ -34,11 +37,14 @@ struct Lobby: Sendable {
 
     /// Nil until the draw has taken place.
     func rank(of place: UInt32) -> UInt32? { order?.rank(of: place) }
+
+    /// The reverse of `rank(of:)`.
+    func place(at rank: UInt32) -> UInt32? { order?.place(at: rank) }
 }
 
-extension ResourceID where Kind == TicketKind {
-    /// The hash that represents the ticket in a draw's list. The ticket's owner can recognise it,
-    /// but nobody can use it as a ticket.
+extension ResourceID {
+    /// The hash that represents the id in a public list. The id's owner can recognise it, but
+    /// nobody can use it as an id.
     package var entry: Digest256 {
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: Self.textLength) { text in
             writeID(to: text)

@@ -5,10 +5,10 @@ import NodeCore
 import Primitives
 import SystemIO
 
-/// A draw's list of entries may have millions of lines, so it is sent page by page, as fast as the
-/// client reads it.
+/// A public list, such as a draw's entries, may have millions of lines. So it is sent page by page,
+/// as fast as the client reads it.
 extension RequestHandler {
-    private static let entryReadersMax = 64
+    private static let listReadersMax = 64
     /// The time between two pages, across all readers. Each page takes half a millisecond on this
     /// thread.
     private static let pageInterval = Milliseconds(10)
@@ -16,35 +16,34 @@ extension RequestHandler {
     /// How long a reader may take to read that many bytes.
     private static let readerTimeout = Milliseconds.seconds(5)
 
-    /// - Returns: false if the request isn't for a draw's list.
-    func continuesEntries(_ request: PendingRequest, after answer: Answer) -> Bool {
-        if case .feature(.drawEntries(let entries)) = answer {
-            sendEntries(entries, for: request)
+    /// - Returns: false if the request isn't for such a list.
+    func continuesList(_ request: PendingRequest, after answer: Answer) -> Bool {
+        if case .feature(.listPage(let page)) = answer {
+            send(page, for: request)
             return true
         }
         guard request.isStreaming else { return false }
-        if case .client(let place) = request.origin { endEntries(at: place, areWhole: false) }
+        if case .client(let place) = request.origin { endList(at: place, areWhole: false) }
         return true
     }
 
     /// Sends a page, and asks for the next.
-    private func sendEntries(_ entries: DrawEntries, for request: PendingRequest) {
+    private func send(_ page: ListPage, for request: PendingRequest) {
         guard case .client(let place) = request.origin, let server,
-            request.isStreaming || entryReaderCount < Self.entryReadersMax
+            request.isStreaming || listReaderCount < Self.listReadersMax
         else { return respond(to: request, with: .unavailable(.overloaded)) }
         var request = request
         if !request.isStreaming {
-            let response = request.exchange.entriesResponse
-            observe(response, of: .listDrawEntries, since: request.startedAt)
+            let response = request.exchange.listResponse
+            observe(response, of: request.exchange.endpoint, since: request.startedAt)
             guard server.begin(at: place, with: response) else { return }
-            entryReaderCount += 1
+            listReaderCount += 1
             request.isStreaming = true
         }
-        if !entries.tickets.isEmpty {
-            _ = server.append(LivePiece(entries.lines), at: place, bytesMax: .max)
+        if !page.lines.isEmpty {
+            _ = server.append(LivePiece(page.lines), at: place, bytesMax: .max)
         }
-        guard let next = entries.next else { return endEntries(at: place, areWhole: true) }
-        let rest = ReadOperation.drawEntries(entries.event, from: next)
+        guard let rest = page.next else { return endList(at: place, areWhole: true) }
         ask(rest, for: request, at: place, until: loop.now + Self.readerTimeout)
     }
 
@@ -53,12 +52,12 @@ extension RequestHandler {
         _ rest: ReadOperation, for request: PendingRequest, at place: ResponsePlace,
         until deadline: MonotonicTime
     ) {
-        let interval = Milliseconds(Self.pageInterval.rawValue * Int64(entryReaderCount))
+        let interval = Milliseconds(Self.pageInterval.rawValue * Int64(listReaderCount))
         loop.schedule(after: interval) { [weak self] in
             guard let self else { return }
             guard case .serving = state, loop.now < deadline,
                 let waiting = server?.bytesWaiting(at: place)
-            else { return endEntries(at: place, areWhole: false) }
+            else { return endList(at: place, areWhole: false) }
             guard waiting <= Self.bytesAheadMax else {
                 return ask(rest, for: request, at: place, until: deadline)
             }
@@ -66,8 +65,8 @@ extension RequestHandler {
         }
     }
 
-    private func endEntries(at place: ResponsePlace, areWhole: Bool) {
-        entryReaderCount -= 1
+    private func endList(at place: ResponsePlace, areWhole: Bool) {
+        listReaderCount -= 1
         if areWhole { server?.end(at: place) } else { server?.abandon(at: place) }
     }
 }

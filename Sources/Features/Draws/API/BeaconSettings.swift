@@ -1,0 +1,67 @@
+import HTTPProtocol
+import Inventory
+import Primitives
+
+/// The fields of a request that name a draw's public value, or deliver it.
+struct BeaconSettings {
+    private var object: BeaconFields?
+    private var besideObject: Digest256?
+
+    var named: DrawBeacon? { object?.named }
+    var value: Digest256? { besideObject ?? object?.value }
+
+    mutating func visit(_ fields: inout some FieldVisitor) {
+        fields.optional("beacon", &object, .object(BeaconFields(), .beaconSettings))
+        fields.optional(
+            "value", &besideObject,
+            BeaconValueKind().saying("The beacon's value, once the lobby is closed."))
+    }
+}
+
+/// `"beacon": {"chain", "round"}`. The value is sent later, either in this object or beside it.
+private struct BeaconFields: RequestBody {
+    var chain: String?
+    var round: Int64?
+    var value: Digest256?
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        fields.optional("chain", &chain, .id)
+        fields.optional("round", &round, IntegerKind(1...Int64.max))
+        fields.optional("value", &value, BeaconValueKind())
+    }
+
+    func check() throws(Problem) {
+        if value != nil, chain == nil, round == nil { return }
+        if chain == nil { throw .invalid("beacon.chain", "is missing") }
+        if round == nil { throw .invalid("beacon.round", "is missing") }
+    }
+
+    var named: DrawBeacon? {
+        guard let chain, let round else { return nil }
+        return DrawBeacon(chain: chain, round: UInt64(round))
+    }
+}
+
+/// A beacon's value in the form that drand publishes.
+private struct BeaconValueKind: FieldKind {
+    var remark: StaticString?
+    var schema: Schema {
+        Schema("string").with("pattern", .string("^[0-9A-Fa-f]{64}$"))
+            .such(as: "9f02c1d5e8a34b7690fe12ab34cd56ef7890a1b2c3d4e5f60718293a4b5c6d7e")
+    }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> Digest256 {
+        let text = try body.json.string()
+        if let value = Hex.decode(text.lowercased().utf8).flatMap({ Digest256($0) }) {
+            return value
+        }
+        body.note(.invalid("beacon.value", "must be 64 hexadecimal digits"))
+        return .zero
+    }
+}
+
+extension NamedSchema {
+    static let beaconSettings = NamedSchema("BeaconSettings") { _ in
+        BeaconFields().schema.requiring("chain").requiring("round")
+    }
+}

@@ -1,0 +1,104 @@
+package import Primitives
+
+/// A draw that depends on the list of all entries, so nobody can predict it while people join.
+package struct EntryDraw: Hashable, Sendable {
+    /// When the lobby closed. People who join later are placed behind everybody in the draw.
+    package var closedAt: WallTime?
+    package var beacon: DrawBeacon?
+    package init(closedAt: WallTime? = nil, beacon: DrawBeacon? = nil) {
+        self.closedAt = closedAt
+        self.beacon = beacon
+    }
+
+    /// How long the draw waits for the beacon's value.
+    package static let beaconPatience = Milliseconds.seconds(60)
+}
+
+/// A public random value that was named before anybody joined.
+package struct DrawBeacon: Hashable, Sendable {
+    /// The source that publishes the value, such as `drand-quicknet`.
+    package var chain: String
+    package var round: UInt64
+    /// The value as it was submitted after the lobby closed.
+    package var value: Digest256?
+    package init(chain: String, round: UInt64, value: Digest256? = nil) {
+        self.chain = chain
+        self.round = round
+        self.value = value
+    }
+}
+
+/// Why a draw's settings are refused.
+package enum DrawFault: Hashable, Sendable {
+    /// Somebody has already joined, and was told whether there is a draw.
+    case drawFixed
+    /// Somebody has already joined, and was told which public value decides the draw.
+    case beaconFixed
+    /// There is no draw, or the draw doesn't use a public value.
+    case noBeacon
+    /// The lobby is still open. If the value were known while people join, some of them could
+    /// choose their places.
+    case beaconTooEarly
+    /// The draw has already taken place, with a different value or without one.
+    case drawStands
+}
+
+extension Refusal {
+    package static func drawInvalid(_ fault: DrawFault) -> Self { .feature(.draw(fault)) }
+}
+
+extension EntryDraw {
+    enum Step {
+        case close
+        /// Also closes the lobby if it is still open.
+        case draw
+    }
+
+    /// The step that is due, for a draw that hasn't taken place.
+    /// - Parameter isOpening: whether the sale's opening time has come.
+    func step(at now: WallTime, isOpening: Bool, entries: UInt32) -> Step? {
+        guard closedAt != nil || isOpening else { return nil }
+        guard let beacon else { return .draw }
+        let deadline = (closedAt ?? now) + Self.beaconPatience
+        let isReady = beacon.value != nil || entries == 0 || deadline <= now
+        return isReady ? .draw : closedAt == nil ? .close : nil
+    }
+
+    /// Takes the beacon's value. The same value may come again.
+    mutating func accept(_ value: Digest256, isDrawn: Bool, isOpening: Bool) throws(Refusal) {
+        guard beacon?.value != value else { return }
+        guard beacon != nil else { throw .drawInvalid(.noBeacon) }
+        guard !isDrawn else { throw .drawInvalid(.drawStands) }
+        guard isOpening || closedAt != nil else { throw .drawInvalid(.beaconTooEarly) }
+        beacon?.value = value
+    }
+}
+
+extension DrawBeacon {
+    func isSameRound(as other: DrawBeacon) -> Bool {
+        round == other.round && chain.hasSameUTF8(as: other.chain)
+    }
+}
+
+extension EntryDraw: FieldValue {
+    package static var blank: Self { EntryDraw() }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("closed_at", &closedAt)
+        try visitor.field("beacon", &beacon)
+        var value = beacon?.value
+        try visitor.field("beacon_value", &value)
+        beacon?.value = value
+    }
+}
+
+extension DrawBeacon: FieldValue {
+    package static var blank: Self { DrawBeacon(chain: "", round: 0) }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("chain", &chain)
+        try visitor.field("round", &round)
+    }
+}
