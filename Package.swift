@@ -410,6 +410,8 @@ let features = """
         InspectionTests IntegrationTests InventoryTests NodeCoreTests SeatStoreTests WholeLifeTests
         WireTests;
     Webhooks: PaymentGateway holdfast HoldfastTests;
+    Wishes: API Inventory NodeCore NodeDirectory NodeRuntime Storage CallCostsTests
+        InventoryTests WholeLifeTests WireTests;
     """.split(separator: ";").map { $0.split { $0.isWhitespace || $0 == ":" } }
 
 /// What is below the folder, but not among the files or folders of `own`. SwiftPM warns about each

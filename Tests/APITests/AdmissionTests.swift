@@ -47,8 +47,13 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     ),
     ([.listUserOrders, .issueKey, .listKeys, .revokeKey], [401, 403, 403, 403, 403, 403, 200]),
     ([.setAllotment, .listAllotments], [401, 403, 403, 200, 403, 403, 200]),
-    ([.setQueue], [401, 403, 403, 200, 200, 403, 200]),
+    ([.setQueue, .setWishes], [401, 403, 403, 200, 200, 403, 200]),
     ([.joinQueue, .readTicket], [401, 200, 200, 200, 403, 403, 200]),
+    ([.makeWish, .readWish, .withdrawWish], [401, 200, 200, 200, 403, 403, 200]),
+    (
+        [.readWishes, .listBallotEntries, .listBallotResults, .readBallotHall],
+        [200, 200, 200, 200, 200, 200, 200]
+    ),
     ([.readQueue, .listDrawEntries], [200, 200, 200, 200, 200, 200, 200]),
     (
         [

@@ -30,6 +30,9 @@ private func request(_ endpoint: Endpoint) -> String {
         case .setAllotment, .listAllotments, .readEventLog: Sample.eventText
         case .revokeKey: key.content.id.text
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries: Sample.eventText
+        case .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
+            .listBallotResults, .readBallotHall:
+            Sample.eventText
         case .settlePayment: Sample.paymentText
         case .payOutRefund: Sample.refundText
         case .readLayout: Sample.layoutHashText
@@ -39,6 +42,7 @@ private func request(_ endpoint: Endpoint) -> String {
         case .webhook: "simulated"
         }
     let path = "\(endpoint.path)".replacing("{ticket}", with: Sample.ticketText)
+        .replacing("{wish}", with: WishID(shard: Sample.event.shard, bits: 1).text)
         .replacing("{name}", with: "fans").replacing("{seat}", with: "P-A-1")
         .replacing("{folder}", with: "buyer").replacing("{file}", with: "app.js")
         .replacing(/\{\w+\}/, with: id)

@@ -34,6 +34,7 @@ func everyEndpointIsFoundByItsMethodAndPath(_ endpoint: Endpoint) {
     ("/orders/o", "GET, HEAD, PATCH"), ("/orders/o/cancel", "POST"),
     ("/users/u/orders", "GET, HEAD"),
     ("/events/e/queue", "PUT, GET, HEAD, POST"), ("/events/e/queue/t", "GET, HEAD"),
+    ("/events/e/wishes", "PUT, GET, HEAD, POST"), ("/events/e/wishes/w", "GET, HEAD, DELETE"),
     ("/events/e/orders", "GET, HEAD"), ("/events/e/payments", "GET, HEAD"),
     ("/payments/p", "POST"), ("/payments/r/refunded", "POST"), ("/changes", "GET, HEAD"),
     ("/payments/webhooks/p", "POST"), ("/healthz", "GET, HEAD"), ("/readyz", "GET, HEAD"),

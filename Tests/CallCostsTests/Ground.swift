@@ -53,6 +53,7 @@ struct Ground: Sendable {
         changePrices(of: .priced, times: 20)
         changePrices(of: .accessible, times: 1)
         fillWaitingRoom(of: .queued)
+        holdBallot(of: .wished)
         // As if all of it were in the files.
         for shard in inventory.shards { _ = inventory.takeDelta(of: shard, idle: .skip) }
     }

@@ -83,11 +83,13 @@ enum Show: String, CaseIterable {
     case priced
     /// With a waiting room.
     case queued
+    /// After a ballot, with wishes that nothing fits.
+    case wished
 
     var hall: Hall {
         switch self {
         case .plain, .queued: .plain
-        case .great, .sold, .priced: .great
+        case .great, .sold, .priced, .wished: .great
         case .odd: .odd
         case .accessible: .accessible
         }

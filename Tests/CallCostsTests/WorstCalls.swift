@@ -50,6 +50,9 @@ struct WorstCalls {
         case .admitGuests, .letOut, .readAttendance, .listTickets: door(endpoint)
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries:
             waitingRoom(endpoint)
+        case .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
+            .listBallotResults, .readBallotHall:
+            wishes(endpoint)
         case .health, .readiness, .leadership, .metrics, .clusterStatus, .addMember,
             .removeMember, .transferLeadership, .flush, .beginSnapshot, .backup, .readDescription,
             .killNode, .readBuyerPage, .readOperatorPage, .readPageFile, .readPaymentForm,

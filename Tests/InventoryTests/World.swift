@@ -117,6 +117,11 @@ struct World {
                 String(describing: judged) == String(describing: outcome), "judged of \(command)")
         } else if case .system(.publishVenue) = command {
             // Judged by its application alone.
+        } else if case .shard(let shard, .hold) = command,
+            case .seatsUnavailable? = outcome.refusal,
+            tables.image(of: shard).features.wishes.count > 0
+        {
+            // A wish has got the seats of a lapsed hold first.
         } else {
             #expect(outcome.isEffect, "\(command) was to take effect: \(outcome)")
         }
@@ -395,6 +400,8 @@ extension FeatureOutcome {
         case .key: "key"
         case .drawing: "drawing"
         case .door: "door"
+        case .wishes(.list): "wishes"
+        case .wishes(.wish(_, let replay)): replay == .first ? "wish" : "wish again"
         case .waitingRoom(let outcome): outcome.tag
         }
     }
@@ -405,6 +412,7 @@ extension FeatureRefusal {
         switch self {
         case .waitingRoom(let refusal): refusal.tag
         case .draw(let fault): "draw \(fault)"
+        case .wishes(let refusal): "wishes \(refusal)"
         case .keys, .drawing, .soldByAnother: "\(self)"
         }
     }

@@ -112,6 +112,8 @@ extension FeatureOutcome {
         case .key: "key"
         case .drawing: "drawing"
         case .door: "door"
+        case .wishes(.list): "wishes"
+        case .wishes(.wish(_, let replay)): replay == .first ? "wish" : "wish again"
         case .waitingRoom(let outcome): outcome.word
         }
     }
@@ -122,6 +124,7 @@ extension FeatureRefusal {
         switch self {
         case .waitingRoom(let refusal): refusal.word
         case .draw(let fault): "draw \(fault)"
+        case .wishes(let refusal): "wishes \(refusal)"
         case .keys, .drawing, .soldByAnother: "\(self)"
         }
     }

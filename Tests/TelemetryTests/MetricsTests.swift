@@ -161,7 +161,8 @@ import Testing
         let names = try Exposition(metrics.prometheusText()).blocks.map(\.name).sorted()
         #expect(
             names == [
-                "holdfast_active_holds", "holdfast_backups_total", "holdfast_build_info",
+                "holdfast_active_holds", "holdfast_ballots_pending", "holdfast_backups_total",
+                "holdfast_build_info",
                 "holdfast_clock_offset_seconds", "holdfast_commits_total",
                 "holdfast_disk_free_bytes",
                 "holdfast_disk_refusals_total", "holdfast_disk_size_bytes",
@@ -188,7 +189,8 @@ import Testing
                 "holdfast_waiting_room_joins_total",
                 "holdfast_waiting_room_people", "holdfast_wal_bytes", "holdfast_wal_first_index",
                 "holdfast_wal_fsync_duration_seconds", "holdfast_wal_segments",
-                "holdfast_webhooks_unmatched_total", "process_cpu_seconds_total", "process_max_fds",
+                "holdfast_webhooks_unmatched_total", "holdfast_wishes_waiting",
+                "process_cpu_seconds_total", "process_max_fds",
                 "process_open_fds", "process_resident_memory_bytes", "process_start_time_seconds",
                 "process_virtual_memory_bytes",
             ])

@@ -41,6 +41,9 @@ extension CommandName {
         case .drawingPart: Attempt.drawings
         case .admitGuests: Attempt.checkIns
         case .letOut: Attempt.exits
+        case .setWishes: Attempt.wishSettings
+        case .makeWish: Attempt.newWishes
+        case .withdrawWish: Attempt.withdrawals
         case .setQueue: Attempt.queues
         case .joinQueue: Attempt.joins
         case .admitNext: Attempt.admissions

@@ -17,6 +17,7 @@ enum CommandName: String, CaseIterable {
     case issueKey, revokeKey, signed
     case drawingPart
     case admitGuests, letOut
+    case setWishes, makeWish, withdrawWish
 
     init(_ command: Command) {
         self =
@@ -53,6 +54,9 @@ enum CommandName: String, CaseIterable {
             case .feature(.waitingRoom(.admit)): .admitNext
             case .feature(.door(.admit)): .admitGuests
             case .feature(.door(.letOut)): .letOut
+            case .feature(.wishes(.set)): .setWishes
+            case .feature(.wishes(.make)): .makeWish
+            case .feature(.wishes(.withdraw)): .withdrawWish
             case .hold: .hold
             case .amendHold: .amendHold
             case .releaseHold: .releaseHold
@@ -83,6 +87,7 @@ enum CommandName: String, CaseIterable {
         case .issueKey, .revokeKey, .signed: false
         case .drawingPart: true
         case .admitGuests, .letOut: false
+        case .setWishes, .makeWish, .withdrawWish: false
         case .admitNext: true
         case .setQueue, .joinQueue: false
         case .importVenuePart, .publishVenue, .keepWebhook, .createEvent, .amendEvent,
@@ -98,7 +103,7 @@ enum CommandName: String, CaseIterable {
         level >= .wholeLives
             || ![
                 .observeDispute, .amendVenue, .moveStep, .erasePersonalData, .issueKey, .revokeKey,
-                .signed, .drawingPart, .admitGuests, .letOut,
+                .signed, .drawingPart, .admitGuests, .letOut, .setWishes, .makeWish, .withdrawWish,
             ].contains(self)
     }
 }

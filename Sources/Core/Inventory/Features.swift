@@ -8,6 +8,7 @@ package enum FeatureCommand: Hashable, Sendable {
     case allotments(SetAllotment)
     case waitingRoom(WaitingRoomCommand)
     case door(DoorCommand)
+    case wishes(WishCommand)
 }
 
 /// The outcome of a feature's command, or the result of a read.
@@ -17,6 +18,7 @@ package enum FeatureOutcome: Sendable {
     case key(KeyRow)
     case drawing(Drawing)
     case door(DoorOutcome)
+    case wishes(WishOutcome)
 }
 
 package enum FeatureRefusal: Hashable, Sendable {
@@ -24,6 +26,7 @@ package enum FeatureRefusal: Hashable, Sendable {
     case draw(DrawFault)
     case keys(KeyRefusal)
     case drawing(DrawingRefusal)
+    case wishes(WishRefusal)
     /// A seller wants to undo a sale that another key has made.
     case soldByAnother
 }
@@ -45,6 +48,7 @@ extension FeatureCommand {
         case .allotments(let command): command.traits
         case .waitingRoom(let command): command.traits
         case .door(let command): command.traits
+        case .wishes(let command): command.traits
         }
     }
 
@@ -53,6 +57,7 @@ extension FeatureCommand {
         case .allotments(let command): visitor.visit(command, shard)
         case .waitingRoom(let command): command.visit(&visitor, shard)
         case .door(let command): command.visit(&visitor, shard)
+        case .wishes(let command): command.visit(&visitor, shard)
         }
     }
 }
@@ -63,6 +68,7 @@ package struct FeatureChanges: Sendable {
     package var queues = QueueChanges()
     package var eventLogs = EventLogChanges()
     package var checkIns: [CheckInRow] = []
+    package var wishes = WishRows()
     /// Only in the system shard.
     package var keys = KeyChanges()
     package var drawings: [DrawingChange] = []
@@ -74,6 +80,7 @@ package struct FeatureChanges: Sendable {
         count += queues.count
         count += eventLogs.count
         count += checkIns.count
+        count += wishes.count
         count += keys.count
         count += drawings.count
         return count
@@ -88,6 +95,7 @@ package struct FeatureImage: Sendable {
     package var eventLogs: [EventLogRow] = []
     /// Sorted by event number, then by seat.
     package var checkIns: [CheckInRow] = []
+    package var wishes = WishRows()
     /// Only in the system shard. Oldest first.
     package var keys: [KeyRow] = []
     /// Only in the system shard. Sorted by venue, hash and number.
@@ -101,6 +109,7 @@ package struct FeatureImage: Sendable {
         count += queues.count
         count += eventLogs.count
         count += checkIns.count
+        count += wishes.count
         return count
     }
 
@@ -110,6 +119,7 @@ package struct FeatureImage: Sendable {
         digest &+= queues.digest
         for row in eventLogs { digest &+= row.hash }
         for row in checkIns { digest &+= row.hash }
+        digest &+= wishes.digest
         return digest
     }
 
@@ -120,6 +130,7 @@ package struct FeatureImage: Sendable {
         changes.features.eventLogs.apply(to: &eventLogs)
         changes.features.keys.apply(to: &keys)
         checkIns.applyCheckIns(changes)
+        wishes.applyWishChanges(changes)
         for change in changes.features.drawings { change.apply(to: &drawings) }
     }
 }
@@ -137,6 +148,7 @@ extension EventShard {
         case .allotments(let command): decideAllotment(command, level).answer
         case .waitingRoom(let command): judge(command, at: now, level)
         case .door(let command): judge(command, at: now)
+        case .wishes(let command): judge(command, at: now, level)
         }
     }
 
@@ -148,6 +160,7 @@ extension EventShard {
             perform(decideAllotment(command, level)) { $0.performAllotment($1) }
         case .waitingRoom(let command): apply(command, at: now, level)
         case .door(let command): apply(command, at: now)
+        case .wishes(let command): apply(command, at: now, level)
         }
     }
 }
@@ -159,6 +172,7 @@ extension EventShard {
         try loadQueues(image.features.queues)
         try loadEventLogs(image.features.eventLogs)
         try loadCheckIns(image.features.checkIns)
+        try loadWishes(image.features.wishes)
     }
 
     /// The lowest feature level at which the features' rows can have been written.
@@ -171,6 +185,37 @@ extension EventShard {
     /// The organizer is about to change the event.
     mutating func prepareChange(ofEvent index: Int, at now: WallTime, _ level: FeatureLevel) {
         windTurns(ofEvent: index, at: now, level)
+        reviewWishes(ofEvent: index)
+    }
+
+    /// A buyer's command is about to be decided. It names these seats, or none.
+    @inline(__always)
+    mutating func prepareTaking(
+        _ seats: [SeatIndex], ofEvent index: (inout EventShard) -> Int?, at now: WallTime
+    ) {
+        if !wishes.lists.isEmpty { serveWishes(before: seats, ofEvent: index(&self), at: now) }
+    }
+
+    /// The seat has become free for the public.
+    @inline(__always)
+    mutating func noteFree(_ seat: SeatIndex, ofEvent index: Int) {
+        if !wishes.lists.isEmpty { noteWishedFor(seat, ofEvent: index) }
+    }
+
+    /// The entry's last command has been applied, and the clock is at its stamp.
+    @inline(__always)
+    mutating func finishEntry() {
+        if !wishes.stirred.isEmpty { finishSearches() }
+    }
+
+    /// Whether the sale's time has come, but something else has to happen before the public buys.
+    func isSaleDelayed(atEvent index: Int) -> Bool {
+        isBallotPending(atEvent: index)
+    }
+
+    /// A restore is about to release all holds.
+    mutating func prepareRestore() {
+        takeOffersBack()
     }
 
     /// The hold has been paid.
@@ -184,14 +229,16 @@ extension EventShard {
         noteReturn(ofHold: slot)
     }
 
-    /// Whether work is due that no command asks for.
-    mutating func hasWorkDue() -> Bool {
-        hasCancellations()
+    /// When work is due that no command asks for.
+    mutating func nextWorkDue() -> WallTime? {
+        if hasCancellations() { return .zero }
+        return nextWishWork
     }
 
     /// - Returns: refunds that have become due.
     mutating func doWorkDue(_ budget: StepBudget, at now: WallTime) -> [RefundID] {
-        windUpEvents(budget, at: now)
+        advanceWishes(WishBudget(budget), at: now)
+        return windUpEvents(budget, at: now)
     }
 
     /// The event is being archived, so data about its seats is deleted.
@@ -200,6 +247,7 @@ extension EventShard {
         events[index].vacancies = []
         forgetQueue(ofEvent: index)
         forgetDoor(ofEvent: index)
+        forgetWishes(ofEvent: index)
     }
 
     /// The event has lost its last order, and is being deleted.

@@ -107,6 +107,7 @@ package struct Inventory: Sendable {
         for index in eventShards.indices where eventShards[index].appliedIndex < entry.index {
             eventShards[index].appliedIndex = entry.index
             eventShards[index].clock = max(eventShards[index].clock, entry.stamp)
+            eventShards[index].finishEntry()
         }
     }
 

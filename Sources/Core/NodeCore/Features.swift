@@ -13,6 +13,7 @@ package enum FeatureRead: Sendable {
     case keys(KeyRead)
     case drawing(VenueID)
     case door(EventID, DoorRead)
+    case wishes(EventID, WishRead)
 
     /// Whether this read is for buyers, not for organizers.
     var isForBuyers: Bool {
@@ -23,6 +24,7 @@ package enum FeatureRead: Sendable {
         case .eventLog, .keys(.list): false
         case .keys(.catchUp), .drawing: true
         case .door: false
+        case .wishes(_, let operation): operation.isForBuyers
         case .waitingRoom(let operation): operation.isForBuyers
         }
     }
@@ -39,6 +41,7 @@ package enum FeatureAnswer: Sendable {
     case keys([KeyRow], hasMore: Bool)
     case attendance(Attendance)
     case tickets(TicketPage)
+    case ballotHall(HallRow)
 }
 
 extension NodeCore {
@@ -54,6 +57,7 @@ extension NodeCore {
         case .keys(let operation): read(operation, in: organization)
         case .drawing(let venue): read(drawingOf: venue)
         case .door(let event, let operation): read(operation, at: event)
+        case .wishes(let event, let operation): read(operation, at: event)
         }
     }
 

@@ -109,6 +109,18 @@
     case differenceKept = "difference-kept"
     /// A ticket admits a second guest while the first is inside.
     case admittedTwice = "admitted-twice"
+    /// A user who wishes again gets a second wish.
+    case secondWishTaken = "second-wish-taken"
+    /// The public takes seats that a wish has waited for.
+    case wishesOvertaken = "wishes-overtaken"
+    /// After an offer, the next wish in the line is passed over.
+    case wishSkipped = "wish-skipped"
+    /// A party that wants to sit together is offered seats apart.
+    case partySplit = "party-split"
+    /// An offer gives its user more seats than the event allows.
+    case offerAboveLimit = "offer-above-limit"
+    /// Wishes get offers while the sale is paused.
+    case offeredWhilePaused = "offered-while-paused"
 
     /// A leader refuses a request from its own state, without checking that it still leads.
     case refusalNotConfirmed = "refusal-not-confirmed"

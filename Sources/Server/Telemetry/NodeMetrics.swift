@@ -10,6 +10,8 @@ package struct NodeMetrics: Sendable {
     package let joins: Labeled<JoinOutcome, Counter>
     package let waitingRooms: Labeled<WaitingRoomStage, Gauge>
     package let pendingDraws: Gauge
+    package let waitingWishes: Gauge
+    package let pendingBallots: Gauge
     package let activeHolds: Gauge
     package let endedHoldsBytes: Gauge
     package let events: Labeled<EventStageName, Gauge>
@@ -69,6 +71,9 @@ package struct NodeMetrics: Sendable {
             by: WaitingRoomStage.self)
         pendingDraws = registry.gauge(
             "waiting_room_draws_pending", "Draws waiting for their public value.")
+        waitingWishes = registry.gauge("wishes_waiting", "Wishes that wait for seats.")
+        pendingBallots = registry.gauge(
+            "ballots_pending", "Ballots waiting for their public value.")
         activeHolds = registry.gauge(
             "active_holds", "Holds that have seats now, including those with a pending payment.")
         endedHoldsBytes = registry.gauge(

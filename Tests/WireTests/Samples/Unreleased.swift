@@ -16,6 +16,7 @@ extension CommandSamples {
         signed,
         drawings,
         door,
+        wishLists,
     ].joined().flatMap(\.self)
 
     private static func forms<Content>(

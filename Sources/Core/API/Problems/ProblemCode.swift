@@ -21,6 +21,8 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case holdCommitted = "hold_committed"
     case notOnSale = "not_on_sale"
     case alreadyAdmitted = "already_admitted"
+    /// The user already has a different wish for the event.
+    case wishExists = "wish_exists"
     case holdExpired = "hold_expired"
     case holdReleased = "hold_released"
     case eventArchived = "event_archived"
@@ -80,6 +82,7 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
         case .holdCommitted: (.conflict, "Hold committed")
         case .notOnSale: (.conflict, "Not on sale")
         case .alreadyAdmitted: (.conflict, "Already admitted")
+        case .wishExists: (.conflict, "Wish exists")
         case .ticketCancelled: (.gone, "Ticket cancelled")
         case .holdExpired: (.gone, "Hold expired")
         case .holdReleased: (.gone, "Hold released")

@@ -8,6 +8,8 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case setBlocked, readSeatHistory, readSeatMap, followEvent
     case setAllotment, listAllotments
     case setQueue, readQueue, joinQueue, readTicket, listDrawEntries
+    case setWishes, readWishes, makeWish, readWish, withdrawWish
+    case listBallotEntries, listBallotResults, readBallotHall
     case hold, listUserHolds, readHold, amendHold, releaseHold
     case purchase, readPaymentForm
     case settlePayment, payOutRefund

@@ -24,6 +24,7 @@ struct RouteGroup: Sendable {
         .seatHistory,
         .draws,
         .waitingRoom,
+        .wishes,
         .holds, .payments,
         .sellerPayments,
         .orders,

@@ -87,6 +87,9 @@ package enum CommandKind: UInt8, Sendable {
     case refundMove = 83
     case admitGuests = 84
     case letOut = 85
+    case setWishes = 86
+    case makeWish = 87
+    case withdrawWish = 88
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 

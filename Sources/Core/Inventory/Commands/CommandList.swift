@@ -95,6 +95,8 @@ extension ShardCommand {
         case .letOut: self = .feature(.door(.letOut(try reader.read(kind))))
         case .setQueue, .setDraw, .joinQueue, .admitNext:
             self = .feature(.waitingRoom(try WaitingRoomCommand(kind, from: &reader)))
+        case .setWishes, .makeWish, .withdrawWish:
+            self = .feature(.wishes(try WishCommand(kind, from: &reader)))
         case .hold, .pricedHold, .admittedHold, .wishedHold, .handoverHold, .detailedHold:
             self = .hold(try reader.read(kind))
         case .amendHold, .growHold, .detailHold: self = .amendHold(try reader.read(kind))

@@ -75,10 +75,10 @@ extension EventShard {
     /// When something next ends or has to be forgotten.
     mutating func nextDue(for step: ExpireDue, by level: FeatureLevel) -> WallTime? {
         if level.forgetsTokens, !spentTokens.numbers.isEmpty { return .zero }
-        if hasWorkDue() { return .zero }
         if level.keepsWhatIsTold, spentEvent != nil { return .zero }
         let forgetting = holds.oldestEnd.map { $0 + step.replayWindow }
-        return [nextTimer(), forgetting, feed.nextDue(for: step)].compactMap(\.self).min()
+        return [nextTimer(), nextWorkDue(), forgetting, feed.nextDue(for: step)].compactMap(\.self)
+            .min()
     }
 
     mutating func expireDue(

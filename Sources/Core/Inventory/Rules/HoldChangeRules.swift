@@ -125,6 +125,7 @@ extension EventShard {
             toAdd: seats, to: row, having: plan.seats, isBySeller: command.isBySeller, at: now,
             level)
         let group = group(ofHold: row.number)
+        try checkWishes(before: seats, for: group, ofEvent: index, at: now)
         if let refusal = refusal(
             ofSeats: seats, in: content.layout, index, for: group, at: now)
         {

@@ -48,7 +48,7 @@ extension EventShard {
     ) throws(Refusal) {
         try command.checkTTL(within: content.event.ttl)
         try command.checkAmounts()
-        try command.checkPick()
+        try command.wishes?.pick?.checkQuantity()
         if plan.terms != nil { try checkAllotment(of: command, &plan, level) }
         try checkOpening(of: command.seats, for: plan.group, ofEvent: plan.eventIndex, at: now)
         if plan.terms != nil { try checkExchange(of: command, &plan, level) }
@@ -56,6 +56,10 @@ extension EventShard {
             !Mutant.closedEventSold.isPlanted
         {
             throw .saleClosed(content.status)
+        }
+        if !wishes.lists.isEmpty {
+            try checkWishes(
+                before: command.seats, for: plan.group, ofEvent: plan.eventIndex, at: now)
         }
         try checkTurn(of: command, plan, at: now, level)
         if try !chooseSeats(for: command, &plan, level) {

@@ -35,6 +35,8 @@ struct SeatPrices: Sendable {
         self.rows = rows
     }
 
+    var areByRow: Bool { !rows.isEmpty }
+
     /// The rows of a section whose seats cost at most this much.
     /// - Parameter own: a ticket type's prices, which win over these.
     func rows(

@@ -49,6 +49,7 @@ struct EventShard: Sendable {
     /// Numbers of events that only the feed still mentions.
     var forgottenEvents = SortedNumbers()
     var waitingRooms = WaitingRooms()
+    var wishes = WishLists()
     /// By event number.
     var eventLogs: [UInt32: EventLog] = [:]
     var doors: [UInt32: Door] = [:]
@@ -130,10 +131,7 @@ struct EventShard: Sendable {
             perform(decideBlocking(command, at: now)) { $0.performBlocking(command, $1, at: now) }
         case .feature(let command): apply(command, at: now, scope.level)
         case .hold(let command): hold(command, at: now, scope.level)
-        case .amendHold(let command):
-            perform(decideHoldChange(command, at: now, scope.level)) {
-                $0.performHoldChange($1, at: now)
-            }
+        case .amendHold(let command): amendHold(command, at: now, scope.level)
         case .releaseHold(let hold):
             perform(decideRelease(of: hold, at: now)) { $0.performRelease($1, at: now) }
         case .beginPayment(let command):
@@ -189,7 +187,20 @@ struct EventShard: Sendable {
         _ command: HoldSeats, at now: WallTime, _ level: FeatureLevel
     ) -> Outcome {
         endLapsedHolds(for: command, at: now)
+        prepareTaking(command.seats, ofEvent: { $0.eventIndex(command.event) }, at: now)
         return perform(decideHold(command, at: now, level)) { $0.performHold(command, $1, at: now) }
+    }
+
+    private mutating func amendHold(
+        _ command: AmendHold, at now: WallTime, _ level: FeatureLevel
+    ) -> Outcome {
+        if !command.addSeats.isEmpty, let place = holdPlace(command.hold) {
+            let index = Int(holds.row(at: place).eventNumber) - 1
+            prepareTaking(command.addSeats, ofEvent: { _ in index }, at: now)
+        }
+        return perform(decideHoldChange(command, at: now, level)) {
+            $0.performHoldChange($1, at: now)
+        }
     }
 
     @inline(__always)

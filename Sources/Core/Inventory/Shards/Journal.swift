@@ -70,6 +70,7 @@ extension EventShard {
         events[index].seatsHash &+= change
         journal.changes.seats.append(
             SeatChange(eventNumber: number, seat: seat, before: before, after: after))
+        if state == .available { noteFree(seat, ofEvent: index) }
         guard !events[index].isTouched else { return }
         events[index].isTouched = true
         touched.append(index)

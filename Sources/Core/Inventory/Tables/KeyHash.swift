@@ -68,6 +68,7 @@ enum KeyDigest {
         case queueUser = 7
         case holder = 50
         case move = 51
+        case offer = 52
     }
 
     static func of(_ domain: Domain, _ first: String, _ second: String = "") -> UInt128 {

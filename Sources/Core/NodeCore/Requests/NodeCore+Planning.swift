@@ -43,6 +43,7 @@ extension NodeCore {
                 .setBlocked(
                     SetBlocked(event: event, seats: $0, target: target, allotment: allotment))
             }
+        case .feature(.wishes(.make(let wish))): plan(wish)
         case .feature(let command):
             proposal(.feature(command), of: command.traits.event, .event)
         case .hold(let hold): plan(hold)

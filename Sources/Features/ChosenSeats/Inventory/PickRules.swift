@@ -28,20 +28,15 @@ extension EventShard {
     ) -> Choice {
         guard let content = events[index].content else { return .tooFew(available: 0) }
         let rows = content.rows(for: pick)
-        if pick.isAccessible || pick.accessibleCount != nil {
-            let seats = events[index].accessibleSeats(pick, in: rows, for: group, content.layout)
-            if let seats { return .seats(seats) }
+        if let seats = events[index].seats(for: pick, in: rows, group: group, level) {
+            return .seats(seats)
+        }
+        if pick.needsAccessible {
             let free = events[index].freeAccessibleSeats(in: rows, for: group, content.layout)
             return .tooFew(available: free.reduce(0) { count, _ in count + 1 })
         }
-        if !content.layout.accessibleRows.isEmpty, level.sparesCompanionSeats {
-            let place = events[index].placeOfVacancies(for: group, sparingCompanions: true)
-            let seats = events[index].vacancies[place].seats(for: pick, in: rows)
-            if let seats { return .seats(seats) }
-        }
         let place = events[index].placeOfVacancies(for: group)
-        return events[index].vacancies[place].seats(for: pick, in: rows).map { .seats($0) }
-            ?? .tooFew(available: events[index].vacancies[place].freeCount(in: rows))
+        return .tooFew(available: events[index].vacancies[place].freeCount(in: rows))
     }
 
     /// Whether a refused hold might succeed once expired holds are ended. Their seats may be
@@ -67,16 +62,30 @@ extension EventShard {
     private static let lapsedHoldsMax = 256
 }
 
-extension HoldSeats {
-    func checkPick() throws(Refusal) {
-        guard let pick = wishes?.pick else { return }
-        guard 1...HoldSeats.seatsMax ~= Int(pick.quantity),
-            1...pick.quantity ~= pick.accessibleCount ?? 1
+extension SeatPick {
+    var needsAccessible: Bool { isAccessible || accessibleCount != nil }
+
+    func checkQuantity() throws(Refusal) {
+        guard 1...HoldSeats.seatsMax ~= Int(quantity), 1...quantity ~= accessibleCount ?? 1
         else { throw .limitExceeded(.seatsPerHold(max: UInt32(HoldSeats.seatsMax))) }
     }
 }
 
 extension EventState {
+    /// The best free seats for the pick among these rows.
+    mutating func seats(
+        for pick: SeatPick, in rows: [Range<Int>], group: UInt8, _ level: FeatureLevel
+    ) -> [SeatIndex]? {
+        guard let layout = content?.layout else { return nil }
+        if pick.needsAccessible { return accessibleSeats(pick, in: rows, for: group, layout) }
+        if !layout.accessibleRows.isEmpty, level.sparesCompanionSeats {
+            let place = placeOfVacancies(for: group, sparingCompanions: true)
+            if let seats = vacancies[place].seats(for: pick, in: rows) { return seats }
+        }
+        let place = placeOfVacancies(for: group)
+        return vacancies[place].seats(for: pick, in: rows)
+    }
+
     mutating func placeOfVacancies(for group: UInt8, sparingCompanions: Bool = false) -> Int {
         let place = vacancies.firstIndex {
             $0.group == group && $0.sparesCompanions == sparingCompanions
@@ -110,9 +119,12 @@ extension Vacancies {
 }
 
 extension EventContent {
+    /// Whether `rows(for:)` has to look at each row's price.
+    var hasRowPrices: Bool { prices.areByRow || ownPrices(ofType: 0)?.areByRow == true }
+
     /// The rows whose seats the buyer would accept, in the layout's order. If the buyer names no
     /// section, only seated sections count, provided the venue has any.
-    fileprivate func rows(for pick: SeatPick) -> [Range<Int>] {
+    func rows(for pick: SeatPick) -> [Range<Int>] {
         let isAnySeat =
             pick.sections.isEmpty && pick.priceMax == nil
             && layout.seatedSections.count == layout.sections.count

@@ -134,6 +134,15 @@ struct Vacancies: Sendable {
         return nil
     }
 
+    /// Longer runs than this are not told apart.
+    static let runMax = 32
+
+    /// The most adjacent seats that can be chosen in the row, up to `runMax`.
+    mutating func longestRun(inRow row: Int) -> Int {
+        if !changedRows.isEmpty { measureRooms() }
+        return UInt32(truncatingIfNeeded: rooms[leafCount + row].rawValue).nonzeroBitCount
+    }
+
     private mutating func measureRooms() {
         for row in changedRows {
             rows[row].isChanged = false
@@ -322,7 +331,7 @@ struct Vacancies: Sendable {
 /// the last bit also stands for larger numbers.
 private struct SeatRoom: OptionSet {
     let rawValue: UInt64
-    private static let countMax = 32
+    private static let countMax = Vacancies.runMax
 
     init(rawValue: UInt64) { self.rawValue = rawValue }
 

@@ -26,6 +26,7 @@ extension Inventory {
                     .amendEvent(change), at: eventShards[index].clock, scope)
                 paused.append((change.event, event.row.content.name))
             }
+            eventShards[index].prepareRestore()
             for slot in 0..<eventShards[index].holds.slotCount {
                 let hold = eventShards[index].holds[slot].row
                 guard hold.status == .held else { continue }

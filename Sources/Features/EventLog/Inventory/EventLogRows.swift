@@ -7,6 +7,7 @@ package enum LoggedAction: String, CaseIterable, Sendable {
     case seatsBlocked = "seats.blocked"
     case allotmentChanged = "allotment.changed"
     case queueChanged = "queue.changed"
+    case wishesChanged = "wishes.changed"
     case orderCancelled = "order.cancelled"
     case orderHandedOver = "order.handed_over"
     /// The order's reference, metadata or holder's name was changed.

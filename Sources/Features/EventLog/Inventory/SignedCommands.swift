@@ -9,13 +9,13 @@ extension ShardCommand {
         switch self {
         case .createEvent, .amendEvent, .setBlocked, .feature(.allotments),
             .feature(.waitingRoom(.set)), .cancelOrder, .cancelSeats, .giveOrder, .observeRefund,
-            .beginPayment, .bookPaid, .settlePayment:
+            .beginPayment, .bookPaid, .settlePayment, .feature(.wishes(.set)):
             true
         case .hold(let hold): hold.wishes?.exchange != nil
         case .moveStep(let step): step.kind == .pledgeSeats
         case .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)), .amendHold,
             .releaseHold, .trackPayment, .observePayment, .observeDispute, .expireDue,
-            .archiveEvent, .purgeEvent, .erasePersonalData, .feature(.door):
+            .archiveEvent, .purgeEvent, .erasePersonalData, .feature(.door), .feature(.wishes):
             false
         }
     }
@@ -96,6 +96,9 @@ extension EventShard {
             change.secret = .zero
             log(.queueChanged, .setQueue(change), of: change.event, at: now)
             tell(.queueChanged, of: change.event, at: now)
+        case .feature(.wishes(.set(var change))):
+            change.secret = .zero
+            log(.wishesChanged, .feature(.wishes(.set(change))), of: change.event, at: now)
         case .cancelOrder(let all): log(.orderCancelled, of: all.order, seats, at: now)
         case .cancelSeats(let part): log(.orderCancelled, of: part.order, seats, at: now)
         case .giveOrder(let change) where isHandover:
@@ -117,7 +120,7 @@ extension EventShard {
         case .beginPayment, .bookPaid, .settlePayment, .feature(.waitingRoom(.join)),
             .feature(.waitingRoom(.admit)), .amendHold, .releaseHold, .trackPayment,
             .observePayment, .observeDispute, .expireDue, .archiveEvent, .purgeEvent,
-            .erasePersonalData, .feature(.door):
+            .erasePersonalData, .feature(.door), .feature(.wishes):
             break
         }
     }
@@ -175,6 +178,6 @@ extension EventShard {
     ) {
         guard let index = place(of: event) else { return }
         let group = allotment.flatMap { try? self.allotment(named: $0, ofEvent: index) }
-        noteChange(ofEvent: index, kind, seats: seats, group: group ?? 0, at: now)
+        noteChange(ofEvent: index, kind, seats: seats, numbers: (Int64(group ?? 0), 0), at: now)
     }
 }

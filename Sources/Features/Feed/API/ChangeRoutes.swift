@@ -63,7 +63,7 @@ extension NamedSchema {
             .maybe("refund", .named(.refund)), .maybe("reason", .oneOf(["exchanged"])),
             .maybe("moved_to", .id(OrderID.self)),
             .maybe("seat_ids", .list(of: .word)), .maybe("blocked", .flag),
-            .maybe("allotment", .word),
+            .maybe("allotment", .word), .maybe("wish", .named(.wishOffer)),
         ])
 
     fileprivate static let changePage = NamedSchema(
@@ -107,6 +107,7 @@ extension FeedChange {
             change.field("blocked", kind == .seatsBlocked)
         }
         if let allotment { change.field("allotment", allotment) }
+        if let event { offer?.writeOffer(to: &change, event.content.layout) }
         if let payment { change.field("payment_id", payment) }
         if let outcome = kind.outcome { change.field("outcome", outcome) }
         if let refund = refundThen { change.object("refund") { refund.writeRefund(to: &$0) } }
@@ -138,6 +139,7 @@ extension FeedKind {
         case .seatsBlocked, .seatsUnblocked: "seats.blocked"
         case .allotmentChanged: "allotment.changed"
         case .queueChanged: "queue.changed"
+        case .wishOffered: "wish.offered"
         case .paymentDisputed: "payment.disputed"
         case .disputeWon, .disputeLost: "payment.dispute_closed"
         }
@@ -150,7 +152,7 @@ extension FeedKind {
         case .disputeLost: "lost"
         case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
             .refundSucceeded, .refundFailed, .eventChanged, .paymentDisputed, .eventCreated,
-            .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged:
+            .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered:
             nil
         }
     }

@@ -87,18 +87,18 @@ extension EventShard {
                 seats: row.seats, amount: row.amount, refunded: refunded(ofOrder: order)))
     }
 
-    /// Records that the organizer has changed an event.
-    /// - Parameter group: the allotment concerned, or 0.
+    /// Records a change of an event.
+    /// - Parameter numbers: the row's `amount` and `refunded`.
     mutating func noteChange(
         ofEvent event: Int, _ kind: FeedKind = .eventChanged, seats: [SeatIndex] = [],
-        group: UInt8 = 0, at now: WallTime
+        numbers: (Int64, Int64) = (0, 0), at now: WallTime
     ) {
         guard let index = feed.openEntry else { return }
         tell(
             FeedRow(
                 index: index, step: feed.nextStep(in: index), at: now, kind: kind,
                 orderNumber: 0, subjectNumber: UInt64(event + 1), status: .pending, seats: seats,
-                amount: Int64(group), refunded: 0))
+                amount: numbers.0, refunded: numbers.1))
     }
 
     private mutating func tell(_ change: FeedRow) {

@@ -39,6 +39,8 @@ package struct FeedChange: Sendable {
     package var seats: [SeatIndex] = []
     /// The name of the allotment concerned, until the event is archived.
     package var allotment: String?
+    /// The offer that a wish has got, until the event is archived.
+    package var offer: Offer?
     package init(
         position: FeedPosition, at: WallTime, kind: FeedKind, order: OrderView? = nil,
         refund: RefundView? = nil, payment: PaymentID? = nil, event: EventView? = nil
@@ -132,6 +134,10 @@ extension EventShard {
             let event = Int(row.subjectNumber) - 1
             guard events.contains(event), let view = view(ofEvent: event) else { return nil }
             var change = FeedChange(position: position, at: row.at, kind: row.kind, event: view)
+            if row.kind == .wishOffered {
+                change.offer = offer(in: row)
+                return change
+            }
             change.seats = row.seats
             if !events[event].isArchived {
                 change.allotment = name(ofGroup: UInt8(clamping: row.amount), ofEvent: event)
@@ -151,7 +157,7 @@ extension EventShard {
         let subject = Int(row.subjectNumber) - 1
         switch row.kind {
         case .orderConfirmed, .eventChanged, .eventCreated,
-            .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged:
+            .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered:
             break
         case .orderCancelled, .orderChanged:
             change.movedTo =

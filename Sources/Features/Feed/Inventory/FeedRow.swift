@@ -21,12 +21,13 @@ package enum FeedKind: UInt8, CaseIterable, Sendable {
     case seatsUnblocked = 13
     case allotmentChanged = 14
     case queueChanged = 15
+    case wishOffered = 16
 
     /// Whether the change is about an event, not about an order.
     package var isOfEvent: Bool {
         switch self {
         case .eventChanged, .eventCreated, .seatsBlocked, .seatsUnblocked, .allotmentChanged,
-            .queueChanged:
+            .queueChanged, .wishOffered:
             true
         case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
             .refundSucceeded, .refundFailed, .paymentDisputed, .disputeWon, .disputeLost:

@@ -18,7 +18,9 @@ extension Endpoint {
             .payOutRefund, .readOrder, .amendOrder, .cancelOrder, .listUserOrders,
             .listEventOrders, .listEventPayments, .listChanges, .readEventLog, .issueKey,
             .listKeys, .revokeKey, .listVenues, .amendVenue, .erasePersonalData, .setDrawing,
-            .readDrawing, .admitGuests, .letOut, .readAttendance, .listTickets:
+            .readDrawing, .admitGuests, .letOut, .readAttendance, .listTickets,
+            .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
+            .listBallotResults, .readBallotHall:
             .sale
         case .metrics, .clusterStatus, .addMember, .removeMember, .transferLeadership, .flush,
             .beginSnapshot, .backup, .killNode, .readLastDay:

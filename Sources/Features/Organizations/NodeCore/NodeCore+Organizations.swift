@@ -63,7 +63,7 @@ extension NodeCore {
             .userHolds(_, let event), .feature(.allotments(let event)),
             .feature(.seatHistory(_, let event)), .feature(.eventLog(let event, _, _)),
             .feature(.door(let event, _)), .feature(.waitingRoom(.queue(let event))),
-            .feature(.waitingRoom(.ticket(_, let event))),
+            .feature(.wishes(let event, _)), .feature(.waitingRoom(.ticket(_, let event))),
             .feature(.waitingRoom(.drawEntries(let event, _))):
             return unlessOwn(inventory.owner(of: event), .event)
         case .eventOrders(let query): return unlessOwn(inventory.owner(of: query.event), .event)

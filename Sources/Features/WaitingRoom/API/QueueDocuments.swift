@@ -1,5 +1,5 @@
-package import HTTPProtocol
-package import Inventory
+import HTTPProtocol
+import Inventory
 import Primitives
 
 // The waiting room documents that clients receive: their schemas and their writers.

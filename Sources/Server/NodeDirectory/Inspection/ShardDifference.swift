@@ -23,6 +23,7 @@ struct ShardDifference {
         compare(one.feed, other.feed, by: { "\($0.index) \($0.step)" }) { $0.item($1) }
         compare(one.features.queues, other.features.queues)
         compare(one.features.allotments, other.features.allotments)
+        compare(one.features.wishes, other.features.wishes)
         compare(
             one.features.eventLogs, other.features.eventLogs,
             by: { [UInt64($0.eventNumber), $0.number] }

@@ -19,6 +19,7 @@ extension Node {
         metrics.endedHoldsBytes.set(Int64(core.inventory.endedHoldBytes))
         metrics.refundsDue.set(Int64(core.inventory.dueRefundCount))
         updateWaitingRoomGauges(core.inventory)
+        updateWishGauges(core.inventory)
         let events = core.inventory.eventCounts
         metrics.events[.live].set(Int64(events.live))
         metrics.events[.archived].set(Int64(events.archived))

@@ -4,7 +4,7 @@ import Testing
 /// One of everything that an organization can have.
 private struct Belongings {
     let tenant: Tenant
-    let layout, hold, order, payment, refund, ticket, code: String
+    let layout, hold, order, payment, refund, ticket, code, wish: String
 
     init(_ tenant: Tenant) throws {
         self.tenant = tenant
@@ -21,6 +21,12 @@ private struct Belongings {
             .post("/reservations/\(invoiced)/commit", #"{"idempotency_key":"i","paying":{}}"#))
         try tenant.ask(Call(.put, event + "/queue", #"{"state":"paused"}"#)).expect(200)
         ticket = try tenant.text("ticket", .post(event + "/queue", #"{"user_id":"u"}"#))
+        try tenant.ask(Call(.put, event + "/wishes", #"{"state":"open"}"#)).expect(200)
+        wish = try tenant.text("wish_id", Self.wish(of: "u", at: event))
+    }
+
+    private static func wish(of user: String, at event: String) -> Call {
+        .post(event + "/wishes", #"{"user_id":"\#(user)","pick":{"quantity":1,"price_max":0}}"#)
     }
 
     /// For each route that names something: a request that the owner may make. Those that end
@@ -53,6 +59,13 @@ private struct Belongings {
             ("joinQueue", .post(event + "/queue", #"{"user_id":"v"}"#)),
             ("readTicket", .get(event + "/queue/\(ticket)")),
             ("listDrawEntries", .get(event + "/queue/entries")),
+            ("setWishes", Call(.put, event + "/wishes", #"{"offer_seconds":9}"#)),
+            ("readWishes", .get(event + "/wishes")), ("makeWish", Self.wish(of: "v", at: event)),
+            ("readWish", .get(event + "/wishes/\(wish)")),
+            ("withdrawWish", .delete(event + "/wishes/\(wish)")),
+            ("listBallotEntries", .get(event + "/wishes/entries")),
+            ("listBallotResults", .get(event + "/wishes/results")),
+            ("readBallotHall", .get(event + "/wishes/hall")),
             ("hold", tenant.hold(5)), ("listUserHolds", .get(event + "/reservations?user_id=u")),
             ("readHold", .get(hold)), ("amendHold", Call(.patch, hold, #"{"extend_seconds":9}"#)),
             ("purchase", .post(hold + "/commit", #"{"idempotency_key":"p",\#(paid)}"#)),
@@ -151,7 +164,9 @@ extension ClusterTests {
                     let answer = try ask(call, globe.tenant)
                     #expect(answer.header("Idempotent-Replayed") == nil, "\(route)")
                     // This event has no draw, and its hold is booked by now.
-                    let isRefused = ["listDrawEntries", "releaseHold"].contains(route)
+                    let isRefused =
+                        ["listDrawEntries", "releaseHold"].contains(route)
+                        || route.contains("Ballot")
                     #expect(
                         isRefused ? answer["detail"] != foreign["detail"] : answer.status < 300,
                         "\(route): \(answer.text)")

@@ -54,6 +54,9 @@ package struct FileFormat: Sendable {
         Step(events: FeatureTables.schema(since: 14), system: DrawingTable.schema) {
             FeatureTables.areNeeded(since: 14, for: $0.features)
         },
+        Step(events: FeatureTables.schema(since: 15), system: "") {
+            FeatureTables.areNeeded(since: 15, for: $0.features)
+        },
     ])
 
     /// To format 9, to format 10, …

@@ -9,6 +9,7 @@ struct FeatureTables {
         case 12: AllotmentTables.schema
         case 13: EventLogTable.schema
         case 14: CheckInTable.schema
+        case 15: WishTables.schema
         case _: ""
         }
     }
@@ -20,6 +21,7 @@ struct FeatureTables {
         case 12: changes.allotments.count > 0
         case 13: changes.eventLogs.count + changes.keys.count > 0
         case 14: changes.checkIns.count + changes.drawings.count > 0
+        case 15: changes.wishes.count > 0
         case _: false
         }
     }
@@ -29,6 +31,7 @@ struct FeatureTables {
     private let allotments: AllotmentTables?
     private let eventLogs: EventLogTable?
     private let checkIns: CheckInTable?
+    private let wishes: WishTables?
 
     /// - Parameter format: the file's.
     init(_ connection: Connection, format: Int) throws(StoreError) {
@@ -36,6 +39,7 @@ struct FeatureTables {
         allotments = format >= 12 ? try AllotmentTables(connection) : nil
         eventLogs = format >= 13 ? try EventLogTable(connection) : nil
         checkIns = format >= 14 ? try CheckInTable(connection) : nil
+        wishes = format >= 15 ? try WishTables(connection) : nil
     }
 
     func saveFeatures(_ changes: FeatureChanges, _ transaction: WriteTransaction) throws(StoreError)
@@ -44,6 +48,7 @@ struct FeatureTables {
         try allotments?.saveAllotments(changes.allotments)
         try eventLogs?.saveEventLogs(changes.eventLogs)
         try checkIns?.saveCheckIns(changes.checkIns)
+        try wishes?.saveWishes(changes.wishes)
     }
 
     /// The event's seats are given up.
@@ -51,6 +56,7 @@ struct FeatureTables {
         try queues?.archive(row)
         try allotments?.archive(row)
         try checkIns?.archive(row)
+        try wishes?.archive(row)
     }
 
     static func load(
@@ -61,6 +67,7 @@ struct FeatureTables {
         if format >= 12 { image.allotments = try AllotmentTables.load(connection) }
         if format >= 13 { image.eventLogs = try EventLogTable.load(connection) }
         if format >= 14 { image.checkIns = try CheckInTable.load(connection) }
+        if format >= 15 { image.wishes = try WishTables.load(connection) }
         return image
     }
 }

@@ -23,6 +23,20 @@ struct FieldObject: AddedFieldVisitor, FieldVisitor {
         if let unknown = reader.unread.first { throw FieldFault(name: unknown.key) }
     }
 
+    /// A whole record of several fields, as JSON.
+    static func text(of record: some FieldValue) -> [UInt8] {
+        var text: [UInt8] = []
+        value("", record).appendJSON(to: &text)
+        return text
+    }
+
+    /// Nil unless the text has exactly the record's fields.
+    static func record<Record: FieldValue>(in text: [UInt8]) -> Record? {
+        guard let json = try? JSONValue(parsing: text) else { return nil }
+        let reader = FieldObjectReader([])
+        do throws(FieldFault) { return try reader.value("", json) as Record } catch { return nil }
+    }
+
     /// A value on its own, or the object of its fields.
     private static func value<Value: FieldValue>(_ name: StaticString, _ value: Value) -> JSONValue
     {
@@ -95,7 +109,7 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
         return value
     }
 
-    private func value<Value: FieldValue>(
+    func value<Value: FieldValue>(
         _ name: StaticString, _ json: JSONValue
     ) throws(FieldFault) -> Value {
         var reader = FieldObjectReader([JSONValue.Member("\(name)", json)])

@@ -121,6 +121,7 @@ extension FeedKind: StatusWord {
         case .seatsUnblocked: "seats.unblocked"
         case .allotmentChanged: "allotment.changed"
         case .queueChanged: "queue.changed"
+        case .wishOffered: "wish.offered"
         }
     }
 }

@@ -1,0 +1,86 @@
+import HTTPProtocol
+import Inventory
+import Primitives
+
+/// `PUT /events/{id}/wishes`. Omitted settings stay as they are.
+struct WishSettings: RequestBody {
+    private var state: WishListState?
+    private var order: WishOrder?
+    private var offerSeconds: UInt32?
+    private var beacon = BeaconSettings()
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        let states = WishListState.allCases.map { ($0.rawValue, $0) }
+        fields.optional(
+            "state", &state,
+            .choice(states, "must be open, closed or off").saying("Required the first time."))
+        fields.optional(
+            "order", &order,
+            .choice([("arrival", WishOrder.arrival), ("lot", .lot)], "must be arrival or lot"))
+        fields.optional("offer_seconds", &offerSeconds, IntegerKind(SetWishes.offerLengths))
+        beacon.visit(&fields)
+    }
+
+    var synonyms: Synonyms {
+        [("state", ["status"]), ("order", ["draw", "mode"]), ("offer_seconds", ["ttl_seconds"])]
+    }
+
+    func check() throws(Problem) {
+        guard state == nil, order == nil, offerSeconds == nil, beacon.named == nil,
+            beacon.value == nil
+        else { return }
+        throw .invalid("state", "is missing")
+    }
+
+    func command(at event: EventID, _ secret: Digest256) -> SetWishes {
+        SetWishes(
+            event: event, state: state, order: order ?? (beacon.named == nil ? nil : .lot),
+            offerSeconds: offerSeconds, secret: secret, beacon: beacon.named,
+            beaconValue: beacon.value)
+    }
+}
+
+/// `POST /events/{id}/wishes`
+struct WishBody: RequestBody {
+    private var user = ""
+    private var pick: PickBody
+    private var validUntil: WallTime?
+
+    init(seatsMax: Int) { pick = PickBody(seatsMax: seatsMax) }
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        fields.required("user_id", &user, .id)
+        let blank = PickBody(seatsMax: pick.seatsMax)
+        fields.required("pick", &pick, .object(blank, .pick))
+        fields.nullable("valid_until", &validUntil, .time)
+    }
+
+    var synonyms: Synonyms { [("valid_until", ["expires_at"])] + PickBody.misplaced }
+
+    func check() throws(Problem) {
+        guard pick.sections?.count ?? 0 > MakeWish.sectionsMax else { return }
+        throw Problem(
+            .limitExceeded, field: "pick.sections", "exceeds the limit of \(MakeWish.sectionsMax)")
+    }
+
+    func command(at event: EventID, bits: UInt128) -> MakeWish {
+        var wish = MakeWish(
+            event: event, user: user, pick: pick.pick, validUntil: validUntil, bits: bits)
+        wish.sectionNames = pick.sections ?? []
+        return wish
+    }
+}
+
+extension NamedSchema {
+    static let wishSettings = NamedSchema(
+        "WishSettings",
+        examples: [
+            ("waiting list", #"{"state": "open", "order": "arrival", "offer_seconds": 900}"#)
+        ]
+    ) { _ in WishSettings().schema.with("minProperties", .integer(1)) }
+
+    static let newWish = NamedSchema(
+        "WishRequest",
+        examples: [("four", #"{"user_id": "u-1", "pick": {"quantity": 4, "price_max": 6000}}"#)]
+    ) { WishBody(seatsMax: $0.seatsPerRequestMax).schema }
+}

@@ -1,0 +1,131 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+
+extension RouteGroup {
+    /// Routes for waiting lists and ballots.
+    static let wishes = RouteGroup(
+        routes: [
+            Route(
+                .setWishes, .put, "/events/{id}/wishes", for: .organizerOrOperator,
+                "Open or close a waiting list or ballot", body: .json(.wishSettings),
+                answers: [.json(.ok, .wishList)], refusals: [.eventArchived]
+            ) { request, draw throws(Problem) in
+                let event: EventID = try request.id(.event)
+                let settings = try request.body(WishSettings())
+                let secret = Digest256(high: draw(), low: draw())
+                return .write(.feature(.wishes(.set(settings.command(at: event, secret)))))
+            },
+            publicRead(
+                .readWishes, "/events/{id}/wishes", "Read a waiting list's or ballot's status",
+                .list, [.read, .forBuyersPages], .json(.ok, .wishList)),
+            Route(
+                .makeWish, .post, "/events/{id}/wishes", for: .buyer, limit: .queue,
+                "Join a waiting list or ballot", body: .json(.newWish),
+                answers: [.json(.created, .wish)],
+                refusals: [.eventArchived, .limitExceeded, .notOnSale, .wishExists]
+            ) { request, draw throws(Problem) in
+                let event: EventID = try request.id(.event)
+                let body = try request.body(
+                    WishBody(seatsMax: request.configuration.seatsPerRequestMax))
+                return .write(.feature(.wishes(.make(body.command(at: event, bits: draw())))))
+            },
+            Route(
+                .readWish, .get, "/events/{id}/wishes/{wish}",
+                [.id(EventID.self), .id(WishID.self)], for: .buyer, limit: .queue, "Read a wish",
+                [.read], answers: [.json(.ok, .wish)], refusals: [.eventArchived]
+            ) { request, _ throws(Problem) in
+                let (event, wish) = try request.exchange.eventAndWish()
+                return try request.read(.feature(.wishes(event, .wish(wish))))
+            },
+            Route(
+                .withdrawWish, .delete, "/events/{id}/wishes/{wish}",
+                [.id(EventID.self), .id(WishID.self)], for: .buyer, limit: .queue,
+                "Withdraw a wish, or decline its offer", answers: [.empty],
+                refusals: [.eventArchived, .paymentPending, .holdCommitted]
+            ) { request, _ throws(Problem) in
+                let (event, wish) = try request.exchange.eventAndWish()
+                return .write(.feature(.wishes(.withdraw(WithdrawWish(event: event, wish: wish)))))
+            },
+            publicRead(
+                .listBallotEntries, "/events/{id}/wishes/entries", "List the entries in a ballot",
+                .lines(.entries, from: 0), [.long], .other("text/plain")),
+            publicRead(
+                .listBallotResults, "/events/{id}/wishes/results", "List the results of a ballot",
+                .lines(.results, from: 0), [.long], .other("text/plain")),
+            publicRead(
+                .readBallotHall, "/events/{id}/wishes/hall", "Read what a ballot had to give",
+                .hall,
+                [.read, .long], .json(.ok, .ballotHall)),
+        ],
+        documents: [
+            .wishSettings, .newWish, .wishList, .ballotProgress, .wish, .wishOffer, .ballotHall,
+        ],
+        problem: { refusal, _ in
+            if case .feature(.wishes(let refusal)) = refusal { refusal.problem } else { nil }
+        },
+        response: { answer, rendering in
+            switch answer {
+            case .outcome(.feature(.wishes(.list(let list)))): rendering.wishList(list)
+            case .outcome(.feature(.wishes(.wish(let wish, let replay)))):
+                rendering.wish(wish, replay)
+            case .feature(.ballotHall(let hall)): rendering.ballotHall(hall)
+            case _: nil
+            }
+        })
+
+    private static func publicRead(
+        _ endpoint: Endpoint, _ path: StaticString, _ summary: String, _ read: WishRead,
+        _ traits: Route.Traits, _ answer: DescribedAnswer
+    ) -> Route {
+        Route(
+            endpoint, .get, path, for: .open, limit: .queue, summary, traits, answers: [answer],
+            refusals: [.eventArchived]
+        ) { request, _ throws(Problem) in
+            try request.read(.feature(.wishes(try request.id(.event), read)))
+        }
+    }
+}
+
+extension Exchange {
+    fileprivate func eventAndWish() throws(Problem) -> (EventID, WishID) {
+        let (event, name) = try eventAndName()
+        guard let wish = WishID(name) else { throw WishRefusal.noWish.problem }
+        return (event, wish)
+    }
+}
+
+extension WishRefusal {
+    fileprivate var problem: Problem {
+        switch self {
+        case .noList: Problem(.notFound, "This event has no waiting list or ballot.")
+        case .noWish: Problem(.notFound, "There is no wish with this id.")
+        case .noState: .invalid("state", "is missing; a new waiting list or ballot requires it")
+        case .outOfRange: Problem(.invalidField, "A field is out of range.")
+        case .lotTooLate:
+            .unprocessable("order", "can only be lot if the event's on_sale_at is in the future")
+        case .orderFixed: .unprocessable("order", "can't change after the first wish")
+        case .closed: Problem(.notOnSale, "This event no longer takes new wishes.")
+        case .full:
+            Problem(.limitExceeded, "This event has reached its \(MakeWish.countMax) wishes.")
+        case .validUntilPassed: .unprocessable("valid_until", "must be in the future")
+        case .exists(let wish): Problem(existing: wish)
+        case .ballotRuns:
+            Problem(.notOnSale, "The ballot is being drawn. The public sale begins right after it.")
+                .with(.retryAfter(seconds: 1))
+        case .searchRuns:
+            Problem(.overloaded, "The waiting list is being served first. Nothing was done.")
+                .with(.retryAfter(seconds: 1))
+        case .noRecord:
+            Problem(.notFound, "This event has no ballot, or this part of it isn't complete yet.")
+        }
+    }
+}
+
+extension Problem {
+    fileprivate init(existing wish: WishID) {
+        self.init(.wishExists, "This user already has a different wish for this event.")
+        members = [JSONValue.Member("wish_id", .string(wish.text))]
+    }
+}

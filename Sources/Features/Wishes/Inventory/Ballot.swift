@@ -1,0 +1,168 @@
+package import Primitives
+
+/// The seats that a ballot has left. A ballot takes many entries, and gives out only what was free
+/// when it began. So its result follows from its public record, whatever comes back meanwhile.
+package struct Ballot: Sendable {
+    fileprivate var hall: EventState
+
+    package init(_ record: HallRow, _ layout: Layout) {
+        var row = EventState.vacant.row
+        (row.seatCount, row.content.prices) = (UInt32(layout.seatCount), record.prices)
+        row.content.ticketTypes = [TicketType(id: "", name: "", prices: record.typePrices)]
+        hall = EventState(row: row, layout: layout)
+        for seat in 0..<layout.seatCount
+        where seat / 8 >= record.free.count || record.free[seat / 8] & 0x80 >> (seat % 8) == 0 {
+            take(SeatIndex(UInt32(seat)))
+        }
+    }
+
+    /// Takes the seats that the next wish gets. Nil if none fit.
+    package mutating func serve(_ pick: SeatPick) -> [SeatIndex]? {
+        var (matcher, budget) = (WishMatcher(sections: [], .current), WishBudget.ofEntry)
+        let seats = matcher.choose(for: pick, in: &hall, &budget)
+        for seat in seats ?? [] { take(seat) }
+        return seats
+    }
+
+    fileprivate mutating func take(_ seat: SeatIndex) {
+        hall.load(seat, SeatImage(state: .booked, version: 0, holdNumber: 0), claim: nil)
+    }
+}
+
+extension EventShard {
+    /// Decides the next ranks of a lot that is lined up.
+    mutating func runBallot(_ list: Int, _ budget: inout WishBudget, at now: WallTime) {
+        let index = wishes.lists[list].eventIndex
+        guard !budget.isSpent, let lot = wishes.lists[list].row.lot,
+            let content = events[index].content
+        else { return }
+        guard lot.entries > 0 else { return changeWishes(list) { $0.endBallot(at: now, &$1) } }
+        var ballot = wishes.lists[list].ballot.take() ?? resumeBallot(list, content)
+        var matcher = WishMatcher(sections: [], rules)
+        var (rank, isInterrupted) = (Int(lot.decidedCount), false)
+        while rank < lot.entries, !budget.isSpent {
+            let place = Int(wishes.lists[list].line[rank].place)
+            let pick = wishes.lists[list].wishes[place].pick
+            budget.pay(.rank)
+            if let seats = matcher.choose(for: pick, in: &ballot.hall, &budget) {
+                // The organizer may have blocked seats or changed prices since the ballot began.
+                isInterrupted = seats.contains { seat in
+                    events[index].state(of: seat) != .available
+                        || content.price(of: seat, asType: 0)
+                            != ballot.hall.content?.price(of: seat, asType: 0)
+                }
+                if isInterrupted { break }
+                if admit(wish: place, list, &budget, at: now) {
+                    for seat in seats { ballot.take(seat) }
+                    offer(seats, to: place, list, &budget, at: now)
+                } else {
+                    changeWishes(list) { $0.update(wish: place, &$1) { $0.wasAbsent = true } }
+                    budget.pay(.row)
+                }
+            }
+            rank += 1
+        }
+        wishes.lists[list].ballot = ballot
+        changeWishes(list) { list, changes in
+            list.update(&changes) { $0.lot?.decidedCount = UInt32(rank) }
+            if isInterrupted || rank == lot.entries { list.endBallot(at: now, &changes) }
+        }
+    }
+
+    /// The seats that are left according to the rows. Records the hall if the ballot begins now.
+    private mutating func resumeBallot(_ list: Int, _ content: EventContent) -> Ballot {
+        if let hall = wishes.lists[list].hall {
+            var ballot = Ballot(hall, content.layout)
+            for place in 0..<wishes.lists[list].wishes.count {
+                for seat in wishes.lists[list].wishes[place].won { ballot.take(seat) }
+            }
+            return ballot
+        }
+        let states = events[wishes.lists[list].eventIndex].states
+        var hall = HallRow(
+            eventNumber: wishes.lists[list].row.eventNumber,
+            free: Array(repeating: 0, count: (states.count + 7) / 8), prices: content.event.prices,
+            typePrices: content.ticketTypes.first?.prices ?? [])
+        for seat in states.indices where states[seat] == .available {
+            hall.free[seat / 8] |= 0x80 >> (seat % 8)
+        }
+        changeWishes(list) { list, changes in
+            list.load(hall)
+            changes.halls.append(hall)
+        }
+        return Ballot(hall, content.layout)
+    }
+}
+
+extension WishList {
+    /// From now on, the wishes that are left are a waiting list in the order of the lot.
+    mutating func endBallot(at now: WallTime, _ changes: inout WishRows) {
+        guard row.isBallotPending else { return }
+        ballot = nil
+        let search = waitingCount > 0 ? WishSearch(rank: 0) : nil
+        update(&changes) { row in
+            row.lot?.endedAt = now
+            row.search = search
+        }
+    }
+}
+
+// MARK: the public record
+
+extension WishRow {
+    /// The wish's line in the list of entries: its id's hash and its pick.
+    package var entryLine: [UInt8] {
+        let sections = pick.sections.map { "\($0)" }.joined(separator: ",")
+        let words = [
+            Hex.encode(id.entry.bytes), "\(pick.quantity)", sections.isEmpty ? "-" : sections,
+            pick.priceMax.map { "\($0)" } ?? "-", pick.isTogether ? "together" : "apart",
+            pick.accessibleCount.map { "\($0)" } ?? (pick.isAccessible ? "any" : "0"),
+        ]
+        return Array((words.joined(separator: " ") + "\n").utf8)
+    }
+
+    /// The wish's line in the list of results: its place, and what it got.
+    fileprivate var resultLine: [UInt8] {
+        let seats = won.map { "\($0.rawValue)" }.joined(separator: ",")
+        return Array("\(place) \(wasAbsent ? "absent" : seats.isEmpty ? "-" : seats)\n".utf8)
+    }
+}
+
+/// The lists in a ballot's public record.
+package enum BallotList: Sendable {
+    /// In order of arrival. Complete once the lobby is closed.
+    case entries
+    /// In the order of the lot. Complete once the ballot has ended.
+    case results
+}
+
+extension Inventory {
+    /// Some lines of a list, and the number of the line that follows them, if there is one.
+    package func lines(
+        of kind: BallotList, at event: EventID, from first: Int
+    ) throws(Refusal) -> (text: [UInt8], next: Int?) {
+        let (shard, list) = try wishList(of: event)
+        guard let lot = eventShards[shard].wishes.lists[list].row.lot,
+            (kind == .entries ? lot.draw.closedAt : lot.endedAt) != nil
+        else { throw .wishes(.noRecord) }
+        let end = Int(kind == .entries ? lot.entries : lot.decidedCount)
+        var (text, number) = ([UInt8](), first)
+        while number < end, number < first + 512, text.count < 64 * 1_024 {
+            let place =
+                kind == .entries
+                ? number : Int(eventShards[shard].wishes.lists[list].line[number].place)
+            let wish = eventShards[shard].wishes.lists[list].wishes[place]
+            text += kind == .entries ? wish.entryLine : wish.resultLine
+            number += 1
+        }
+        return (text, number < end ? number : nil)
+    }
+
+    package func ballotHall(of event: EventID) throws(Refusal) -> HallRow {
+        let (shard, list) = try wishList(of: event)
+        guard let hall = eventShards[shard].wishes.lists[list].hall else {
+            throw .wishes(.noRecord)
+        }
+        return hall
+    }
+}

@@ -1,0 +1,278 @@
+import Primitives
+
+/// Free seats go to the first wish that they fit, as a hold. This happens in the entry that has
+/// freed them. If that entry's budget isn't enough, the leader's expiry steps go on with it, and
+/// the public can't take seats in between.
+extension EventShard {
+    // MARK: what the kernel calls
+
+    /// The seat has become free for the public.
+    @inline(never)
+    mutating func noteWishedFor(_ seat: SeatIndex, ofEvent index: Int) {
+        guard let list = wishes.place(ofEvent: index), let layout = events[index].content?.layout
+        else { return }
+        beginSearch(list, WishSearch(rank: 0, sections: [UInt32(layout.section(of: seat))]))
+    }
+
+    /// The event's prices or times are about to change, so any wish may fit.
+    mutating func reviewWishes(ofEvent index: Int) {
+        if let list = wishes.place(ofEvent: index) { beginSearch(list, WishSearch(rank: 0)) }
+    }
+
+    /// Somebody is about to ask for these seats. If their holds have lapsed, wishes come first.
+    @inline(never)
+    mutating func serveWishes(before seats: [SeatIndex], ofEvent index: Int?, at now: WallTime) {
+        guard let index, let list = wishes.place(ofEvent: index),
+            wishes.lists[list].waitingCount > 0, !Mutant.wishesOvertaken.isPlanted
+        else { return }
+        for seat in seats where seat.rawValue < events[index].row.seatCount {
+            freeLapsed(seat, ofEvent: index, at: now)
+        }
+        advanceRevisions()
+        searchNow(list, at: now)
+    }
+
+    /// Nobody may take public seats while a wish may have a right to them.
+    /// - Parameter seats: empty if the cluster chooses them among the group's.
+    @inline(never)
+    func checkWishes(
+        before seats: [SeatIndex], for group: UInt8, ofEvent index: Int, at now: WallTime
+    ) throws(Refusal) {
+        guard let list = wishes.place(ofEvent: index), wishes.lists[list].waitingCount > 0,
+            wishes.lists[list].row.state != .off, events[index].servesWishes(at: now),
+            !Mutant.wishesOvertaken.isPlanted
+        else { return }
+        let arePublic =
+            group == 0
+            || seats.contains {
+                $0.rawValue < events[index].row.seatCount && events[index].group(of: $0) == 0
+            }
+        guard arePublic else { return }
+        if wishes.lists[list].row.isBallotPending { throw .wishes(.ballotRuns) }
+        if wishes.lists[list].row.search != nil { throw .wishes(.searchRuns) }
+    }
+
+    /// Whether the public has to wait for a ballot.
+    func isBallotPending(atEvent index: Int) -> Bool {
+        guard let list = wishes.place(ofEvent: index) else { return false }
+        return wishes.lists[list].row.isBallotPending && wishes.lists[list].row.state != .off
+    }
+
+    /// Called at the end of an entry, so seats that come back together are offered together.
+    mutating func finishSearches() {
+        for index in wishes.stirred {
+            if let list = wishes.place(ofEvent: index) { searchNow(list, at: clock) }
+        }
+        wishes.stirred = []
+        wishes.budget = .ofEntry
+    }
+
+    /// When `advanceWishes` next has something to do.
+    var nextWishWork: WallTime? {
+        wishes.lists.indices.compactMap { list in
+            let row = wishes.lists[list].row
+            let event = events[wishes.lists[list].eventIndex].row
+            let opening = event.content.onSaleAt ?? .zero
+            let next: WallTime? =
+                if row.state == .off {
+                    nil
+                } else if !wishes.lists[list].isDrawn {
+                    row.lot?.draw.closedAt.map { $0 + EntryDraw.beaconPatience } ?? opening
+                } else if !wishes.lists[list].isLinedUp {
+                    .zero
+                } else if row.isBallotPending || row.search != nil, event.terms?.status != .paused {
+                    opening
+                } else {
+                    nil
+                }
+            return [next, wishes.lists[list].nextLapse].compactMap(\.self).min()
+        }.min()
+    }
+
+    /// Does the next part of the work that time brings, or that is too long for one entry.
+    mutating func advanceWishes(_ budget: WishBudget, at now: WallTime) {
+        var budget = budget
+        for list in wishes.lists.indices where !budget.isSpent {
+            let index = wishes.lists[list].eventIndex
+            let isOpening = events[index].isOpening(at: now)
+            let isOver = isOpening && events[index].endOfWishes(at: now) != nil
+            changeWishes(list) { list, changes in
+                while !budget.isSpent, list.endLapsed(at: now, &changes) { budget.pay(.row) }
+                guard list.row.state != .off else { return }
+                list.draw(at: now, isOpening: isOpening, &changes)
+                if list.isDrawn, !list.isLinedUp, !budget.isSpent {
+                    let count = min(budget.count(of: .rank), list.wishes.count - list.line.count)
+                    list.lineUp(count, &changes)
+                    budget.pay(.rank, count)
+                }
+                guard isOver, list.isLinedUp else { return }
+                list.endBallot(at: now, &changes)
+                list.update(&changes) { $0.search = nil }
+            }
+            guard canServe(list, at: now) else { continue }
+            if wishes.lists[list].row.isBallotPending { runBallot(list, &budget, at: now) }
+            search(list, &budget, at: now)
+        }
+    }
+
+    // MARK: searching
+
+    /// Widens the list's search, or begins one.
+    mutating func beginSearch(_ list: Int, _ search: WishSearch) {
+        guard wishes.lists[list].waitingCount > 0 else { return }
+        changeWishes(list) { $0.update(&$1) { $0.search = $0.search?.union(search) ?? search } }
+        stir(list)
+    }
+
+    private mutating func stir(_ list: Int) {
+        let index = wishes.lists[list].eventIndex
+        if !wishes.stirred.contains(index) { wishes.stirred.append(index) }
+    }
+
+    /// Searches with the entry's budget.
+    mutating func searchNow(_ list: Int, at now: WallTime) {
+        guard wishes.lists[list].row.search != nil, canServe(list, at: now) else { return }
+        stir(list)
+        var budget = wishes.budget
+        search(list, &budget, at: now)
+        wishes.budget = budget
+    }
+
+    private func canServe(_ list: Int, at now: WallTime) -> Bool {
+        wishes.lists[list].row.state != .off && wishes.lists[list].isLinedUp
+            && events[wishes.lists[list].eventIndex].servesWishes(at: now)
+    }
+
+    /// Goes along the line once. That is enough, because an offer never makes another wish fit.
+    private mutating func search(_ list: Int, _ budget: inout WishBudget, at now: WallTime) {
+        guard let search = wishes.lists[list].row.search, !wishes.lists[list].row.isBallotPending
+        else { return }
+        let (index, end) = (wishes.lists[list].eventIndex, wishes.lists[list].line.count)
+        var matcher = WishMatcher(sections: search.sections, rules)
+        var rank = Int(search.rank)
+        while rank < end, !budget.isSpent, events[index].counts.available > 0 {
+            rank = matcher.firstCandidate(in: wishes.lists[list].line, from: rank, &budget)
+            guard rank < end, !budget.isSpent else { break }
+            let place = Int(wishes.lists[list].line[rank].place)
+            let pick = wishes.lists[list].wishes[place].pick
+            rank += 1
+            guard let seats = matcher.seats(for: pick, in: &events[index], &budget),
+                admit(wish: place, list, &budget, at: now)
+            else { continue }
+            offer(seats, to: place, list, &budget, at: now)
+            if Mutant.wishSkipped.isPlanted { rank += 1 }
+        }
+        let isThrough = rank >= end || events[index].counts.available == 0
+        let rest = isThrough ? nil : WishSearch(rank: UInt32(rank), sections: search.sections)
+        changeWishes(list) { $0.update(&$1) { $0.search = rest } }
+    }
+
+    // MARK: offering
+
+    /// Whether the wish may have seats now. If a waiting wish may not, it is over.
+    mutating func admit(
+        wish place: Int, _ list: Int, _ budget: inout WishBudget, at now: WallTime
+    ) -> Bool {
+        var wish = wishes.lists[list].wishes[place]
+        guard wish.status == .waiting else { return false }
+        let index = wishes.lists[list].eventIndex
+        let isWithinLimit = events[index].row.content.maxSeatsPerUser.map { max in
+            isWithinSeatLimit(
+                Int(wish.pick.quantity), of: wish.user, max, eventIndex: index, at: now, rules)
+        }
+        wish.offerCount += 1
+        let key = KeyHash.of(.hold, eventNumber: wish.eventNumber, wish.user, wish.holdKey)
+        let status: WishRow.Status =
+            if !wish.isWaiting(at: now) {
+                .expired
+            } else if isWithinLimit == false, !Mutant.offerAboveLimit.isPlanted {
+                .overLimit
+            } else if holds.place(ofKey: key) != nil {
+                // The user has made a hold of their own with the wish's id as its key.
+                .withdrawn
+            } else {
+                .waiting
+            }
+        guard status != .waiting else { return true }
+        changeWishes(list) { $0.update(wish: place, &$1) { $0.status = status } }
+        budget.pay(.row)
+        return false
+    }
+
+    /// Holds free seats for an admitted wish.
+    mutating func offer(
+        _ seats: [SeatIndex], to place: Int, _ list: Int, _ budget: inout WishBudget,
+        at now: WallTime
+    ) {
+        let isBallot = wishes.lists[list].row.isBallotPending
+        changeWishes(list) { list, changes in
+            list.update(wish: place, &changes) { wish in
+                (wish.status, wish.offerCount) = (.offered, wish.offerCount + 1)
+                if isBallot { wish.won = seats }
+            }
+        }
+        let (wish, index) = (wishes.lists[list].wishes[place], wishes.lists[list].eventIndex)
+        let command = HoldSeats(
+            event: events[index].row.content.event, hold: wish.hold, user: wish.user,
+            key: wish.holdKey, seats: seats, ttlSeconds: nil)
+        var plan = HoldPlan(
+            eventIndex: index,
+            keyHash: KeyHash.of(.hold, eventNumber: wish.eventNumber, wish.user, command.key),
+            ttl: .seconds(Int64(wishes.lists[list].row.offerSeconds)), seats: seats)
+        // Only fares that a buyer chooses can be refused.
+        try? events[index].content?.addFares(of: command, to: &plan)
+        _ = performHold(command, plan, at: now)
+        noteOffer(ofEvent: index, toWish: place, seats: seats, until: now + plan.ttl, at: now)
+        budget.pay(.offer)
+        budget.pay(.seat, seats.count)
+    }
+}
+
+extension WishSearch {
+    /// With more sections than this, the search looks at all of them.
+    private static let sectionsMax = 64
+
+    fileprivate func union(_ other: WishSearch) -> WishSearch {
+        let both = sections + other.sections.filter { !sections.contains($0) }
+        let areAll = sections.isEmpty || other.sections.isEmpty || both.count > Self.sectionsMax
+        return WishSearch(rank: min(rank, other.rank), sections: areAll ? [] : both)
+    }
+}
+
+/// How much work one step may still do for wishes. A unit is about 2 ns. These prices decide which
+/// entry makes an offer, so they are rules, and can only change with a feature level.
+struct WishBudget: Sendable {
+    enum Work: Int {
+        /// Comparing a wish's summary with the free seats.
+        case summary = 1
+        /// Looking at a row of seats, or at one seat in it.
+        case glance = 8
+        /// Looking at a section for a pick.
+        case section = 40
+        /// Finding a rank's wish, or reading its pick.
+        case rank = 200
+        /// Choosing seats for a pick.
+        case choice = 500
+        /// Holding one seat.
+        case seat = 250
+        /// Changing a wish's row.
+        case row = 600
+        case offer = 4_000
+    }
+
+    static let ofEntry = WishBudget(units: 1_000_000)
+
+    private var units: Int
+
+    private init(units: Int) { self.units = units }
+
+    /// As much as the rest of an expiry step would take.
+    init(_ step: StepBudget) { units = Int(step.remaining) * 1_000 }
+
+    var isSpent: Bool { units <= 0 }
+
+    /// At least one.
+    func count(of work: Work) -> Int { max(1, units / work.rawValue) }
+
+    mutating func pay(_ work: Work, _ count: Int = 1) { units -= work.rawValue * count }
+}

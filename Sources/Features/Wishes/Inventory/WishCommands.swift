@@ -1,0 +1,186 @@
+package import Primitives
+
+package enum WishCommand: Hashable, Sendable {
+    case set(SetWishes)
+    case make(MakeWish)
+    case withdraw(WithdrawWish)
+
+    var traits: FeatureCommandTraits {
+        switch self {
+        // Urgent, because a beacon's value has only a minute to arrive.
+        case .set(let command): .init(event: command.event, name: "set_wishes", isUrgent: true)
+        case .make(let command): .init(event: command.event, name: "wish", user: command.user)
+        case .withdraw(let command): .init(event: command.event, name: "withdraw_wish")
+        }
+    }
+
+    init<Reader: FieldVisitor>(
+        _ kind: CommandKind, from reader: inout Reader
+    ) throws(Reader.Fault) {
+        switch kind {
+        case .makeWish: self = .make(try reader.read(kind))
+        case .withdrawWish: self = .withdraw(try reader.read(kind))
+        case _: self = .set(try reader.read(kind))
+        }
+    }
+
+    func visit(_ visitor: inout some CommandVisitor, _ shard: ShardID) {
+        switch self {
+        case .set(let command): visitor.visit(command, shard)
+        case .make(let command): visitor.visit(command, shard)
+        case .withdraw(let command): visitor.visit(command, shard)
+        }
+    }
+}
+
+package enum WishOrder: String, Sendable, FieldValue {
+    case arrival
+    case lot
+
+    package static var blank: Self { .arrival }
+}
+
+/// Opens an event's wishes or changes their settings. Fields that are nil stay as they are.
+package struct SetWishes: Hashable, Sendable {
+    /// Up to a week.
+    package static let offerLengths: ClosedRange<UInt32> = 1...604_800
+
+    package var event: EventID
+    package var state: WishListState?
+    package var order: WishOrder?
+    package var offerSeconds: UInt32?
+    /// Drawn at random by the node that received the request, in case this command begins a lot.
+    package var secret: Digest256
+    package var beacon: DrawBeacon?
+    package var beaconValue: Digest256?
+
+    package init(
+        event: EventID, state: WishListState?, order: WishOrder? = nil,
+        offerSeconds: UInt32? = nil, secret: Digest256, beacon: DrawBeacon? = nil,
+        beaconValue: Digest256? = nil
+    ) {
+        self.event = event
+        self.state = state
+        self.order = order
+        self.offerSeconds = offerSeconds
+        self.secret = secret
+        self.beacon = beacon
+        self.beaconValue = beaconValue
+    }
+}
+
+extension SetWishes: CommandRecord {
+    package var kind: CommandKind { .setWishes }
+    package static var blank: Self { SetWishes(event: .blank, state: nil, secret: .zero) }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("event_id", &event)
+        try visitor.field("state", &state)
+        try visitor.field("order", &order)
+        try visitor.field("offer_seconds", &offerSeconds)
+        try visitor.field("", &secret)
+        try visitor.field("beacon", &beacon)
+        try visitor.field("beacon_value", &beaconValue)
+    }
+}
+
+/// Adds a user's wish, unless they already have one.
+package struct MakeWish: Hashable, Sendable {
+    /// The limit for each event, including wishes that are over.
+    package static let countMax = 500_000
+    package static let sectionsMax = 100
+
+    package var event: EventID
+    package var user: String
+    /// Its sections are rising.
+    package var pick: SeatPick
+    package var validUntil: WallTime?
+    /// Drawn at random by the node that received the request. The first 96 begin the wish's id.
+    package var bits: UInt128
+    /// The sections in the client's words, until the leader has put them into `pick`.
+    package var sectionNames: [String] = []
+
+    package init(
+        event: EventID, user: String, pick: SeatPick, validUntil: WallTime? = nil, bits: UInt128
+    ) {
+        self.event = event
+        self.user = user
+        self.pick = pick
+        self.validUntil = validUntil
+        self.bits = bits
+    }
+}
+
+extension MakeWish: CommandRecord {
+    package var kind: CommandKind { .makeWish }
+    package static var blank: Self { MakeWish(event: .blank, user: "", pick: .blank, bits: 0) }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("event_id", &event)
+        try visitor.field("user_id", &user)
+        try visitor.field("pick", &pick)
+        try visitor.field("accessible_count", &pick.accessibleCount)
+        try visitor.field("valid_until", &validUntil)
+        try visitor.field("", &bits)
+    }
+}
+
+/// Ends a wish, and releases its offer.
+package struct WithdrawWish: Hashable, Sendable {
+    package var event: EventID
+    package var wish: WishID
+
+    package init(event: EventID, wish: WishID) {
+        self.event = event
+        self.wish = wish
+    }
+}
+
+extension WithdrawWish: CommandRecord {
+    package var kind: CommandKind { .withdrawWish }
+    package static var blank: Self { WithdrawWish(event: .blank, wish: .blank) }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("event_id", &event)
+        try visitor.field("wish_id", &wish)
+    }
+}
+
+package enum WishOutcome: Sendable {
+    case list(WishListView)
+    case wish(WishView, Replay)
+}
+
+package enum WishRefusal: Hashable, Sendable {
+    /// The event has no wishes, or they are off.
+    case noList
+    case noWish
+    case noState
+    case outOfRange
+    /// A lot needs a sale that is still to begin.
+    case lotTooLate
+    /// Somebody has already made a wish, and was told the order.
+    case orderFixed
+    case closed
+    case full
+    case validUntilPassed
+    /// The user already has a different wish.
+    case exists(WishID)
+    /// The public can't take seats before the ballot is through.
+    case ballotRuns
+    /// The same while a search for wishes that fit takes more than one step.
+    case searchRuns
+    /// A ballot's record isn't complete yet, or there is no ballot.
+    case noRecord
+}
+
+extension Refusal {
+    package static func wishes(_ refusal: WishRefusal) -> Self { .feature(.wishes(refusal)) }
+}
+
+extension Outcome {
+    package static func wishes(_ outcome: WishOutcome) -> Self { .feature(.wishes(outcome)) }
+}

@@ -1,0 +1,239 @@
+import Primitives
+
+/// One event's wishes. A wish's *place* is its position in order of arrival, and its *rank* is its
+/// position in the line in which wishes are served. Only a lot makes them differ.
+struct WishList: Sendable {
+    private(set) var row: WishListRow
+    private(set) var wishes = ChunkedArray<WishRow>()
+    /// Each user's latest wish.
+    private var byUser = IDTable()
+    private(set) var lobby = Lobby()
+    /// By rank.
+    private(set) var line: [WishSummary] = []
+    /// How many wishes wait in each block of the line, so a position needs no walk along it.
+    private var waitingByBlock: [Int] = []
+    private static let blockSize = 512
+    private(set) var waitingCount = 0
+    private var lapses = BinaryHeap<Lapse>()
+    private(set) var hall: HallRow?
+    /// The seats that a running ballot has left. Derived from the rows when it is needed.
+    var ballot: Ballot?
+    /// The sum of the hashes of all its rows.
+    private(set) var digest: UInt64
+
+    private struct Lapse: Comparable {
+        var time: WallTime
+        var place: Int
+
+        static func < (a: Lapse, b: Lapse) -> Bool { (a.time, a.place) < (b.time, b.place) }
+    }
+
+    init(_ row: WishListRow) {
+        self.row = row
+        digest = row.fieldsDigest
+    }
+
+    var eventIndex: Int { Int(row.eventNumber) - 1 }
+    var isDrawn: Bool { row.lot == nil || row.lot?.drawnAt != nil }
+    var isLinedUp: Bool { isDrawn && line.count == wishes.count }
+    var nextLapse: WallTime? { lapses.min?.time }
+
+    // MARK: finding
+
+    func place(of id: WishID) -> Int? {
+        let place = Int(UInt32(truncatingIfNeeded: id.bits))
+        return place < wishes.count && wishes[place].id == id ? place : nil
+    }
+
+    func place(ofUser user: String) -> Int? {
+        byUser.place(of: KeyHash.of(.user, user)) { KeyHash.of(.user, wishes[$0].user) }
+    }
+
+    /// Nil until the wish is in the line.
+    func rank(of place: Int) -> Int? {
+        let isInLot = place < row.lot?.entries ?? 0
+        let rank = isInLot ? lobby.rank(of: UInt32(place)).map { Int($0) } : place
+        return rank.flatMap { $0 < line.count ? $0 : nil }
+    }
+
+    /// How many wishes wait before this rank.
+    func waitingCount(before rank: Int) -> Int {
+        let block = rank / Self.blockSize
+        return waitingByBlock[..<block].reduce(0, +)
+            + line[block * Self.blockSize..<rank].count(where: \.isWaiting)
+    }
+
+    // MARK: changing
+
+    mutating func update(_ changes: inout WishRows, _ change: (inout WishListRow) -> Void) {
+        let before = row
+        change(&row)
+        guard row != before else { return }
+        digest = digest &- before.fieldsDigest &+ row.fieldsDigest
+        changes.note(row)
+    }
+
+    mutating func update(
+        wish place: Int, _ changes: inout WishRows, _ change: (inout WishRow) -> Void
+    ) {
+        let before = wishes[place]
+        change(&wishes[place])
+        digest = digest &- before.fieldsDigest &+ wishes[place].fieldsDigest
+        changes.wishes.append(wishes[place])
+        let isWaiting = wishes[place].status == .waiting
+        guard isWaiting != (before.status == .waiting) else { return }
+        waitingCount += isWaiting ? 1 : -1
+        guard let rank = rank(of: place) else { return }
+        line[rank].isWaiting = isWaiting
+        waitingByBlock[rank / Self.blockSize] += isWaiting ? 1 : -1
+    }
+
+    /// Adds a new wish: to the lot while its lobby is open, otherwise to the end of the line.
+    mutating func add(_ wish: WishRow, _ changes: inout WishRows) {
+        let wasLinedUp = isLinedUp
+        if row.lot != nil, row.lot?.draw.closedAt == nil {
+            update(&changes) { $0.lot?.entries += 1 }
+        }
+        load(wish)
+        changes.wishes.append(wish)
+        if wasLinedUp { lineUp(1, &changes) }
+    }
+
+    mutating func load(_ wish: WishRow) {
+        let (user, place) = (KeyHash.of(.user, wish.user), wishes.count)
+        if let former = self.place(ofUser: wish.user) {
+            byUser.move(user, from: former, to: place)
+        } else {
+            byUser.insert(user, at: place)
+        }
+        wishes.append(wish)
+        if place < row.lot?.entries ?? 0 { lobby.append(line: wish.entryLine) }
+        if wish.status == .waiting { waitingCount += 1 }
+        if let time = wish.validUntil, !wish.hasLapsed {
+            lapses.insert(Lapse(time: time, place: place))
+        }
+        digest &+= wish.fieldsDigest
+    }
+
+    mutating func load(_ hall: HallRow) {
+        self.hall = hall
+        digest &+= hall.fieldsDigest
+    }
+
+    /// Ends the next wish whose time is up.
+    /// - Returns: false if there is none.
+    mutating func endLapsed(at now: WallTime, _ changes: inout WishRows) -> Bool {
+        guard let lapse = lapses.min, lapse.time <= now else { return false }
+        _ = lapses.removeMin()
+        update(wish: lapse.place, &changes) { wish in
+            wish.hasLapsed = true
+            if wish.status == .waiting { wish.status = .expired }
+        }
+        return true
+    }
+
+    // MARK: the lot
+
+    /// Closes the lobby and draws, if it is time.
+    mutating func draw(at now: WallTime, isOpening: Bool, _ changes: inout WishRows) {
+        guard let lot = row.lot, !isDrawn,
+            let step = lot.draw.step(at: now, isOpening: isOpening, entries: lot.entries)
+        else { return }
+        update(&changes) { row in
+            row.lot?.draw.closedAt = lot.draw.closedAt ?? now
+            if case .draw = step { row.lot?.drawnAt = now }
+        }
+        settleLobby()
+    }
+
+    /// Brings the lobby up to date with the row.
+    mutating func settleLobby() {
+        guard let lot = row.lot else { return }
+        if lobby.digest == nil, lot.draw.closedAt != nil { lobby.close() }
+        if isDrawn { lobby.draw(lot.secret, lot.draw.beacon?.value) }
+    }
+
+    /// Gives the next wishes their ranks.
+    mutating func lineUp(_ count: Int, _ changes: inout WishRows) {
+        let total = min(wishes.count, line.count + count)
+        extendLine(to: total)
+        update(&changes) { $0.linedCount = UInt32(total) }
+    }
+
+    mutating func extendLine(to count: Int) {
+        for rank in line.count..<count {
+            let drawn = rank < row.lot?.entries ?? 0 ? lobby.place(at: UInt32(rank)) : nil
+            let summary = WishSummary(wishes[drawn.map { Int($0) } ?? rank])
+            if rank % Self.blockSize == 0 { waitingByBlock.append(0) }
+            if summary.isWaiting { waitingByBlock[rank / Self.blockSize] += 1 }
+            line.append(summary)
+        }
+    }
+}
+
+/// The wish lists of a shard's events.
+struct WishLists: Sendable {
+    /// By rising event number.
+    var lists: [WishList] = []
+    /// The indices of the events whose search has begun during the current entry.
+    var stirred: [Int] = []
+    /// What is left for these searches during the current entry.
+    var budget = WishBudget.ofEntry
+
+    func place(ofEvent index: Int) -> Int? {
+        let place = lists.partitionIndex { $0.eventIndex >= index }
+        return place < lists.count && lists[place].eventIndex == index ? place : nil
+    }
+
+    mutating func insert(_ list: WishList) -> Int {
+        let place = lists.partitionIndex { $0.eventIndex >= list.eventIndex }
+        lists.insert(list, at: place)
+        return place
+    }
+}
+
+extension EventShard {
+    /// Changes a list, records its changed rows and updates the digest.
+    mutating func changeWishes<Result>(
+        _ list: Int, _ change: (inout WishList, inout WishRows) -> Result
+    ) -> Result {
+        digest &-= wishes.lists[list].digest
+        defer { digest &+= wishes.lists[list].digest }
+        return change(&wishes.lists[list], &journal.changes.features.wishes)
+    }
+
+    /// Called when the event is archived.
+    mutating func forgetWishes(ofEvent index: Int) {
+        guard let list = wishes.place(ofEvent: index) else { return }
+        digest &-= wishes.lists.remove(at: list).digest
+    }
+
+    mutating func loadWishes(_ rows: WishRows) throws(InventoryRestoreError) {
+        for row in rows.lists {
+            let index = Int(row.eventNumber) - 1
+            guard events.contains(index), !events[index].isArchived,
+                wishes.place(ofEvent: index) == nil
+            else { throw .inconsistent("wishes of event \(row.eventNumber)") }
+            _ = wishes.insert(WishList(row))
+        }
+        for row in rows.wishes {
+            guard let list = wishes.place(ofEvent: Int(row.eventNumber) - 1), row.id.isOf(id),
+                row.place == wishes.lists[list].wishes.count
+            else { throw .inconsistent("wish \(row.place) of event \(row.eventNumber)") }
+            wishes.lists[list].load(row)
+        }
+        for row in rows.halls {
+            guard let list = wishes.place(ofEvent: Int(row.eventNumber) - 1) else {
+                throw .inconsistent("a ballot of event \(row.eventNumber)")
+            }
+            wishes.lists[list].load(row)
+        }
+        for list in wishes.lists.indices {
+            let row = wishes.lists[list].row
+            guard max(row.linedCount, row.lot?.entries ?? 0) <= wishes.lists[list].wishes.count
+            else { throw .inconsistent("wishes of event \(row.eventNumber)") }
+            wishes.lists[list].settleLobby()
+            wishes.lists[list].extendLine(to: Int(row.linedCount))
+        }
+    }
+}

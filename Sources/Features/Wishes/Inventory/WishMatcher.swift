@@ -1,0 +1,163 @@
+import Primitives
+
+/// Enough of a wish to rule it out without reading its row. A search may pass 500,000 of them.
+struct WishSummary: Sendable {
+    /// A bit for each section that the wish accepts. Sections share bits.
+    fileprivate let sections: UInt64
+    fileprivate let priceMax: UInt32
+    let place: UInt32
+    fileprivate let run: UInt8
+    var isWaiting: Bool
+
+    init(_ wish: WishRow) {
+        sections = wish.pick.sections.isEmpty ? Self.anySeated : Self.bits(of: wish.pick.sections)
+        priceMax = Self.short(wish.pick.priceMax ?? .max)
+        place = wish.place
+        run = UInt8(wish.pick.run)
+        isWaiting = wish.status == .waiting
+    }
+
+    fileprivate static let anySeated: UInt64 = 1 << 63
+
+    fileprivate static func bits(of sections: [UInt32]) -> UInt64 {
+        sections.reduce(0) { $0 | 1 << UInt64($1 % 63) }
+    }
+
+    /// Always below `UInt32.max`, which stands for "at no price".
+    fileprivate static func short(_ price: Int64) -> UInt32 {
+        min(UInt32(clamping: price), .max - 1)
+    }
+}
+
+extension SeatPick {
+    /// The ordinary seats in a row that the pick needs at least. 0 if it needs accessible ones.
+    fileprivate var run: Int {
+        needsAccessible ? 0 : isTogether ? min(Int(quantity), Vacancies.runMax) : 1
+    }
+}
+
+/// Chooses seats for wishes during one step, in which seats are only taken and never freed. After a
+/// wish didn't fit, it measures what is free, and skips the wishes that can't fit either.
+struct WishMatcher {
+    /// The sections that a wish must accept. Empty for all.
+    private let sections: [UInt32]
+    private let level: FeatureLevel
+    private var failed: Set<SeatPick> = []
+    /// The sections with free seats, as `WishSummary` has them.
+    private var openSections = UInt64.max
+    /// By `SeatPick.run`: the lowest price at which that many are free.
+    private var cheapest = [UInt32](repeating: 0, count: Vacancies.runMax + 1)
+    /// The longest run in each section that has one. Nil until it is measured.
+    private var runs: [UInt32: Int]?
+    private var isMeasured = false
+    private var hasFailed = false
+
+    init(sections: [UInt32], _ level: FeatureLevel) {
+        self.sections = sections
+        self.level = level
+    }
+
+    /// The first rank whose wish may fit, or the rank at which the line or the budget ends.
+    func firstCandidate(
+        in line: [WishSummary], from first: Int, _ budget: inout WishBudget
+    ) -> Int {
+        let end = min(line.count, first + budget.count(of: .summary))
+        var rank = first
+        while rank < end {
+            let wish = line[rank]
+            if wish.isWaiting, cheapest[Int(wish.run)] <= wish.priceMax,
+                wish.sections & openSections != 0 || wish.run == 0
+            {
+                break
+            }
+            rank += 1
+        }
+        budget.pay(.summary, rank - first)
+        return rank
+    }
+
+    /// The seats that a hold with this pick would get. The caller may take them.
+    mutating func seats(
+        for pick: SeatPick, in event: inout EventState, _ budget: inout WishBudget
+    ) -> [SeatIndex]? {
+        if hasFailed, !isMeasured { measure(&event, &budget) }
+        budget.pay(.rank)
+        budget.pay(.glance, pick.sections.count)
+        let mayFit =
+            pick.sections.isEmpty || pick.needsAccessible
+            || runs.map { runs in pick.sections.contains { runs[$0] ?? 0 >= pick.run } } ?? true
+        let seats = mayFit ? choose(for: pick, in: &event, &budget) : nil
+        (hasFailed, isMeasured) = (seats == nil, isMeasured && seats == nil)
+        return seats
+    }
+
+    /// The same without measuring, which doesn't pay while most wishes fit.
+    mutating func choose(
+        for pick: SeatPick, in event: inout EventState, _ budget: inout WishBudget
+    ) -> [SeatIndex]? {
+        guard pick.quantity <= event.counts.available, !failed.contains(pick),
+            let content = event.content
+        else { return nil }
+        let (layout, rows) = (content.layout, content.rows(for: pick))
+        var wanted = pick
+        if Mutant.partySplit.isPlanted { wanted.isTogether = false }
+        let seats = event.seats(for: wanted, in: rows, group: 0, level)
+        if seats == nil { failed.insert(pick) }
+        budget.pay(.choice)
+        budget.pay(.section, pick.sections.isEmpty ? layout.sections.count : pick.sections.count)
+        if content.hasRowPrices { budget.pay(.glance, layout.rows.count) }
+        if pick.needsAccessible { budget.pay(.glance, layout.seatCountOfAccessibleRows) }
+        // Without neighbours, every free seat may have been looked at.
+        if !pick.isTogether, seats?.areNeighbours(in: layout) != true {
+            budget.pay(.glance, layout.rows.count + event.counts.available / 4)
+        }
+        return seats
+    }
+
+    private mutating func measure(_ event: inout EventState, _ budget: inout WishBudget) {
+        guard let content = event.content else { return }
+        let (layout, index) = (content.layout, event.placeOfVacancies(for: 0))
+        var runs: [UInt32: Int] = [:]
+        (openSections, cheapest) = (0, cheapest.map { _ in .max })
+        for section in sections.isEmpty ? layout.sections.indices.map({ UInt32($0) }) : sections {
+            var longest = 0
+            for row in layout.rows(ofSection: Int(section)) {
+                let run = event.vacancies[index].longestRun(inRow: row)
+                guard run > 0 else { continue }
+                let price = content.price(of: SeatIndex(layout.rows[row].start), asType: 0)
+                cheapest[run] = min(cheapest[run], WishSummary.short(price))
+                longest = max(longest, run)
+            }
+            budget.pay(.glance, 1 + layout.rows(ofSection: Int(section)).count)
+            guard longest > 0 else { continue }
+            runs[section] = longest
+            openSections |= WishSummary.bits(of: [section])
+            let seated = layout.seatedSections.partitionIndex { $0 >= section }
+            if layout.seatedSections.dropFirst(seated).first == Int(section) {
+                openSections |= WishSummary.anySeated
+            }
+        }
+        for run in (1..<Vacancies.runMax).reversed() {
+            cheapest[run] = min(cheapest[run], cheapest[run + 1])
+        }
+        let accessible = event.freeAccessibleSeats(in: [layout.rows.indices], for: 0, layout)
+        if accessible.contains(where: { _ in true }) { cheapest[0] = 0 }
+        budget.pay(.glance, layout.seatCountOfAccessibleRows)
+        (self.runs, isMeasured) = (runs, true)
+    }
+}
+
+extension Layout {
+    fileprivate var seatCountOfAccessibleRows: Int {
+        accessibleRows.reduce(0) { $0 + seats(ofRow: $1).count }
+    }
+}
+
+extension [SeatIndex] {
+    fileprivate func areNeighbours(in layout: Layout) -> Bool {
+        guard let first, let last else { return true }
+        let (row, seats) = (layout.row(of: first), (Int(first.rawValue), Int(last.rawValue)))
+        return row == layout.row(of: last) && seats.1 - seats.0 == count - 1
+            && layout.aisle(inRow: row, after: seats.0, before: seats.1 + 1) > seats.1
+    }
+}

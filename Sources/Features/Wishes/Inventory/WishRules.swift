@@ -1,0 +1,252 @@
+import Primitives
+
+/// What organizers and buyers do with wishes.
+extension EventShard {
+    func judge(_ command: WishCommand, at now: WallTime, _ level: FeatureLevel) -> Outcome? {
+        switch command {
+        case .set(let command): decideWishSettings(command, at: now).answer
+        case .make(let command): decideWish(command, at: now, level).answer
+        case .withdraw(let command): decideWithdrawal(command, at: now).answer
+        }
+    }
+
+    mutating func apply(
+        _ command: WishCommand, at now: WallTime, _ level: FeatureLevel
+    ) -> Outcome {
+        switch command {
+        case .set(let command):
+            perform(decideWishSettings(command, at: now)) { $0.performWishSettings($1, at: now) }
+        case .make(let command):
+            perform(decideWish(command, at: now, level)) { $0.performWish(command, $1, at: now) }
+        case .withdraw(let command):
+            perform(decideWithdrawal(command, at: now)) { $0.performWithdrawal($1, at: now) }
+        }
+    }
+
+    /// The position of the event's list.
+    func wishList(of event: EventID) throws(Refusal) -> Int {
+        guard let index = eventIndex(event) else { throw .notFound(.event) }
+        guard !events[index].isArchived else { throw .eventArchived }
+        guard let list = wishes.place(ofEvent: index) else { throw .wishes(.noList) }
+        return list
+    }
+
+    // MARK: settings
+
+    private func decideWishSettings(
+        _ command: SetWishes, at now: WallTime
+    ) -> Decision<WishListRow> {
+        guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
+        guard !events[index].isArchived else { return .refuse(.eventArchived) }
+        let list = wishes.place(ofEvent: index)
+        let before = list.map { wishes.lists[$0].row }
+        guard let state = command.state ?? before?.state else { return .refuse(.wishes(.noState)) }
+        var row = before ?? WishListRow(eventNumber: events[index].row.number, state: state)
+        row.state = state
+        row.offerSeconds = command.offerSeconds ?? row.offerSeconds
+        guard SetWishes.offerLengths ~= row.offerSeconds else {
+            return .refuse(.wishes(.outOfRange))
+        }
+        do throws(Refusal) {
+            try command.setLot(
+                &row.lot, isEmpty: list.map { wishes.lists[$0].wishes.count == 0 } ?? true,
+                isOpening: events[index].isOpening(at: now))
+        } catch {
+            return .refuse(error)
+        }
+        guard let list, row == before else { return .perform(row) }
+        return .answer(.wishes(.list(view(ofWishes: list))))
+    }
+
+    private mutating func performWishSettings(_ row: WishListRow, at now: WallTime) -> Outcome {
+        let index = Int(row.eventNumber) - 1
+        var list = wishes.place(ofEvent: index)
+        // An empty list starts over, because its lobby may belong to a former lot.
+        if let former = list, wishes.lists[former].wishes.count == 0,
+            wishes.lists[former].row.lot?.secret != row.lot?.secret
+        {
+            forgetWishes(ofEvent: index)
+            list = nil
+        }
+        if list == nil {
+            digest &+= row.fieldsDigest
+            journal.changes.features.wishes.note(row)
+        }
+        let place = list ?? wishes.insert(WishList(row))
+        let isOpening = events[index].isOpening(at: now)
+        changeWishes(place) { list, changes in
+            list.update(&changes) { $0 = row }
+            list.draw(at: now, isOpening: isOpening, &changes)
+        }
+        return .wishes(.list(view(ofWishes: place)))
+    }
+
+    // MARK: wishing
+
+    private func decideWish(
+        _ command: MakeWish, at now: WallTime, _ level: FeatureLevel
+    ) -> Decision<Int> {
+        do throws(Refusal) {
+            let list = try wishList(of: command.event)
+            let index = wishes.lists[list].eventIndex
+            if let status = events[index].endOfWishes(at: now) { throw .saleClosed(status) }
+            if let place = wishes.lists[list].place(ofUser: command.user),
+                isAlive(wishes.lists[list].wishes[place], at: now),
+                !Mutant.secondWishTaken.isPlanted
+            {
+                let wish = wishes.lists[list].wishes[place]
+                guard wish.pick == command.pick, wish.validUntil == command.validUntil else {
+                    throw .wishes(.exists(wish.id))
+                }
+                return .answer(.wishes(.wish(view(ofWish: place, list, at: now), .replayed)))
+            }
+            try checkNew(command, in: list, at: now)
+            if let max = events[index].row.content.maxSeatsPerUser,
+                !isWithinSeatLimit(
+                    Int(command.pick.quantity), of: command.user, max, eventIndex: index, at: now,
+                    level)
+            {
+                throw .limitExceeded(.seatsPerUser(max: max))
+            }
+            return .perform(list)
+        } catch {
+            return .refuse(error)
+        }
+    }
+
+    private func checkNew(_ command: MakeWish, in list: Int, at now: WallTime) throws(Refusal) {
+        switch wishes.lists[list].row.state {
+        case .open: break
+        case .closed: throw .wishes(.closed)
+        case .off: throw .wishes(.noList)
+        }
+        try command.pick.checkQuantity()
+        let sectionCount = events[wishes.lists[list].eventIndex].content?.layout.sections.count
+        guard command.pick.sections.count <= MakeWish.sectionsMax,
+            command.pick.sections.allSatisfy({ $0 < sectionCount ?? 0 })
+        else { throw .wishes(.outOfRange) }
+        if let time = command.validUntil, time <= now { throw .wishes(.validUntilPassed) }
+        guard wishes.lists[list].wishes.count < MakeWish.countMax else { throw .wishes(.full) }
+    }
+
+    /// Whether the wish waits, or has seats.
+    private func isAlive(_ wish: WishRow, at now: WallTime) -> Bool {
+        guard wish.status == .offered else { return wish.isWaiting(at: now) }
+        return holds.place(ofID: wish.hold).map { status(ofHold: $0, at: now).isLive } ?? false
+    }
+
+    /// The first wish after the sale's opening closes the lobby, and stands behind the lot.
+    private mutating func performWish(_ command: MakeWish, _ list: Int, at now: WallTime) -> Outcome
+    {
+        let (index, place) = (wishes.lists[list].eventIndex, wishes.lists[list].wishes.count)
+        let wish = WishRow(
+            eventNumber: events[index].row.number,
+            id: WishID(shard: id, bits: (command.bits >> 32) << 32 | UInt128(place)),
+            user: command.user, pick: command.pick, validUntil: command.validUntil)
+        let isOpening = events[index].isOpening(at: now)
+        changeWishes(list) { list, changes in
+            list.draw(at: now, isOpening: isOpening, &changes)
+            list.add(wish, &changes)
+        }
+        beginSearch(list, WishSearch(rank: wishes.lists[list].isLinedUp ? UInt32(place) : 0))
+        searchNow(list, at: now)
+        return .wishes(.wish(view(ofWish: place, list, at: now), .first))
+    }
+
+    // MARK: withdrawing
+
+    private enum Withdrawal {
+        case wish(Int, list: Int)
+        case offer(slot: Int)
+    }
+
+    private func decideWithdrawal(
+        _ command: WithdrawWish, at now: WallTime
+    ) -> Decision<Withdrawal> {
+        do throws(Refusal) {
+            let list = try wishList(of: command.event)
+            guard let place = wishes.lists[list].place(of: command.wish) else {
+                throw .wishes(.noWish)
+            }
+            let wish = wishes.lists[list].wishes[place]
+            guard isAlive(wish, at: now) else { return .answer(.released) }
+            guard wish.status == .offered else { return .perform(.wish(place, list: list)) }
+            return switch decideRelease(of: wish.hold, at: now) {
+            case .answer(let outcome): .answer(outcome)
+            case .perform(let slot): .perform(.offer(slot: slot))
+            }
+        } catch {
+            return .refuse(error)
+        }
+    }
+
+    private mutating func performWithdrawal(_ withdrawal: Withdrawal, at now: WallTime) -> Outcome {
+        switch withdrawal {
+        case .offer(let slot): return performRelease(slot, at: now)
+        case .wish(let place, let list):
+            changeWishes(list) { $0.update(wish: place, &$1) { $0.status = .withdrawn } }
+            return .released
+        }
+    }
+
+    /// Called before a restore releases all holds. Wishes with an open offer wait again, at their
+    /// old ranks.
+    mutating func takeOffersBack() {
+        for list in wishes.lists.indices {
+            for place in 0..<wishes.lists[list].wishes.count {
+                let wish = wishes.lists[list].wishes[place]
+                guard wish.status == .offered, !wish.hasLapsed,
+                    let slot = holds.place(ofID: wish.hold),
+                    status(ofHold: slot, at: clock) == .held
+                else { continue }
+                changeWishes(list) { $0.update(wish: place, &$1) { $0.status = .waiting } }
+            }
+            beginSearch(list, WishSearch(rank: 0))
+        }
+    }
+}
+
+extension SetWishes {
+    /// Settings that people were shown when they made their wishes can't change.
+    fileprivate func setLot(_ lot: inout Lot?, isEmpty: Bool, isOpening: Bool) throws(Refusal) {
+        // If the sale is postponed after a draw without entries, there can be another draw.
+        let isSpent = isEmpty && !isOpening && lot?.draw.closedAt != nil
+        if let order, (order == .lot) != (lot != nil) || isSpent {
+            guard isEmpty else { throw .wishes(.orderFixed) }
+            guard order == .arrival || !isOpening else { throw .wishes(.lotTooLate) }
+            lot = order == .lot ? Lot(secret: secret) : nil
+        }
+        if let beacon, lot?.draw.beacon?.isSameRound(as: beacon) != true {
+            guard lot != nil else { throw .drawInvalid(.noBeacon) }
+            guard isEmpty else { throw .drawInvalid(.beaconFixed) }
+            guard !isOpening else { throw .wishes(.lotTooLate) }
+            lot = Lot(secret: secret, draw: EntryDraw(beacon: beacon))
+        }
+        guard let beaconValue else { return }
+        guard let isDrawn = lot.map({ $0.drawnAt != nil }) else { throw .drawInvalid(.noBeacon) }
+        try lot?.draw.accept(beaconValue, isDrawn: isDrawn, isOpening: isOpening)
+    }
+}
+
+extension WishRow {
+    func isWaiting(at now: WallTime) -> Bool {
+        status == .waiting && validUntil.map { now < $0 } ?? true
+    }
+}
+
+extension EventState {
+    /// Whether the sale's opening time has come, even if the sale is paused or over.
+    func isOpening(at now: WallTime) -> Bool { row.content.onSaleAt.map { $0 <= now } ?? true }
+
+    /// Why wishes can no longer be served. Nil if they can, now or later.
+    func endOfWishes(at now: WallTime) -> EventStatus? {
+        if let status = row.terms?.status, status.isFinal { return status }
+        let end = min(row.content.lastsUntil, row.terms?.offSaleAt ?? WallTime(.max))
+        return end <= now ? .ended : nil
+    }
+
+    func servesWishes(at now: WallTime) -> Bool {
+        isOpening(at: now) && endOfWishes(at: now) == nil
+            && (row.terms?.status != .paused || Mutant.offeredWhilePaused.isPlanted)
+    }
+}

@@ -1,0 +1,174 @@
+package import Primitives
+
+/// An event's wishes as everybody sees them.
+package struct WishListView: Hashable, Sendable {
+    package struct Progress: Hashable, Sendable {
+        /// How many of the draw's entries the ballot has decided.
+        package var decided: UInt32
+        package var endedAt: WallTime?
+    }
+
+    package var event: EventID
+    package var state: WishListState
+    package var offerSeconds: UInt32
+    package var count: Int
+    package var waitingCount: Int
+    /// Nil if wishes are served in the order of their arrival.
+    package var draw: DrawView?
+    /// Nil until the draw has taken place.
+    package var ballot: Progress?
+}
+
+/// A wish as its user sees it.
+package struct WishView: Sendable {
+    package enum State: Hashable, Sendable {
+        /// 1 for the first wish that waits. Nil until a lot has put the wish into the line.
+        case waiting(position: Int?)
+        case offered(WishOffer)
+        case served(WishOffer, OrderID)
+        case over(Ending)
+    }
+
+    package enum Ending: String, CaseIterable, Sendable {
+        case withdrawn
+        case expired
+        case overLimit = "over_limit"
+        /// The offer was released, or ran out.
+        case offerEnded = "offer_ended"
+        case saleOver = "sale_over"
+    }
+
+    package var id: WishID
+    package var event: EventContent
+    package var user: String
+    package var pick: SeatPick
+    package var validUntil: WallTime?
+    /// Its rank in the line, from 1.
+    package var number: Int?
+    package var state: State
+}
+
+/// The hold that a wish has got.
+package struct WishOffer: Hashable, Sendable {
+    package var hold: HoldID
+    package var seats: [SeatIndex]
+    package var expiresAt: WallTime
+}
+
+extension EventShard {
+    func view(ofWishes list: Int) -> WishListView {
+        let (row, index) = (wishes.lists[list].row, wishes.lists[list].eventIndex)
+        var view = WishListView(
+            event: events[index].row.content.event, state: row.state,
+            offerSeconds: row.offerSeconds, count: wishes.lists[list].wishes.count,
+            waitingCount: waitingWishCount(list))
+        guard let lot = row.lot else { return view }
+        view.draw = DrawView(
+            commitment: SHA256.digest(lot.secret.bytes),
+            secret: lot.drawnAt == nil ? nil : lot.secret, beacon: lot.draw.beacon,
+            entries: wishes.lists[list].lobby.digest.map {
+                LobbyView(count: lot.entries, digest: $0, closedAt: lot.draw.closedAt ?? .zero)
+            })
+        if lot.drawnAt != nil {
+            view.ballot = WishListView.Progress(decided: lot.decidedCount, endedAt: lot.endedAt)
+        }
+        return view
+    }
+
+    fileprivate func waitingWishCount(_ list: Int) -> Int {
+        let isOver = events[wishes.lists[list].eventIndex].endOfWishes(at: clock) != nil
+        return isOver ? 0 : wishes.lists[list].waitingCount
+    }
+
+    func view(ofWish place: Int, _ list: Int, at now: WallTime) -> WishView {
+        let (wish, index) = (wishes.lists[list].wishes[place], wishes.lists[list].eventIndex)
+        guard let content = events[index].content else {
+            invariantFailure("INV-42: a wish for event \(wish.eventNumber) without its layout")
+        }
+        let rank = wishes.lists[list].rank(of: place)
+        let state: WishView.State =
+            switch wish.status {
+            case .waiting where !wish.isWaiting(at: now), .expired: .over(.expired)
+            case .waiting where events[index].endOfWishes(at: now) != nil: .over(.saleOver)
+            case .waiting:
+                .waiting(position: rank.map { wishes.lists[list].waitingCount(before: $0) + 1 })
+            case .offered: state(ofOffer: wish.hold, at: now)
+            case .withdrawn: .over(.withdrawn)
+            case .overLimit: .over(.overLimit)
+            }
+        return WishView(
+            id: wish.id, event: content, user: wish.user, pick: wish.pick,
+            validUntil: wish.validUntil, number: rank.map { $0 + 1 }, state: state)
+    }
+
+    private func state(ofOffer id: HoldID, at now: WallTime) -> WishView.State {
+        guard let place = holds.place(ofID: id) else { return .over(.offerEnded) }
+        let hold = holds.row(at: place)
+        let offer = WishOffer(hold: id, seats: hold.seats, expiresAt: hold.expiresAt)
+        if let number = hold.orderNumber, orders[Int(number) - 1].row.confirmedAt != nil {
+            return .served(offer, orders[Int(number) - 1].row.id)
+        }
+        return hold.status(at: now).isLive ? .offered(offer) : .over(.offerEnded)
+    }
+
+    /// Tells the feed's readers about an offer. Its row has the wish's place as its `amount`, and
+    /// the offer's end as `refunded`.
+    mutating func noteOffer(
+        ofEvent index: Int, toWish place: Int, seats: [SeatIndex], until end: WallTime,
+        at now: WallTime
+    ) {
+        noteChange(
+            ofEvent: index, .wishOffered, seats: seats, numbers: (Int64(place), end.rawValue),
+            at: now)
+    }
+
+    /// Nil once the event is archived.
+    func offer(in row: FeedRow) -> FeedChange.Offer? {
+        guard let list = wishes.place(ofEvent: Int(row.subjectNumber) - 1),
+            0..<wishes.lists[list].wishes.count ~= Int(row.amount)
+        else { return nil }
+        let wish = wishes.lists[list].wishes[Int(row.amount)]
+        let offer = WishOffer(hold: wish.hold, seats: row.seats, expiresAt: WallTime(row.refunded))
+        return FeedChange.Offer(wish: wish.id, user: wish.user, offer: offer)
+    }
+}
+
+extension FeedChange {
+    package struct Offer: Sendable {
+        package var wish: WishID
+        package var user: String
+        package var offer: WishOffer
+    }
+}
+
+extension Inventory {
+    func wishList(of event: EventID) throws(Refusal) -> (shard: Int, list: Int) {
+        guard let shard = place(event.shard) else { throw .notFound(.event) }
+        return (shard, try eventShards[shard].wishList(of: event))
+    }
+
+    package func wishes(of event: EventID) throws(Refusal) -> WishListView {
+        let (shard, list) = try wishList(of: event)
+        return eventShards[shard].view(ofWishes: list)
+    }
+
+    /// The wish as of the log's clock.
+    package func wish(_ id: WishID, of event: EventID) throws(Refusal) -> WishView {
+        let (shard, list) = try wishList(of: event)
+        guard let place = eventShards[shard].wishes.lists[list].place(of: id) else {
+            throw .wishes(.noWish)
+        }
+        return eventShards[shard].view(ofWish: place, list, at: eventShards[shard].clock)
+    }
+
+    /// Over all events: the wishes that wait, and the lots that wait for their public value.
+    package var wishCounts: (waiting: Int, pendingDraws: Int) {
+        eventShards.indices.reduce(into: (0, 0)) { counts, shard in
+            for list in eventShards[shard].wishes.lists.indices {
+                let lot = eventShards[shard].wishes.lists[list].row.lot
+                counts.0 += eventShards[shard].waitingWishCount(list)
+                if lot?.draw.closedAt != nil, lot?.drawnAt == nil { counts.1 += 1 }
+            }
+        }
+    }
+}

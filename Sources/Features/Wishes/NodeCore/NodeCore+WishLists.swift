@@ -1,0 +1,54 @@
+package import Inventory
+
+package enum WishRead: Sendable {
+    case list
+    case wish(WishID)
+    /// A page of a ballot's public record, starting at a line.
+    case lines(BallotList, from: Int)
+    case hall
+
+    var isForBuyers: Bool {
+        switch self {
+        case .list, .wish: true
+        case .lines, .hall: false
+        }
+    }
+}
+
+extension NodeCore {
+    func read(_ operation: WishRead, at event: EventID) -> Answer {
+        guard isOurs(event) else { return .outcome(.refused(.notFound(.event))) }
+        do throws(Refusal) {
+            switch operation {
+            case .list: return .outcome(.wishes(.list(try inventory.wishes(of: event))))
+            case .wish(let id):
+                return .outcome(.wishes(.wish(try inventory.wish(id, of: event), .first)))
+            case .hall: return .feature(.ballotHall(try inventory.ballotHall(of: event)))
+            case .lines(let kind, let first):
+                let (text, next) = try inventory.lines(of: kind, at: event, from: first)
+                let rest = next.map {
+                    ReadOperation.feature(.wishes(event, .lines(kind, from: $0)))
+                }
+                return .feature(.listPage(ListPage(lines: text, next: rest)))
+            }
+        } catch {
+            return .outcome(.refused(error))
+        }
+    }
+
+    /// Sections' names only have a meaning in the event's layout.
+    mutating func plan(_ wish: MakeWish) -> Plan {
+        guard isOurs(wish.event), let layout = inventory.layout(ofEvent: wish.event) else {
+            return .refuse(.notFound(.event))
+        }
+        var (command, sections) = (wish, Set(wish.pick.sections))
+        for (position, name) in wish.sectionNames.enumerated() {
+            guard let section = layout.section(lookingLike: name) else {
+                return .refuse(.wishRefused(.unknownSection(position)))
+            }
+            sections.insert(UInt32(section))
+        }
+        (command.pick.sections, command.sectionNames) = (sections.sorted(), [])
+        return proposal(.feature(.wishes(.make(command))), of: wish.event, .event)
+    }
+}

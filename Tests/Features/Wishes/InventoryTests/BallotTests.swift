@@ -1,0 +1,145 @@
+import Inventory
+import Primitives
+import Testing
+
+/// Forty parties of one to three wish for thirteen seats.
+@Suite struct ABallot {
+    private var world: World
+    private let event: EventID
+    private let opensAt = World.start + .seconds(100)
+    private let value = Digest256(high: 5, low: 6)
+    private var wishes: [WishID] = []
+    private let picks = (0..<40).map { (number: UInt32) in
+        SeatPick(quantity: number % 3 + 1, priceMax: number % 2 == 0 ? 500 : nil)
+    }
+
+    init() throws {
+        (world, event) = World.withEvent(onSaleAt: opensAt)
+        world.setWishes(event, .open, .lot, round: 7)
+        for (number, pick) in picks.enumerated() {
+            wishes.append(try world.wished(event, "u\(number)", pick))
+        }
+    }
+
+    private mutating func open() {
+        world.now = opensAt
+        world.setWishes(event, nil, value: value)
+    }
+
+    private func lines(_ list: BallotList) throws -> [String] {
+        let page = try world.inventory.lines(of: list, at: event, from: 0)
+        return page.text.split(separator: 10).map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    /// The results that follow from what is public.
+    private func recomputed(absent: Set<Int> = []) throws -> [String] {
+        let draw = try #require(try world.inventory.wishes(of: event).draw)
+        let digest = SHA256.digest(try world.inventory.lines(of: .entries, at: event, from: 0).text)
+        #expect(draw.entries?.digest == digest)
+        let parts = [try #require(draw.secret), digest, draw.beacon?.value].compactMap(\.self)
+        let order = Shuffle(key: SHA256.digest(parts.flatMap(\.bytes)), count: 40)
+        var ballot = Ballot(try world.inventory.ballotHall(of: event), World.layout)
+        return picks.indices.sorted { order.rank(of: UInt32($0)) < order.rank(of: UInt32($1)) }
+            .map { place in
+                var rest = ballot
+                guard let seats = rest.serve(picks[place]) else { return "\(place) -" }
+                guard !absent.contains(place) else { return "\(place) absent" }
+                ballot = rest
+                return "\(place) " + seats.map { "\($0.rawValue)" }.joined(separator: ",")
+            }
+    }
+
+    /// Takes small steps until somebody has an offer.
+    private mutating func firstWinner() throws -> WishID {
+        open()
+        for _ in 0..<100 {
+            world.pass(.zero, limit: 1)
+            if let wish = try wishes.first(where: { try world.offer(of: $0, event) != nil }) {
+                return wish
+            }
+        }
+        throw Refusal.wishes(.noWish)
+    }
+
+    @Test mutating func tellsNothingBeforeItsTime() throws {
+        #expect(try Set(world.words(wishes, event)) == ["waiting in the lobby"])
+        #expect(try world.inventory.wishes(of: event).draw?.secret == nil)
+        #expect((try? lines(.entries)) == nil)
+        #expect(world.setWishes(event, nil, value: value).tag == "refused draw beaconTooEarly")
+        #expect(world.setWishes(event, nil, round: 8).tag == "refused draw beaconFixed")
+        #expect(world.setWishes(event, nil, .arrival).refusal == .wishes(.orderFixed))
+        #expect(world.nextDue(event) == opensAt)
+    }
+
+    @Test(arguments: [1, 7, 1_000] as [UInt32], [false, true])
+    mutating func hasOneResultWhateverItsSteps(limit: UInt32, restarting: Bool) throws {
+        open()
+        try world.catchUp(event, limit: limit, restarting: restarting)
+        #expect(try lines(.results) == recomputed())
+        #expect(world.inventory.seatMap(event)?.counts.available == 0)
+        try world.expectSameAfterRestart()
+    }
+
+    @Test mutating func comesBeforeThePublicAndLateWishes() throws {
+        world.now = opensAt
+        let late = try world.wished(event, "late", SeatPick(quantity: 1))
+        #expect(world.hold(event, [0]).refusal == .wishes(.ballotRuns))
+        #expect(try world.catchUp(event) == 0)
+        #expect(try lines(.entries).count == 40)
+        world.pass(EntryDraw.beaconPatience)
+        try world.catchUp(event)
+        #expect(try lines(.results) == recomputed())
+        #expect(try world.inventory.wish(late, of: event).number == 41)
+        #expect(world.setWishes(event, nil, value: value).tag == "refused draw drawStands")
+    }
+
+    @Test mutating func passesOverWithdrawnWishes() throws {
+        let absent = Set(stride(from: 0, to: 40, by: 2))
+        for place in absent { _ = world.withdraw(wishes[place], event) }
+        open()
+        try world.catchUp(event)
+        #expect(try lines(.results) == recomputed(absent: absent))
+        #expect(try lines(.results).contains { $0.hasSuffix("absent") })
+    }
+
+    @Test mutating func keepsSeatsThatComeBackMeanwhileForTheWaitingList() throws {
+        let winner = try firstWinner()
+        #expect(world.withdraw(winner, event).tag == "released")
+        try world.catchUp(event, limit: 1, restarting: true)
+        #expect(try lines(.results) == recomputed())
+        #expect(world.inventory.seatMap(event)?.counts.available == 0)
+    }
+
+    @Test mutating func standsStillWhileTheSaleIsPaused() throws {
+        _ = try firstWinner()
+        _ = world.change(event) { $0.status = .paused }
+        #expect(try world.catchUp(event) == 0)
+        _ = world.change(event) { $0.status = .onSale }
+        try world.catchUp(event)
+        #expect(try lines(.results) == recomputed())
+    }
+
+    @Test mutating func saysWhereTheOrganizerInterruptedIt() throws {
+        _ = try firstWinner()
+        _ = world.change(event) { $0.prices = [SectionPrice(section: "*", amount: 501)] }
+        try world.catchUp(event)
+        let (results, planned) = (try lines(.results), try recomputed())
+        #expect(results.count < 40 && planned.starts(with: results))
+        // The others are served as a waiting list, at the new prices.
+        let offers = try zip(wishes, picks).filter { try world.offer(of: $0.0, event) != nil }
+        #expect(offers.count > 1 && offers.count { $0.1.priceMax != nil } <= 1)
+    }
+
+    @Test mutating func endsIfTheEventIsCancelledFirst() throws {
+        _ = world.change(event) { $0.status = .cancelled }
+        open()
+        try world.catchUp(event)
+        #expect(try Set(world.words(wishes, event)) == ["sale_over"])
+        #expect(try lines(.results).isEmpty)
+    }
+
+    @Test func needsASaleThatIsStillToCome() {
+        var (world, event) = World.withEvent()
+        #expect(world.setWishes(event, .open, .lot).refusal == .wishes(.lotTooLate))
+    }
+}

@@ -1,0 +1,31 @@
+import Inventory
+import Primitives
+
+extension CommandSamples {
+    static let wishLists: [[Sample]] = [
+        CommandForms(
+            "unreleased", "setWishes",
+            SetWishes(event: id(1), state: nil, secret: Digest256(high: 1, low: 2)),
+            { .feature(.wishes(.set($0))) }
+        ).with([
+            "for a ballot": {
+                ($0.state, $0.order, $0.offerSeconds) = (.closed, .lot, 60)
+                ($0.beacon, $0.beaconValue) = (DrawBeacon(chain: "dice", round: 7), .zero)
+            }
+        ]),
+        CommandForms(
+            "unreleased", "makeWish",
+            MakeWish(event: id(1), user: "u", pick: SeatPick(quantity: 2), bits: 3),
+            { .feature(.wishes(.make($0))) }
+        ).with([
+            "with conditions": {
+                $0.pick = SeatPick(quantity: 4, sections: [1, 5], priceMax: 9, accessibleCount: 1)
+                $0.validUntil = WallTime(9)
+            }
+        ]),
+        CommandForms(
+            "unreleased", "withdrawWish", WithdrawWish(event: id(1), wish: id(2)),
+            { .feature(.wishes(.withdraw($0))) }
+        ).with(),
+    ]
+}
