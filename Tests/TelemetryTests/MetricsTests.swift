@@ -185,6 +185,7 @@ import Testing
                 "holdfast_seatmaps_total", "holdfast_shard_rows_written_total",
                 "holdfast_snapshot_received_bytes_total", "holdfast_snapshots_made_total",
                 "holdfast_sqlite_wal_bytes", "holdfast_sqlite_wal_held",
+                "holdfast_step_duration_seconds",
                 "holdfast_unbalanced_events", "holdfast_waiting_room_draws_pending",
                 "holdfast_waiting_room_joins_total",
                 "holdfast_waiting_room_people", "holdfast_wal_bytes", "holdfast_wal_first_index",

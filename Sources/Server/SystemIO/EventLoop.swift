@@ -93,6 +93,9 @@ package final class EventLoop {
     /// Whether the time slice with this end is used up.
     package func isOver(_ sliceEnd: MonotonicTime) -> Bool { clock.now.monotonic >= sliceEnd }
 
+    /// The time since the last wait ended.
+    package var nanosecondsInTurn: UInt64 { clock.now.monotonic.nanoseconds - now.nanoseconds }
+
     /// How many descriptors are registered, the wakeup not counted.
     package private(set) var registrationCount = 0
 

@@ -34,6 +34,7 @@ package struct NodeMetrics: Sendable {
     package let raftIsLeader: Gauge
     /// In milliseconds: how far a quorum's clocks are ahead of this node's.
     package let clockOffset: Gauge
+    package let steps: Histogram
     package let queueDepth: Labeled<QueueName, Gauge>
     package let storage: StorageMetrics
     package let peers: PeerMetrics
@@ -74,6 +75,8 @@ package struct NodeMetrics: Sendable {
         waitingWishes = registry.gauge("wishes_waiting", "Wishes that wait for seats.")
         pendingBallots = registry.gauge(
             "ballots_pending", "Ballots waiting for their public value.")
+        steps = registry.histogram(
+            "step_duration_seconds", "Time between two waits of the node's thread.")
         activeHolds = registry.gauge(
             "active_holds", "Holds that have seats now, including those with a pending payment.")
         endedHoldsBytes = registry.gauge(

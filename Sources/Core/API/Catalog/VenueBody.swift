@@ -1,5 +1,5 @@
 import HTTPProtocol
-import Inventory
+package import Inventory
 import NodeCore
 import Primitives
 
@@ -92,6 +92,18 @@ struct VenueBody {
                     "sections[\(index)].rows[\(position)].id", "is the id of an earlier row")
             }
         }
+    }
+}
+
+extension Layout {
+    /// Reads the answer of `GET /venues/{id}`.
+    package convenience init?(venue answer: [UInt8]) {
+        guard case .object(let members)? = try? JSONValue(parsing: answer) else { return nil }
+        var body: [UInt8] = []
+        JSONValue.object(members.filter { ["name", "sections"].contains($0.key) })
+            .appendJSON(to: &body)
+        guard let venue = try? VenueBody(body) else { return nil }
+        self.init(sections: venue.sections, hash: LayoutCodec.hash(ofEncoded: venue.layout))
     }
 }
 

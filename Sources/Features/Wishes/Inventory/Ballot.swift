@@ -121,10 +121,15 @@ extension WishRow {
         return Array((words.joined(separator: " ") + "\n").utf8)
     }
 
-    /// The wish's line in the list of results: its place, and what it got.
+    /// A line in the list of results, without its end.
+    /// - Parameter seats: nil for a wish that was absent.
+    package static func resultLine(place: UInt32, _ seats: [SeatIndex]?) -> String {
+        let numbers = seats?.map { "\($0.rawValue)" }.joined(separator: ",")
+        return "\(place) \(numbers == "" ? "-" : numbers ?? "absent")"
+    }
+
     fileprivate var resultLine: [UInt8] {
-        let seats = won.map { "\($0.rawValue)" }.joined(separator: ",")
-        return Array("\(place) \(wasAbsent ? "absent" : seats.isEmpty ? "-" : seats)\n".utf8)
+        Array(Self.resultLine(place: place, wasAbsent ? nil : won).utf8) + [UInt8(ascii: "\n")]
     }
 }
 

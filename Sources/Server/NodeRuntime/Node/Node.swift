@@ -157,6 +157,7 @@ final class Node {
         carryOut()
         for handler in handlers { handler.flush() }
         mesh?.flush()
+        metrics.steps.observe(nanoseconds: loop.nanosecondsInTurn)
         switch phase {
         case .listening(let until) where loop.now >= until: phase = .running
         case .draining(let until, let ending): drain(until: until, ending)

@@ -36,7 +36,7 @@ import Testing
         let draw = try #require(try world.inventory.wishes(of: event).draw)
         let digest = SHA256.digest(try world.inventory.lines(of: .entries, at: event, from: 0).text)
         #expect(draw.entries?.digest == digest)
-        let parts = [try #require(draw.secret), digest, draw.beacon?.value].compactMap(\.self)
+        let parts = [draw.secret, digest, draw.beacon?.value].compactMap(\.self)
         let order = Shuffle(key: SHA256.digest(parts.flatMap(\.bytes)), count: 40)
         var ballot = Ballot(try world.inventory.ballotHall(of: event), World.layout)
         return picks.indices.sorted { order.rank(of: UInt32($0)) < order.rank(of: UInt32($1)) }
@@ -76,7 +76,7 @@ import Testing
         open()
         try world.catchUp(event, limit: limit, restarting: restarting)
         #expect(try lines(.results) == recomputed())
-        #expect(world.inventory.seatMap(event)?.counts.available == 0)
+        #expect(world.inventory.seatMap(event)?.states.contains(.available) == false)
         try world.expectSameAfterRestart()
     }
 
@@ -107,7 +107,7 @@ import Testing
         #expect(world.withdraw(winner, event).tag == "released")
         try world.catchUp(event, limit: 1, restarting: true)
         #expect(try lines(.results) == recomputed())
-        #expect(world.inventory.seatMap(event)?.counts.available == 0)
+        #expect(world.inventory.seatMap(event)?.states.contains(.available) == false)
     }
 
     @Test mutating func standsStillWhileTheSaleIsPaused() throws {

@@ -7,7 +7,8 @@ import Testing
     private var world: World
     private let event: EventID
     private var orders: [OrderID] = []
-    private let (two, three) = (SeatPick(quantity: 2), SeatPick(quantity: 3))
+    private let two = SeatPick(quantity: 2)
+    private let three = SeatPick(quantity: 3)
 
     init() throws {
         (world, event) = World.withEvent(maxSeatsPerUser: 5)
