@@ -157,398 +157,410 @@ static const unsigned char page_37[] = {
 };
 
 static const unsigned char page_38[] = {
-#embed "pages/buyer/words.js"
+#embed "pages/buyer/wish.js"
 };
 
 static const unsigned char page_39[] = {
-#embed "pages/common/api.js"
+#embed "pages/buyer/wishes.js"
 };
 
 static const unsigned char page_40[] = {
-#embed "pages/common/dom.js"
+#embed "pages/buyer/words.js"
 };
 
 static const unsigned char page_41[] = {
-#embed "pages/common/times.js"
+#embed "pages/common/api.js"
 };
 
 static const unsigned char page_42[] = {
-#embed "pages/door/app.js"
+#embed "pages/common/dom.js"
 };
 
 static const unsigned char page_43[] = {
-#embed "pages/door/camera.js"
+#embed "pages/common/times.js"
 };
 
 static const unsigned char page_44[] = {
-#embed "pages/door/gate.js"
+#embed "pages/door/app.js"
 };
 
 static const unsigned char page_45[] = {
-#embed "pages/door/index.html"
+#embed "pages/door/camera.js"
 };
 
 static const unsigned char page_46[] = {
-#embed "pages/door/scanner.js"
+#embed "pages/door/gate.js"
 };
 
 static const unsigned char page_47[] = {
-#embed "pages/door/session.js"
+#embed "pages/door/index.html"
 };
 
 static const unsigned char page_48[] = {
-#embed "pages/door/setup.js"
+#embed "pages/door/scanner.js"
 };
 
 static const unsigned char page_49[] = {
-#embed "pages/door/store.js"
+#embed "pages/door/session.js"
 };
 
 static const unsigned char page_50[] = {
-#embed "pages/door/style.css"
+#embed "pages/door/setup.js"
 };
 
 static const unsigned char page_51[] = {
-#embed "pages/door/sync.js"
+#embed "pages/door/store.js"
 };
 
 static const unsigned char page_52[] = {
-#embed "pages/door/verdict.js"
+#embed "pages/door/style.css"
 };
 
 static const unsigned char page_53[] = {
-#embed "pages/door/words.js"
+#embed "pages/door/sync.js"
 };
 
 static const unsigned char page_54[] = {
-#embed "pages/door/worker.js"
+#embed "pages/door/verdict.js"
 };
 
 static const unsigned char page_55[] = {
-#embed "pages/editor/board.js"
+#embed "pages/door/words.js"
 };
 
 static const unsigned char page_56[] = {
-#embed "pages/editor/controls.js"
+#embed "pages/door/worker.js"
 };
 
 static const unsigned char page_57[] = {
-#embed "pages/editor/desk.js"
+#embed "pages/editor/board.js"
 };
 
 static const unsigned char page_58[] = {
-#embed "pages/editor/dialogs.js"
+#embed "pages/editor/controls.js"
 };
 
 static const unsigned char page_59[] = {
-#embed "pages/editor/editor.js"
+#embed "pages/editor/desk.js"
 };
 
 static const unsigned char page_60[] = {
-#embed "pages/editor/edits.js"
+#embed "pages/editor/dialogs.js"
 };
 
 static const unsigned char page_61[] = {
-#embed "pages/editor/faults.js"
+#embed "pages/editor/editor.js"
 };
 
 static const unsigned char page_62[] = {
-#embed "pages/editor/geometry.js"
+#embed "pages/editor/edits.js"
 };
 
 static const unsigned char page_63[] = {
-#embed "pages/editor/hall.js"
+#embed "pages/editor/faults.js"
 };
 
 static const unsigned char page_64[] = {
-#embed "pages/editor/handles.js"
+#embed "pages/editor/geometry.js"
 };
 
 static const unsigned char page_65[] = {
-#embed "pages/editor/keys.js"
+#embed "pages/editor/hall.js"
 };
 
 static const unsigned char page_66[] = {
-#embed "pages/editor/layout.js"
+#embed "pages/editor/handles.js"
 };
 
 static const unsigned char page_67[] = {
-#embed "pages/editor/numbering.js"
+#embed "pages/editor/keys.js"
 };
 
 static const unsigned char page_68[] = {
-#embed "pages/editor/paint.js"
+#embed "pages/editor/layout.js"
 };
 
 static const unsigned char page_69[] = {
-#embed "pages/editor/panel.js"
+#embed "pages/editor/numbering.js"
 };
 
 static const unsigned char page_70[] = {
-#embed "pages/editor/parts.js"
+#embed "pages/editor/paint.js"
 };
 
 static const unsigned char page_71[] = {
-#embed "pages/editor/picking.js"
+#embed "pages/editor/panel.js"
 };
 
 static const unsigned char page_72[] = {
-#embed "pages/editor/reading.js"
+#embed "pages/editor/parts.js"
 };
 
 static const unsigned char page_73[] = {
-#embed "pages/editor/saving.js"
+#embed "pages/editor/picking.js"
 };
 
 static const unsigned char page_74[] = {
-#embed "pages/editor/style.css"
+#embed "pages/editor/reading.js"
 };
 
 static const unsigned char page_75[] = {
-#embed "pages/editor/writing.js"
+#embed "pages/editor/saving.js"
 };
 
 static const unsigned char page_76[] = {
-#embed "pages/operator/app.js"
+#embed "pages/editor/style.css"
 };
 
 static const unsigned char page_77[] = {
-#embed "pages/operator/ask.js"
+#embed "pages/editor/writing.js"
 };
 
 static const unsigned char page_78[] = {
-#embed "pages/operator/audit.js"
+#embed "pages/operator/app.js"
 };
 
 static const unsigned char page_79[] = {
-#embed "pages/operator/charts.js"
+#embed "pages/operator/ask.js"
 };
 
 static const unsigned char page_80[] = {
-#embed "pages/operator/day.js"
+#embed "pages/operator/audit.js"
 };
 
 static const unsigned char page_81[] = {
-#embed "pages/operator/dom.js"
+#embed "pages/operator/charts.js"
 };
 
 static const unsigned char page_82[] = {
-#embed "pages/operator/drill.js"
+#embed "pages/operator/day.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "pages/operator/event.js"
+#embed "pages/operator/dom.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "pages/operator/history.js"
+#embed "pages/operator/drill.js"
 };
 
 static const unsigned char page_85[] = {
-#embed "pages/operator/index.html"
+#embed "pages/operator/event.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "pages/operator/live.js"
+#embed "pages/operator/history.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "pages/operator/members.js"
+#embed "pages/operator/index.html"
 };
 
 static const unsigned char page_88[] = {
-#embed "pages/operator/metrics.js"
+#embed "pages/operator/live.js"
 };
 
 static const unsigned char page_89[] = {
-#embed "pages/operator/minutes.js"
+#embed "pages/operator/members.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "pages/operator/nodes.js"
+#embed "pages/operator/metrics.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "pages/operator/overview.js"
+#embed "pages/operator/minutes.js"
 };
 
 static const unsigned char page_92[] = {
-#embed "pages/operator/queue.js"
+#embed "pages/operator/nodes.js"
 };
 
 static const unsigned char page_93[] = {
-#embed "pages/operator/rates.js"
+#embed "pages/operator/overview.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "pages/operator/runbook.js"
+#embed "pages/operator/queue.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "pages/operator/runbook.txt"
+#embed "pages/operator/rates.js"
 };
 
 static const unsigned char page_96[] = {
-#embed "pages/operator/session.js"
+#embed "pages/operator/runbook.js"
 };
 
 static const unsigned char page_97[] = {
-#embed "pages/operator/strings.de.js"
+#embed "pages/operator/runbook.txt"
 };
 
 static const unsigned char page_98[] = {
-#embed "pages/operator/strings.en.js"
+#embed "pages/operator/session.js"
 };
 
 static const unsigned char page_99[] = {
-#embed "pages/operator/style.css"
+#embed "pages/operator/strings.de.js"
 };
 
 static const unsigned char page_100[] = {
-#embed "pages/operator/verdict.js"
+#embed "pages/operator/strings.en.js"
 };
 
 static const unsigned char page_101[] = {
-#embed "pages/operator/watch.js"
+#embed "pages/operator/style.css"
 };
 
 static const unsigned char page_102[] = {
-#embed "pages/operator/words.js"
+#embed "pages/operator/verdict.js"
 };
 
 static const unsigned char page_103[] = {
-#embed "pages/organizer/admissions.js"
+#embed "pages/operator/watch.js"
 };
 
 static const unsigned char page_104[] = {
-#embed "pages/organizer/amounts.js"
+#embed "pages/operator/words.js"
 };
 
 static const unsigned char page_105[] = {
-#embed "pages/organizer/app.js"
+#embed "pages/organizer/admissions.js"
 };
 
 static const unsigned char page_106[] = {
-#embed "pages/organizer/booking.js"
+#embed "pages/organizer/amounts.js"
 };
 
 static const unsigned char page_107[] = {
-#embed "pages/organizer/change.js"
+#embed "pages/organizer/app.js"
 };
 
 static const unsigned char page_108[] = {
-#embed "pages/organizer/controls.js"
+#embed "pages/organizer/booking.js"
 };
 
 static const unsigned char page_109[] = {
-#embed "pages/organizer/details.js"
+#embed "pages/organizer/change.js"
 };
 
 static const unsigned char page_110[] = {
-#embed "pages/organizer/fields.js"
+#embed "pages/organizer/controls.js"
 };
 
 static const unsigned char page_111[] = {
-#embed "pages/organizer/figures.js"
+#embed "pages/organizer/details.js"
 };
 
 static const unsigned char page_112[] = {
-#embed "pages/organizer/halls.js"
+#embed "pages/organizer/fields.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "pages/organizer/index.html"
+#embed "pages/organizer/figures.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "pages/organizer/lists.js"
+#embed "pages/organizer/halls.js"
 };
 
 static const unsigned char page_115[] = {
-#embed "pages/organizer/order.js"
+#embed "pages/organizer/index.html"
 };
 
 static const unsigned char page_116[] = {
-#embed "pages/organizer/orders.js"
+#embed "pages/organizer/lists.js"
 };
 
 static const unsigned char page_117[] = {
-#embed "pages/organizer/payouts.js"
+#embed "pages/organizer/order.js"
 };
 
 static const unsigned char page_118[] = {
-#embed "pages/organizer/presales.js"
+#embed "pages/organizer/orders.js"
 };
 
 static const unsigned char page_119[] = {
-#embed "pages/organizer/prices.js"
+#embed "pages/organizer/payouts.js"
 };
 
 static const unsigned char page_120[] = {
-#embed "pages/organizer/queue.js"
+#embed "pages/organizer/presales.js"
 };
 
 static const unsigned char page_121[] = {
-#embed "pages/organizer/sales.js"
+#embed "pages/organizer/prices.js"
 };
 
 static const unsigned char page_122[] = {
-#embed "pages/organizer/seating.js"
+#embed "pages/organizer/queue.js"
 };
 
 static const unsigned char page_123[] = {
-#embed "pages/organizer/session.js"
+#embed "pages/organizer/sales.js"
 };
 
 static const unsigned char page_124[] = {
-#embed "pages/organizer/show.js"
+#embed "pages/organizer/seating.js"
 };
 
 static const unsigned char page_125[] = {
-#embed "pages/organizer/shows.js"
+#embed "pages/organizer/session.js"
 };
 
 static const unsigned char page_126[] = {
-#embed "pages/organizer/signin.js"
+#embed "pages/organizer/show.js"
 };
 
 static const unsigned char page_127[] = {
-#embed "pages/organizer/status.js"
+#embed "pages/organizer/shows.js"
 };
 
 static const unsigned char page_128[] = {
-#embed "pages/organizer/style.css"
+#embed "pages/organizer/signin.js"
 };
 
 static const unsigned char page_129[] = {
-#embed "pages/organizer/till.js"
+#embed "pages/organizer/status.js"
 };
 
 static const unsigned char page_130[] = {
-#embed "pages/organizer/types.js"
+#embed "pages/organizer/style.css"
 };
 
 static const unsigned char page_131[] = {
-#embed "pages/organizer/zones.js"
+#embed "pages/organizer/till.js"
 };
 
 static const unsigned char page_132[] = {
-#embed "pages/payment/form.js"
+#embed "pages/organizer/types.js"
 };
 
 static const unsigned char page_133[] = {
-#embed "pages/payment/razorpay.js"
+#embed "pages/organizer/wishes.js"
 };
 
 static const unsigned char page_134[] = {
-#embed "pages/payment/script.js"
+#embed "pages/organizer/zones.js"
 };
 
 static const unsigned char page_135[] = {
-#embed "pages/payment/simulated.js"
+#embed "pages/payment/form.js"
 };
 
 static const unsigned char page_136[] = {
+#embed "pages/payment/razorpay.js"
+};
+
+static const unsigned char page_137[] = {
+#embed "pages/payment/script.js"
+};
+
+static const unsigned char page_138[] = {
+#embed "pages/payment/simulated.js"
+};
+
+static const unsigned char page_139[] = {
 #embed "pages/payment/stripe.js"
 };
 
@@ -591,105 +603,108 @@ static const struct holdfast_page pages[] = {
     {"buyer/ticket.js", page_35, sizeof page_35},
     {"buyer/trouble.js", page_36, sizeof page_36},
     {"buyer/venue.js", page_37, sizeof page_37},
-    {"buyer/words.js", page_38, sizeof page_38},
-    {"common/api.js", page_39, sizeof page_39},
-    {"common/dom.js", page_40, sizeof page_40},
-    {"common/times.js", page_41, sizeof page_41},
-    {"door/app.js", page_42, sizeof page_42},
-    {"door/camera.js", page_43, sizeof page_43},
-    {"door/gate.js", page_44, sizeof page_44},
-    {"door/index.html", page_45, sizeof page_45},
-    {"door/scanner.js", page_46, sizeof page_46},
-    {"door/session.js", page_47, sizeof page_47},
-    {"door/setup.js", page_48, sizeof page_48},
-    {"door/store.js", page_49, sizeof page_49},
-    {"door/style.css", page_50, sizeof page_50},
-    {"door/sync.js", page_51, sizeof page_51},
-    {"door/verdict.js", page_52, sizeof page_52},
-    {"door/words.js", page_53, sizeof page_53},
-    {"door/worker.js", page_54, sizeof page_54},
-    {"editor/board.js", page_55, sizeof page_55},
-    {"editor/controls.js", page_56, sizeof page_56},
-    {"editor/desk.js", page_57, sizeof page_57},
-    {"editor/dialogs.js", page_58, sizeof page_58},
-    {"editor/editor.js", page_59, sizeof page_59},
-    {"editor/edits.js", page_60, sizeof page_60},
-    {"editor/faults.js", page_61, sizeof page_61},
-    {"editor/geometry.js", page_62, sizeof page_62},
-    {"editor/hall.js", page_63, sizeof page_63},
-    {"editor/handles.js", page_64, sizeof page_64},
-    {"editor/keys.js", page_65, sizeof page_65},
-    {"editor/layout.js", page_66, sizeof page_66},
-    {"editor/numbering.js", page_67, sizeof page_67},
-    {"editor/paint.js", page_68, sizeof page_68},
-    {"editor/panel.js", page_69, sizeof page_69},
-    {"editor/parts.js", page_70, sizeof page_70},
-    {"editor/picking.js", page_71, sizeof page_71},
-    {"editor/reading.js", page_72, sizeof page_72},
-    {"editor/saving.js", page_73, sizeof page_73},
-    {"editor/style.css", page_74, sizeof page_74},
-    {"editor/writing.js", page_75, sizeof page_75},
-    {"operator/app.js", page_76, sizeof page_76},
-    {"operator/ask.js", page_77, sizeof page_77},
-    {"operator/audit.js", page_78, sizeof page_78},
-    {"operator/charts.js", page_79, sizeof page_79},
-    {"operator/day.js", page_80, sizeof page_80},
-    {"operator/dom.js", page_81, sizeof page_81},
-    {"operator/drill.js", page_82, sizeof page_82},
-    {"operator/event.js", page_83, sizeof page_83},
-    {"operator/history.js", page_84, sizeof page_84},
-    {"operator/index.html", page_85, sizeof page_85},
-    {"operator/live.js", page_86, sizeof page_86},
-    {"operator/members.js", page_87, sizeof page_87},
-    {"operator/metrics.js", page_88, sizeof page_88},
-    {"operator/minutes.js", page_89, sizeof page_89},
-    {"operator/nodes.js", page_90, sizeof page_90},
-    {"operator/overview.js", page_91, sizeof page_91},
-    {"operator/queue.js", page_92, sizeof page_92},
-    {"operator/rates.js", page_93, sizeof page_93},
-    {"operator/runbook.js", page_94, sizeof page_94},
-    {"operator/runbook.txt", page_95, sizeof page_95},
-    {"operator/session.js", page_96, sizeof page_96},
-    {"operator/strings.de.js", page_97, sizeof page_97},
-    {"operator/strings.en.js", page_98, sizeof page_98},
-    {"operator/style.css", page_99, sizeof page_99},
-    {"operator/verdict.js", page_100, sizeof page_100},
-    {"operator/watch.js", page_101, sizeof page_101},
-    {"operator/words.js", page_102, sizeof page_102},
-    {"organizer/admissions.js", page_103, sizeof page_103},
-    {"organizer/amounts.js", page_104, sizeof page_104},
-    {"organizer/app.js", page_105, sizeof page_105},
-    {"organizer/booking.js", page_106, sizeof page_106},
-    {"organizer/change.js", page_107, sizeof page_107},
-    {"organizer/controls.js", page_108, sizeof page_108},
-    {"organizer/details.js", page_109, sizeof page_109},
-    {"organizer/fields.js", page_110, sizeof page_110},
-    {"organizer/figures.js", page_111, sizeof page_111},
-    {"organizer/halls.js", page_112, sizeof page_112},
-    {"organizer/index.html", page_113, sizeof page_113},
-    {"organizer/lists.js", page_114, sizeof page_114},
-    {"organizer/order.js", page_115, sizeof page_115},
-    {"organizer/orders.js", page_116, sizeof page_116},
-    {"organizer/payouts.js", page_117, sizeof page_117},
-    {"organizer/presales.js", page_118, sizeof page_118},
-    {"organizer/prices.js", page_119, sizeof page_119},
-    {"organizer/queue.js", page_120, sizeof page_120},
-    {"organizer/sales.js", page_121, sizeof page_121},
-    {"organizer/seating.js", page_122, sizeof page_122},
-    {"organizer/session.js", page_123, sizeof page_123},
-    {"organizer/show.js", page_124, sizeof page_124},
-    {"organizer/shows.js", page_125, sizeof page_125},
-    {"organizer/signin.js", page_126, sizeof page_126},
-    {"organizer/status.js", page_127, sizeof page_127},
-    {"organizer/style.css", page_128, sizeof page_128},
-    {"organizer/till.js", page_129, sizeof page_129},
-    {"organizer/types.js", page_130, sizeof page_130},
-    {"organizer/zones.js", page_131, sizeof page_131},
-    {"payment/form.js", page_132, sizeof page_132},
-    {"payment/razorpay.js", page_133, sizeof page_133},
-    {"payment/script.js", page_134, sizeof page_134},
-    {"payment/simulated.js", page_135, sizeof page_135},
-    {"payment/stripe.js", page_136, sizeof page_136},
+    {"buyer/wish.js", page_38, sizeof page_38},
+    {"buyer/wishes.js", page_39, sizeof page_39},
+    {"buyer/words.js", page_40, sizeof page_40},
+    {"common/api.js", page_41, sizeof page_41},
+    {"common/dom.js", page_42, sizeof page_42},
+    {"common/times.js", page_43, sizeof page_43},
+    {"door/app.js", page_44, sizeof page_44},
+    {"door/camera.js", page_45, sizeof page_45},
+    {"door/gate.js", page_46, sizeof page_46},
+    {"door/index.html", page_47, sizeof page_47},
+    {"door/scanner.js", page_48, sizeof page_48},
+    {"door/session.js", page_49, sizeof page_49},
+    {"door/setup.js", page_50, sizeof page_50},
+    {"door/store.js", page_51, sizeof page_51},
+    {"door/style.css", page_52, sizeof page_52},
+    {"door/sync.js", page_53, sizeof page_53},
+    {"door/verdict.js", page_54, sizeof page_54},
+    {"door/words.js", page_55, sizeof page_55},
+    {"door/worker.js", page_56, sizeof page_56},
+    {"editor/board.js", page_57, sizeof page_57},
+    {"editor/controls.js", page_58, sizeof page_58},
+    {"editor/desk.js", page_59, sizeof page_59},
+    {"editor/dialogs.js", page_60, sizeof page_60},
+    {"editor/editor.js", page_61, sizeof page_61},
+    {"editor/edits.js", page_62, sizeof page_62},
+    {"editor/faults.js", page_63, sizeof page_63},
+    {"editor/geometry.js", page_64, sizeof page_64},
+    {"editor/hall.js", page_65, sizeof page_65},
+    {"editor/handles.js", page_66, sizeof page_66},
+    {"editor/keys.js", page_67, sizeof page_67},
+    {"editor/layout.js", page_68, sizeof page_68},
+    {"editor/numbering.js", page_69, sizeof page_69},
+    {"editor/paint.js", page_70, sizeof page_70},
+    {"editor/panel.js", page_71, sizeof page_71},
+    {"editor/parts.js", page_72, sizeof page_72},
+    {"editor/picking.js", page_73, sizeof page_73},
+    {"editor/reading.js", page_74, sizeof page_74},
+    {"editor/saving.js", page_75, sizeof page_75},
+    {"editor/style.css", page_76, sizeof page_76},
+    {"editor/writing.js", page_77, sizeof page_77},
+    {"operator/app.js", page_78, sizeof page_78},
+    {"operator/ask.js", page_79, sizeof page_79},
+    {"operator/audit.js", page_80, sizeof page_80},
+    {"operator/charts.js", page_81, sizeof page_81},
+    {"operator/day.js", page_82, sizeof page_82},
+    {"operator/dom.js", page_83, sizeof page_83},
+    {"operator/drill.js", page_84, sizeof page_84},
+    {"operator/event.js", page_85, sizeof page_85},
+    {"operator/history.js", page_86, sizeof page_86},
+    {"operator/index.html", page_87, sizeof page_87},
+    {"operator/live.js", page_88, sizeof page_88},
+    {"operator/members.js", page_89, sizeof page_89},
+    {"operator/metrics.js", page_90, sizeof page_90},
+    {"operator/minutes.js", page_91, sizeof page_91},
+    {"operator/nodes.js", page_92, sizeof page_92},
+    {"operator/overview.js", page_93, sizeof page_93},
+    {"operator/queue.js", page_94, sizeof page_94},
+    {"operator/rates.js", page_95, sizeof page_95},
+    {"operator/runbook.js", page_96, sizeof page_96},
+    {"operator/runbook.txt", page_97, sizeof page_97},
+    {"operator/session.js", page_98, sizeof page_98},
+    {"operator/strings.de.js", page_99, sizeof page_99},
+    {"operator/strings.en.js", page_100, sizeof page_100},
+    {"operator/style.css", page_101, sizeof page_101},
+    {"operator/verdict.js", page_102, sizeof page_102},
+    {"operator/watch.js", page_103, sizeof page_103},
+    {"operator/words.js", page_104, sizeof page_104},
+    {"organizer/admissions.js", page_105, sizeof page_105},
+    {"organizer/amounts.js", page_106, sizeof page_106},
+    {"organizer/app.js", page_107, sizeof page_107},
+    {"organizer/booking.js", page_108, sizeof page_108},
+    {"organizer/change.js", page_109, sizeof page_109},
+    {"organizer/controls.js", page_110, sizeof page_110},
+    {"organizer/details.js", page_111, sizeof page_111},
+    {"organizer/fields.js", page_112, sizeof page_112},
+    {"organizer/figures.js", page_113, sizeof page_113},
+    {"organizer/halls.js", page_114, sizeof page_114},
+    {"organizer/index.html", page_115, sizeof page_115},
+    {"organizer/lists.js", page_116, sizeof page_116},
+    {"organizer/order.js", page_117, sizeof page_117},
+    {"organizer/orders.js", page_118, sizeof page_118},
+    {"organizer/payouts.js", page_119, sizeof page_119},
+    {"organizer/presales.js", page_120, sizeof page_120},
+    {"organizer/prices.js", page_121, sizeof page_121},
+    {"organizer/queue.js", page_122, sizeof page_122},
+    {"organizer/sales.js", page_123, sizeof page_123},
+    {"organizer/seating.js", page_124, sizeof page_124},
+    {"organizer/session.js", page_125, sizeof page_125},
+    {"organizer/show.js", page_126, sizeof page_126},
+    {"organizer/shows.js", page_127, sizeof page_127},
+    {"organizer/signin.js", page_128, sizeof page_128},
+    {"organizer/status.js", page_129, sizeof page_129},
+    {"organizer/style.css", page_130, sizeof page_130},
+    {"organizer/till.js", page_131, sizeof page_131},
+    {"organizer/types.js", page_132, sizeof page_132},
+    {"organizer/wishes.js", page_133, sizeof page_133},
+    {"organizer/zones.js", page_134, sizeof page_134},
+    {"payment/form.js", page_135, sizeof page_135},
+    {"payment/razorpay.js", page_136, sizeof page_136},
+    {"payment/script.js", page_137, sizeof page_137},
+    {"payment/simulated.js", page_138, sizeof page_138},
+    {"payment/stripe.js", page_139, sizeof page_139},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -11,7 +11,7 @@ import {
   setGivenUp, setHolder, setType,
 } from "./purchase.js";
 import { alertBox, button, explain, Explained } from "./trouble.js";
-import { alone, priceText, words } from "./words.js";
+import { alone, deadline, priceText, words } from "./words.js";
 
 /** Those who don't see the time hear it when so many seconds are left. */
 const spokenSeconds = [300, 120, 60];
@@ -19,6 +19,7 @@ const spokenSeconds = [300, 120, 60];
 export class Basket {
   element = make("section.card.basket");
   #heading = make("h2", { tabIndex: -1, id: "basket" }, words.basket);
+  #timeLabel = make("span");
   #time = make("strong.time", { role: "timer" });
   #alert = alertBox();
   /** Only what is above and below the payment form is written anew: the form must not be moved. */
@@ -91,7 +92,11 @@ export class Basket {
 
   #tick() {
     const seconds = secondsUntil(this.hold.expires_at);
-    this.#time.textContent = countdown(seconds);
+    // An offer to a wish may last for days.
+    const isLong = seconds >= 3_600;
+    this.#timeLabel.textContent = isLong ? words.payBy : words.heldFor;
+    this.#time.textContent = isLong ? deadline(this.hold.expires_at) : countdown(seconds);
+    this.#time.classList.toggle("long", isLong);
     this.#time.classList.toggle("short", seconds < 60);
     if (this.#isPaying) return;
     if (spokenSeconds.includes(seconds)) announce(words.timeLeft(seconds / 60));
@@ -104,7 +109,7 @@ export class Basket {
     this.#markGivenUp();
     const price = priceText(hold.amount, hold.currency);
     this.#tick();
-    fill(this.#above, make("p", {}, `${words.heldFor} `, this.#time), this.#seats(true),
+    fill(this.#above, make("p", {}, this.#timeLabel, " ", this.#time), this.#seats(true),
       this.#total());
     this.#holder.show(hold.holder);
     this.#form.show(hold);
@@ -113,7 +118,8 @@ export class Basket {
         { kind: "main", id: "pay" }),
       make("div.more", {},
         this.#canExtend() && this.#button(words.extend, () => this.#extend(), { id: "extend" }),
-        this.#button(words.drop, () => this.#drop(), { id: "drop" })));
+        this.#button(this.purchase.isOffer ? words.decline : words.drop, () => this.#drop(),
+          { id: "drop" })));
   }
 
   async #drop() {

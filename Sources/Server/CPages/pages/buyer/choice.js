@@ -9,6 +9,16 @@ import { priceText, words } from "./words.js";
 /** The API holds so many at once. */
 const seatsMax = 10;
 
+/**
+ * How many seats a buyer can choose, and the words that say so.
+ * @param {{max_seats_per_user: number | null}} event
+ */
+export function seatLimit(event) {
+  const own = event.max_seats_per_user ?? Infinity;
+  const limit = own > seatsMax ? words.seatsMax(seatsMax) : words.seatsPerBuyer(own);
+  return { seatsMax: Math.min(seatsMax, own), limit };
+}
+
 export class Choice {
   element = make("section.card.chosen", { hidden: true });
   #alert = alertBox();
@@ -16,11 +26,8 @@ export class Choice {
 
   /** Calls `hold(numbers)` for what is wanted, `changed()` when it is other seats. */
   constructor(scene, event, hold, changed) {
-    Object.assign(this, { scene, hold, changed, event: event.event_id });
+    Object.assign(this, { scene, hold, changed, event: event.event_id }, seatLimit(event));
     for (const seat of choiceOf(this.event)) scene.chosen.add(seat);
-    const own = event.max_seats_per_user ?? Infinity;
-    this.seatsMax = Math.min(seatsMax, own);
-    this.limit = own > seatsMax ? words.seatsMax(seatsMax) : words.seatsPerBuyer(own);
     this.element.setAttribute("aria-label", words.yourChoice);
   }
 

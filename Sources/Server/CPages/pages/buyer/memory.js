@@ -26,6 +26,7 @@ export function userID() {
  * While a payment is under way it has the `token` and, after a provider's window, the `signature`;
  * then `declined`, the number of payments that came to nothing; in the end the `order`. `paidAt` is
  * when the latest payment was begun, and `isGivenUp` that the buyer doesn't want to approve it.
+ * If the hold was offered to a wish, the purchase has `isOffer` and no `request`.
  */
 export function remember(purchase) {
   write(`purchase/${purchase.key}`, purchase);
@@ -45,10 +46,13 @@ export function catchUp(purchase) {
   Object.assign(purchase, known);
 }
 
-export function purchases() {
-  return Object.keys(localStorage).filter((name) => name.startsWith(`${prefix}purchase/`)).sort()
-    .map((name) => read(name.slice(prefix.length))).filter((purchase) => purchase !== null);
-}
+/** @param {string} folder */
+const namesIn = (folder) => Object.keys(localStorage).sort()
+  .filter((name) => name.startsWith(prefix + folder))
+  .map((name) => name.slice((prefix + folder).length));
+
+export const purchases = () => namesIn("purchase/").map((key) => recall({ key }))
+  .filter((purchase) => purchase !== null);
 
 /** A payment begins. The bank may take this tab to a page of its own. */
 export function rememberPayment(purchase) {
@@ -81,3 +85,9 @@ export const keepChoice = (event, seats) =>
 
 export const ticketOf = (event) => read(`ticket/${event}`);
 export const keepTicket = (event, ticket) => write(`ticket/${event}`, ticket);
+
+/** A wish is `{pick}` until the server has answered, and then `{id}`. */
+export const wishOf = (/** @type {string} */ event) => read(`wish/${event}`);
+export const keepWish = (/** @type {string} */ event, /** @type {object | undefined} */ wish) =>
+  (wish ? write(`wish/${event}`, wish) : localStorage.removeItem(`${prefix}wish/${event}`));
+export const wishedEvents = () => namesIn("wish/");

@@ -79,6 +79,16 @@ export function quote(scene, pick) {
 }
 
 /**
+ * Whether the pick would find seats in the empty hall.
+ * @param {Scene["venue"]} venue
+ * @param {Pick} pick
+ */
+export function canEverFit(venue, pick) {
+  const states = new Uint8Array(venue.price.length).fill(free);
+  return Boolean(quote({ venue, seats: { states, free: venue.sections.map(() => 1) } }, pick));
+}
+
+/**
  * Seats side by side for a party that has lost some of the `wanted` ones, or undefined. The price
  * comes first: the same, then a lower one, then a higher one. Then the same section, then distance.
  * @param {Scene} scene

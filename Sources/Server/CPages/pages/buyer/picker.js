@@ -1,4 +1,5 @@
-// Seats that the server chooses: how many, what the buyer wishes, and what they will cost.
+// Seats that the server chooses: how many, what the buyer wishes, and what they will cost. The
+// same form joins a waiting list or ballot.
 import { fill, make } from "../common/dom.js";
 import { quote, whyNoSeats } from "./offers.js";
 import { alertBox, button } from "./trouble.js";
@@ -10,13 +11,19 @@ export class Picker {
   #count = make("output", { id: "quantity" });
   #label = make("span");
   #hint = make("p.hint");
+  #title = make("h2", { id: "picker" }, words.chooseForMe);
+  #invitation = make("div.invitation");
+  #invitationShown;
   #soldOut = make("div", { role: "status" });
   #together = make("input", { type: "checkbox", id: "together", checked: true });
   #accessible = make("input", { type: "checkbox", id: "accessible" });
 
-  /** Calls `hold(pick)` with what the API takes: at most `seatsMax` seats, as `limit` explains. */
-  constructor(scene, { seatsMax, limit }, hold) {
-    Object.assign(this, { scene, seatsMax, limit, hold, quantity: Math.min(2, seatsMax) });
+  /**
+   * Calls `hold(pick)` with what the API takes: at most `seatsMax` seats, as `limit` explains.
+   * Calls `changed()` when the seats or the pick have. In a waiting room, `scene` has no seats.
+   */
+  constructor(scene, { seatsMax, limit }, hold, changed) {
+    Object.assign(this, { scene, seatsMax, limit, hold, changed, quantity: Math.min(2, seatsMax) });
     const { venue, currency } = scene;
     this.where = select("where", [["", words.anywhere],
       ...venue.sections.map((section, index) => [index, section.name])]);
@@ -32,12 +39,13 @@ export class Picker {
       type: "button", "aria-label": label, onclick: () => this.#setQuantity(this.quantity + by),
     }, sign);
     this.element = make("section.card.picker", { "aria-labelledby": "picker" }, this.#soldOut,
-      make("div.heading", {}, make("h2", { id: "picker" }, words.chooseForMe),
+      make("div.heading", {}, this.#title,
         make("div.stepper", { role: "group", "aria-label": words.howMany },
           step(-1, "−", words.fewer), this.#count, step(1, "+", words.moreSeats))),
       button(this.#label, () => this.#ask(this.#wish(), this.price), this.#alert.tell,
         { kind: "main", id: "find" }),
-      this.#hint, this.wishes, this.#alert.box, this.#offer);
+      this.#hint, this.wishes, this.#alert.box, this.#offer, this.#invitation);
+    this.element.classList.toggle("early", !scene.seats);
     this.#setQuantity(this.quantity);
   }
 
@@ -75,7 +83,9 @@ export class Picker {
   /** Seats or wishes have changed. */
   update() {
     const { seats, venue, currency } = this.scene;
+    if (!seats) return;
     const price = this.price = quote(this.scene, this.#wish());
+    this.hasNoMatch = !price;
     const hasTypes = venue.event.ticket_types?.length > 1;
     write(this.#label, this.#withPrice(words.find(this.quantity), price));
     write(this.#hint, !price ? words.noMatch : [
@@ -83,11 +93,30 @@ export class Picker {
       hasTypes ? words.typesNext : words.noRisk,
     ].filter(Boolean).join(" "));
     const why = whyNoSeats(seats.states);
-    if (why === this.why) return;
-    this.why = why;
-    this.element.classList.toggle("sold-out", Boolean(why));
-    fill(this.#soldOut,
-      why && [make("h2", {}, words.labels[why]), make("p.hint", {}, words.allTaken)]);
+    if (why !== this.why) {
+      this.why = why;
+      this.element.classList.toggle("sold-out", Boolean(why));
+      fill(this.#soldOut,
+        why && [make("h2", {}, words.labels[why]), make("p.hint", {}, words.allTaken)]);
+    }
+    this.changed();
+  }
+
+  /**
+   * Offers to join a waiting list or ballot with this form's pick, or stops offering it.
+   * @param {{isBallot: boolean, title: string, hints: string[], label: string,
+   *   join: (pick: import("./offers.js").Pick) => unknown} | undefined} invitation
+   */
+  invite(invitation) {
+    const { isBallot, title, hints, label, join } = invitation ?? {};
+    const isOnlyWay = Boolean(invitation && (isBallot || this.why || !this.scene.seats));
+    this.element.classList.toggle("wishing", isOnlyWay);
+    write(this.#title, isOnlyWay ? title : words.chooseForMe);
+    if (JSON.stringify(invitation) === this.#invitationShown) return;
+    this.#invitationShown = JSON.stringify(invitation);
+    fill(this.#invitation, invitation && [
+      button(label, () => join(this.#wish()), this.#alert.tell, { kind: "main", id: "wish-join" }),
+      ...hints.map((hint) => make("p.hint", {}, hint))]);
   }
 
   choosePlace(section) {

@@ -2,7 +2,7 @@
 // have their own modules; this one tells each what the others did.
 import { call, NoAnswer } from "../common/api.js";
 import { Basket } from "./basket.js";
-import { Choice } from "./choice.js";
+import { Choice, seatLimit } from "./choice.js";
 import { everySecond, serverTime } from "./clock.js";
 import { announce, fill, make } from "../common/dom.js";
 import { Hall } from "./hall.js";
@@ -15,6 +15,7 @@ import { endOfTurn, waitForTurn } from "./queue.js";
 import { Seats } from "./seats.js";
 import { explain } from "./trouble.js";
 import { Venue } from "./venue.js";
+import { Wishes } from "./wishes.js";
 import { clockTime, saleState, words } from "./words.js";
 
 /** The server's word that a turn is over has to be there when it is asked for. */
@@ -27,21 +28,29 @@ export class Sale {
   side = make("div.side");
   hall = make("section.hall");
   place = make("p.place");
+  isPresale = Boolean(linkedPresale());
   #baskets = new Map();
   #shelf = make("div.shelf");
   #news = make("p.note", { role: "status", hidden: true });
   /** When the turn ends; undefined where nobody waits for one. */
   #until;
+  #hasTurn = false;
   /** Refusals of what an earlier visit had asked for. */
   #refusals = [];
 
   constructor(event, signal) {
     Object.assign(this, { event, signal });
-    fill(this.side, this.#news, this.#shelf);
+    this.wishes = new Wishes(this);
+    fill(this.side, this.#news, this.wishes.element, this.#shelf);
   }
 
   get #isDraft() {
     return saleState(this.event, serverTime()) === "draft";
+  }
+
+  /** Whether the buyer is in front of the waiting room or in it. */
+  get isInLine() {
+    return this.event.waiting_room && !this.#isDraft && !this.isPresale && !this.#hasTurn;
   }
 
   /** Without those whose payment the buyer has given up. */
@@ -52,7 +61,9 @@ export class Sale {
   /** Why a hold is gone that the buyer didn't release. A cancelled event has its own notice. */
   #whyLapsed(purchase) {
     if (purchase.isGivenUp || this.event.status === "cancelled") return "";
-    return isPaying(purchase) ? words.unpaid : words.expired;
+    if (isPaying(purchase)) return words.unpaid;
+    // The wish says that its offer has ended.
+    return purchase.isOffer ? "" : words.expired;
   }
 
   #tell(text) {
@@ -62,6 +73,7 @@ export class Sale {
 
   async open() {
     await this.#restore(() => true);
+    this.wishes.follow();
     // What another tab has yet to be answered is that tab's.
     onOtherTab(() => this.#restore((purchase) => purchase.hold), this.signal);
     const { event_id: event, waiting_room: hasLine } = this.event;
@@ -80,7 +92,22 @@ export class Sale {
     return this.venue;
   }
 
+  /** Wishes need no turn, so their form may come before the seats. */
+  async prepareWish() {
+    const venue = await this.#loadVenue();
+    if (this.picker || !this.isInLine) return;
+    this.picker = new Picker({ venue, currency: this.event.currency }, seatLimit(this.event));
+    this.side.append(this.picker.element);
+  }
+
+  /** Shows the basket for the hold that the buyer's wish has now, and closes an earlier one. */
+  async showOffer(/** @type {string | undefined} */ hold) {
+    const shown = [...this.#baskets.values()].findLast(({ purchase }) => purchase.isOffer);
+    if (shown?.purchase.key !== hold) await this.#restore(({ key }) => key === hold);
+  }
+
   async #sell({ until }) {
+    this.#hasTurn = true;
     fill(this.hall, make("p.hint", { role: "status" }, words.loading));
     const drawing = loadDrawing(this.event.venue_id, this.signal);
     const { event, signal } = this;
@@ -93,7 +120,10 @@ export class Sale {
     };
     this.choice = new Choice(this.scene, event, (numbers) => this.#hold(numbers),
       () => this.#changed());
-    this.picker = new Picker(this.scene, this.choice, (pick) => this.#begin({ pick }));
+    this.picker?.element.remove();
+    this.picker = new Picker(this.scene, this.choice, (pick) => this.#begin({ pick }),
+      () => this.wishes.update());
+    this.wishes.update();
     this.#until = until;
     const view = new Hall(this.hall, this.scene, {
       choose: (seat) => this.choice.toggle(seat),
@@ -196,6 +226,7 @@ export class Sale {
   #end(basket) {
     this.#baskets.delete(basket.purchase.key);
     basket.close();
+    if (basket.purchase.isOffer) this.wishes.refresh();
     this.#changed();
   }
 

@@ -263,6 +263,48 @@ export default {
     past: "Abgelaufen",
   },
   print: "Drucken",
+  // Wartelisten und Verlosungen
+  waitingList: "Warteliste",
+  listHint: "Wenn solche Plätze frei werden, gehen sie zuerst an die Warteliste. Sie müssen sie "
+    + "nicht kaufen.",
+  joinList: "Auf die Warteliste setzen",
+  ballot: "Verlosung",
+  ballotHint: "Wer gezogen wird, kann vor dem freien Verkauf kaufen, muss es aber nicht. Wann Sie "
+    + "sich anmelden, spielt keine Rolle.",
+  enterBallot: "An der Verlosung teilnehmen",
+  drawAt: (time) => `Die Ziehung ist am ${time}.`,
+  comeBack: (time) => "Wir benachrichtigen Sie nicht, auch nicht per E-Mail. Lassen Sie diese "
+    + "Seite offen oder schauen Sie mit diesem Browser wieder vorbei. Sobald wir Plätze für Sie "
+    + `reservieren, haben Sie ${time} Zeit zum Bezahlen.`,
+  neverFits: "Solche Plätze gibt es in diesem Saal nicht. Versuchen Sie es mit weniger Plätzen, "
+    + "einem anderen Preis oder Bereich.",
+  listClosed: "Die Anmeldung ist leider nicht mehr möglich.",
+  alreadyServed: "Sie haben über diese Liste schon Plätze gekauft. Das geht nur einmal.",
+  onList: "Sie stehen auf der Warteliste",
+  position: (place) => `Ihre Position: ${place}`,
+  inBallot: "Sie nehmen an der Verlosung teil",
+  drawRuns: "Die Ziehung ist noch nicht abgeschlossen. Das Ergebnis erscheint hier.",
+  ballotLost: "Bei der Verlosung hat es nicht geklappt, aber es können noch Plätze frei werden.",
+  listOff: "Der Veranstalter vergibt auf diesem Weg gerade keine Plätze. Ihre Position bleibt "
+    + "erhalten.",
+  seatCount: seats,
+  upToEach: (price) => `höchstens ${price} pro Platz`,
+  leaveList: "Warteliste verlassen",
+  leaveBallot: "Teilnahme zurückziehen",
+  offered: "Wir haben Plätze für Sie",
+  offerHint: "Wenn Sie ablehnen oder nicht rechtzeitig bezahlen, verlieren Sie diese Plätze und "
+    + "Ihre Position auf der Liste.",
+  payBy: "Zu bezahlen bis:",
+  decline: "Plätze ablehnen",
+  wishEndings: {
+    withdrawn: "Sie stehen nicht mehr auf der Liste",
+    offer_ended: "Ihr Angebot wurde abgelehnt oder ist abgelaufen. Sie stehen nicht mehr auf der "
+      + "Liste",
+    over_limit: "Sie haben die Höchstzahl an Tickets erreicht und stehen nicht mehr auf der Liste",
+    sale_over: "Leider wurden bis zum Ende des Verkaufs keine Plätze für Sie frei",
+  },
+  ballotFirst: "Die Verlosung läuft, gleich danach beginnt der freie Verkauf. Bitte versuchen Sie "
+    + "es in einem Moment noch einmal.",
   // Wenn etwas nicht klappt
   tooFast: "Gerade ist sehr viel los. Bitte versuchen Sie es gleich noch einmal.",
   tooManyTries: "Mit diesen Plätzen gab es zu viele Versuche. Bitte geben Sie sie frei und "

@@ -246,6 +246,44 @@ export default {
   stillValid: (price) => `You’ve been refunded ${price}. The tickets below are still valid.`,
   stamps: { pending: "Not valid yet", unpaid: "Not paid", cancelled: "Cancelled", past: "Expired" },
   print: "Print",
+  // Waiting lists and ballots
+  waitingList: "Waiting list",
+  listHint: "If seats like these come back, people on the list get them first. You don’t have to "
+    + "buy them.",
+  joinList: "Join the waiting list",
+  ballot: "Ballot",
+  ballotHint: "Winners get their seats before the public sale. It doesn’t matter when you enter, "
+    + "and you don’t have to buy.",
+  enterBallot: "Enter the ballot",
+  drawAt: (time) => `The draw is on ${time}.`,
+  comeBack: (time) => "We won’t email or notify you, so keep this page open or check back in this "
+    + `browser. Once we reserve seats for you, you have ${time} to pay.`,
+  neverFits: "The hall has no such seats. Try fewer seats, or another price or section.",
+  listClosed: "Sorry, it’s no longer possible to join.",
+  alreadyServed: "You’ve already bought seats from this list, so you can’t join it again.",
+  onList: "You’re on the waiting list",
+  position: (place) => `Your position: ${place}`,
+  inBallot: "You’re in the ballot",
+  drawRuns: "The draw hasn’t finished yet. The result will appear here.",
+  ballotLost: "You didn’t get seats in the ballot, but you may get some that come back.",
+  listOff: "The organizer isn’t offering seats this way right now. You keep your place.",
+  seatCount: seats,
+  upToEach: (price) => `up to ${price} per seat`,
+  leaveList: "Leave the waiting list",
+  leaveBallot: "Withdraw from the ballot",
+  offered: "We have seats for you",
+  offerHint: "If you decline or don’t pay in time, you lose these seats and your place on the "
+    + "list.",
+  payBy: "Pay by:",
+  decline: "Decline these seats",
+  wishEndings: {
+    withdrawn: "You’re no longer on the list",
+    offer_ended: "Your offer was declined or ran out, so you’re no longer on the list",
+    over_limit: "You’ve reached the ticket limit, so you’re no longer on the list",
+    sale_over: "Sorry, sales ended before we found seats for you",
+  },
+  ballotFirst: "The ballot is being drawn, and the public sale starts right after it. Please try "
+    + "again in a moment.",
   // When something goes wrong
   tooFast: "We’re very busy right now. Please try again in a moment.",
   tooManyTries: "There have been too many attempts with these seats. Please release them and "

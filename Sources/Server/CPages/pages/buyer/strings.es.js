@@ -256,6 +256,44 @@ const words = {
     pending: "Aún no válida", unpaid: "Sin pagar", cancelled: "Cancelada", past: "Caducada",
   },
   print: "Imprimir",
+  // Listas de espera y sorteos
+  waitingList: "Lista de espera",
+  listHint: "Si se liberan entradas como estas, se ofrecen primero a quienes están en la lista, "
+    + "sin compromiso de compra.",
+  joinList: "Apuntarse a la lista de espera",
+  ballot: "Sorteo",
+  ballotHint: "Si te toca, podrás comprar antes de la venta general, sin compromiso. No importa "
+    + "cuándo te apuntes.",
+  enterBallot: "Participar en el sorteo",
+  drawAt: (time) => `El sorteo es el ${time}.`,
+  comeBack: (time) => "No enviamos correos ni avisos, así que deja esta página abierta o vuelve "
+    + `con este navegador. Cuando te reservemos entradas, tendrás ${time} para pagar.`,
+  neverFits: "La sala no tiene asientos así. Prueba con menos entradas, otro precio u otra zona.",
+  listClosed: "Lo sentimos, ya no es posible apuntarse.",
+  alreadyServed: "Ya has comprado entradas con esta lista, y solo se puede una vez.",
+  onList: "Estás en la lista de espera",
+  position: (place) => `Tu posición: ${place}`,
+  inBallot: "Participas en el sorteo",
+  drawRuns: "El sorteo aún no ha terminado. El resultado aparecerá aquí.",
+  ballotLost: "No has conseguido entradas en el sorteo, pero aún pueden liberarse algunas.",
+  listOff: "Ahora mismo el organizador no ofrece entradas por esta vía. Conservas tu posición.",
+  seatCount: seats,
+  upToEach: (price) => `hasta ${price} por entrada`,
+  leaveList: "Salir de la lista de espera",
+  leaveBallot: "Retirarse del sorteo",
+  offered: "Tenemos entradas para ti",
+  offerHint: "Si las rechazas o no pagas a tiempo, pierdes estas entradas y tu posición en la "
+    + "lista.",
+  payBy: "Plazo para pagar:",
+  decline: "Rechazar estas entradas",
+  wishEndings: {
+    withdrawn: "Ya no estás en la lista",
+    offer_ended: "Tu oferta se ha rechazado o ha caducado, y ya no estás en la lista",
+    over_limit: "Has alcanzado el límite de entradas y ya no estás en la lista",
+    sale_over: "Lo sentimos, la venta ha terminado sin entradas para ti",
+  },
+  ballotFirst: "El sorteo está en curso y la venta general empieza justo después. Inténtalo de "
+    + "nuevo en un momento.",
   // Cuando algo falla
   tooFast: "Hay mucha gente ahora mismo. Inténtalo de nuevo en un momento.",
   tooManyTries: "Ha habido demasiados intentos con estos asientos. Libéralos y empieza de nuevo.",

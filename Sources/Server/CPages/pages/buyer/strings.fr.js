@@ -261,6 +261,46 @@ const words = {
     pending: "Pas encore valable", unpaid: "Non payé", cancelled: "Annulé", past: "Expiré",
   },
   print: "Imprimer",
+  // Les listes d’attente et les tirages au sort
+  waitingList: "Liste d’attente",
+  listHint: "Si de telles places se libèrent, elles sont d’abord proposées aux inscrits, sans "
+    + "obligation d’achat.",
+  joinList: "S’inscrire sur la liste d’attente",
+  ballot: "Tirage au sort",
+  ballotHint: "Les gagnants peuvent acheter avant la vente publique, sans y être obligés. La date "
+    + "de votre inscription ne compte pas.",
+  enterBallot: "Participer au tirage au sort",
+  drawAt: (time) => `Le tirage a lieu le ${time}.`,
+  comeBack: (time) => "Vous ne recevrez ni e-mail ni notification : gardez cette page ouverte ou "
+    + `revenez avec ce navigateur. Une fois vos places réservées, vous avez ${time} pour payer.`,
+  neverFits: "La salle n’a pas de telles places. Essayez avec moins de places, un autre prix ou "
+    + "une autre zone.",
+  listClosed: "Désolé, les inscriptions sont closes.",
+  alreadyServed: "Vous avez déjà acheté des places par cette liste, limitée à un achat.",
+  onList: "Vous êtes sur la liste d’attente",
+  position: (place) => `Votre position\u00a0: ${place}`,
+  inBallot: "Vous participez au tirage au sort",
+  drawRuns: "Le tirage n’est pas encore terminé. Le résultat s’affichera ici.",
+  ballotLost: "Vous n’avez pas obtenu de places au tirage, mais d’autres peuvent se libérer.",
+  listOff: "L’organisateur ne propose pas de places de cette façon pour le moment. Vous gardez "
+    + "votre position.",
+  seatCount: seats,
+  upToEach: (price) => `${price} au plus par place`,
+  leaveList: "Quitter la liste d’attente",
+  leaveBallot: "Se retirer du tirage",
+  offered: "Nous avons des places pour vous",
+  offerHint: "Si vous refusez ou ne payez pas à temps, vous perdez ces places et votre position "
+    + "sur la liste.",
+  payBy: "À payer avant :",
+  decline: "Refuser ces places",
+  wishEndings: {
+    withdrawn: "Vous n’êtes plus sur la liste",
+    offer_ended: "Votre offre a été refusée ou a expiré, et vous n’êtes plus sur la liste",
+    over_limit: "Vous avez atteint la limite de billets et n’êtes plus sur la liste",
+    sale_over: "Désolé, la vente s’est terminée sans places pour vous",
+  },
+  ballotFirst: "Le tirage au sort est en cours, et la vente publique commence juste après. "
+    + "Veuillez réessayer dans un instant.",
   // En cas de problème
   tooFast: "Il y a beaucoup de monde en ce moment. Veuillez réessayer dans un instant.",
   tooManyTries: "Il y a eu trop de tentatives pour ces places. Veuillez les libérer et "

@@ -255,6 +255,44 @@ const words = {
     pending: "Non ancora valido", unpaid: "Non pagato", cancelled: "Annullato", past: "Scaduto",
   },
   print: "Stampa",
+  // Liste d’attesa e sorteggi
+  waitingList: "Lista d’attesa",
+  listHint: "Se si liberano posti come questi, li offriamo prima a chi è in lista, senza obbligo "
+    + "di acquisto.",
+  joinList: "Iscriviti alla lista d’attesa",
+  ballot: "Sorteggio",
+  ballotHint: "Chi viene estratto può acquistare prima della vendita libera, senza obbligo. Non "
+    + "conta quando ti iscrivi.",
+  enterBallot: "Partecipa al sorteggio",
+  drawAt: (time) => `L’estrazione è ${time}.`,
+  comeBack: (time) => "Non inviamo email né notifiche, quindi tieni aperta questa pagina o torna "
+    + `con questo browser. Quando ti riserviamo dei posti, hai ${time} per pagare.`,
+  neverFits: "La sala non ha posti di questo tipo. Prova con meno posti, un altro prezzo o un "
+    + "altro settore.",
+  listClosed: "Ci dispiace, le iscrizioni sono chiuse.",
+  alreadyServed: "Hai già acquistato dei posti con questa lista, e si può fare una volta sola.",
+  onList: "Sei in lista d’attesa",
+  position: (place) => `La tua posizione: ${place}`,
+  inBallot: "Partecipi al sorteggio",
+  drawRuns: "L’estrazione non è ancora conclusa. Il risultato comparirà qui.",
+  ballotLost: "Non hai ottenuto posti con il sorteggio, ma potrebbero liberarsene altri.",
+  listOff: "Al momento l’organizzatore non offre posti in questo modo. Mantieni la tua posizione.",
+  seatCount: seats,
+  upToEach: (price) => `al massimo ${price} a posto`,
+  leaveList: "Esci dalla lista d’attesa",
+  leaveBallot: "Ritirati dal sorteggio",
+  offered: "Abbiamo dei posti per te",
+  offerHint: "Se rifiuti o non paghi in tempo, perdi questi posti e la tua posizione in lista.",
+  payBy: "Da pagare entro:",
+  decline: "Rifiuta questi posti",
+  wishEndings: {
+    withdrawn: "Non sei più in lista",
+    offer_ended: "La tua offerta è stata rifiutata o è scaduta, e non sei più in lista",
+    over_limit: "Hai raggiunto il limite di biglietti e non sei più in lista",
+    sale_over: "Ci dispiace, la vendita è terminata senza posti per te",
+  },
+  ballotFirst: "Il sorteggio è in corso e la vendita libera inizia subito dopo. Riprova tra un "
+    + "momento.",
   // Se qualcosa non va
   tooFast: "In questo momento c’è molta richiesta. Riprova tra poco.",
   tooManyTries: "Ci sono stati troppi tentativi con questi posti. Liberali e ricomincia.",

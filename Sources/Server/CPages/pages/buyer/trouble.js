@@ -19,7 +19,7 @@ export function explain(error) {
     case "unauthenticated": case "forbidden": return words.notSoldHere;
     case "not_found": return words.notFound;
     case "event_archived": return words.past;
-    case "not_on_sale": return words.notOnSale;
+    case "not_on_sale": return error.isBallotFirst ? words.ballotFirst : words.notOnSale;
     case "admission_required": return words.turnOver;
     case "seats_unavailable": case "unknown_seat": return words.seatsGone;
     case "limit_exceeded": return limitOf(field);

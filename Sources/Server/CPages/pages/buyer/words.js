@@ -52,6 +52,16 @@ export function priceFrom(prices, currency) {
 const plain = format({});
 export const number = (value) => plain.format(value);
 
+/**
+ * A wait in whole minutes or hours, and never less than a minute.
+ * @param {number} seconds
+ */
+export function duration(seconds) {
+  const minutes = Math.max(1, Math.round(seconds / 60));
+  const [unit, count] = minutes < 120 ? ["minute", minutes] : ["hour", Math.round(minutes / 60)];
+  return format({ style: "unit", unit, unitDisplay: "long" }).format(count);
+}
+
 const day = (span) => localTime(span, locale, {
   weekday: "long", day: "numeric", month: "long", year: "numeric", hour: "numeric",
   minute: "2-digit", timeZoneName: "long",
@@ -91,3 +101,6 @@ export const onSaleFrom = ({ on_sale_at: from, time_zone: zone }) =>
 /** The buyer's own deadlines are on the buyer's own clock. */
 export const clockTime = (time) =>
   new Intl.DateTimeFormat(locale, { timeStyle: "short" }).format(new Date(time));
+
+export const deadline = (/** @type {string} */ time) => new Date(time).toLocaleString(locale,
+  { weekday: "short", day: "numeric", month: "short", hour: "numeric", minute: "2-digit" });

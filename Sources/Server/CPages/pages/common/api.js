@@ -4,11 +4,13 @@ import { nodes } from "./nodes.js";
 
 /** A refusal: `code` is for programs, `detail` for people. */
 export class Refusal extends Error {
-  constructor(status, problem) {
+  constructor(status, problem, headers = new Headers()) {
     super(problem?.detail ?? `HTTP ${status}`);
     this.status = status;
     this.code = problem?.code ?? "";
     this.problem = problem ?? {};
+    /** A sale that waits for its ballot is the only closed one that says when to try again. */
+    this.isBallotFirst = this.code === "not_on_sale" && headers.has("Retry-After");
   }
 }
 
@@ -85,8 +87,9 @@ function takeFirstCall(path) {
 async function read(response) {
   const type = response.headers.get("Content-Type") ?? "";
   const body = type.includes("json") ? await response.json() : await response.text();
-  if (!response.ok) throw new Refusal(response.status, typeof body === "object" ? body : undefined);
-  return { status: response.status, body, headers: response.headers };
+  const { status, headers } = response;
+  if (!response.ok) throw new Refusal(status, typeof body === "object" ? body : undefined, headers);
+  return { status, body, headers };
 }
 
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));

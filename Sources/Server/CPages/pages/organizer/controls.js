@@ -33,6 +33,9 @@ const refusals = {
 export function explain(error) {
   if (error instanceof Mistake) return error.message;
   if (error instanceof NoAnswer) return "Holdfast isn’t answering. It’s safe to try again.";
+  if (error instanceof Refusal && error.isBallotFirst) {
+    return "The ballot is being drawn. You can sell seats as soon as it has finished.";
+  }
   if (error instanceof Refusal) return refusals[error.code] ?? error.message;
   reportError(error);
   return "Something went wrong on this page. Please reload it.";

@@ -11,6 +11,7 @@ import { showSales } from "./sales.js";
 import { ask, isRefusal, newest, read } from "./session.js";
 import { badge, isAhead, isDraft, statusButtons } from "./status.js";
 import { showBoxOffice } from "./till.js";
+import { showWishes } from "./wishes.js";
 import { when } from "./zones.js";
 
 /**
@@ -27,6 +28,7 @@ const tabs = new Map([
   ["details", ["Details", showDetails]],
   ["presales", ["Presales", showPresales]],
   ["queue", ["Waiting room", showQueue]],
+  ["wishes", ["Waiting list", showWishes]],
   ["door", ["Door", showAdmissions]],
   ["lists", ["Lists", showLists]],
 ]);

@@ -20,6 +20,7 @@
  * @property {number | null} max_seats_per_user
  * @property {"on_sale" | "paused" | "ended" | "cancelled"} status
  * @property {boolean} listed
+ * @property {boolean} waiting_room
  * @property {{due: number, done: number}} [refunds]
  *
  * @typedef {object} Hall a venue of the API

@@ -1,0 +1,78 @@
+// A show's waiting list or ballot: its settings, and how many people wait.
+import { number } from "../buyer/words.js";
+import { fill, make } from "../common/dom.js";
+import { bound, card, choice, entry, form, hint, input, Mistake, note, select, toast }
+  from "./controls.js";
+import { figures } from "./figures.js";
+import { ask, isRefusal, read, refresh, watch } from "./session.js";
+import { isAhead, isOver } from "./status.js";
+import { when } from "./zones.js";
+
+const refreshEveryMs = 2_000;
+const offerSecondsMax = 604_800;
+const states = [
+  ["off", "Off: returned seats go on public sale"],
+  ["open", "Open: buyers can join, and get returned seats first"],
+  ["closed", "Closed: nobody else can join, but those on the list still get seats"],
+];
+const units = [["60", "minutes"], ["3600", "hours"], ["86400", "days"]];
+
+/**
+ * @param {any} list
+ * @param {import("./types.js").Show} show
+ * @returns {Record<string, string>}
+ */
+function ballotFigures({ draw, ballot }, show) {
+  if (!draw) return {};
+  if (ballot?.ended_at) return { Ballot: "Finished", "Entries in the draw": number(draw.entries) };
+  if (ballot) return { "Entries decided": `${number(ballot.decided)} of ${number(draw.entries)}` };
+  return draw.closed_at || !show.on_sale_at ? { Ballot: "Waiting for the draw" }
+    : { Draw: when(show.on_sale_at, show.time_zone, { day: "numeric", month: "short" }) };
+}
+
+/** @type {import("./show.js").Tab} */
+export async function showWishes(panel, { show }, signal) {
+  if (isOver(show)) return fill(panel, note("Sales are over, so nobody waits any more."));
+  const path = `/events/${show.event_id}/wishes`;
+  const before = await read(path, signal).catch((error) => {
+    if (!isRefusal(error, "not_found")) throw error;
+    return { state: "off", order: "arrival", offer_seconds: 900, wishes: 0 };
+  });
+  const [size] = units.findLast(([one]) => before.offer_seconds % Number(one) === 0) ?? units[0];
+  const shownTime = Math.ceil(before.offer_seconds / Number(size));
+  const fields = { state: before.state, isBallot: before.order === "lot", time: shownTime };
+  const time = bound(fields, "time", { type: "number", min: 1, required: true });
+  const unit = select(units, size);
+  async function work() {
+    const seconds = fields.time * Number(unit.value), order = fields.isBallot ? "lot" : "arrival";
+    if (seconds > offerSecondsMax) throw new Mistake("An offer can last up to 7 days.", time);
+    await ask("PUT", path, { body: {
+      state: fields.state, ...(order !== before.order && { order }),
+      ...(seconds !== shownTime * Number(size) && { offer_seconds: seconds }),
+    } });
+    toast("Saved.");
+    refresh();
+  }
+  const progress = make("div", { hidden: before.state === "off" && before.wishes === 0 });
+  fill(panel, progress, card("Waiting list",
+    hint("Buyers say which seats they want. When such seats are free, they are reserved for the "
+      + "first buyer on the list. Holdfast sends no emails, so give buyers time to come back."),
+    show.waiting_room && note("The list needs no turn in the waiting room. "
+      + "Unless it is a ballot, open it only once the show has sold out."),
+    form([
+      make("fieldset", { ariaLabel: "State" }, states.map(([state, label]) => choice(label, input({
+        type: "radio", name: "state", checked: state === fields.state,
+        onchange: () => { fields.state = state; },
+      })))),
+      make("div.entries", {}, entry("Time to pay for an offer", time), entry("Unit", unit)),
+      isAhead(show.on_sale_at) && choice(
+        "Hold a ballot: draw lots among everybody who joins before sales open",
+        bound(fields, "isBallot", { type: "checkbox", disabled: before.wishes > 0 })),
+    ], { label: "Save", work })));
+  return progress.hidden || watch(progress, refreshEveryMs, signal, async () => {
+    const list = await read(path, signal);
+    fill(progress, figures({
+      Waiting: list.waiting, "Joined so far": list.wishes, ...ballotFigures(list, show),
+    }));
+  });
+}

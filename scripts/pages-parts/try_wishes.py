@@ -1,0 +1,223 @@
+"""Waiting lists and ballots, from the organizer's form to the buyer's ticket."""
+
+import datetime
+import re
+from typing import Any
+
+from playwright.sync_api import Browser, Page, expect
+from try_buyer import basket, open_event, see_ticket
+from try_organizer import enter, figure, look, press, see, sign_in
+from try_truth import NO_NETWORK, check_looks
+from visit import visit
+
+HALL = [{"id": "STALLS", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 4}}]}]
+JOIN, ENTER = "Join the waiting list", "Enter the ballot"
+LATER = "2030-06-01T10:00:00Z"
+
+
+class Show:
+    """An event with four seats, and other people who want them."""
+
+    def __init__(self, cluster: Any, **fields: object) -> None:
+        self.cluster = cluster
+        self.id: str = cluster.make_event("Small Concert", HALL, {"*": 4500}, **fields)
+
+    def ask(self, method: str, path: str = "", **body: object) -> Any:
+        return self.cluster.ask(method, f"/events/{self.id}{path}", body or None)
+
+    def hold(self, *seats: int) -> str:
+        """Returns the hold's path."""
+        hold = self.ask("POST", "/reservations", client_reservation_id=str(seats), user_id="other",
+                        seat_ids=[f"STALLS-A-{seat}" for seat in seats])
+        return f"/reservations/{hold['hold_id']}"
+
+    def open_sale(self) -> None:
+        now = datetime.datetime.now(datetime.UTC)
+        self.ask("PATCH", on_sale_at=f"{now:%Y-%m-%dT%H:%M:%SZ}")
+
+    def organize(self, browser: Browser, phone: bool) -> Any:
+        url = f"{self.cluster.url}/organize#show/{self.id}/wishes"
+        return visit(browser, url, phone=phone, refusals=[404])
+
+
+def save(office: Page, state: str) -> None:
+    office.get_by_label(f"{state}:").check()
+    form = office.locator("form").element_handle()
+    press(office, "Save")
+    form.wait_for_element_state("hidden")
+
+
+def use_waiting_list(browser: Browser, cluster: Any, phone: bool) -> None:
+    show = Show(cluster)
+    first, second = show.hold(1, 2), show.hold(3, 4)
+    with show.organize(browser, phone) as office:
+        sign_in(office, cluster.key)
+        enter(office, Time_to_pay_for_an_offer="8")
+        office.get_by_label("Unit").select_option("days")
+        press(office, "Save")
+        see(office, "up to 7 days")
+        enter(office, Time_to_pay_for_an_offer="2")
+        save(office, "Open")
+        show.ask("POST", "/wishes", user_id="early", pick={"quantity": 2})
+        with open_event(browser, cluster, show.id, phone=phone) as page:
+            see(page, re.compile("We won’t email or notify you.*48 hours to pay"))
+            check_looks(page, "the invitation to the waiting list")
+            page.get_by_text("Price, section and more").click()
+            page.get_by_label("Maximum price per seat").select_option("€45")
+            press(page, JOIN)
+            expect(page.get_by_role("heading", name="You’re on the waiting list")).to_be_focused()
+            page.reload()
+            see(page, "Your position: 2")
+            see(page, "2 seats · up to €45 per seat · Seats together")
+            check_looks(page, "the waiting list")
+            figure(office, "Waiting", "2")
+            look(office, "the organizer's waiting list")
+            save(office, "Off")
+            see(page, "isn’t offering seats this way")
+            save(office, "Closed")
+            cluster.ask("DELETE", first)
+            see(page, "Your position: 1")
+            page.get_by_role("link", name="All events").click()
+            see(page, "You’re on the waiting list")
+            cluster.ask("DELETE", second)
+            page.reload()
+            page.get_by_role("link", name="We have seats for you").click()
+            expect(basket(page)).to_contain_text(re.compile(r"Pay by: \w+,? \d+ \w+"))
+            see(page, "If you decline")
+            check_looks(page, "an offer")
+            press(page, "Pay €90")
+            see_ticket(page, 3, 4)
+        figure(office, "Waiting", "0")
+
+
+def use_ballot(browser: Browser, cluster: Any, phone: bool) -> None:
+    """Two parties want three of the four seats. The loser gets them when the winner declines."""
+    show = Show(cluster, on_sale_at=LATER)
+    with show.organize(browser, phone) as office:
+        sign_in(office, cluster.key)
+        office.get_by_label("Hold a ballot").check()
+        save(office, "Open")
+        with (open_event(browser, cluster, show.id, phone=phone) as one,
+              open_event(browser, cluster, show.id, phone=phone) as other):
+            see(one, "Winners get their seats")
+            check_looks(one, "the invitation to the ballot")
+            for page in (one, other):
+                press(page, "One more seat")
+                press(page, ENTER)
+                see(page, "You’re in the ballot")
+            one.reload()
+            see(one, re.compile("The draw is on Saturday,? 1 June 2030"))
+            check_looks(one, "the ballot")
+            figure(office, "Waiting", "2")
+            look(office, "the organizer's ballot")
+            show.open_sale()
+            figure(office, "Ballot", "Finished")
+            see(one, re.compile("We have seats for you|didn’t get seats"))
+            has_won = one.get_by_role("heading", name="We have seats for you").is_visible()
+            winner, loser = (one, other) if has_won else (other, one)
+            see(loser, "You didn’t get seats in the ballot")
+            check_looks(loser, "a lost ballot")
+            press(winner, "Decline these seats")
+            see(winner, "Your offer was declined or ran out")
+            expect(loser).to_have_title(re.compile("^We have seats for you"))
+            press(loser, "Pay €135")
+            loser.get_by_role("heading", name="Your tickets").wait_for()
+
+
+def find_no_room_for_the_party(browser: Browser, cluster: Any) -> None:
+    """Also: a lost answer, a withdrawal, a pause, and an offer that runs out."""
+    show = Show(cluster)
+    hold = show.hold(1, 2)
+    show.ask("PUT", "/wishes", state="open", offer_seconds=18)
+    with visit(browser, "about:blank", refusals=[404, NO_NETWORK]) as page:
+        asked: list[str] = []
+        page.on("request", lambda request: asked.append(request.url))
+        page.goto(f"{cluster.url}/#event/{show.id}")
+        see(page, "Reserve the best 2 seats · €90")
+        assert not [url for url in asked if url.endswith("/wishes")], "nobody needs the list yet"
+        for _ in range(3):
+            press(page, "One more seat")
+        press(page, JOIN)
+        see(page, "The hall has no such seats")
+        press(page, "One fewer seat")
+        check_looks(page, "no room for the party")
+
+        def lose_answer(route: Any) -> None:
+            route.fetch()
+            route.abort()
+
+        page.route("**/wishes", lose_answer)
+        with page.expect_event("requestfailed", lambda request: request.method == "POST"):
+            press(page, JOIN)
+        page.goto("about:blank")
+        page.unroute_all(behavior="ignoreErrors")
+        page.goto(f"{cluster.url}/#event/{show.id}")
+        press(page, "Leave the waiting list")
+        see(page, "You’re no longer on the list")
+        counts = show.ask("GET", "/wishes?consistency=linearizable")
+        assert (counts["wishes"], counts["waiting"]) == (1, 0), counts
+        press(page, "One more seat")
+        show.ask("PATCH", status="paused")
+        see(page, "Ticket sales are paused")
+        press(page, JOIN)
+        cluster.ask("DELETE", hold)
+        see(page, "Your position: 1")
+        show.ask("PATCH", status="on_sale")
+        see(page, "Time left to pay")
+        basket(page).wait_for(state="detached", timeout=40_000)
+        see(page, "Your offer was declined or ran out")
+        expect(page.get_by_text("reserve them again")).to_be_hidden()
+
+
+def wish_without_a_turn(browser: Browser, cluster: Any) -> None:
+    show = Show(cluster)
+    first, _ = show.hold(1, 2), show.hold(3, 4)
+    show.ask("PUT", "/queue", state="open")
+    show.ask("PUT", "/wishes", state="open")
+    with (open_event(browser, cluster, show.id) as page,
+          open_event(browser, cluster, show.id) as unlucky):
+        see(page, JOIN)
+        check_looks(page, "a waiting list beside a waiting room")
+        for one in (page, unlucky):
+            press(one, JOIN)
+            see(one, "Your position")
+        cluster.ask("DELETE", first)
+        press(page, "Pay €90")
+        see_ticket(page, 1, 2)
+        page.go_back()
+        press(page, JOIN)
+        see(page, "You’ve already bought seats from this list")
+        show.ask("PATCH", status="cancelled")
+        see(unlucky, "sales ended before we found seats for you")
+        expect(unlucky.get_by_role("button", name=JOIN)).to_be_hidden()
+
+
+def wait_for_the_ballot(browser: Browser, cluster: Any) -> None:
+    """The draw waits for its public value, and the public waits for the draw."""
+    show = Show(cluster, on_sale_at=LATER)
+    beacon = {"chain": "drand-quicknet", "round": 99_000_000}
+    show.ask("PUT", "/wishes", state="open", beacon=beacon)
+    with (open_event(browser, cluster, show.id, locale="de-DE") as entrant,
+          open_event(browser, cluster, show.id, refusals=[409]) as page):
+        press(entrant, "An der Verlosung teilnehmen")
+        see(entrant, "Die Ziehung ist am")
+        show.open_sale()
+        press(page, "Reserve the best 2 seats · €90")
+        see(page, "the public sale starts right after it")
+        see(entrant, "Die Ziehung ist noch nicht abgeschlossen")
+        show.ask("PUT", "/wishes", beacon=beacon | {"value": "ab" * 32})
+        entrant.locator(".basket").wait_for()
+        # The page has to notice that somebody else has ended the offer.
+        hold = entrant.evaluate("JSON.stringify(localStorage).match(/purchase.(\\w+)/)[1]")
+        cluster.ask("DELETE", f"/reservations/{hold}")
+        expect(entrant.locator(".basket")).to_have_count(0)
+
+
+def run(browser: Browser, cluster: Any) -> None:
+    expect.set_options(timeout=20_000)
+    for phone in (False, True):
+        use_waiting_list(browser, cluster, phone)
+        use_ballot(browser, cluster, phone)
+    find_no_room_for_the_party(browser, cluster)
+    wish_without_a_turn(browser, cluster)
+    wait_for_the_ballot(browser, cluster)
