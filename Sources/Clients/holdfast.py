@@ -104,6 +104,7 @@ class Change(TypedDict):
     order: NotRequired[Order]
     refund: NotRequired[dict[str, Any]]
     event: NotRequired[dict[str, Any]]
+    wish: NotRequired[dict[str, Any]]  # for wish.offered: who was offered which hold
     payment_id: NotRequired[str]
     outcome: NotRequired[str]
 

@@ -91,6 +91,8 @@ export interface Change {
   order?: Order;
   refund?: Fields;
   event?: Fields;
+  /** For `wish.offered`: who has been offered which hold, and until when. */
+  wish?: Fields;
   payment_id?: string;
   outcome?: string;
 }
