@@ -9,12 +9,12 @@ enum CrowdCommand {
         USAGE: holdfast-bench crowd [OPTIONS]
 
         Creates a stadium of 82,500 seats whose sale begins in a minute, and a waiting room with a
-        draw. A million people join, some of them twice. Each person reads their number, which must
-        match the draw's secret. The first 100,000 stay: most poll the waiting room every ten
-        seconds, and the others follow its stream. Admitted people buy as in `sale`. Some try too
-        early, and must be rejected. When everything is sold, everybody must be told. Then the
-        command verifies every acknowledged result and reports who got seats. It exits with 0 if
-        everything is correct.
+        draw. A million people join, some of them twice. When the lobby has closed, the command
+        passes in a beacon's value. Each person reads their number, which must match the draw. The
+        first 100,000 stay: most poll the waiting room every ten seconds, and the others follow its
+        stream. Admitted people buy as in `sale`. Some try too early, and must be rejected. When
+        everything is sold, everybody must be told. Then the command verifies every acknowledged
+        result and reports who got seats. It exits with 0 if everything is correct.
 
         OPTIONS
           --nodes LIST          host:port of every node, separated by commas;

@@ -85,7 +85,7 @@ struct CrowdReport: Sendable {
             joined           \(grouped(options.people)) people in \(joined.span.secondsText) s: \
             \(grouped(joined.perSecond)) a second; ms: \(joined.latency.text)
             read a number    everybody, \(grouped(numbered.perSecond)) a second, and the draw's \
-            secret gives the same
+            public data gives the same
             \(watchedText)waited           \(grouped(options.stay)) people, of whom \
             \(grouped(options.listeners)) listened (\(grouped(line.reconnects)) reconnects) and \
             the others looked \(grouped(line.looks)) times; ms: \(line.latency.text)

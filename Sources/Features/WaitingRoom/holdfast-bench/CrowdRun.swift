@@ -36,7 +36,8 @@ final class CrowdRun {
         // Nobody is admitted until everybody knows their number.
         try setQueue(
             #"{"state": "paused", "draw": true, "active_max": \#(options.activeMax), "#
-                + #""rate_per_second": \#(options.admittedPerSecond)}"#)
+                + #""rate_per_second": \#(options.admittedPerSecond), "#
+                + #""beacon": {"chain": "holdfast-bench", "round": 1}}"#)
         let joined = join()
         try awaitDraw()
         progress.show("\(grouped(options.people)) people read their numbers")
@@ -129,17 +130,26 @@ final class CrowdRun {
         return queue
     }
 
-    /// Waits until every node knows the draw, and puts the crowd in the drawn order.
+    /// Passes in the public value once the lobby is closed. Then waits until every node knows the
+    /// draw, and puts the crowd in the drawn order.
     private func awaitDraw() throws(BenchError) {
         progress.show("waiting for the sale to begin")
         let deadline = SystemClock.monotonicNow() + .seconds(60) + CrowdOptions.lull
+        // Stands in for drand, because a benchmark stays on this machine.
+        let value = SHA256.digest(Array(path.utf8)).bytes
         for node in ground.nodes.places {
             while true {
                 let draw = try readQueue(.node(node)).draw
                 guard let draw, draw.secret.isEmpty else {
                     guard node.rawValue == 0 else { break }
+                    guard draw?.beaconValue == value else {
+                        throw .system("the draw didn't use the public value")
+                    }
                     crowd.draw(draw ?? QueueAnswer.Draw())
                     break
+                }
+                if !draw.entriesDigest.isEmpty {
+                    try setQueue(#"{"value": "\#(Hex.encode(value))"}"#)
                 }
                 guard loop.now < deadline else {
                     throw .system("the sale should have begun, but the draw has not taken place")
