@@ -1,17 +1,37 @@
 import HTTPProtocol
+import Inventory
 import Primitives
+import SystemIO
 
-/// Recomputes a draw from its public data.
+/// Recomputes a draw from its public data. Each line of the draw's list begins with an entry's
+/// hash, and may have more behind it.
 struct DrawCheck {
     struct Finding {
+        enum Verdict {
+            case sound
+            /// Nothing contradicts the draw, but somebody may have chosen its order.
+            case unproven
+            case wrong
+        }
+
         var name: String
         var text: String
-        var isSound: Bool
+        var verdict: Verdict
+        var isSound: Bool { verdict == .sound }
+
+        init(_ name: String, _ text: String, _ verdict: Verdict = .sound) {
+            self.name = name
+            self.verdict = verdict
+            self.text =
+                switch verdict {
+                case .sound: text
+                case .unproven: "UNPROVEN: \(text)"
+                case .wrong: "WRONG: \(text)"
+                }
+        }
 
         init(_ name: String, _ text: String, isSound: Bool, fault: String) {
-            self.name = name
-            self.text = isSound ? text : "WRONG: \(fault)"
-            self.isSound = isSound
+            self.init(name, isSound ? text : fault, isSound ? .sound : .wrong)
         }
     }
 
@@ -21,23 +41,32 @@ struct DrawCheck {
         var value: [UInt8]?
     }
 
+    private static let hashLength = 64
+
+    private let draw: JSONValue
+    private let evidence: DrawEvidence
     private let commitment: [UInt8]
     private let secret: [UInt8]
     private let entries: Int64
     private let entriesDigest: [UInt8]
-    private let closedAt: WallTime?
+    private let closedAt: WallTime
     private let beacon: Beacon?
 
     private let entry: [UInt8]?
     private var list = SHA256()
-    private var count: UInt32 = 0
-    /// The start of a line whose end hasn't arrived yet.
+    /// The number of lines so far.
+    private(set) var count: UInt32 = 0
+    /// The current line's hash, as far as it has arrived.
     private var line: [UInt8] = []
     /// The ticket's position in the list, from 0.
-    private var place: UInt32?
+    private(set) var place: UInt32?
 
-    /// - Parameter draw: as `GET /events/{id}/queue` shows it.
-    init(_ draw: JSONValue?, ticket: String?) throws(CommandFailure) {
+    /// - Parameters:
+    ///   - draw: as `GET /events/{id}/queue` shows it.
+    ///   - ticket: the id whose entry is looked for.
+    init(
+        _ draw: JSONValue?, ticket: String?, evidence: DrawEvidence = DrawEvidence()
+    ) throws(CommandFailure) {
         func bytes(_ name: String, _ object: JSONValue?) -> [UInt8]? {
             (object?[name]?.text).flatMap { Hex.decode($0.utf8) }
         }
@@ -45,7 +74,8 @@ struct DrawCheck {
             throw CommandFailure("this event has no draw")
         }
         guard let entriesDigest = bytes("entries_digest", draw),
-            let entries = draw["entries"]?.integer
+            let entries = draw["entries"]?.integer,
+            let closedAt = (draw["closed_at"]?.text).flatMap({ WallTime(rfc3339: Array($0.utf8)) })
         else {
             throw CommandFailure(
                 draw["secret"] == nil
@@ -55,11 +85,13 @@ struct DrawCheck {
         guard let secret = bytes("secret", draw) else {
             throw CommandFailure("the draw is waiting for its public value; retry in a minute")
         }
+        self.draw = draw
+        self.evidence = evidence
         self.commitment = commitment
         self.secret = secret
         self.entries = entries
         self.entriesDigest = entriesDigest
-        closedAt = (draw["closed_at"]?.text).flatMap { WallTime(rfc3339: Array($0.utf8)) }
+        self.closedAt = closedAt
         beacon = draw["beacon"].map { beacon in
             Beacon(
                 chain: beacon["chain"]?.text ?? "", round: beacon["round"]?.integer ?? 0,
@@ -68,64 +100,88 @@ struct DrawCheck {
         entry = ticket.map { Array(Hex.encode(SHA256.digest(Array($0.utf8)).bytes).utf8) }
     }
 
-    /// Reads the next bytes of the list, which has one line for each entry.
+    /// Reads the next bytes of the list.
     mutating func take(_ bytes: [UInt8]) {
         list.update(bytes)
         var start = 0
         while let end = bytes[start...].firstIndex(of: UInt8(ascii: "\n")) {
-            line += bytes[start..<end]
+            line += bytes[start..<end].prefix(Self.hashLength - line.count)
             if line == entry { place = count }
             count += 1
             line.removeAll(keepingCapacity: true)
             start = end + 1
         }
-        line += bytes[start...]
+        line += bytes[start...].prefix(Self.hashLength - line.count)
     }
 
-    /// The ticket's number in the order of admission.
-    var number: UInt32? {
-        place.map { place in
-            let key = SHA256.digest(secret + entriesDigest + (beacon?.value ?? []))
-            return Shuffle(key: key, count: count).rank(of: place) + 1
-        }
+    /// The drawn order of the list's lines.
+    var order: Shuffle {
+        Shuffle(key: SHA256.digest(secret + entriesDigest + (beacon?.value ?? [])), count: count)
     }
+
+    /// The ticket's number in that order, from 1.
+    var number: UInt32? { place.map { order.rank(of: $0) + 1 } }
 
     var findings: [Finding] {
-        var findings = [
+        [
             Finding(
-                "secret", "matches the commitment made before anybody joined",
+                "secret", "matches the commitment",
                 isSound: SHA256.digest(secret).bytes == commitment,
                 fault: "its SHA-256 doesn't match the commitment"),
             Finding(
-                "entries", "\(count), matching the published digest",
+                "entries", "\(count), matching the digest \(Hex.encode(entriesDigest))",
                 isSound: Int64(count) == entries && list.finish().bytes == entriesDigest,
-                fault: "\(count) are listed, but \(entries) with another digest were published"),
-        ]
-        if let beacon { findings.append(finding(of: beacon)) }
-        if entry != nil {
-            findings.append(
-                Finding(
-                    "ticket", "entry \((place ?? 0) + 1) of \(count)", isSound: place != nil,
-                    fault: "not in the draw; it joined after the lobby closed, or never"))
-        }
-        return findings
+                fault: "the list of \(count) doesn't match the published count and digest"),
+            beaconFinding,
+        ] + evidence.findings(of: draw)
     }
 
-    private func finding(of beacon: Beacon) -> Finding {
+    private var beaconFinding: Finding {
+        func finding(_ text: String, _ verdict: Finding.Verdict) -> Finding {
+            Finding("beacon", text, verdict)
+        }
+        let alone = "the order rests on the secret alone, so an insider may have chosen it"
+        guard let beacon else { return finding("none was named; \(alone)", .unproven) }
         let name = "\(beacon.chain) \(beacon.round)"
         guard let value = beacon.value else {
-            return Finding(
-                "beacon", "\(name) didn't arrive in time, so the order depends only on the secret",
-                isSound: true, fault: "")
+            return finding("\(name) was late or was withheld; \(alone)", .unproven)
         }
-        guard beacon.chain == Drand.quicknet, let closedAt else {
-            return Finding(
-                "beacon", "compare \(name) with \(Hex.encode(value))", isSound: true, fault: "")
+        if let real = evidence.value, real != value {
+            return finding("the draw used \(Hex.encode(value)), not the value of \(name)", .wrong)
         }
-        return Finding(
-            "beacon", "compare \(Drand.url(ofRound: beacon.round)) with \(Hex.encode(value))",
-            isSound: Drand.time(ofRound: beacon.round) >= closedAt,
-            fault: "\(name) was already public before the lobby closed")
+        guard beacon.chain == Drand.quicknet else {
+            return finding("this program doesn't know when \(name) became public", .unproven)
+        }
+        let publishedAt = Drand.time(ofRound: beacon.round)
+        guard publishedAt > closedAt else {
+            return finding("\(name) was already public when the lobby closed", .wrong)
+        }
+        guard evidence.value == nil else {
+            return finding("\(name) has this value, and appeared after the lobby closed", .sound)
+        }
+        guard publishedAt <= closedAt + EntryDraw.beaconPatience else {
+            return finding("\(name) wasn't due in time, so its value can't have been known", .wrong)
+        }
+        return finding(
+            "the value was not compared; pass the randomness from "
+                + "\(Drand.url(ofRound: beacon.round)) with --value", .unproven)
+    }
+}
+
+extension [DrawCheck.Finding] {
+    /// Prints the findings and what follows from them.
+    /// - Returns: the exit code, which is 3 if nothing is wrong but something is unproven.
+    func report() -> Int32 {
+        let (result, code): (String, Int32) =
+            if contains(where: { $0.verdict == .wrong }) {
+                ("the draw is not what was promised", ExitCode.failure)
+            } else if allSatisfy(\.isSound) {
+                ("the order follows from the secret, the list and the beacon", ExitCode.success)
+            } else {
+                ("the answers agree, but they don't prove that the order was left to chance", 3)
+            }
+        writeToStandardOutput(factList(map { ($0.name, $0.text) } + [("result", result)]))
+        return code
     }
 }
 
@@ -137,7 +193,7 @@ private enum Drand {
 
     /// When the round is published. Huge rounds are clamped to a time that never comes.
     static func time(ofRound round: Int64) -> WallTime {
-        genesis + .seconds(3 * (min(round, 1 << 40) - 1))
+        genesis + .seconds(3 * (min(max(round, 1), 1 << 40) - 1))
     }
 
     static func url(ofRound round: Int64) -> String {

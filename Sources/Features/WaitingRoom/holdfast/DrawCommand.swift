@@ -1,52 +1,87 @@
 import HTTPProtocol
+import Inventory
 import Primitives
 import SystemIO
 
 /// `holdfast draw check URL EVENT`.
 enum DrawCommand {
     private static let help = """
-        USAGE: holdfast draw check URL EVENT [--ticket TICKET]
+        USAGE: holdfast draw check URL EVENT [--value HEX] [--saved FILE]... [--ticket TICKET]
 
-        URL is any node's address, or the shop's address for buyers. You need no key. The command
-        reads the public data of the draw, recomputes the order, and shows what it is based on. It
-        exits with 1 if the draw doesn't match its commitment.
+        URL is the http:// address of any node, or of the shop. You need no key. The command reads
+        the public data of the draw, recomputes the order, and shows what it is based on.
 
         OPTIONS
+          --value HEX       the randomness of the beacon's round, which you got from drand yourself
+          --saved FILE      an earlier answer of GET /events/EVENT/queue, yours or someone else's.
+                            An answer from after the lobby closed, and before the round appeared,
+                            proves that the list wasn't chosen to suit the value
           --ticket TICKET   show this ticket's place, and why it has it
           --key-file FILE   file with a buyer's key, if reading a ticket requires one
+
+        EXIT CODES
+          0    the order follows from the secret, the list and the beacon's real value
+          1    something is wrong, or the draw can't be read
+          3    nothing is wrong, but the value was not compared or the draw has none
 
         """
 
     static var command: Command {
-        Command(
+        let syntax = CommandSyntax(
+            words: ["URL", "EVENT"], options: ["--ticket", "--value"],
+            repeatable: ["--saved", "--url", "--key-file"])
+        return Command(
             "draw", "verify the order that a waiting room's draw produced", help: help,
-            verbs: [.init("check", ["URL", "EVENT"], options: ["--ticket"], check)])
+            verbs: [.init("check", syntax, check)])
     }
 
-    private static func check(_ arguments: CommandWords) throws {
+    private static func check(_ arguments: CommandWords) throws -> Int32 {
+        let evidence = try DrawEvidence(arguments)
+        let ticket = try arguments.value("--ticket").map { text in
+            guard let ticket = TicketID(text) else {
+                throw CommandFailure.misused("--ticket: \(text) is not a waiting room's ticket")
+            }
+            return ticket
+        }
         let queue =
             arguments.words[0].withoutLastSlashes + path("/events", arguments.words[1], "/queue")
         let client = try ClusterClient(keyFile: arguments.keyFile, of: "a buyer")
-        let answer = try client.answer(to: ClusterClient.Call(method: .get, url: queue))
-        let ticket = arguments.value("--ticket")
-        var check = try DrawCheck(answer.document?["draw"], ticket: ticket)
+        // The answer lists every price, and each row of a stadium may have its own.
+        let answer = try client.answer(
+            to: ClusterClient.Call(method: .get, url: queue, bodyBytesMax: 4 << 20))
+        var check = try DrawCheck(
+            answer.document?["draw"], ticket: ticket?.text, evidence: evidence)
         try client.stream("\(queue)/entries", silence: .seconds(30)) { _, piece in
             check.take(piece)
             return .more
         }
-        var findings = check.findings
-        if let ticket, let number = check.number {
-            let place = try client.answer(
-                to: ClusterClient.Call(method: .get, url: queue + path("", ticket)))
-            let shown = place.document?["number"]?.integer
-            findings.append(
-                DrawCheck.Finding(
-                    "number", "\(number)", isSound: shown == Int64(number),
-                    fault: "the cluster says \(shown.map { "\($0)" } ?? "nothing")"))
+        guard let ticket else { return check.findings.report() }
+        let place = try client.answer(
+            to: ClusterClient.Call(method: .get, url: "\(queue)/\(ticket.text)", returned: [404]))
+        let shown = place.document?["number"]?.integer
+        return (check.findings + [finding(of: ticket, shown: shown, in: check)]).report()
+    }
+
+    /// A ticket ends with its position in the order of arrival. So it is a receipt for one line of
+    /// the list, or for a number behind the draw.
+    private static func finding(
+        of ticket: TicketID, shown: Int64?, in check: DrawCheck
+    ) -> DrawCheck.Finding {
+        let arrival = Int64(UInt32(truncatingIfNeeded: ticket.bits)) + 1
+        let entry = check.place.map { Int64($0) + 1 }
+        guard entry == (arrival <= check.count ? arrival : nil) else {
+            let found = entry.map { "has it as entry \($0)" } ?? "lacks it"
+            return .init("ticket", "it was issued as entry \(arrival); the list \(found)", .wrong)
         }
-        writeToStandardOutput(factList(findings.map { ($0.name, $0.text) }))
-        guard findings.allSatisfy(\.isSound) else {
-            throw CommandFailure("the draw doesn't match its commitment")
-        }
+        let number = check.number.map { Int64($0) } ?? arrival
+        let reason =
+            entry == nil
+            ? "it joined or rejoined after the lobby closed, and follows the \(check.count) "
+                + "entries in order of arrival"
+            : "the draw gave that number to entry \(arrival) of \(check.count)"
+        return .init(
+            "ticket", "number \(number), because \(reason)", isSound: shown == number,
+            fault: "its number is \(number), but the cluster "
+                + (shown.map { "says \($0)" } ?? "shows none"))
     }
 }

@@ -1,72 +1,177 @@
 import HTTPProtocol
+import Inventory
 import Primitives
 import TestSupport
 import Testing
 
 @testable import holdfast
 
-/// `holdfast draw check` against answers that another program has computed.
-struct DrawCommandTests {
-    private static let digest = "16dea38875b41a9af3f22ef9160d21164877445fd19083eb1ca5853f5bbb2810"
-    private static let entries = ["que_a", "que_b", "que_c"].map {
-        Hex.encode(SHA256.digest(Array($0.utf8)).bytes) + "\n"
-    }.joined()
+/// The public answers about a draw of five tickets, as a node that may be lying gives them.
+private struct Story {
+    /// The first round after the lobby has closed.
+    static let nextRound = 34_438_613
+    static let realValue = String(repeating: "ab", count: 32)
 
-    /// - Parameter draw: members of the draw besides its commitment.
-    private func shell(_ draw: String, number: Int = 3) throws -> Shell {
-        try Shell { request in
+    static func ticket(_ place: Int, salt: UInt128 = 1) -> String {
+        TicketID(shard: ShardID(0), bits: salt << 32 | UInt128(place)).text
+    }
+
+    var secret = [UInt8](repeating: 7, count: 32)
+    var commitment = SHA256.digest([UInt8](repeating: 7, count: 32))
+    var tickets = (0..<5).map { ticket($0) }
+    /// The tickets behind the published digest, if they are not the listed ones.
+    var digested: [String]?
+    var chain: String? = "drand-quicknet"
+    var round = nextRound
+    var value: String? = realValue
+    /// Added to every ticket's true number.
+    var slip = 0
+
+    static func list(_ tickets: [String], suffix: String = "") -> String {
+        tickets.map { Hex.encode(SHA256.digest(Array($0.utf8)).bytes) + suffix + "\n" }.joined()
+    }
+
+    private var digest: [UInt8] { SHA256.digest(Array(Self.list(digested ?? tickets).utf8)).bytes }
+
+    enum Moment { case lobby, closed, drawn }
+
+    func queue(at moment: Moment) -> String {
+        var draw = #""commitment":"\#(Hex.encode(commitment.bytes))""#
+        if let chain {
+            let value = moment == .drawn ? value.map { #","value":"\#($0)""# } ?? "" : ""
+            draw += #","beacon":{"chain":"\#(chain)","round":\#(round)\#(value)}"#
+        }
+        if moment != .lobby {
+            draw += #","entries":\#((digested ?? tickets).count),"entries_digest":"#
+            draw += #""\#(Hex.encode(digest))","closed_at":"2026-12-01T10:00:00.000Z""#
+        }
+        if moment == .drawn { draw += #","secret":"\#(Hex.encode(secret))""# }
+        return #"{"joined":\#(tickets.count),"draw":{\#(draw)}}"#
+    }
+
+    private func number(of ticket: String) -> Int {
+        guard let place = tickets.firstIndex(of: ticket) else { return tickets.count + 1 + slip }
+        let key = SHA256.digest(secret + digest + (Hex.decode((value ?? "").utf8) ?? []))
+        let order = Shuffle(key: key, count: UInt32(tickets.count))
+        return Int(order.rank(of: UInt32(place))) + 1 + slip
+    }
+
+    /// The exit code of `holdfast draw check`.
+    /// - Parameters:
+    ///   - place: which of the honestly issued tickets the user has.
+    ///   - saved: when the user saved an honest answer.
+    func check(place: Int? = nil, saved: Moment? = nil, compares: Bool = true) throws -> Int32 {
+        let ticket = place.map { Self.ticket($0) }
+        let shell = try Shell { request in
             switch request.path {
-            case "/events/evt_1/queue":
-                .json(
-                    .ok,
-                    #"{"state":"open","draw":{"commitment":"#
-                        + #""630dcd2966c4336691125448bbb25b4ff412a49c732db2c8abc1b8581bd710dd""#
-                        + "\(draw)}}")
-            case "/events/evt_1/queue/entries": .json(.ok, Self.entries)
-            case _: .json(.ok, #"{"number":\#(number)}"#)
+            case "/events/evt_1/queue": .json(.ok, queue(at: .drawn))
+            case "/events/evt_1/queue/entries": .json(.ok, Self.list(tickets))
+            case _: .json(.ok, #"{"number":\#(number(of: ticket ?? ""))}"#)
             }
+        }
+        var words = ["draw", "check", "http://\(shell.node.address)", "evt_1"]
+        if compares { words += ["--value", Self.realValue] }
+        if let ticket { words += ["--ticket", ticket] }
+        if let saved {
+            words += ["--saved", try shell.directory.write("saved.json", Story().queue(at: saved))]
+        }
+        return try shell.type(words)
+    }
+
+    init() {}
+    init(_ change: (inout Story) -> Void) { change(&self) }
+}
+
+/// Attempts to cheat in a draw. The manual's table of what the check catches follows these tests.
+@Suite struct DrawCommandTests {
+    @Test(arguments: [nil, 0, 4, 5])
+    func anHonestDrawPasses(place: Int?) throws {
+        #expect(try Story().check(place: place) == 0)
+        for moment in [Story.Moment.lobby, .closed, .drawn] {
+            #expect(try Story().check(place: place, saved: moment) == 0)
         }
     }
 
-    private let drawn =
-        #","secret":"000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f","entries":3"#
-        + #","closed_at":"2026-12-01T10:00:00.000Z","entries_digest":"\#(digest)""#
-
-    private func check(_ shell: Shell, _ more: String...) throws -> Int32 {
-        try shell.type(["draw", "check", "http://\(shell.node.address)", "evt_1"] + more)
+    @Test func aDrawByTheSecretAloneProvesNothing() throws {
+        #expect(try Story { ($0.chain, $0.value) = (nil, nil) }.check(place: 2) == 3)
+        #expect(try Story { $0.value = nil }.check(place: 2, saved: .closed) == 3)
     }
 
-    private static func beacon(_ round: Int) -> String {
-        #","beacon":{"chain":"drand-quicknet","round":\#(round),"value":"#
-            + "\"\(String(repeating: "ab", count: 32))\"}"
+    @Test func aMadeUpValueNeverPasses() throws {
+        let story = Story { $0.value = String(repeating: "cd", count: 32) }
+        #expect(try story.check() == 1)
+        #expect(try story.check(compares: false) == 3)
+        #expect(try Story { $0.chain = "the operator's dice" }.check() == 3)
     }
 
-    @Test func aDrawIsComputedAnew() throws {
-        #expect(try check(try shell(drawn)) == 0)
-        // The third entry has number 2 by the secret alone, and 3 with the public value.
-        #expect(try check(try shell(drawn, number: 2), "--ticket", "que_c") == 0)
-        #expect(try check(try shell(drawn, number: 3), "--ticket", "que_c") == 1)
-        let value = Self.beacon(34_800_000)
-        #expect(try check(try shell(drawn + value, number: 3), "--ticket", "que_c") == 0)
-        #expect(try check(try shell(drawn), "--ticket", "que_other") == 1)
+    /// Moving `on_sale_at` has the same effects as naming another round.
+    @Test func aRoundAtTheWrongTimeIsFound() throws {
+        #expect(try Story { $0.round -= 1 }.check() == 1)
+        #expect(try Story { $0.round += 19 }.check(compares: false) == 3)
+        #expect(try Story { $0.round += 20 }.check(compares: false) == 1)
+        #expect(try Story { $0.round = .max }.check(compares: false) == 1)
     }
 
+    @Test func anotherSecretOrRoundIsFound() throws {
+        var story = Story { $0.secret[0] = 8 }
+        #expect(try story.check() == 1)
+        story.commitment = SHA256.digest(story.secret)
+        for story in [story, Story { $0.round += 1 }] {
+            #expect(try story.check() == 0)
+            #expect(try story.check(saved: .lobby) == 1)
+        }
+    }
+
+    /// - Parameter victim: the ticket that shows the change without a saved answer.
     @Test(arguments: [
-        ("entries\":3", "entries\":4"), ("16dea388", "16dea389"),
-        ("secret\":\"00", "secret\":\"01"),
+        ("drop", 1), ("swap", 1), ("replace", 1), ("drop last", nil), ("add", nil),
     ])
-    func aBrokenPromiseIsFound(_ word: String, _ other: String) throws {
-        #expect(try check(try shell(drawn.replacing(word, with: other))) == 1)
+    func aChangedListIsFound(_ lie: String, victim: Int?) throws {
+        var story = Story()
+        switch lie {
+        case "drop": story.tickets.remove(at: 1)
+        case "swap": story.tickets.swapAt(1, 2)
+        case "replace": story.tickets[1] = Story.ticket(1, salt: 2)
+        case "drop last": story.tickets.removeLast()
+        case _: story.tickets.append(Story.ticket(5, salt: 2))
+        }
+        // With a digest to match, the lie holds up against somebody who has kept nothing.
+        #expect(try story.check(place: 0) == 0)
+        #expect(try story.check(saved: .closed) == 1)
+        #expect(try story.check(saved: .lobby) == (story.tickets.count < 5 ? 1 : 0))
+        if let victim { #expect(try story.check(place: victim) == 1) }
+        story.digested = Story().tickets
+        #expect(try story.check() == 1)
     }
 
-    /// Whoever had the secret could have chosen his place.
-    @Test func aValueThatWasKnownBeforehandIsFound() throws {
-        #expect(try check(try shell(drawn + Self.beacon(12_345))) == 1)
+    @Test(arguments: [2, 5])
+    func aWrongNumberIsFound(place: Int) throws {
+        #expect(try Story { $0.slip = 1 }.check(place: place) == 1)
     }
 
-    @Test func aDrawThatIsToComeIsNoFault() throws {
-        let shell = try shell("")
-        #expect(try check(shell) == 1)
+    /// Another program has computed the digest and the number.
+    @Test func aListMayHaveLongerLinesAndArriveInPieces() throws {
+        let draw =
+            #"{"commitment":"630dcd2966c4336691125448bbb25b4ff412a49c732db2c8abc1b8581bd710dd","#
+            + #""secret":"000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f","#
+            + #""entries":3,"closed_at":"2026-12-01T10:00:00.000Z","entries_digest":"#
+            + #""bfa58c3aaf46aac9020edd55de28c648415ab1079bebdb70a2581b535fe4fdba"}"#
+        var check = try DrawCheck(try JSONValue(parsing: Array(draw.utf8)), ticket: "c")
+        for byte in Story.list(["a", "b", "c"], suffix: " 2 seats").utf8 { check.take([byte]) }
+        #expect(check.place == 2 && check.number == 3)
+        #expect(check.findings.map(\.verdict) == [.sound, .sound, .unproven, .sound])
+    }
+
+    @Test func aDrawThatIsToComeCannotBeChecked() throws {
+        let shell = try Shell { _ in .json(.ok, Story().queue(at: .lobby)) }
+        let words = ["draw", "check", "http://\(shell.node.address)", "evt_1"]
+        #expect(try shell.type(words) == 1)
+        for option in [
+            ["--value", "ab"], ["--ticket", "x"],
+            ["--saved", try shell.directory.write("e", "{}")],
+        ] {
+            #expect(try shell.type(words + option) == 2)
+        }
         #expect(shell.requests.count == 1)
     }
 }

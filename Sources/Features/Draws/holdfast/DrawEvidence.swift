@@ -1,0 +1,63 @@
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// What the user knows about a draw from other sources than the cluster's present answers. A node
+/// that lies can make all of those answers agree with each other.
+struct DrawEvidence {
+    /// The beacon's real value.
+    var value: [UInt8]?
+    /// Earlier answers that have the `draw`.
+    var saved: [(path: String, answer: JSONValue)] = []
+
+    /// A line for each saved answer.
+    func findings(of draw: JSONValue) -> [DrawCheck.Finding] {
+        guard !saved.isEmpty else {
+            let text = "nothing, so this check can't tell whether the list was replaced afterwards"
+            return [DrawCheck.Finding("saved", text)]
+        }
+        return saved.map { path, answer in
+            if let change = Self.change(from: answer, to: draw) {
+                return DrawCheck.Finding("saved", "\(path) has \(change)", .wrong)
+            }
+            let hasList = answer["draw"]?["entries_digest"] != nil
+            let text = hasList ? ", beacon and list" : " and beacon, but no list yet"
+            return DrawCheck.Finding("saved", "\(path) has the same commitment\(text)")
+        }
+    }
+
+    private static func change(from answer: JSONValue, to draw: JSONValue) -> String? {
+        let before = answer["draw"]
+        for name in ["commitment", "entries", "entries_digest", "closed_at", "secret"] {
+            if let old = before?[name], old != draw[name] { return "another value of \(name)" }
+        }
+        let settled = before?["secret"] == nil ? [] : ["value"]
+        for name in ["chain", "round"] + settled
+        where before?["beacon"]?[name] != draw["beacon"]?[name] {
+            return "another value of beacon.\(name)"
+        }
+        // Everybody who had joined while the lobby was open is owed an entry.
+        guard before?["entries"] == nil, let joined = answer["joined"]?.integer,
+            joined > draw["entries"]?.integer ?? 0
+        else { return nil }
+        return "\(joined) people in the lobby, which is more than the list has"
+    }
+}
+
+extension DrawEvidence {
+    /// Reads `--value` and `--saved`.
+    init(_ arguments: CommandWords) throws {
+        if let text = arguments.value("--value") {
+            guard let bytes = Hex.decode(text.lowercased().utf8), bytes.count == 32 else {
+                throw CommandFailure.misused("--value: must be 64 hexadecimal digits")
+            }
+            value = bytes
+        }
+        for path in arguments.values("--saved") {
+            let bytes = try readFile(path)
+            guard let answer = try? JSONValue(parsing: bytes), answer["draw"]?["commitment"] != nil
+            else { throw CommandFailure.misused("--saved: \(path) is not an answer with a draw") }
+            saved.append((path, answer))
+        }
+    }
+}
