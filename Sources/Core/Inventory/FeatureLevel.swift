@@ -54,6 +54,8 @@ extension FeatureLevel {
     /// Whether turns only run while seats can be taken, and all seats that need a turn are refused
     /// without one.
     var keepsTurns: Bool { self >= .wholeLives }
+    /// Whether a new waiting room gives users who missed their turn another place.
+    var offersRejoin: Bool { self >= .wholeLives }
     /// Whether a new draw also depends on the list of participants.
     var drawsEntries: Bool { self >= .wholeLives }
     /// Whether a row may have a price of its own.

@@ -229,6 +229,11 @@ extension EventShard {
         noteReturn(ofHold: slot)
     }
 
+    /// The order belongs to another user than its buyer. Also called when the order is loaded.
+    mutating func noteHandover(of order: OrderRow) {
+        noteGiver(of: order)
+    }
+
     /// When work is due that no command asks for.
     mutating func nextWorkDue() -> WallTime? {
         if hasCancellations() { return .zero }
@@ -287,6 +292,12 @@ extension EventState {
     mutating func noteChange(of seat: SeatIndex, from former: SeatState, to state: SeatState) {
         allotments.note(seat, wasFree: former == .blocked, isFree: state == .blocked)
         if state == .available || !Mutant.takenSeatChosen.isPlanted { noteVacancy(of: seat) }
+        if stock != nil { noteStock(of: seat, from: former, to: state) }
+    }
+
+    /// The organizer has changed the event, or its layout has become known.
+    mutating func noteDescription(after before: EventContent?) {
+        if stock != nil { repriceStock(after: before) }
     }
 
     /// The seat is now reserved for another group.

@@ -84,6 +84,8 @@
     case claimsForgotten = "claims-forgotten"
     /// A user who joins a waiting room again gets a second place.
     case secondPlaceGiven = "second-place-given"
+    /// A user who has an order gets another place in the waiting room.
+    case buyerRejoins = "buyer-rejoins"
     /// A hold needs a ticket, but nobody checks whether its turn has come.
     case ticketNotAdmitted = "ticket-not-admitted"
     /// More buyers are admitted than may buy at the same time.

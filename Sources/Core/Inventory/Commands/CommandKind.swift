@@ -90,6 +90,8 @@ package enum CommandKind: UInt8, Sendable {
     case setWishes = 86
     case makeWish = 87
     case withdrawWish = 88
+    /// `setDraw` that says whether users may join again.
+    case setRejoin = 89
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 

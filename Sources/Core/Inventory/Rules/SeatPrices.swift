@@ -56,7 +56,7 @@ struct SeatPrices: Sendable {
         return price == Self.absent ? nil : price
     }
 
-    private func price(ofRow row: Int, in section: Int) -> Int64? {
+    func price(ofRow row: Int, in section: Int) -> Int64? {
         let price = rows.isEmpty ? sections[section] : rows[row]
         return price == Self.absent ? nil : price
     }

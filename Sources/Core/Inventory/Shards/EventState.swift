@@ -41,6 +41,10 @@ struct EventState: Sendable {
     /// Whether users' holds were requested, so that `claimsByUser` is kept even without a seat
     /// limit.
     var findsHolds = false
+    /// Nil without a waiting room.
+    var stock: PriceStock?
+    /// By `KeyHash`, the users who have handed over an order that they bought.
+    var givers: Set<UInt128> = []
 
     private static let noClaim = UInt32.max
 
@@ -75,9 +79,11 @@ struct EventState: Sendable {
 
     /// Updates the part of the row that clients see.
     private mutating func describe(with layout: Layout) {
+        let before = content
         content = EventContent(
             event: row.content, layout: layout, createdAt: row.createdAt, terms: row.terms,
-            before: content)
+            before: before)
+        noteDescription(after: before)
     }
 
     /// Called when the organizer has changed the event.

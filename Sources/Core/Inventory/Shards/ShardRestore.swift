@@ -180,6 +180,7 @@ extension EventShard {
             let hash = RowHash.order(row)
             ordersByID.insert(row.id.bits, at: orders.count)
             ordersByUser[KeyHash.of(.user, row.holder), default: []].append(row.number)
+            if row.terms?.holder != nil { noteHandover(of: row) }
             if slot == nil {
                 archivedHolds.insert(row.hold.bits, at: orders.count)
                 events[event].archivedOrderCount += 1

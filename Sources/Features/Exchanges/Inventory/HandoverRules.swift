@@ -82,6 +82,7 @@ extension EventShard {
         let user = KeyHash.of(.user, holder)
         let place = ordersByUser[user, default: []].partitionIndex { $0 >= number }
         ordersByUser[user, default: []].insert(number, at: place)
+        noteHandover(of: orders[index].row)
         endVainExchanges(ofOrder: index, at: now)
     }
 }

@@ -10,10 +10,14 @@ extension NamedSchema {
         [
             .always("state", .oneOf(queueWords)), .always("serving", .count),
             .always("joined", .count), .always("rate_per_second", .count),
-            .always("remaining", .count), .maybe("draw", .named(.draw)),
+            .always("remaining", .count), .always("rejoin", .flag),
+            .maybe("draw", .named(.draw)), .always("prices", .list(of: .named(.priceCount))),
             .maybe("active_max", .count.orNull), .maybe("session_seconds", .count),
             .maybe("admitted", .count),
         ])
+
+    static let priceCount = NamedSchema(
+        "PriceCount", [.always("amount", .count), .always("remaining", .count)])
 
     static let ticket = NamedSchema(
         "Ticket",
@@ -37,6 +41,14 @@ extension Rendering {
             addRevision(nil, to: &headers)
         } _: { body in
             queue.writeQueue(to: &body)
+            body.array("prices") { prices in
+                for price in queue.prices {
+                    prices.object { object in
+                        object.field("amount", price.amount)
+                        object.field("remaining", price.remaining)
+                    }
+                }
+            }
             guard exchange.endpoint == .setQueue else { return }
             body.field("active_max", queue.activeMax == 0 ? nil : Int(queue.activeMax))
             body.field("session_seconds", Int(queue.sessionSeconds))
@@ -69,12 +81,14 @@ extension QueueView {
         }
     }
 
+    /// Leaves out the prices, because streams repeat this several times a second.
     func writeQueue(to queue: inout JSONObjectWriter) {
         queue.field("state", word)
         queue.field("serving", Int(serving))
         queue.field("joined", joined)
         queue.field("rate_per_second", Int(ratePerSecond))
         queue.field("remaining", remaining)
+        queue.field("rejoin", allowsRejoin)
         draw?.writeDraw(to: &queue)
     }
 }

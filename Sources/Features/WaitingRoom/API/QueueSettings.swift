@@ -10,6 +10,7 @@ struct QueueSettings: RequestBody {
     private var activeMax: UInt32??
     private var sessionSeconds: UInt32?
     private var hasDraw: Bool?
+    private var allowsRejoin: Bool?
     private var beacon = BeaconSettings()
 
     init() {}
@@ -21,6 +22,7 @@ struct QueueSettings: RequestBody {
             "active_max", &activeMax, IntegerKind(1...SetQueue.activeCounts.upperBound))
         fields.optional("session_seconds", &sessionSeconds, IntegerKind(SetQueue.sessionLengths))
         fields.optional("draw", &hasDraw, .flag)
+        fields.optional("rejoin", &allowsRejoin, .flag)
         beacon.visit(&fields)
     }
 
@@ -38,7 +40,7 @@ struct QueueSettings: RequestBody {
 
     func check() throws(Problem) {
         guard state == nil, ratePerSecond == nil, activeMax == nil, sessionSeconds == nil,
-            hasDraw == nil, beacon.named == nil, beacon.value == nil
+            hasDraw == nil, allowsRejoin == nil, beacon.named == nil, beacon.value == nil
         else { return }
         throw .invalid("state", "is missing")
     }
@@ -48,7 +50,7 @@ struct QueueSettings: RequestBody {
             event: event, state: state, ratePerSecond: ratePerSecond,
             activeMax: activeMax.map { $0 ?? 0 }, sessionSeconds: sessionSeconds,
             hasDraw: hasDraw ?? (beacon.named == nil ? nil : true), secret: secret,
-            beacon: beacon.named, beaconValue: beacon.value)
+            beacon: beacon.named, beaconValue: beacon.value, allowsRejoin: allowsRejoin)
     }
 }
 

@@ -9,7 +9,7 @@ extension RouteGroup {
         routes: [
             Route(
                 .setQueue, .put, "/events/{id}/queue", for: .organizerOrOperator,
-                "Open, pause or close a waiting room", body: .json(.queueSettings),
+                "Open, pause or close a waiting room", [.long], body: .json(.queueSettings),
                 answers: [.json(.ok, .queue)], refusals: [.eventArchived]
             ) { request, draw throws(Problem) in
                 let event: EventID = try request.id(.event)
@@ -19,7 +19,7 @@ extension RouteGroup {
             },
             Route(
                 .readQueue, .get, "/events/{id}/queue", for: .open, limit: .queue,
-                "Read a waiting room's status", [.read, .forBuyersPages],
+                "Read a waiting room's status", [.read, .long, .forBuyersPages],
                 answers: [.json(.ok, .queue)]
             ) { request, _ throws(Problem) in
                 try request.read(.queue(try request.id(.event)))
@@ -51,7 +51,7 @@ extension RouteGroup {
                 try request.read(.drawEntries(try request.id(.event), from: 0))
             },
         ],
-        documents: [.queueSettings, .newTicket, .queue, .ticket],
+        documents: [.queueSettings, .newTicket, .queue, .priceCount, .ticket],
         problem: { refusal, _ in
             switch refusal {
             case .feature(.waitingRoom(.admissionRequired(let fault))):

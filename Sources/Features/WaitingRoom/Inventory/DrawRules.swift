@@ -18,6 +18,8 @@ extension SetQueue {
         if let beacon, row.terms?.draw?.beacon?.isSameRound(as: beacon) != true {
             guard row.secret != nil else { throw .drawInvalid(.noBeacon) }
             guard isEmpty else { throw .drawInvalid(.beaconFixed) }
+            // A draw of an empty lobby has published its secret.
+            if row.drawnAt != nil { row.secret = secret }
             row.setDraw(EntryDraw(beacon: beacon), at: now)
         }
         guard let beaconValue else { return }

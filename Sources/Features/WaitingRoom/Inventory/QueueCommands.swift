@@ -32,11 +32,14 @@ package struct SetQueue: Hashable, Sendable {
     package var beacon: DrawBeacon?
     /// The beacon's value, which can be set once the lobby is closed.
     package var beaconValue: Digest256?
+    /// Whether a user whose turn ended without an order may take a new place.
+    package var allowsRejoin: Bool?
     package init(
         event: EventID, state: QueueState?, ratePerSecond: UInt32? = nil, activeMax: UInt32? = nil,
         sessionSeconds: UInt32? = nil, hasDraw: Bool? = nil, secret: Digest256,
-        beacon: DrawBeacon? = nil, beaconValue: Digest256? = nil
+        beacon: DrawBeacon? = nil, beaconValue: Digest256? = nil, allowsRejoin: Bool? = nil
     ) {
+        self.allowsRejoin = allowsRejoin
         self.beacon = beacon
         self.beaconValue = beaconValue
         self.event = event
@@ -51,7 +54,8 @@ package struct SetQueue: Hashable, Sendable {
 
 extension SetQueue: CommandRecord {
     package var kind: CommandKind {
-        state == nil || beacon != nil || beaconValue != nil ? .setDraw : .setQueue
+        if allowsRejoin != nil { return .setRejoin }
+        return state == nil || beacon != nil || beaconValue != nil ? .setDraw : .setQueue
     }
     package static var blank: Self { SetQueue(event: .blank, state: nil, secret: .zero) }
     package mutating func visitFields<Visitor: FieldVisitor>(
@@ -59,15 +63,16 @@ extension SetQueue: CommandRecord {
     ) throws(Visitor.Fault) {
         try visitor.field("event_id", &event)
         if kind == .setQueue { try visitor.present("state", &state) }
-        if kind == .setDraw { try visitor.field("state", &state) }
+        if kind != .setQueue { try visitor.field("state", &state) }
         try visitor.field("rate_per_second", &ratePerSecond)
         try visitor.field("active_max", &activeMax)
         try visitor.field("session_seconds", &sessionSeconds)
         try visitor.field("draw", &hasDraw)
         try visitor.field("", &secret)
-        guard kind == .setDraw else { return }
+        guard kind != .setQueue else { return }
         try visitor.field("beacon", &beacon)
         try visitor.field("beacon_value", &beaconValue)
+        if kind == .setRejoin { try visitor.present("rejoin", &allowsRejoin) }
     }
 }
 
@@ -78,12 +83,12 @@ extension SetQueue {
     package static let sessionLengths: ClosedRange<UInt32> = 1...7_200
 }
 
-/// Gives a user a place in an event's waiting room, unless they already have one.
+/// Gives a user a place in an event's waiting room, unless they have one that still counts.
 package struct JoinQueue: Hashable, Sendable {
     package var event: EventID
     package var user: String
-    /// Generated at random by the node that received the request. If this is the user's first
-    /// request, the first 96 bits begin the ticket, and the place fills the rest.
+    /// Generated at random by the node that received the request. If the user gets a new
+    /// place, the first 96 bits begin the ticket, and the place fills the rest.
     package var ticketBits: UInt128
     package init(event: EventID, user: String, ticketBits: UInt128) {
         self.event = event

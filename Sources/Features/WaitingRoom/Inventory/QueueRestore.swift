@@ -10,12 +10,14 @@ extension EventShard {
                 !events[event].isArchived
             else { throw .inconsistent("a waiting room of event \(row.eventNumber)") }
             waitingRooms.add(WaitingRoom(row: row, shard: id))
+            events[event].keepStock()
         }
         for row in image.places {
             let queue = try queue(ofEvent: row.eventNumber)
             guard row.place == waitingRooms.rooms[queue].joinedCount,
                 UInt32(truncatingIfNeeded: row.ticketBits) == row.place,
-                waitingRooms.rooms[queue].place(ofUser: row.user) == nil
+                waitingRooms.rooms[queue].row.allowsRejoin != nil
+                    || waitingRooms.rooms[queue].place(ofUser: row.user) == nil
             else { throw .inconsistent("place \(row.place) of event \(row.eventNumber)") }
             waitingRooms.rooms[queue].load(
                 row, isInDraw: row.place < waitingRooms.rooms[queue].row.lobbyCount)
@@ -37,6 +39,7 @@ extension EventShard {
                     ?? true
             else { throw .inconsistent("the waiting room of event \(row.eventNumber)") }
             waitingRooms.rooms[queue].settleLobby()
+            loadForfeits(queue)
         }
     }
 

@@ -21,6 +21,8 @@ package struct QueueRow: Hashable, Sendable {
     package var creditAt: WallTime
     /// Nil while the cluster still had members of an earlier version.
     package var terms: QueueTerms?
+    /// Nil in a room from an earlier version, which gives each user one turn.
+    package var allowsRejoin: Bool?
     package init(
         eventNumber: UInt32, state: QueueState, ratePerSecond: UInt32, activeMax: UInt32,
         sessionSeconds: UInt32, secret: Digest256?, lobbyCount: UInt32, drawnAt: WallTime?,
@@ -48,6 +50,7 @@ extension QueueRow: ExtensibleRow {
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.added("terms", &terms)
+        try visitor.added("rejoin", &allowsRejoin)
     }
 }
 

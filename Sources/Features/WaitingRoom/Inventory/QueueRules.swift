@@ -34,6 +34,7 @@ extension EventShard {
         row.ratePerSecond = command.ratePerSecond ?? row.ratePerSecond
         row.activeMax = command.activeMax ?? row.activeMax
         row.sessionSeconds = command.sessionSeconds ?? row.sessionSeconds
+        row.allowsRejoin = command.allowsRejoin ?? row.allowsRejoin
         let isEmpty =
             waitingRooms.place(ofEvent: index).map { waitingRooms.rooms[$0].joinedCount == 0 }
             ?? true
@@ -43,7 +44,9 @@ extension EventShard {
         } catch {
             return .refuse(error)
         }
-        if row == before, let view = queueView(ofEvent: index) { return .answer(.queue(view)) }
+        if row == before, let view = pricedQueueView(ofEvent: index) {
+            return .answer(.queue(view))
+        }
         // Credit that was unused before a pause doesn't carry over.
         if row.state == .open, before?.state != .open { (row.credit, row.creditAt) = (0, now) }
         return .perform(QueuePlan(eventIndex: index, row: row))
@@ -60,6 +63,7 @@ extension EventShard {
             queue = waitingRooms.rooms.count
             let new = QueueRow.new(ofEvent: plan.row.eventNumber, at: now, level)
             waitingRooms.add(WaitingRoom(row: new, shard: id))
+            events[index].keepStock()
             digest &+= waitingRooms.rooms[queue].digest
         }
         var row = plan.row
@@ -70,7 +74,7 @@ extension EventShard {
             room.set(row, &changes)
             if row.hasBeaconValue, !room.isDrawn { room.take(.draw, at: now, &changes) }
         }
-        return queueView(ofEvent: index).map { .queue($0) } ?? .refused(.notFound(.queue))
+        return pricedQueueView(ofEvent: index).map { .queue($0) } ?? .refused(.notFound(.queue))
     }
 
     /// Winds up the turn clock. Call this before any change that affects whether the clock runs.
@@ -99,6 +103,7 @@ extension EventShard {
         }
         let user = QueuePlaceRow.digest(ofUser: command.user)
         if let place = waitingRooms.rooms[queue].place(ofUser: user),
+            !mayRejoin(command.user, after: place, ofEvent: index, queue, at: now),
             !Mutant.secondPlaceGiven.isPlanted
         {
             return .answer(
@@ -194,12 +199,13 @@ extension EventShard {
     mutating func endAdmission(byHold slot: Int, ofEvent index: Int) {
         guard let queue = waitingRooms.place(ofEvent: index) else { return }
         let hold = holds[slot].row
+        let user = QueuePlaceRow.digest(ofUser: hold.user)
+        waitingRooms.rooms[queue].noteOrder(ofUser: user)
         guard
             waitingRooms.rooms[queue].row.terms == nil
                 || !arePromised(
                     hold.seats, toHold: hold.number, having: hold.seats.count, ofEvent: index)
         else { return }
-        let user = QueuePlaceRow.digest(ofUser: hold.user)
         changeQueue(queue) { $0.endAdmission(ofUser: user, &$1) }
     }
 
@@ -209,6 +215,7 @@ extension EventShard {
         guard let queue = waitingRooms.place(ofEvent: index) else { return }
         digest &-= waitingRooms.rooms[queue].digest
         waitingRooms.remove(at: queue)
+        events[index].stock = nil
     }
 }
 
@@ -225,10 +232,12 @@ extension QueueRow {
     fileprivate static func new(
         ofEvent number: UInt32, at now: WallTime, _ level: FeatureLevel
     ) -> QueueRow {
-        QueueRow(
+        var row = QueueRow(
             eventNumber: number, state: .off, ratePerSecond: 50, activeMax: 0, sessionSeconds: 600,
             secret: nil, lobbyCount: 0, drawnAt: nil, serving: 0, credit: 0, creditAt: now,
             terms: level.keepsTurns ? QueueTerms(turns: TurnClock(time: now, at: now)) : nil)
+        if level.offersRejoin { row.allowsRejoin = true }
+        return row
     }
 
     /// How many admissions the rate allows at `now`, in thousandths. At most one second's worth

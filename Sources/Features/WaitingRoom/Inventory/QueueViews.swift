@@ -19,6 +19,10 @@ package struct QueueView: Hashable, Sendable {
     /// How many seats can be held now.
     package var remaining: Int
     package var draw: DrawView?
+    package var allowsRejoin = false
+    /// Cheapest first. Empty in tickets and seat maps, because the next hold would have to copy a
+    /// list that a view still shares.
+    package var prices: [PriceCount] = []
     package init(
         event: EventID, state: QueueState, isSoldOut: Bool, serving: UInt32, joined: Int,
         active: Int, ratePerSecond: UInt32, activeMax: UInt32, sessionSeconds: UInt32,
@@ -68,10 +72,17 @@ extension EventShard {
         waitingRooms.place(ofEvent: index).map { queueView(ofEvent: index, $0) }
     }
 
+    /// The same with what is left at each price.
+    func pricedQueueView(ofEvent index: Int) -> QueueView? {
+        var view = queueView(ofEvent: index)
+        view?.prices = events[index].stock?.prices ?? []
+        return view
+    }
+
     private func queueView(ofEvent index: Int, _ queue: Int) -> QueueView {
         let row = waitingRooms.rooms[queue].row
         let counts = events[index].counts
-        return QueueView(
+        var view = QueueView(
             event: events[index].row.content.event, state: row.state,
             isSoldOut: counts.available == 0 && counts.held == 0, serving: row.serving,
             joined: waitingRooms.rooms[queue].joinedCount,
@@ -79,6 +90,8 @@ extension EventShard {
             ratePerSecond: row.ratePerSecond, activeMax: row.activeMax,
             sessionSeconds: row.sessionSeconds, remaining: counts.available,
             draw: drawView(queue))
+        view.allowsRejoin = row.allowsRejoin == true
+        return view
     }
 
     private func drawView(_ queue: Int) -> DrawView? {
@@ -102,7 +115,7 @@ extension EventShard {
         let number = waitingRooms.rooms[queue].number(ofPlace: place)
         let state: TicketView.State =
             if let number {
-                if number > view.serving {
+                if number > view.serving, !waitingRooms.rooms[queue].isForfeited(number) {
                     .waiting(
                         number: number, ahead: number - view.serving - 1,
                         seconds: view.wait(
@@ -153,7 +166,7 @@ extension Inventory {
         guard let place = place(id.shard), let index = eventShards[place].eventIndex(id) else {
             return nil
         }
-        return eventShards[place].queueView(ofEvent: index)
+        return eventShards[place].pricedQueueView(ofEvent: index)
     }
 
     /// The ticket's place, as of the log's clock. Nil if the event has no such ticket.

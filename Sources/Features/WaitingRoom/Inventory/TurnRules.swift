@@ -86,7 +86,7 @@ extension EventShard {
     /// already knows the hold's id.
     /// - Parameters:
     ///   - all: the seats that the hold would have afterwards.
-    ///   - isBySeller: sellers are refused only if the user's turn is over, because the hold may
+    ///   - isBySeller: sellers are refused only if the user has had a turn, because the hold may
     ///     have been made during that turn. Otherwise the hold was made without a turn, which
     ///     sellers may do.
     func checkTurn(
@@ -102,17 +102,18 @@ extension EventShard {
         let place = waitingRooms.rooms[queue].place(ofUser: QueuePlaceRow.digest(ofUser: hold.user))
         let fault =
             place.map { turnFault(ofPlace: $0, ofEvent: index, queue, at: now) } ?? .noTicket
-        guard let fault, !isBySeller || fault == .over else { return }
+        let hadTurn = fault == .over || place.map(waitingRooms.rooms[queue].isRejoined) == true
+        guard let fault, !isBySeller || hadTurn else { return }
         throw .admissionRequired(fault)
     }
 
-    private func turnFault(
+    func turnFault(
         ofPlace place: UInt32, ofEvent index: Int, _ queue: Int, at now: WallTime
     ) -> AdmissionFault? {
         if Mutant.ticketNotAdmitted.isPlanted { return nil }
-        guard let number = waitingRooms.rooms[queue].number(ofPlace: place),
-            number <= waitingRooms.rooms[queue].row.serving
-        else { return .waiting }
+        guard let number = waitingRooms.rooms[queue].number(ofPlace: place) else { return .waiting }
+        if waitingRooms.rooms[queue].isForfeited(number) { return .over }
+        guard number <= waitingRooms.rooms[queue].row.serving else { return .waiting }
         let turnTime = turnTime(ofEvent: index, queue, at: now)
         return waitingRooms.rooms[queue].admissions.until(number, at: turnTime) == nil ? .over : nil
     }

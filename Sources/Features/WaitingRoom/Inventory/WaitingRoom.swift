@@ -11,6 +11,8 @@ struct WaitingRoom: Sendable {
     private struct Place: Sendable {
         var ticketHigh: UInt64
         var ticketMiddle: UInt32
+        /// Whether the user had an earlier place.
+        var isRejoined: Bool
         var userHigh: UInt64
         var userLow: UInt64
 
@@ -25,7 +27,11 @@ struct WaitingRoom: Sendable {
     private let shard: ShardID
     /// In order of arrival.
     private var places = ChunkedArray<Place>()
+    /// Finds each user's latest place.
     private var byUser = IDTable()
+    private(set) var hasRejoins = false
+    /// The numbers of rejoined places whose users have got an order since. Derived from the orders.
+    private var forfeited: Set<UInt32> = []
     /// How the first `lobbyCount` places are ordered.
     private enum Draw: Sendable {
         /// Ordered by the secret alone, as an earlier version promised.
@@ -79,6 +85,13 @@ struct WaitingRoom: Sendable {
     }
 
     func isPlace(_ place: UInt32, ofUser user: UInt128) -> Bool { places[Int(place)].user == user }
+
+    func isRejoined(_ place: UInt32) -> Bool { places[Int(place)].isRejoined }
+
+    /// Whether the number is still to be served, but will bring no turn.
+    func isForfeited(_ number: UInt32) -> Bool {
+        number > row.serving && forfeited.contains(number)
+    }
 
     /// The place's rank in the order of admission, from 1. Nil while the place is in the lobby.
     func number(ofPlace place: UInt32) -> UInt32? {
@@ -135,6 +148,7 @@ struct WaitingRoom: Sendable {
         let isOtherDraw =
             row.secret != self.row.secret
             || (row.terms?.draw == nil) != (self.row.terms?.draw == nil)
+            || row.drawnAt == nil && self.row.drawnAt != nil
         update(&changes) { $0 = row }
         guard isOtherDraw else { return }
         invariant(places.count == 0, "a draw changes for \(places.count) who wait")
@@ -175,13 +189,20 @@ struct WaitingRoom: Sendable {
 
     /// Adds the next place from its row.
     mutating func load(_ row: QueuePlaceRow, isInDraw: Bool) {
+        let earlier = place(ofUser: row.user)
         places.append(
             Place(
                 ticketHigh: UInt64(truncatingIfNeeded: row.ticketBits >> 64),
                 ticketMiddle: UInt32(truncatingIfNeeded: row.ticketBits >> 32),
+                isRejoined: earlier != nil,
                 userHigh: UInt64(truncatingIfNeeded: row.user >> 64),
                 userLow: UInt64(truncatingIfNeeded: row.user)))
-        byUser.insert(row.user, at: Int(row.place))
+        if let earlier {
+            byUser.move(row.user, from: Int(earlier), to: Int(row.place))
+            hasRejoins = true
+        } else {
+            byUser.insert(row.user, at: Int(row.place))
+        }
         if isInDraw { enter(row.ticketBits) }
         digest &+= RowHash.queuePlace(row)
     }
@@ -207,9 +228,11 @@ struct WaitingRoom: Sendable {
         _ count: UInt32, credit: UInt32, at now: WallTime, turnTime: WallTime,
         _ changes: inout QueueChanges
     ) {
+        let (first, last) = (row.serving + 1, row.serving + count)
         let admission = AdmissionRow(
-            eventNumber: row.eventNumber, first: row.serving + 1, last: row.serving + count,
-            until: admissions.end(ofSession: row.sessionSeconds, from: turnTime), ordered: [])
+            eventNumber: row.eventNumber, first: first, last: last,
+            until: admissions.end(ofSession: row.sessionSeconds, from: turnTime),
+            ordered: forfeited.isEmpty ? [] : (first...last).filter(forfeited.contains))
         load(admission)
         changes.admissions.append(admission)
         update(&changes) { row in
@@ -222,6 +245,13 @@ struct WaitingRoom: Sendable {
     mutating func load(_ row: AdmissionRow) {
         admissions.append(row)
         digest &+= RowHash.admission(row)
+    }
+
+    /// A user can rejoin and then pay for a hold from their earlier turn. That order costs them the
+    /// new place. Rejoined places are never in the draw, so their numbers follow their arrival.
+    mutating func noteOrder(ofUser user: UInt128) {
+        guard hasRejoins, let place = place(ofUser: user), isRejoined(place) else { return }
+        forfeited.insert(place + 1)
     }
 
     /// Ends the admission of a user who has their order. Does nothing if the user isn't admitted.

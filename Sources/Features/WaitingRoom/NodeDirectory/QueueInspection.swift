@@ -13,6 +13,7 @@ extension RowFormatter {
             .with("drawn_at", row.drawnAt).with("credit", row.credit)
             .with("credit_at", row.creditAt).with("turn_time", row.terms?.turns.time)
             .with("turn_time_at", row.terms?.turns.at)
+            .with("rejoin", row.allowsRejoin.map { "\($0)" })
             .with("lobby_closed_at", row.terms?.draw?.closedAt)
             .with("beacon", row.terms?.draw?.beacon.map { "\($0.chain) \($0.round)" })
             .with("beacon_value", row.terms?.draw?.beacon?.value.map { Hex.encode($0.bytes) })

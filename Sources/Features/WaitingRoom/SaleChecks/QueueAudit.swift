@@ -15,8 +15,9 @@ struct QueueAudit {
         var row: QueueRow
         var event: EventRow
         var places: [QueuePlaceRow] = []
-        /// By the user's digest.
+        /// Each user's latest place, by the user's digest.
         var placesByUser: [UInt128: UInt32] = [:]
+        var rejoined: [QueuePlaceRow] = []
         var admissions: [Admission] = []
         /// The highest number that has been admitted.
         var served: UInt32 = 0
@@ -76,6 +77,8 @@ struct QueueAudit {
 
     /// By event number.
     private var rooms: [UInt32: Room] = [:]
+    /// By number, as they were before the current entry.
+    private var orders: [UInt64: OrderRow] = [:]
 
     /// Whether the hold is new or has gained seats, and needed a turn for that.
     private static func needsTurn(
@@ -94,6 +97,7 @@ struct QueueAudit {
         _ holds: [HoldChange], _ words: EntryWords, _ terms: TermsAudit
     ) -> [Violation] {
         let (changes, clock) = (delta.changes, delta.clock)
+        defer { for row in changes.orders { orders[row.number] = row } }
         guard changes.features.queues.count > 0 || !rooms.isEmpty else { return [] }
         var violations: [Violation] = []
         for number in rooms.keys { rooms[number]?.pass(to: clock) }
@@ -103,7 +107,10 @@ struct QueueAudit {
             guard let event = events[row.eventNumber] else { continue }
             rooms[row.eventNumber, default: Room(row: row, event: event, clock: clock)].row = row
         }
-        for place in changes.features.queues.places { take(place, &violations) }
+        for place in changes.features.queues.places {
+            checkRejoin(place, former[place.eventNumber], delta, &violations)
+            take(place, &violations)
+        }
         for event in Set(changes.features.queues.rows.map(\.eventNumber)).sorted() {
             rooms[event]?.draw(delta.shard, &violations)
         }
@@ -131,12 +138,40 @@ struct QueueAudit {
         return violations
     }
 
+    /// The orders that the place's user has bought or tried to buy at its event.
+    private func orders(of place: QueuePlaceRow) -> [OrderRow] {
+        orders.values.filter {
+            $0.eventNumber == place.eventNumber
+                && QueuePlaceRow.digest(ofUser: $0.user) == place.user
+        }
+    }
+
+    /// A user may take another place only after a turn that ended without an order.
+    private func checkRejoin(
+        _ place: QueuePlaceRow, _ before: Room?, _ delta: ShardDelta,
+        _ violations: inout [Violation]
+    ) {
+        guard let room = rooms[place.eventNumber], let earlier = room.placesByUser[place.user]
+        else { return }
+        let isAllowed = room.row.allowsRejoin == true || before?.row.allowsRejoin == true
+        let wasServed = room.number(ofPlace: earlier).map { $0 <= room.served } ?? false
+        if !isAllowed || !wasServed || room.admits(place.user, at: delta.clock) {
+            violations.append(Violation(.onePlaceAUser, "\(place) is a user's second one"))
+        }
+        // An open payment may have failed earlier in the same entry.
+        let changed = delta.changes.orders.map(\.number)
+        let hasOrder = orders(of: place).contains {
+            $0.confirmedAt != nil || $0.status == .pending && !changed.contains($0.number)
+        }
+        if hasOrder { violations.append(Violation(.noTurnAfterOrder, "\(place) is a buyer's")) }
+    }
+
     private mutating func take(_ place: QueuePlaceRow, _ violations: inout [Violation]) {
         guard var room = rooms.removeValue(forKey: place.eventNumber) else {
             return violations.append(Violation(.rowsFollow, "\(place) of no waiting room"))
         }
         if room.placesByUser.updateValue(place.place, forKey: place.user) != nil {
-            violations.append(Violation(.onePlaceAUser, "\(place) is a user's second one"))
+            room.rejoined.append(place)
         }
         if Int(place.place) != room.places.count {
             violations.append(Violation(.rowsFollow, "\(place) after \(room.places.count)"))
@@ -160,6 +195,12 @@ struct QueueAudit {
             violations.append(Violation(.nobodyOvertaken, "\(row) after \(room.served)"))
         }
         room.served = row.last
+        for place in room.rejoined where row.first...row.last ~= place.place + 1 {
+            guard !row.ordered.contains(place.place + 1),
+                orders(of: place).contains(where: { $0.confirmedAt != nil })
+            else { continue }
+            violations.append(Violation(.noTurnAfterOrder, "\(row) admits the buyer at \(place)"))
+        }
         // The operator may have changed the settings in the same entry.
         let settings = [room.row, former[row.eventNumber]?.row ?? room.row]
         let seconds = settings.map(\.sessionSeconds).min() ?? 0

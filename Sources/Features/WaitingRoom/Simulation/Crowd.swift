@@ -4,8 +4,8 @@ import Primitives
 
 /// Simulates everybody who uses the waiting rooms of a few events. An operator opens, pauses and
 /// closes waiting rooms and whole sales, and submits the public values for draws. Buyers join, try
-/// to hold seats before and after their turn, and buy. They send requests to any node, and never
-/// wait for one another.
+/// to hold seats before and after their turn, buy, and join again. They send requests to any
+/// node, and never wait for one another.
 struct Crowd: Participant {
     let interval = Milliseconds(40)
     private static let salesMax = 3
@@ -60,7 +60,9 @@ struct Crowd: Participant {
             // This is refused if people have already joined.
             hasDraw: random.next(below: 2) == 0 ? nil : true,
             secret: value,
-            beacon: random.next(below: 4) == 0 ? DrawBeacon(chain: "dice", round: 1) : nil)
+            beacon: random.next(below: 4) == 0 ? DrawBeacon(chain: "dice", round: 1) : nil,
+            // Always the same for an event, because the audit sees only an entry's last setting.
+            allowsRejoin: lastBits % 4 == 0 ? sale.event.bits % 4 != 0 : nil)
     }
 
     private var value: Digest256 { Digest256(high: bits, low: ~bits) }

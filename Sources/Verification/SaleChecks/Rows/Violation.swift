@@ -32,6 +32,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         /// Opening, prices, times and limits.
         case termsOfSale = "the organizer's terms are kept"
         case onePlaceAUser = "one place per user in a waiting room"
+        case noTurnAfterOrder = "an order rules out a second turn"
         case nobodyOvertaken = "nobody jumps the queue"
         case placesLast = "no more buyers are admitted than allowed"
         case holdNeedsAdmission = "buyers get seats only during their turn"

@@ -34,6 +34,7 @@ private func settings(_ body: String) throws -> SetQueue? {
         try settings(#"{"state":"paused"}"#)
             == SetQueue(event: Sample.event, state: .paused, secret: secret))
     #expect(try settings(#"{"state":"open","active_max":null}"#)?.activeMax == 0)
+    #expect(try settings(#"{"rejoin":false}"#)?.allowsRejoin == false)
 }
 
 @Test func aBeaconIsNamedAndLaterItsValue() throws {
@@ -156,13 +157,14 @@ func whoeverIsNotAdmittedIsToldWhy(_ fault: AdmissionFault, _ words: String) thr
         change(&view)
         return try client.response("GET", queue, to: .outcome(.queue(view)))
     }
-    let open = try received { _ in }
+    let open = try received { $0.prices = [PriceCount(amount: 4_500, remaining: 12)] }
     #expect(open["cache-control"] == "public, max-age=1")
     let commitment =
         String(repeating: "0", count: 31) + "1" + String(repeating: "0", count: 31) + "2"
-    let start = #""serving":40,"joined":100,"rate_per_second":50,"remaining":12,"draw":{"#
+    let start = #""serving":40,"joined":100,"rate_per_second":50,"remaining":12,"rejoin":false,"#
     #expect(
-        open.body == #"{"state":"open",\#(start)"commitment":"\#(commitment)"}}"#)
+        open.body == #"{"state":"open",\#(start)"draw":{"commitment":"\#(commitment)"},"#
+            + #""prices":[{"amount":4500,"remaining":12}]}"#)
     #expect(try received { $0.isSoldOut = true }.document?["state"]?.text == "sold_out")
     let closed = try received { view in
         view.draw?.beacon = DrawBeacon(chain: "c", round: 9)

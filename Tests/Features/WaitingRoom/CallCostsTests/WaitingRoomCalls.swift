@@ -4,6 +4,9 @@ import Primitives
 
 extension Ground {
     mutating func fillWaitingRoom(of show: Show) {
+        // This room stops no hold, but it makes the event count its seats by price.
+        let priced = Show.priced.id(shardCount)
+        apply(.setQueue(SetQueue(event: priced, state: .off, secret: .zero)), to: priced)
         let event = show.id(shardCount)
         apply(
             .setQueue(
@@ -29,7 +32,11 @@ extension WorstCalls {
                     endpoint, "unknown fields", path,
                     Self.unknownFields(behind: #""state":"open","active_max":@"#))
             ]
-        case .readQueue: [Call(endpoint, "many who wait", path)]
+        case .readQueue:
+            [
+                Call(endpoint, "many who wait", path),
+                Call(endpoint, "many prices", self.path(.priced, "/queue")),
+            ]
         case .listDrawEntries: [Call(endpoint, "many who wait", path + "/entries")]
         case .joinQueue:
             [

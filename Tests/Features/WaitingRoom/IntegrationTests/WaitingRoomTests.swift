@@ -84,6 +84,27 @@ extension ClusterTests {
             }
         }
 
+        @Test func givesAMissedTurnASecondChance() throws {
+            try withCluster(.one) { cluster in
+                let door = Door(sale: try Sale(in: cluster, rows: 1, seatsPerRow: 3))
+                try door.set(#""state":"open","session_seconds":1"#)
+                let first = try door.join("ann")
+                try door.awaitState("over", of: first, at: 1)
+                try door.set(#""session_seconds":600"#)
+                let second = try door.join("ann")
+                try cluster.kill([1])
+                try cluster.start(1)
+                try cluster.awaitReady()
+                #expect(try door.join("ann") == second && second != first)
+                try door.awaitState("admitted", of: second, at: 1)
+                #expect(try door.hold("S-A-1", "ann", first).code == "admission_required")
+                _ = try door.buy("S-A-2", "ann", second)
+                #expect(try door.join("ann") == second)
+                let seen = try door.look(at: 1).text
+                #expect(seen.contains(#""prices":[{"amount":\#(Sale.price),"remaining":2}]"#))
+            }
+        }
+
         @Test func keepsItsPeopleWhileItIsPaused() throws {
             try withCluster(.one) { cluster in
                 let door = Door(sale: try Sale(in: cluster))
@@ -154,12 +175,16 @@ extension ClusterTests {
                 let drawn = try cluster.persist(news)
                 #expect(drawn["draw"]?["rests_on"]?.text == "beacon", "\(drawn.text)")
                 #expect(try cluster.send(list, to: 1).text.split(separator: "\n").count == 5)
-                let check = try Program.run([
-                    "draw", "check", "http://127.0.0.1:\(cluster.files.httpPort(of: 1))",
-                    sale.event, "--ticket", tickets[3],
-                ])
-                #expect(check.exitCode == 0, "\(check)")
-                #expect(check.output.contains("entry 4 of 5"), "\(check.output)")
+                let url = "http://127.0.0.1:\(cluster.files.httpPort(of: 1))"
+                let words = ["draw", "check", url, sale.event]
+                let late = try door.join("fay")
+                for (ticket, reason) in [(tickets[3], "entry 4 of 5"), (late, "6, because it")] {
+                    let check = try Program.run(words + ["--ticket", ticket, "--value", value])
+                    // Nobody knows when these dice were thrown.
+                    #expect(check.exitCode == 3 && check.output.contains(reason), "\(check)")
+                }
+                let real = String(repeating: "d5", count: 32)
+                #expect(try Program.run(words + ["--value", real]).exitCode == 1)
             }
         }
 

@@ -197,3 +197,59 @@ extension World {
         #expect(world.state(order[0], event) == "admitted 1")
     }
 }
+
+// Attempts to cheat within the rules. `DrawCommandTests` has those that break them.
+extension ADraw {
+    /// The ticket's state if the lobby closed now. An insider computes this from a backup.
+    private func forecast(_ ticket: TicketID, value: Digest256?) -> String {
+        var copy = self
+        copy.open()
+        if let value { _ = copy.world.setBeacon(event, value: value) }
+        copy.open(after: 60)
+        return copy.world.state(ticket, event)
+    }
+
+    /// The insider joins under new names until their latest ticket would come first.
+    @Test(arguments: [false, true])
+    mutating func canBeChosenByTheLastToJoinUnlessItHasABeacon(hasBeacon: Bool) throws {
+        let best = "waiting 1 behind 0"
+        _ = world.setQueue(event, .paused, draw: true)
+        if hasBeacon { _ = world.setBeacon(event, round: 1) }
+        var ticket = try world.joined(event, count: 20)[19]
+        for attempt in 0..<1_000 where forecast(ticket, value: nil) != best {
+            ticket = try world.joined(event, "insider \(attempt)")[0]
+        }
+        #expect((forecast(ticket, value: hasBeacon ? Self.value : nil) == best) == !hasBeacon)
+        // Withholding the value brings back the chosen order. The check reports that.
+        #expect(forecast(ticket, value: nil) == best)
+    }
+
+    @Test mutating func givesEachUserOneChance() throws {
+        _ = world.setQueue(event, .paused, draw: true)
+        let tickets = try world.joined(event, count: 1_000)
+        for _ in 0..<1_000 { _ = world.join(event, "u0") }
+        let masks = try (0..<1_000).map { try world.joined(event, "mask \($0)")[0] }
+        open()
+        #expect(world.draw(event)?.entries?.count == 2_000)
+        // A thousand names are a thousand chances, but no better ones than anybody else's.
+        let front = Set((1...400).map { "waiting \($0) behind \($0 - 1)" })
+        for group in [tickets, masks] {
+            #expect(170...230 ~= world.states(group, event).count(where: front.contains))
+        }
+    }
+
+    /// An empty lobby is drawn, which publishes the secret. Then the sale is postponed.
+    @Test mutating func beginsAnewWithAnotherSecret() throws {
+        _ = world.setQueue(event, .paused, draw: true)
+        open()
+        #expect(world.draw(event)?.secret == World.secret)
+        world.change(event) { [opensAt] in $0.onSaleAt = opensAt + .seconds(100) }
+        _ = world.setBeacon(event, round: 1)
+        #expect(world.draw(event)?.commitment != SHA256.digest(World.secret.bytes))
+        let tickets = try world.joined(event, count: 20)
+        open(after: 100)
+        _ = world.setBeacon(event, value: Self.value)
+        #expect(world.states(tickets, event) == (try world.promisedStates(tickets, event)))
+        try world.expectSameRoomsAfterRestart()
+    }
+}

@@ -30,6 +30,7 @@ extension RowSample {
             terms: QueueTerms(turns: TurnClock(time: WallTime(5), at: WallTime(6)))),
         [
             "draw": { $0.terms?.draw = EntryDraw() },
+            "rejoin": { $0.allowsRejoin = true }, "no rejoin": { $0.allowsRejoin = false },
             "closed draw": { $0.terms?.draw = EntryDraw(closedAt: WallTime(7)) },
             "beacon": {
                 $0.terms?.draw = EntryDraw(beacon: DrawBeacon(chain: "drand-quicknet", round: 3))

@@ -50,7 +50,7 @@ extension Attempt {
         queue("with a draw", .open, hasDraw: true),
     ]
 
-    static let joins = ["newcomer", "waiting"].map { user in
+    static let joins = ["newcomer", "waiting", "guest"].map { user in
         Attempt("of a \(user)") { show, sale in
             [.joinQueue(JoinQueue(event: show.event, user: user, ticketBits: sale.bits()))]
         }

@@ -1,0 +1,48 @@
+import Primitives
+
+/// A second chance for users whose turn ended without an order. The room forgets who has ordered
+/// when their admission lapses, so these rules ask the orders themselves.
+extension EventShard {
+    /// The most orders of one user that are searched. A user with more is not let in again.
+    private static let ordersSearchedMax = 500
+
+    /// - Parameter place: the user's latest place.
+    func mayRejoin(
+        _ user: String, after place: UInt32, ofEvent index: Int, _ queue: Int, at now: WallTime
+    ) -> Bool {
+        waitingRooms.rooms[queue].row.allowsRejoin == true
+            && turnFault(ofPlace: place, ofEvent: index, queue, at: now) == .over
+            && (!hasBought(user, atEvent: index) || Mutant.buyerRejoins.isPlanted)
+    }
+
+    /// Whether the user is paying for an order of this event or has ever completed one.
+    private func hasBought(_ user: String, atEvent index: Int) -> Bool {
+        let key = KeyHash.of(.user, user)
+        if events[index].givers.contains(key) { return true }
+        guard let first = events[index].orders.first, let all = ordersByUser[key] else {
+            return false
+        }
+        let numbers = all[all.partitionIndex { $0 >= first }...]
+        return numbers.count > Self.ordersSearchedMax
+            || numbers.contains { number in
+                let order = orders[Int(number) - 1].row
+                return order.eventNumber == index + 1 && order.user.hasSameUTF8(as: user)
+                    && (order.status == .pending || order.confirmedAt != nil)
+            }
+    }
+
+    /// The order is no longer among its buyer's, because they have handed it over.
+    mutating func noteGiver(of order: OrderRow) {
+        events[Int(order.eventNumber) - 1].givers.insert(KeyHash.of(.user, order.user))
+    }
+
+    /// Finds the rejoined places that orders have ended, after a restart.
+    mutating func loadForfeits(_ queue: Int) {
+        guard waitingRooms.rooms[queue].hasRejoins else { return }
+        for number in events[Int(waitingRooms.rooms[queue].row.eventNumber) - 1].orders {
+            let order = orders[Int(number) - 1].row
+            guard order.confirmedAt != nil else { continue }
+            waitingRooms.rooms[queue].noteOrder(ofUser: QueuePlaceRow.digest(ofUser: order.user))
+        }
+    }
+}
