@@ -11,6 +11,10 @@ HALL = [{"id": "STALLS", "name": "Stalls", "rows": ROWS},
 PRICES = {"STALLS": 4500, "PIT": 2000}
 # Chromium writes to the console that an event has no waiting room.
 NO_ROOM = 404
+WAIT_TEXTS = """async (pairs) => {
+  const { waitText } = await import("/pages/buyer/queue.js");
+  return pairs.map(([least, most]) => waitText(least, most));
+}"""
 
 
 def open_event(browser, cluster, event, refusals=(), **options):
@@ -273,7 +277,7 @@ def wait_in_line(browser, cluster):
     """One buys at a time, and somebody else is first."""
     event = cluster.make_event("Queue", HALL, PRICES)
     cluster.ask("PUT", f"/events/{event}/queue", {
-        "state": "open", "rate_per_second": 1, "active_max": 1, "session_seconds": 8})
+        "state": "open", "rate_per_second": 1, "active_max": 1, "session_seconds": 12})
     cluster.ask("POST", f"/events/{event}/queue", {"user_id": "first"})
     with open_event(browser, cluster, event) as page:
         page.get_by_role("button", name="Join the queue").wait_for()
@@ -281,6 +285,10 @@ def wait_in_line(browser, cluster):
         page.get_by_role("button", name="Join the queue").click()
         page.get_by_text("You’re next").wait_for()
         page.reload()
+        page.get_by_role("row", name="€45 24").wait_for()
+        standing = [f"PIT-{place}" for place in range(1, 51)]
+        cluster.ask("POST", f"/events/{event}/blocks", {"seat_ids": standing, "blocked": True})
+        page.get_by_role("row", name="€20 sold out").wait_for()
         page.get_by_text("Keep this page open, or you may miss your turn").wait_for()
         check_accessibility(page, "the line")
         page.get_by_text("It’s your turn").wait_for(timeout=40_000)
@@ -290,6 +298,42 @@ def wait_in_line(browser, cluster):
         # His turn ends, and the basket stays.
         page.get_by_text("Your turn is over").wait_for()
         see_seats(page, 1)
+
+
+def miss_turn(browser, cluster):
+    """A second chance is offered only if the waiting room gives one."""
+    event = cluster.make_event("Missed", HALL, PRICES)
+    queue = f"/events/{event}/queue"
+    cluster.ask("PUT", queue, {"state": "open", "session_seconds": 5})
+    with open_event(browser, cluster, event) as page:
+        page.get_by_role("button", name="Join the queue").click()
+        again = page.get_by_role("button", name="Join the queue again")
+        again.wait_for(timeout=40_000)
+        check_accessibility(page, "the second chance")
+        again.click()
+        page.get_by_text("It’s your turn").wait_for()
+        assert cluster.ask("PUT", queue, {"rejoin": False})["joined"] == 2
+        page.get_by_text("Your turn is over").wait_for(timeout=40_000)
+        assert again.count() == 0
+
+
+def read_waits(browser, cluster):
+    """No language names a range with equal ends, a wait of zero, or “1 minutes”."""
+    event = cluster.make_event("Waits", HALL, PRICES)
+    seconds = [0, 0.4, 1, 59, 60, 89, 90, 110, 130, 3599, 7169, 7171, 7300, 86400]
+    pairs = [(least, most) for least in seconds for most in seconds if least <= most]
+    for language in ("en", "de", "es", "fr", "it"):
+        with visit(browser, f"{cluster.url}/#event/{event}", locale=language) as page:
+            page.get_by_role("heading", name="Waits").wait_for()
+            texts = page.evaluate(WAIT_TEXTS, pairs)
+            assert page.evaluate("document.documentElement.lang") == language
+            for text in texts:
+                spans = re.findall(r"(\d+)\s(\w+)", text)
+                assert len(spans) == len(set(spans)), text
+                for count, unit in spans:
+                    is_plural = unit.endswith(("s", "en", "i")) or unit == "ore"
+                    assert int(count) > 0 and is_plural == (count != "1"), text
+            assert len(set(texts)) > 10, texts
 
 
 def await_sale(browser, cluster):
@@ -361,6 +405,6 @@ def run(browser, cluster):
         buy(browser, cluster, phone)
     for part in (buy_on_map, choose_by_finger, buy_best, lose_answer, read_older_event, pay_badly,
                  await_sale, come_too_late, buy_for_a_class, run_out_of_time, use_two_tabs,
-                 wait_in_line, read_german, lose_leader):
+                 wait_in_line, miss_turn, read_waits, read_german, lose_leader):
         print(part.__name__.replace("_", " "), flush=True)
         part(browser, cluster)

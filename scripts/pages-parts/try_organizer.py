@@ -190,8 +190,10 @@ def open_waiting_room(page, cluster, event):
     follow(page, "Waiting room")
     page.get_by_label("Paused:").check()
     enter(page, Buyers_at_the_same_time="30")
+    page.get_by_label("Let buyers who missed their turn").uncheck()
     press(page, "Save")
     figure(page, "Waiting", "0")
+    assert cluster.ask("GET", f"/events/{event}/queue")["rejoin"] is False
     cluster.ask("POST", f"/events/{event}/queue", {"user_id": "early"})
     figure(page, "Waiting", "1")
     expect(page.get_by_label("Buyers at the same time")).to_have_value("30")

@@ -76,10 +76,9 @@ export class Sale {
     this.wishes.follow();
     // What another tab has yet to be answered is that tab's.
     onOtherTab(() => this.#restore((purchase) => purchase.hold), this.signal);
-    const { event_id: event, waiting_room: hasLine } = this.event;
     // A draft is the organizer's preview, which has to show the hall.
-    const mustWait = hasLine && !this.#isDraft && !linkedPresale();
-    const turn = mustWait ? await waitForTurn(this.hall, event, this.signal) : {};
+    const mustWait = this.event.waiting_room && !this.#isDraft && !linkedPresale();
+    const turn = mustWait ? await waitForTurn(this.hall, this.event, this.signal) : {};
     if (!turn || this.signal.aborted) return;
     await this.#sell(turn);
   }

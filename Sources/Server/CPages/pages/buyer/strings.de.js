@@ -1,7 +1,5 @@
 // Alle Wörter der Seite für Käufer auf Deutsch. Funktionen bekommen, was einzusetzen ist.
 const seats = (count) => (count === 1 ? "1 Platz" : `${count} Plätze`);
-const duration = (seconds) => (seconds < 90 ? `${Math.ceil(seconds)} Sekunden`
-  : `${Math.round(seconds / 60)} Minuten`);
 const notCharged = "Es wurde nichts abgebucht, und Ihre Plätze sind weiterhin reserviert.";
 
 export default {
@@ -210,13 +208,15 @@ export default {
     + "Browser, in dem Sie Ihre Plätze ausgewählt haben. Bitte kehren Sie dorthin zurück.",
   // Der Warteraum
   room: "Der Andrang ist groß",
-  roomHint: "Stellen Sie sich an. Wir lassen Sie herein, sobald Sie an der Reihe sind. Jeder ist "
-    + "einmal dran.",
+  roomHint: "Stellen Sie sich an. Wir lassen Sie herein, sobald Sie an der Reihe sind.",
   join: "Anstellen",
   inLine: "Sie sind in der Warteschlange",
   ahead: (count) => (count === "0" ? "Sie sind als Nächstes dran"
     : count === "1" ? "1 Person ist vor Ihnen" : `${count} Personen sind vor Ihnen`),
-  wait: (least, most) => `Voraussichtliche Wartezeit: ${duration(least)} bis ${duration(most)}.`,
+  wait: (least, most) => `Voraussichtliche Wartezeit: ${least} bis ${most}.`,
+  waitAbout: (time) => `Voraussichtliche Wartezeit: etwa ${time}.`,
+  waitUpTo: (time) => `Voraussichtliche Wartezeit: bis zu ${time}.`,
+  waitShort: "Voraussichtliche Wartezeit: weniger als eine Minute.",
   waitUnknown: "Die Wartezeit lässt sich noch nicht abschätzen.",
   safe: "Lassen Sie diese Seite geöffnet, damit Sie es nicht verpassen, wenn Sie dran sind. Beim "
     + "Neuladen behalten Sie Ihren Platz.",
@@ -225,10 +225,14 @@ export default {
     + "Schlange kaufen.",
   lobby: "Der Vorverkauf hat noch nicht begonnen. Zum Start wird die Reihenfolge ausgelost. Es ist "
     + "egal, wer zuerst da war.",
+  drawing: "Die Reihenfolge wird gerade ausgelost. Das dauert bis zu einer Minute.",
+  stock: "Freie Plätze",
   turn: "Sie sind dran",
   yourTurn: (time) => `Sie sind dran. Reservieren Sie Ihre Plätze bis ${time}.`,
-  turnOver: "Ihre Zeit ist um, und jeder ist nur einmal dran. Plätze, die Sie schon reserviert "
-    + "haben, können Sie noch bezahlen.",
+  turnOver: "Ihre Zeit ist um. Plätze, die Sie schon reserviert haben, können Sie noch bezahlen.",
+  missed: "Ihre Zeit ist abgelaufen",
+  missedHint: "Stellen Sie sich hinten wieder an, dann kommen Sie noch einmal an die Reihe.",
+  rejoin: "Erneut anstellen",
   // Das Ticket
   ticket: "Ihr Ticket",
   paid: "Bezahlt",

@@ -1,7 +1,5 @@
 // Every word of the buyer's page in English. Functions take what is to be filled in.
 const seats = (count) => (count === 1 ? "1 seat" : `${count} seats`);
-const duration = (seconds) => (seconds < 90 ? `${Math.ceil(seconds)} seconds`
-  : `${Math.round(seconds / 60)} minutes`);
 const notCharged = "You haven’t been charged, and your seats are still reserved.";
 
 export default {
@@ -200,12 +198,15 @@ export default {
     + "chose your seats. Please go back there.",
   // The waiting room
   room: "Lots of people want tickets",
-  roomHint: "Join the queue, and we’ll let you in when it’s your turn. Everyone gets one turn.",
+  roomHint: "Join the queue, and we’ll let you in when it’s your turn.",
   join: "Join the queue",
   inLine: "You’re in the queue",
   ahead: (count) => (count === "0" ? "You’re next" : count === "1" ? "1 person is ahead of you"
     : `${count} people are ahead of you`),
-  wait: (least, most) => `Estimated wait: ${duration(least)} to ${duration(most)}.`,
+  wait: (least, most) => `Estimated wait: ${least} to ${most}.`,
+  waitAbout: (time) => `Estimated wait: about ${time}.`,
+  waitUpTo: (time) => `Estimated wait: up to ${time}.`,
+  waitShort: "Estimated wait: less than a minute.",
   waitUnknown: "We can’t estimate your wait yet.",
   safe: "Keep this page open, or you may miss your turn. If you reload it, you’ll keep your place.",
   linePaused: "The queue is paused.",
@@ -213,10 +214,14 @@ export default {
     + "can buy them.",
   lobby: "Sales haven’t started yet. When they do, everyone here gets a random place in the queue. "
     + "It doesn’t matter who arrived first.",
+  drawing: "The order of the queue is being drawn. This takes up to a minute.",
+  stock: "Seats left",
   turn: "It’s your turn",
   yourTurn: (time) => `It’s your turn. Reserve your seats before ${time}.`,
-  turnOver: "Your turn is over, and everyone gets only one. You can still pay for the seats you’ve "
-    + "reserved.",
+  turnOver: "Your turn is over. You can still pay for the seats you’ve reserved.",
+  missed: "Your turn has ended",
+  missedHint: "You can have another turn if you join again at the end of the queue.",
+  rejoin: "Join the queue again",
   // The ticket
   ticket: "Your ticket",
   paid: "Paid",

@@ -1,8 +1,6 @@
 // Todos los textos de la página para compradores en español. Las funciones reciben lo que hay que
 // insertar.
 const seats = (/** @type {number} */ count) => (count === 1 ? "1 entrada" : `${count} entradas`);
-const duration = (/** @type {number} */ seconds) =>
-  (seconds < 90 ? `${Math.ceil(seconds)} segundos` : `${Math.round(seconds / 60)} minutos`);
 const hour = (/** @type {string} */ time) => `${/^0?1\D/.test(time) ? "la" : "las"} ${time}`;
 const notCharged = "No se te ha cobrado nada y tus asientos siguen reservados.";
 
@@ -208,12 +206,15 @@ const words = {
     + "el que elegiste los asientos. Vuelve allí, por favor.",
   // La cola
   room: "Hay mucha gente",
-  roomHint: "Ponte a la cola y te dejaremos entrar cuando te toque. Cada persona tiene un turno.",
+  roomHint: "Ponte a la cola y te dejaremos entrar cuando te toque.",
   join: "Ponerse a la cola",
   inLine: "Estás en la cola",
   ahead: (count) => (count === "0" ? "Te toca enseguida"
     : count === "1" ? "Hay 1 persona delante de ti" : `Hay ${count} personas delante de ti`),
-  wait: (least, most) => `Espera estimada: de ${duration(least)} a ${duration(most)}.`,
+  wait: (least, most) => `Espera estimada: de ${least} a ${most}.`,
+  waitAbout: (time) => `Espera estimada: alrededor de ${time}.`,
+  waitUpTo: (time) => `Espera estimada: hasta ${time}.`,
+  waitShort: "Espera estimada: menos de un minuto.",
   waitUnknown: "Todavía no podemos calcular tu espera.",
   safe: "Mantén esta página abierta para no perder tu turno. Si la recargas, conservas tu puesto.",
   linePaused: "La cola está en pausa.",
@@ -221,10 +222,14 @@ const words = {
     + "siguientes de la cola.",
   lobby: "La venta aún no ha empezado. Cuando empiece, se sorteará el orden de la cola. No importa "
     + "quién haya llegado antes.",
+  drawing: "Se está sorteando el orden de la cola. Tardará un minuto como máximo.",
+  stock: "Entradas disponibles",
   turn: "Es tu turno",
   yourTurn: (time) => `Es tu turno. Reserva tus asientos antes de ${hour(time)}.`,
-  turnOver: "Tu turno ha terminado, y cada persona tiene solo uno. Todavía puedes pagar los "
-    + "asientos que has reservado.",
+  turnOver: "Tu turno ha terminado. Todavía puedes pagar los asientos que has reservado.",
+  missed: "Tu turno ha terminado",
+  missedHint: "Si vuelves a ponerte al final de la cola, tendrás otro turno.",
+  rejoin: "Volver a la cola",
   // La entrada
   ticket: "Tu entrada",
   paid: "Pagado",

@@ -1,8 +1,6 @@
 // Tous les textes de la page des acheteurs en français. Les fonctions reçoivent ce qu’il faut
 // insérer.
 const seats = (/** @type {number} */ count) => (count === 1 ? "1 place" : `${count} places`);
-const duration = (/** @type {number} */ seconds) =>
-  (seconds < 90 ? `${Math.ceil(seconds)} secondes` : `${Math.round(seconds / 60)} minutes`);
 const notCharged = "Vous n’avez pas été débité et vos places restent réservées.";
 
 /** @type {typeof import("./strings.en.js").default} */
@@ -210,13 +208,15 @@ const words = {
     + "vous avez choisi vos places. Veuillez y retourner.",
   // La file d’attente
   room: "Il y a beaucoup de monde",
-  roomHint: "Rejoignez la file, et nous vous ferons entrer quand ce sera votre tour. Chacun passe "
-    + "une fois.",
+  roomHint: "Rejoignez la file, et nous vous ferons entrer quand ce sera votre tour.",
   join: "Rejoindre la file d’attente",
   inLine: "Vous êtes dans la file d’attente",
   ahead: (count) => (count === "0" ? "Vous êtes le prochain"
     : count === "1" ? "1 personne est devant vous" : `${count} personnes sont devant vous`),
-  wait: (least, most) => `Attente estimée\u00a0: de ${duration(least)} à ${duration(most)}.`,
+  wait: (least, most) => `Attente estimée\u00a0: de ${least} à ${most}.`,
+  waitAbout: (time) => `Attente estimée\u00a0: environ ${time}.`,
+  waitUpTo: (time) => `Attente estimée\u00a0: jusqu’à ${time}.`,
+  waitShort: "Attente estimée\u00a0: moins d’une minute.",
   waitUnknown: "Nous ne pouvons pas encore estimer votre temps d’attente.",
   safe: "Gardez cette page ouverte pour ne pas manquer votre tour. Si vous la rechargez, vous "
     + "gardez votre place.",
@@ -225,10 +225,14 @@ const words = {
     + "personnes suivantes dans la file pourront les acheter.",
   lobby: "La vente n’a pas encore commencé. À l’ouverture, l’ordre de passage sera tiré au sort. "
     + "Peu importe qui est arrivé le premier.",
+  drawing: "Le tirage au sort de l’ordre de passage est en cours. Il dure une minute au plus.",
+  stock: "Places restantes",
   turn: "C’est votre tour",
   yourTurn: (time) => `C’est votre tour. Réservez vos places avant ${time}.`,
-  turnOver: "Votre tour est passé, et chacun n’en a qu’un. Vous pouvez encore payer les places que "
-    + "vous avez réservées.",
+  turnOver: "Votre tour est passé. Vous pouvez encore payer les places que vous avez réservées.",
+  missed: "Votre tour est passé",
+  missedHint: "Reprenez place en fin de file pour avoir un nouveau tour.",
+  rejoin: "Revenir dans la file d’attente",
   // Le billet
   ticket: "Votre billet",
   paid: "Payé",

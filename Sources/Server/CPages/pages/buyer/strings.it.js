@@ -1,7 +1,5 @@
 // Tutti i testi della pagina per chi compra, in italiano. Le funzioni ricevono ciò che va inserito.
 const seats = (/** @type {number} */ count) => (count === 1 ? "1 posto" : `${count} posti`);
-const duration = (/** @type {number} */ seconds) =>
-  (seconds < 90 ? `${Math.ceil(seconds)} secondi` : `${Math.round(seconds / 60)} minuti`);
 const notCharged = "Non ti è stato addebitato nulla e i tuoi posti sono ancora riservati.";
 
 /** @type {typeof import("./strings.en.js").default} */
@@ -205,12 +203,15 @@ const words = {
     + "cui hai scelto i posti. Torna lì, per favore.",
   // La coda
   room: "C’è molta richiesta",
-  roomHint: "Mettiti in coda e ti faremo entrare quando è il tuo turno. Ognuno ha un solo turno.",
+  roomHint: "Mettiti in coda e ti faremo entrare quando è il tuo turno.",
   join: "Mettiti in coda",
   inLine: "Sei in coda",
   ahead: (count) => (count === "0" ? "Sei il prossimo"
     : count === "1" ? "C’è 1 persona davanti a te" : `Ci sono ${count} persone davanti a te`),
-  wait: (least, most) => `Attesa prevista: da ${duration(least)} a ${duration(most)}.`,
+  wait: (least, most) => `Attesa prevista: da ${least} a ${most}.`,
+  waitAbout: (time) => `Attesa prevista: circa ${time}.`,
+  waitUpTo: (time) => `Attesa prevista: fino a ${time}.`,
+  waitShort: "Attesa prevista: meno di un minuto.",
   waitUnknown: "Non possiamo ancora stimare l’attesa.",
   safe: "Tieni aperta questa pagina per non perdere il tuo turno. Se la ricarichi, mantieni il "
     + "tuo posto.",
@@ -219,10 +220,14 @@ const words = {
     + "comprarli i prossimi in coda.",
   lobby: "La vendita non è ancora iniziata. All’apertura l’ordine della coda sarà estratto a sorte. "
     + "Non importa chi è arrivato prima.",
+  drawing: "È in corso il sorteggio dell’ordine della coda. Ci vuole al massimo un minuto.",
+  stock: "Posti disponibili",
   turn: "È il tuo turno",
   yourTurn: (time) => `È il tuo turno. Riserva i tuoi posti entro le ${time}.`,
-  turnOver: "Il tuo turno è finito, e ognuno ne ha uno solo. Puoi ancora pagare i posti che hai "
-    + "riservato.",
+  turnOver: "Il tuo turno è finito. Puoi ancora pagare i posti che hai riservato.",
+  missed: "Il tuo turno è finito",
+  missedHint: "Rimettiti in fondo alla coda per avere un altro turno.",
+  rejoin: "Rimettiti in coda",
   // Il biglietto
   ticket: "Il tuo biglietto",
   paid: "Pagato",

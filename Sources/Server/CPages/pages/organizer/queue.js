@@ -22,7 +22,7 @@ async function readSettings(id, signal) {
   const queue = await read(`/events/${id}/queue`, signal).catch((error) => {
     if (!isRefusal(error, "not_found")) throw error;
   });
-  if (!queue) return { ...usual, draw: false, joined: 0 };
+  if (!queue) return { ...usual, draw: false, rejoin: true, joined: 0 };
   const log = await readAll(`/events/${id}/log`, signal);
   return Object.assign(usual,
     ...log.filter(({ type }) => type === "queue.changed").map(({ changes }) => changes), queue,
@@ -37,7 +37,7 @@ export async function showQueue(panel, { show }, signal) {
   const fields = { ...before, minutes: Math.ceil(before.session_seconds / 60) };
   const settings = () => ({
     rate_per_second: Number(fields.rate_per_second), active_max: Number(fields.active_max) || null,
-    session_seconds: fields.minutes * 60, draw: fields.draw,
+    session_seconds: fields.minutes * 60, draw: fields.draw, rejoin: fields.rejoin,
   });
   /** @type {Record<string, unknown>} */
   const shown = settings();
@@ -60,8 +60,13 @@ export async function showQueue(panel, { show }, signal) {
         entry("Buyers at the same time", count("active_max", 1_000_000, false),
           "If empty, there is no limit."),
         entry("Minutes for each buyer", count("minutes", 120))),
+      choice("Let buyers who missed their turn join again at the end",
+        bound(fields, "rejoin", { type: "checkbox" })),
       isAhead(show.on_sale_at) && choice("Draw lots among everybody who comes before sales open",
         bound(fields, "draw", { type: "checkbox", disabled: before.joined > 0 })),
+      isAhead(show.on_sale_at) && hint("Arriving early then gives no advantage. But somebody with "
+        + "access to the servers or their backups could influence the draw. To let buyers check "
+        + "that nobody did, ask your operator to add a public random value before anybody joins."),
     ], { label: "Save", work })));
   progress.hidden = before.state === "off";
   return progress.hidden || watch(progress, refreshEveryMs, signal, async () => {
