@@ -59,7 +59,7 @@
             Regression(mutant: .claimedSeatsBlocked, seed: 2),
             Regression(mutant: .claimsForgotten, seed: 96),
             Regression(mutant: .secondPlaceGiven, seed: 9),
-            Regression(mutant: .buyerRejoins, seed: 9),
+            Regression(mutant: .buyerRejoins, seed: 25),
             Regression(mutant: .ticketNotAdmitted, seed: 15),
             Regression(mutant: .roomOverfilled, seed: 25),
             Regression(mutant: .turnsRunWhilePaused, seed: 31),
