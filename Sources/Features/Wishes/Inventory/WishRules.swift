@@ -78,6 +78,8 @@ extension EventShard {
             list.update(&changes) { $0 = row }
             list.draw(at: now, isOpening: isOpening, &changes)
         }
+        // Seats may have come free while the list was off.
+        searchNow(place, at: now)
         return .wishes(.list(view(ofWishes: place)))
     }
 
