@@ -388,7 +388,7 @@ let features = """
         InventoryTests WholeLifeTests WireTests;
     Drawings: API Inventory NodeCore Storage CallCostsTests IntegrationTests InventoryTests
         WholeLifeTests WireTests;
-    Draws: API Inventory NodeCore NodeRuntime holdfast;
+    Draws: API Inventory NodeCore NodeRuntime SaleChecks holdfast;
     EventChanges: API Inventory Simulation Storage holdfast APITests IntegrationTests InventoryTests
         SeatStoreTests;
     EventLog: API Inventory NodeCore Storage IntegrationTests InventoryTests SeatStoreTests
@@ -410,8 +410,8 @@ let features = """
         InspectionTests IntegrationTests InventoryTests NodeCoreTests SeatStoreTests WholeLifeTests
         WireTests;
     Webhooks: PaymentGateway holdfast HoldfastTests;
-    Wishes: API Inventory NodeCore NodeDirectory NodeRuntime Storage CallCostsTests
-        InventoryTests WholeLifeTests WireTests;
+    Wishes: API Inventory NodeCore NodeDirectory NodeRuntime SaleChecks Simulation Storage
+        CallCostsTests InventoryTests WholeLifeTests WireTests;
     """.split(separator: ";").map { $0.split { $0.isWhitespace || $0 == ":" } }
 
 /// What is below the folder, but not among the files or folders of `own`. SwiftPM warns about each

@@ -26,6 +26,8 @@ package struct RandomSale {
         package var lateDecisionPercent: UInt64 = 2
         /// Whether every entry is audited, and the inventory restored from its rows now and then.
         package var isAudited = false
+        /// How wishes are served. Nil if nobody makes any. A lot is drawn after ten seconds.
+        package var wishOrder: WishOrder?
         /// Whether the row changes of the event's shard are kept.
         package var keepsDeltas = false
 
@@ -75,6 +77,8 @@ package struct RandomSale {
     /// Payments that the provider may still speak of.
     private var payments: [PaymentDetails] = []
     private var bits: UInt128 = 0
+    /// How far offers have been read from the feed.
+    private var feedPosition: FeedPosition?
     /// Nanoseconds since 1970.
     private var now: Int64 = 1_800_000_000_000_000_000
     private static let recorder = HistoryRecorder { "S-\($0.rawValue)" }
@@ -144,17 +148,48 @@ package struct RandomSale {
                 .createEvent(
                     CreateEvent(
                         event: event, owner: "owner", bodyHash: 2, name: "The Show", venue: venue,
-                        startsAt: wallTime, onSaleAt: nil, currency: "EUR",
+                        startsAt: wallTime + .seconds(plan.wishOrder == nil ? 0 : 3_600),
+                        onSaleAt: plan.wishOrder == .lot ? wallTime + .seconds(10) : nil,
+                        currency: "EUR",
                         prices: [SectionPrice(section: "*", amount: 500)],
                         ttl: HoldTTL(
                             minSeconds: 1, defaultSeconds: plan.ttlSeconds, maxSeconds: 900),
                         maxSeatsPerUser: plan.maxSeatsPerUser))))
+        guard let order = plan.wishOrder else { return }
+        let settings = SetWishes(
+            event: event, state: .open, order: order, offerSeconds: 3,
+            secret: Digest256(high: UInt128(plan.seed), low: 1))
+        apply(.shard(event.shard, .feature(.wishes(.set(settings)))))
+    }
+
+    /// Somebody makes a wish, or the cluster takes a small step.
+    private mutating func playWishes() {
+        let party = SeatPick(quantity: UInt32(1 + pick(3)), isTogether: happens(70))
+        let wish = MakeWish(
+            event: event, user: "u\(pick(4 * clients.count))", pick: party,
+            validUntil: happens(30) ? wallTime + .seconds(4) : nil, bits: nextBits())
+        let command: ShardCommand =
+            happens(30) ? .feature(.wishes(.make(wish))) : .expireDue(ExpireDue(limit: 3))
+        apply(.shard(event.shard, command))
+    }
+
+    /// Records new offers, and hands most of them to any client.
+    private mutating func noteOffers() {
+        let (time, first) = (History.Instant(nanoseconds: now), feedPosition)
+        history.operations += Self.recorder.offers(in: inventory, after: &feedPosition) { _ in
+            time...time
+        }
+        for change in inventory.changes(after: first, limit: 1_000)?.changes ?? [] {
+            guard let hold = change.offer?.offer.hold, happens(80) else { continue }
+            clients[pick(clients.count)].holds.append(hold)
+        }
     }
 
     // MARK: clients
 
     /// - Parameter next: when the client's next turn is.
     private mutating func step(_ client: Int, next: History.Instant) {
+        if plan.wishOrder != nil, happens(30) { playWishes() }
         if happens(2) {
             let step = ExpireDue(limit: 100, replayWindowSeconds: plan.replayWindowSeconds)
             apply(.shard(event.shard, .expireDue(step)))
@@ -317,8 +352,11 @@ package struct RandomSale {
         inventory.endEntry()
         let deltas = inventory.shards.compactMap { inventory.takeDelta(of: $0, idle: .skip) }
         if plan.keepsDeltas { self.deltas += deltas.filter { $0.shard == Self.shard } }
+        if plan.wishOrder != nil { noteOffers() }
         guard plan.isAudited else { return outcome }
-        if let judged, "\(judged)" != "\(outcome)" {
+        // Before a hold is decided, wishes get their turn, which only an entry can give them.
+        let isAfterWishes = plan.wishOrder != nil && !deltas.isEmpty && command.isHold
+        if let judged, !isAfterWishes, "\(judged)" != "\(outcome)" {
             violations.append(
                 Violation(.linearizability, "\(command) was to be \(judged), and is \(outcome)"))
         }
@@ -328,7 +366,8 @@ package struct RandomSale {
                 files[slot].applyDelta(delta)
             }
         }
-        if index.rawValue % Self.entriesBetweenRestarts == 0 { restart() }
+        let isDue = index.rawValue % Self.entriesBetweenRestarts == 0
+        if isDue || deltas.contains(where: { $0.changes.features.wishes.count > 0 }) { restart() }
         return outcome
     }
 
@@ -369,4 +408,8 @@ package struct RandomSale {
         }
         return SeatIndex(UInt32(low))
     }
+}
+
+extension Command {
+    fileprivate var isHold: Bool { if case .shard(_, .hold) = self { true } else { false } }
 }

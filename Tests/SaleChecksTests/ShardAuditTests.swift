@@ -35,6 +35,7 @@ private struct AuditedShard {
             digest: 0, checksum: 0, changes: changes)
         var words = EntryWords()
         words.observed = observed
+        words.asked = Set(changes.holds.map(\.id))
         return Set(audit.take(delta, words).map(\.rule))
     }
 }

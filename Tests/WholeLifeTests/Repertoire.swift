@@ -11,7 +11,7 @@ struct Repertoire {
         sale.abandonVenue()
         sale.publishVenue()
         for phase in phases {
-            for setting in Setting.allCases where setting.isPossible(in: phase) {
+            for setting in Setting.allCases where setting.isPossible(in: phase, at: level) {
                 shows.append(Show(phase, setting, number: shows.count))
             }
         }
@@ -22,16 +22,14 @@ struct Repertoire {
         cast { !$0.takesTime && $0 != .lapsed }
         openWaitingRooms()
         reprice()
-        for place in shows.indices where shows[place].phase.isPast || shows[place].phase == .woundUp
-        {
-            sale.enter(&shows[place])
-        }
+        let ended = shows.indices.filter { shows[$0].phase.isPast || shows[$0].phase == .woundUp }
+        makeWishes(at: ended)
+        for place in ended { sale.enter(&shows[place]) }
         // What ends things would end these, too.
-        for place in shows.indices
-        where !shows[place].phase.isPast && shows[place].phase != .woundUp {
-            sale.cast(.lapsed, &shows[place])
-            sale.enter(&shows[place])
-        }
+        let others = shows.indices.filter { !ended.contains($0) }
+        for place in others { sale.cast(.lapsed, &shows[place]) }
+        makeWishes(at: others)
+        for place in others { sale.enter(&shows[place]) }
         sale.pass(.seconds(15))
     }
 

@@ -35,11 +35,20 @@ enum Setting: String, CaseIterable {
     case strict
     /// Behind a waiting room in which all turns are over.
     case late
+    /// With open offers, and with wishes that wait for the rows that people have.
+    case wished
+    /// With a ballot that is half done, or still to be drawn if the sale is coming.
+    case ballot
 
-    func isPossible(in phase: Phase) -> Bool {
+    var hasWishes: Bool { self == .wished || self == .ballot }
+
+    func isPossible(in phase: Phase, at level: FeatureLevel) -> Bool {
         switch self {
         case .plain, .strict: true
         case .late: phase == .onSale
+        case .wished: level >= .wholeLives && ![.ended, .archiving, .purging].contains(phase)
+        case .ballot:
+            level >= .wholeLives && [.coming, .onSale, .paused, .cancelled].contains(phase)
         }
     }
 }
@@ -54,6 +63,7 @@ struct Show {
     /// By user.
     var tickets: [String: UInt128] = [:]
     var orders: [OrderMoney] = []
+    var wishes: [WishID] = []
 
     var event: EventID { creation.event }
     var holds: [HoldSeats] {
@@ -73,10 +83,12 @@ struct Show {
         self.setting = setting
         var prices = [SectionPrice(section: "*", amount: 500)]
         if setting == .strict { prices.append(SectionPrice(section: "S-3", amount: 700)) }
+        if setting.hasWishes { prices += Self.cheapRows }
+        let isPast = phase.isPast && !setting.hasWishes
         creation = CreateEvent(
             event: EventID(shard: Sale.shard, bits: UInt128(number + 1)), owner: "hall",
             bodyHash: 2, name: "Cafe\u{301}", venue: Sale.venue,
-            startsAt: phase.isPast ? Sale.start : Sale.start + .seconds(86_400), onSaleAt: nil,
+            startsAt: isPast ? Sale.start : Sale.start + .seconds(86_400), onSaleAt: nil,
             currency: "EUR", prices: prices,
             ttl: HoldTTL(minSeconds: 1, defaultSeconds: 900, maxSeconds: 1_800),
             maxSeatsPerUser: setting == .strict ? Self.limit : nil)
@@ -138,6 +150,7 @@ extension Sale {
 
     /// Lets everything of an event come to an end, and archives and forgets it up to a stage.
     private mutating func retire(_ show: Show, to stage: EventStage?) {
+        if show.setting.hasWishes { change(show) { $0.startsAt = Self.start } }
         for payment in inventory.openPayments()
         where show.payments.contains(where: { $0.id == payment.id }) {
             if payment.provider == PaymentRow.external {

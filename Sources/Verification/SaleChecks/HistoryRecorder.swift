@@ -14,7 +14,7 @@ package enum RecordedAnswer: Sendable {
 /// Puts the inventory's requests and outcomes into the words of the linearizability checker, which
 /// shares no type with it.
 package struct HistoryRecorder: Sendable {
-    private let seatName: @Sendable (SeatIndex) -> String
+    let seatName: @Sendable (SeatIndex) -> String
 
     package init(seatName: @escaping @Sendable (SeatIndex) -> String) { self.seatName = seatName }
 

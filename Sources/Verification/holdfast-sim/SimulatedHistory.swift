@@ -12,14 +12,18 @@ enum SimulatedHistory {
     /// Answers that no order of the requests explains; none where the run's limits leave the rules.
     static func violations(of run: SimulationRun) -> [Violation] {
         guard run.scenario.isByTheRules else { return [] }
+        let offers = offers(of: run)
+        let offered = Set(
+            offers.compactMap { if case .hold(let hold, _) = $0.action { hold.key } else { nil } })
         let history = History(
             clockTolerance: run.scenario.clockTolerance,
-            operations: run.cluster.history.calls.compactMap { call in
-                call.action.map { action in
-                    History.Operation(
-                        process: 0, call: History.Instant(call.calledAt), action: action)
-                }
-            })
+            operations: offers
+                + run.cluster.history.calls.compactMap { call in
+                    call.action(withOffers: offered).map { action in
+                        History.Operation(
+                            process: 0, call: History.Instant(call.calledAt), action: action)
+                    }
+                })
         let verdict = LinearizabilityCheck.judge(
             history, limits: LinearizabilityCheck.Limits(stepsMax: stepsMax))
         guard case .contradictory(let contradictions) = verdict.judgement else { return [] }
@@ -31,7 +35,22 @@ enum SimulatedHistory {
                 .contract, "\(contradiction.reason): \(operations.joined(separator: "; "))")
         }
     }
+
+    /// The offers in the feed. Each took effect between the last call that began before its entry
+    /// was committed, and the next call.
+    private static func offers(of run: SimulationRun) -> [History.Operation] {
+        guard run.scenario.clientLoad.hasWishes else { return [] }
+        let calls = run.cluster.history.calls
+        var position: FeedPosition?
+        return recorder.offers(in: run.cluster.safety.sale.inventory, after: &position) { change in
+            let next = calls.partitionIndex { $0.from >= change.index }
+            let end = next < calls.count ? calls[next].calledAt : run.cluster.time
+            return History.Instant(calls[next - 1].calledAt)...History.Instant(end)
+        }
+    }
 }
+
+private let recorder = HistoryRecorder { NodeSale.seat(Int($0.rawValue)) }
 
 extension History.Instant {
     fileprivate init(_ time: UInt64) {
@@ -40,22 +59,25 @@ extension History.Instant {
 }
 
 extension NodeHistory.Call {
-    private static let recorder = HistoryRecorder { NodeSale.seat(Int($0.rawValue)) }
-
     /// Nil for requests that a history does not have.
-    fileprivate var action: History.Action? {
+    /// - Parameter offered: the ids of the wishes that got an offer at some time.
+    fileprivate func action(withOffers offered: Set<String>) -> History.Action? {
         let returned = History.Instant(endedAt)
         switch operation {
+        case .write(.feature(.wishes(.withdraw(let withdrawal)))):
+            // The answer doesn't say whether an offer was released.
+            return offered.contains(withdrawal.wish.text)
+                ? .release(hold: withdrawal.wish.offeredHold.text, .unknown) : nil
         case .write(let write):
             guard case .shard(_, let command)? = write.command(paymentDeadline: .zero) else {
                 return nil
             }
-            return Self.recorder.action(command, recorded, at: returned)
+            return recorder.action(command, recorded, at: returned)
         case .read(.hold(let hold), let consistency):
-            return Self.recorder.read(hold, consistency.recorded, recorded, at: returned)
+            return recorder.read(hold, consistency.recorded, recorded, at: returned)
         case .read(.seatMap(let event, _), let consistency):
             guard case .seatMap(let map)? = answer else {
-                let outcome = Self.recorder.outcome(recorded, returned) { _ in
+                let outcome = recorder.outcome(recorded, returned) { _ in
                     [History.SeatView]?.none
                 }
                 return .readSeats(event: event.text, consistency.recorded, outcome)
@@ -63,7 +85,7 @@ extension NodeHistory.Call {
             let seats = map.states.enumerated().map { (SeatIndex(UInt32($0)), $1) }
             return .readSeats(
                 event: event.text, consistency.recorded,
-                .ok(Self.recorder.seats(seats), at: returned))
+                .ok(recorder.seats(seats), at: returned))
         case .read, .administer: return nil
         }
     }

@@ -86,7 +86,8 @@ struct QueueAudit {
     ) -> Bool {
         let added = row.seats.filter { former?.seats.contains($0) != true }
         let isGrown = words.keepsTurns && row.status == .held && !added.isEmpty
-        return (former == nil || isGrown) && !words.bySellers.contains(row.id)
+        return (former == nil ? words.asked.contains(row.id) : isGrown)
+            && !words.bySellers.contains(row.id)
             && !(words.keepsTurns && terms.needsNoTurn(row, added))
     }
 
@@ -260,38 +261,15 @@ extension QueueAudit.Room {
             let codes = tickets.map { HMACSHA256.authenticate($0, key: secret.bytes) }
             return number(codes.indices.sorted { codes[$0].lexicographicallyPrecedes(codes[$1]) })
         }
-        let value = draw.beacon?.value
-        let isLate = draw.closedAt.map { $0 + .seconds(60) <= drawnAt } ?? false
-        if draw.closedAt == nil || draw.beacon != nil && value == nil && !isLate && !tickets.isEmpty
-        {
+        if draw.isTooEarly(at: drawnAt, entries: tickets.count) {
             violations.append(Violation(.drawUnforeseen, "\(row) is drawn too early"))
         }
-        let list = tickets.map { Hex.encode(SHA256.digest($0).bytes) + "\n" }.joined()
-        let parts = [secret, SHA256.digest(Array(list.utf8)), value].compactMap { $0 }
-        number(Self.order(of: tickets.count, key: SHA256.digest(parts.flatMap(\.bytes)).bytes))
+        let lines = tickets.map { Array((Hex.encode(SHA256.digest($0).bytes) + "\n").utf8) }
+        number(draw.order(of: lines, secret: secret))
     }
 
     private mutating func number(_ order: [Int]) {
         drawnNumbers = Array(repeating: 0, count: order.count)
         for (rank, place) in order.enumerated() { drawnNumbers[place] = UInt32(rank + 1) }
-    }
-
-    /// The order after the shuffle. In each round, each pair of places is either swapped or not.
-    private static func order(of count: Int, key: [UInt8]) -> [Int] {
-        var order = Array(0..<count)
-        guard count > 0 else { return order }
-        for round in 0..<64 as Range<UInt8> {
-            let bytes = SHA256.digest(key + [round]).bytes
-            let numbers = [0, 8, 16].map { start in
-                bytes[start..<start + 8].reduce(0) { $0 << 8 | UInt64($1) }
-            }
-            let pivot = Int(numbers[0] % UInt64(count))
-            for place in order.indices {
-                let other = (pivot + count - place) % count
-                let coin = (numbers[1] &* UInt64(place) &+ numbers[2]) >> 63
-                if other < place, coin == 1 { order.swapAt(place, other) }
-            }
-        }
-        return order
     }
 }

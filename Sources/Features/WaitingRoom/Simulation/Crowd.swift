@@ -100,9 +100,7 @@ struct Crowd: Participant {
     private mutating func submit(
         _ operation: WriteOperation, _ what: Awaited?, _ cluster: inout NodeCluster
     ) {
-        let any = NodeID(UInt16(random.next(in: 1...cluster.machines.count)))
-        let node = random.next(below: 4) == 0 ? any : cluster.leader ?? any
-        let request = cluster.submit(operation, to: node)
+        let request = cluster.submit(operation, by: &random)
         if let what { awaited.append((request, what)) }
     }
 

@@ -13,6 +13,8 @@ struct EntryWords {
     var hasFeed = false
     /// Whether it is to outlive what is purged.
     var keepsWhatIsTold = false
+    /// The holds that commands ask for.
+    var asked: Set<HoldID> = []
     /// What holds asked for besides seats.
     var wishes: [HoldID: HoldWishes] = [:]
     /// Whether only an organizer exchanges one user's seats for another's.
@@ -23,6 +25,10 @@ struct EntryWords {
     var atTills: Set<HoldID> = []
     /// Whether seats that are added to a hold need a turn, and a presale's don't.
     var keepsTurns = false
+    var wishing = WishWords()
+
+    /// Whether the hold is new, although no command asked for it.
+    func isOffer(_ hold: HoldChange) -> Bool { hold.former == nil && !asked.contains(hold.row.id) }
 
     var speaksOfPayments: Bool { !observed.isEmpty || !settled.isEmpty }
 

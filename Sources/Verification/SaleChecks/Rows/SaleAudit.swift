@@ -1,5 +1,5 @@
 package import Inventory
-import Primitives
+package import Primitives
 
 /// The rules of a sale in all shards, judged entry by entry from the rows that each one changes.
 package struct SaleAudit {
@@ -30,6 +30,7 @@ package struct SaleAudit {
         by level: FeatureLevel = .current
     ) -> [Violation] {
         var words = EntryWords()
+        words.wishing = WishWords(commands, inventory)
         words.hasFeed = level >= .checkouts
         words.keepsWhatIsTold = level >= .wholeLives
         words.keepsHolders = level >= .wholeLives
@@ -40,6 +41,7 @@ package struct SaleAudit {
             case .shard(_, .settlePayment(let word)): words.settled.append(word.payment)
             case .shard(_, .expireDue(let step)): words.window = step.replayWindow
             case .shard(_, .hold(let hold)):
+                words.asked.insert(hold.hold)
                 words.wishes[hold.hold] = hold.wishes
                 if hold.isBySeller { words.atTills.insert(hold.hold) }
                 if hold.isBySeller, hold.ticketBits == nil { words.bySellers.insert(hold.hold) }
@@ -95,6 +97,11 @@ package struct SaleAudit {
             + words.settled.filter { openPayments[$0] == true }
         refunds.formUnion(deltas.lazy.flatMap(\.changes.refunds).map(\.id))
         return ended.map { Violation(.lastWordEnds, "\($0.text) is still open") }
+    }
+
+    /// Work that needs no request, could be done at this time, and isn't done yet.
+    package func unfinished(at clock: WallTime) -> [Violation] {
+        shards.flatMap { $0.features.unfinished(at: clock) }
     }
 
     /// Counts all seats again, the slow and obvious way.

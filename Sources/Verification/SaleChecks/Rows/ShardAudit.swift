@@ -32,7 +32,9 @@ package struct ShardAudit {
     private var holdPrices: [UInt64: HoldPricesRow] = [:]
     /// What the provider says to have taken; it may be more or less than was asked for.
     private var amountsTaken: [PaymentID: Int64] = [:]
-    private var features = FeatureAudits()
+    /// The first lengths of the holds that were offered to wishes.
+    private var offerLengths: [UInt64: Milliseconds] = [:]
+    private(set) var features = FeatureAudits()
     private var terms = TermsAudit()
     private var feed = FeedAudit()
     private var violations: [Violation] = []
@@ -78,9 +80,13 @@ package struct ShardAudit {
         let rows = changes.holds.filter { !forgotten.contains($0.number) }
         let new = rows.filter { holds[$0.number] == nil }
         let holdChanges = rows.map { HoldChange(row: $0, former: holds[$0.number]) }
+        for row in holdChanges.filter(words.isOffer).map(\.row) {
+            offerLengths[row.number] = row.expiresAt - row.createdAt
+        }
         for row in rows { note(row, at: delta.clock, words) }
         for row in new { checkSale(row, at: delta.clock, words) }
-        violations += features.take(delta, events, changedEvents, holdChanges, words, terms)
+        let after = RowsAfterEntry(events: events, seats: seats, holds: holds)
+        violations += features.take(delta, after, changedEvents, holdChanges, words, terms)
         for row in new { violations += terms.check(row, words) }
         violations += feed.take(changes, orders, words)
         for row in changes.orders { orders[row.number] = row }
@@ -246,7 +252,7 @@ package struct ShardAudit {
         expect(
             event.ttl.minSeconds <= seconds && seconds <= event.ttl.maxSeconds, .termsOfSale,
             "\(row) lasts \(seconds) s")
-        let first = row.createdAt + .seconds(Int64(seconds))
+        let first = row.createdAt + (offerLengths[row.number] ?? .seconds(Int64(seconds)))
         let last = max(first, row.createdAt + .seconds(Int64(event.ttl.maxSeconds)))
         let isInTime =
             row.extensions == 0

@@ -34,7 +34,7 @@ extension Answer {
 enum AnswerKind: UInt64 {
     case done, venue, event, blocked, hold, released, payment, order, declined, refused
     case missing, keyReused, keyInProgress, pending, committed, holdExpired, holdReleased
-    case unknownSeat, archived, queue, ticket
+    case unknownSeat, archived, queue, ticket, wish
 
     var hash: StableHash { StableHash(seed: rawValue) }
     var fingerprint: UInt64 { hash.value }

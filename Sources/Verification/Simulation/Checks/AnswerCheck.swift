@@ -21,6 +21,7 @@ package struct AnswerCheck {
     private enum Question {
         case command(Command, fingerprint: UInt64, Explanation)
         case hold(HoldID, fingerprint: UInt64)
+        case wish(WishID, EventID, fingerprint: UInt64)
         case seatMap(EventID, SeatSummary)
         case orders(OrderQuery, fingerprint: [UInt64])
     }
@@ -175,6 +176,8 @@ package struct AnswerCheck {
         case .read(.hold(let hold), _):
             guard let fingerprint = answer.holdFingerprint else { return nil }
             return .hold(hold, fingerprint: fingerprint)
+        case .read(.feature(.wishes(let event, .wish(let wish))), _):
+            return answer.holdFingerprint.map { .wish(wish, event, fingerprint: $0) }
         case .read(.seatMap(let event, _), _):
             switch answer {
             case .seatMap(let map):
@@ -255,6 +258,8 @@ package struct AnswerCheck {
             explain(at: batch.stamp)
         }
         inventory.endEntry()
+        // Offers are made at the end of an entry.
+        explain(at: batch.stamp)
     }
 
     private mutating func note(_ command: Command, _ outcome: Outcome, _ index: LogIndex) {
@@ -264,6 +269,9 @@ package struct AnswerCheck {
             amended[command] = index
         case (.shard(_, .hold(let command)), .hold(let hold, .first)):
             holdsByUser["\(command.event.bits) \(command.user)", default: []].append(hold.id)
+        case (_, .feature(.wishes(.wish(let wish, .first)))):
+            let key = "\(wish.event.event.event.bits) \(wish.user)"
+            holdsByUser[key, default: []].append(wish.id.offeredHold)
         case (.system(.keepWebhook(let notice)), _): keptNotices.insert(notice.bodyHash)
         case (_, _): break
         }
@@ -328,6 +336,8 @@ package struct AnswerCheck {
                 open[slot].isExplained =
                     (view?.fingerprint ?? inventory.refusal(ofMissing: hold).fingerprint)
                     == fingerprint
+            case .wish(let wish, let event, let fingerprint):
+                open[slot].isExplained = inventory.fingerprint(of: wish, at: event) == fingerprint
             case .seatMap(let event, let seen):
                 open[slot].isExplained = seatSummary(of: event) == seen
             case .orders(let query, let fingerprint):

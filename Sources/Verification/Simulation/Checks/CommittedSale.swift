@@ -69,6 +69,9 @@ package struct CommittedSale {
         return audit.take(batch.commands, deltas, inventory, by: batch.featureLevel)
     }
 
+    /// Work that needs no request, could be done by now, and isn't done yet.
+    var unfinished: [Violation] { audit.unfinished(at: inventory.clock) }
+
     /// Counts all seats again.
     func recount(isOver: Bool) -> [Violation] { audit.recount(isOver: isOver) }
 }

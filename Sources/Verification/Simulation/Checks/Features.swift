@@ -6,9 +6,10 @@ extension FeatureOutcome {
     var fingerprint: UInt64 {
         switch self {
         case .allotments: AnswerKind.blocked.fingerprint
-        case .key, .drawing, .wishes: AnswerKind.done.fingerprint
+        case .key, .drawing: AnswerKind.done.fingerprint
         case .door(let outcome): outcome.fingerprint
         case .waitingRoom(let outcome): outcome.fingerprint
+        case .wishes(let outcome): outcome.fingerprint
         }
     }
 }
@@ -17,8 +18,9 @@ extension FeatureCommand {
     /// Random bits that tell it from all others.
     var ownBits: UInt128? {
         switch self {
-        case .allotments, .door, .wishes: .none
+        case .allotments, .door: .none
         case .waitingRoom(let command): command.ownBits
+        case .wishes(let command): command.ownBits
         }
     }
 }

@@ -77,7 +77,18 @@ package struct Scenario: Sendable {
             clientLoad.hasDoor = seed % 32 == 27
             limits.featureLevelAtFirst = .current
         }
+        if [18, 20, 23].contains(seed % 32) { addWishes() }
         if seed % 4 == 0 { keepToTheRules() }
+    }
+
+    /// Steps are small, so that a ballot takes many.
+    private mutating func addWishes() {
+        clientLoad.hasWishes = true
+        clientLoad.hasBoxOffice = seed % 64 == 50
+        clientLoad.hasCrowds = seed % 128 == 82
+        clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
+        limits.expiryStepMax = min(limits.expiryStepMax, 20)
+        limits.featureLevelAtFirst = .current
     }
 
     /// What clients are told is then judged by a checker that knows nothing of archives, forgotten
@@ -240,6 +251,8 @@ package struct ClientLoad: Hashable, Sendable {
     package var hasBoxOffice = false
     /// Whether the box office's tickets are scanned.
     package var hasDoor = false
+    /// Whether events have waiting lists and ballots.
+    package var hasWishes = false
     /// The provider tells some node of some payment each time this has passed.
     package var webhookInterval = Milliseconds(500)
     /// Of a thousand times so often the provider first finds that it has the money after all.

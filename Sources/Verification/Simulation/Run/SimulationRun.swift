@@ -74,7 +74,9 @@ package struct SimulationRun {
 
     /// All of it.
     package mutating func run() -> SimulationReport {
-        sales.append(cluster.openSale(ttlSeconds: scenario.clientLoad.ttlSeconds))
+        let load = scenario.clientLoad
+        let sections = load.hasWishes ? WishOrganizer.sections : NodeSale.sections
+        sales.append(cluster.openSale(ttlSeconds: load.ttlSeconds, sections: sections))
         setTimers()
         runFaults()
         if cluster.safety.violations.isEmpty { loseMachines() }
@@ -350,9 +352,11 @@ package struct SimulationRun {
         }
     }
 
-    /// What is only held ends by itself, and past events leave, though nobody asks for anything.
+    /// Holds, ballots and searches end by themselves, and past events leave, though nobody asks for
+    /// anything.
     private mutating func awaitEnds() {
-        let end = cluster.time + UInt64(Self.convergenceMax.rawValue) * 1_000_000
+        let patience = scenario.clientLoad.hasWishes ? EntryDraw.beaconPatience : .zero
+        let end = cluster.time + UInt64((Self.convergenceMax + patience).rawValue) * 1_000_000
         // Whoever is down may come back with a program that knows no archive, and an event that was
         // made while the clock was an hour ahead is old an hour later.
         let isRetiring =
@@ -367,8 +371,11 @@ package struct SimulationRun {
                     || inventory.counts(of: sale.event).map { $0.held > 0 } ?? false
                     || isCancelled && inventory.money(of: sale.event)?.sold ?? 0 > 0
             }
-            guard waiting != nil || NodeCluster.hasCancellations(inventory) else { return }
+            let work = cluster.safety.sale.unfinished.first
+            guard waiting != nil || work != nil || NodeCluster.hasCancellations(inventory)
+            else { return }
             guard cluster.time < end else {
+                if let work { return cluster.safety.violate(work.rule, work.what) }
                 let left = waiting.map { "\(inventory.counts(of: $0.event) as Any)" }
                 return cluster.safety.violate(
                     .convergence,

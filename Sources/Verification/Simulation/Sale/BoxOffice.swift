@@ -106,9 +106,7 @@ struct BoxOffice: Participant {
     private var bits: UInt128 { NodeSale.bits(1 << 41 + lastBits) }
 
     private mutating func submit(_ operation: WriteOperation, _ cluster: inout NodeCluster) {
-        let any = NodeID(UInt16(random.next(in: 1...cluster.machines.count)))
-        let node = random.next(below: 4) == 0 ? any : cluster.leader ?? any
-        awaited.append(cluster.submit(operation, to: node))
+        awaited.append(cluster.submit(operation, by: &random))
     }
 
     private mutating func learn(_ cluster: inout NodeCluster) {

@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 package import NodeCore
 package import Primitives
 import Raft
@@ -70,12 +70,13 @@ extension NodeCluster {
 
     /// Elects a leader and puts an event on sale.
     package mutating func openSale(
-        ttlSeconds: UInt32 = 60, onSaleAt: WallTime? = nil
+        ttlSeconds: UInt32 = 60, onSaleAt: WallTime? = nil,
+        sections: [LayoutSection] = NodeSale.sections
     ) -> NodeSale {
         let sale = NodeSale(shardCount: shardCount)
         // Slow disks and split votes may cost several rounds.
         elect(within: .seconds(60))
-        let venue = answer(to: NodeSale.newVenue)
+        let venue = answer(to: NodeSale.newVenue(with: sections))
         let event = answer(
             to: NodeSale.newEvent(sale.event, ttlSeconds: ttlSeconds, onSaleAt: onSaleAt))
         guard case .outcome(.venue(_, _))? = venue, case .outcome(.event(_, _))? = event else {

@@ -34,7 +34,9 @@ package struct NodeSale: Sendable {
     static let provider = "simulated"
 
     /// The venue of every sale.
-    package static var newVenue: WriteOperation {
+    package static var newVenue: WriteOperation { newVenue(with: sections) }
+
+    static func newVenue(with sections: [LayoutSection]) -> WriteOperation {
         let layout = LayoutCodec.encode(sections)
         return .createVenue(
             NewVenue(

@@ -1,3 +1,4 @@
+import NodeCore
 import Primitives
 
 /// Somebody who takes part in a sale besides its clients, acts at regular intervals, and never
@@ -5,6 +6,15 @@ import Primitives
 protocol Participant {
     var interval: Milliseconds { get }
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>)
+}
+
+extension NodeCluster {
+    /// Sends a participant's write, usually to the leader.
+    @discardableResult
+    mutating func submit(_ operation: WriteOperation, by random: inout PRNG) -> RequestID {
+        let any = NodeID(UInt16(random.next(in: 1...machines.count)))
+        return submit(operation, to: random.next(below: 4) == 0 ? any : leader ?? any)
+    }
 }
 
 extension ClientLoad {
@@ -15,6 +25,8 @@ extension ClientLoad {
             (hasCrowds, Crowd(PRNG(seed: mix64(seed)))),
             (changesEvents, Organizer(PRNG(seed: mix64(~seed)))),
             (hasBoxOffice, BoxOffice(PRNG(seed: mix64(seed ^ 0x5EA75)), usher)),
+            (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
+            (hasWishes, Wishers(PRNG(seed: mix64(seed ^ 0x3154)))),
         ]
         return all.filter(\.isThere).map(\.person)
     }

@@ -5,7 +5,7 @@ import Testing
 extension Repertoire {
     /// Everybody gets a turn but the last one.
     mutating func openWaitingRooms() {
-        for place in shows.indices where shows[place].setting != .plain {
+        for place in shows.indices where [.strict, .late].contains(shows[place].setting) {
             let show = shows[place]
             sale.apply(
                 .setQueue(

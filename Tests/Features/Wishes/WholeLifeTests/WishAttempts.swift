@@ -1,8 +1,78 @@
 import Inventory
 import Primitives
+import Testing
+
+extension Show {
+    /// The rows that people have. Wishes can't afford the others.
+    static let cheapRows = Role.allCases.indices.map {
+        SectionPrice(section: "S-\($0)", amount: 400)
+    }
+}
+
+extension Repertoire {
+    /// Everybody wishes for a whole row. There are more wishes than free rows.
+    mutating func makeWishes(at places: [Int]) {
+        let places = places.filter { shows[$0].setting.hasWishes }
+        for place in places {
+            let show = shows[place]
+            let opening = sale.now + (show.phase == .coming ? .seconds(3_600) : Milliseconds(1))
+            if show.setting == .ballot { sale.change(show) { $0.onSaleAt = .some(opening) } }
+            sale.apply(Attempt.set(show, .open, show.setting == .ballot ? .lot : nil))
+            for number in 0..<16 {
+                let wish = MakeWish(
+                    event: show.event, user: "fan \(number)",
+                    pick: SeatPick(quantity: Sale.seatsInRow, priceMax: 400), bits: sale.bits())
+                if case .feature(.wishes(.wish(let view, _))) = sale.apply(
+                    .feature(.wishes(.make(wish))))
+                {
+                    shows[place].wishes.append(view.id)
+                }
+            }
+            if show.setting == .ballot, show.phase != .coming {
+                sale.pass(Milliseconds(1))
+                for _ in 0..<3 { sale.apply(.expireDue(ExpireDue(limit: 5))) }
+            }
+            // Otherwise the next ballot's steps would finish this one.
+            sale.apply(Attempt.set(show, .off))
+            noteOffers(at: place)
+        }
+        for place in places { sale.apply(Attempt.set(shows[place], .open)) }
+    }
+
+    /// Offers are tried like all other holds.
+    private mutating func noteOffers(at place: Int) {
+        for id in shows[place].wishes {
+            guard let wish = try? sale.inventory.wish(id, of: shows[place].event),
+                case .offered(let offer) = wish.state
+            else { continue }
+            let hold = HoldSeats(
+                event: shows[place].event, hold: offer.hold, user: wish.user, key: id.text,
+                seats: offer.seats, ttlSeconds: nil)
+            shows[place].requests.append((.held, .hold(hold)))
+        }
+    }
+}
+
+@Test func someWishesHaveOffersAndOthersWait() throws {
+    let repertoire = Repertoire(level: .current, phases: [.onSale])
+    let found = try repertoire.shows.filter(\.setting.hasWishes).map { show in
+        let list = try repertoire.sale.inventory.wishes(of: show.event)
+        let isPending = list.ballot.map { $0.endedAt == nil } ?? false
+        return "\(list.waitingCount) of \(list.count) wait" + (isPending ? " for the ballot" : "")
+    }
+    #expect(found == ["9 of 16 wait", "13 of 16 wait for the ballot"])
+}
+
+extension ALostRow {
+    @Test func ofWishesIsNoticed() throws {
+        try Self.isMissed(\.features.wishes.lists)
+        try Self.isMissed(\.features.wishes.wishes)
+        try Self.isMissed(\.features.wishes.halls)
+    }
+}
 
 extension Attempt {
-    private static func set(_ show: Show, _ state: WishListState, _ order: WishOrder? = nil)
+    fileprivate static func set(_ show: Show, _ state: WishListState, _ order: WishOrder? = nil)
         -> ShardCommand
     {
         let secret = Digest256(high: 1, low: 2)
@@ -35,6 +105,11 @@ extension Attempt {
                     let wish = WishID(shard: Sale.shard, bits: 1 << 40 | place)
                     return .feature(.wishes(.withdraw(WithdrawWish(event: show.event, wish: wish))))
                 }
-        }
+        },
+        Attempt("of all") { show, _ in
+            show.wishes.map {
+                .feature(.wishes(.withdraw(WithdrawWish(event: show.event, wish: $0))))
+            }
+        },
     ]
 }

@@ -4,8 +4,8 @@ package import Primitives
 ///
 /// It must be complete: every write of every client on the events it names, those without an answer
 /// too, from before the first one. Nobody takes seats off sale meanwhile, and it lasts no longer
-/// than `replay_window_seconds`, after which the cluster may forget. As a file it is what
-/// `HistoryReader` reads.
+/// than `replay_window_seconds`, after which the cluster may forget. A wish's offer counts as
+/// a request for its hold. As a file it is what `HistoryReader` reads.
 package struct History: Hashable, Sendable {
     /// How far the log's clock may be from the recorder's.
     package var clockTolerance: Milliseconds

@@ -1,0 +1,90 @@
+import Inventory
+import Primitives
+
+/// Says which seats suit a pick. It looks at every seat, where the inventory keeps an index.
+struct AuditedHall {
+    private struct Seat {
+        var section: UInt32
+        /// Equal for the seats of a row that no aisle separates, and for standing places.
+        var block: Int
+        var isStanding: Bool
+        var isAccessible: Bool
+        /// The ids under which a price list may have the seat, the most specific first.
+        var priceIDs: [String]
+    }
+
+    private var seats: [Seat] = []
+    private let hasSeating: Bool
+    /// The default ticket type's prices, and then the event's.
+    var prices: [[SectionPrice]] = []
+
+    init(_ layout: Layout) {
+        var block = 0
+        for (number, section) in layout.sections.enumerated() {
+            for row in section.rows {
+                let name = [section.id, row.id].filter { !$0.isEmpty }.joined(separator: "-")
+                for position in 0..<row.seats.count {
+                    let marks = row.marks.isEmpty ? [] : row.marks[position]
+                    if position == 0 || marks.contains(.aisleBefore) { block += 1 }
+                    seats.append(
+                        Seat(
+                            section: UInt32(number), block: block, isStanding: row.isStanding,
+                            isAccessible: marks.contains(.accessible),
+                            priceIDs: [name, section.id, "*"]))
+                }
+            }
+        }
+        hasSeating = seats.contains { !$0.isStanding }
+    }
+
+    /// Whether these seats are what the pick asks for.
+    func suits(_ chosen: [SeatIndex], _ pick: SeatPick) -> Bool {
+        let numbers = chosen.map { Int($0.rawValue) }.sorted()
+        return numbers.count == pick.quantity && numbers.allSatisfy { accepts(pick, $0) }
+            && hasAccessibleSeats(numbers[...], for: pick)
+            && (!pick.isTogether || areTogether(numbers[...]))
+    }
+
+    /// Whether the pick has a right to some of the free seats.
+    func fits(_ pick: SeatPick, _ free: Set<SeatIndex>) -> Bool {
+        let count = Int(pick.quantity)
+        guard count <= free.count else { return false }
+        let numbers = free.map { Int($0.rawValue) }.filter { accepts(pick, $0) }.sorted()
+        for first in numbers.indices.dropLast(count - 1) {
+            let party = numbers[first..<first + count]
+            if areTogether(party), hasAccessibleSeats(party, for: pick) { return true }
+        }
+        let wanted = Int(pick.accessibleCount ?? (pick.isAccessible ? pick.quantity : 0))
+        let accessible = numbers.count { seats[$0].isAccessible }
+        return !pick.isTogether && accessible >= wanted
+            && numbers.count - accessible >= count - wanted
+    }
+
+    private func accepts(_ pick: SeatPick, _ number: Int) -> Bool {
+        let seat = seats[number]
+        let isInSection =
+            pick.sections.isEmpty
+            ? !seat.isStanding || !hasSeating : pick.sections.contains(seat.section)
+        return isInSection && pick.priceMax.map { price(of: seat) <= $0 } ?? true
+    }
+
+    private func price(of seat: Seat) -> Int64 {
+        for list in prices {
+            for id in seat.priceIDs {
+                if let price = list.first(where: { $0.section == id }) { return price.amount }
+            }
+        }
+        return 0
+    }
+
+    private func hasAccessibleSeats(_ party: ArraySlice<Int>, for pick: SeatPick) -> Bool {
+        let count = party.count { seats[$0].isAccessible }
+        return pick.accessibleCount.map { count == $0 } ?? ((count > 0) == pick.isAccessible)
+    }
+
+    private func areTogether(_ party: ArraySlice<Int>) -> Bool {
+        zip(party, party.dropFirst()).allSatisfy { left, right in
+            seats[left].block == seats[right].block && (seats[left].isStanding || left + 1 == right)
+        }
+    }
+}

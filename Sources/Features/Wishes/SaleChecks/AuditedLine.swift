@@ -1,0 +1,343 @@
+import Inventory
+import Primitives
+
+/// The rules for the wishes of one event. They know nothing of searches, summaries and budgets.
+struct AuditedLine {
+    /// An entry, and the rows as it leaves them.
+    struct Entry {
+        var delta: ShardDelta
+        var event: EventRow
+        var seats: [SeatImage]
+        var holds: [UInt64: HoldRow]
+        var changedHolds: [HoldChange]
+        var words: EntryWords
+
+        var clock: WallTime { delta.clock }
+        var rows: WishRows { delta.changes.features.wishes }
+        var isSteady: Bool { !words.wishing.unsteady.contains(event.content.event) }
+    }
+
+    private struct Ballot {
+        /// With the prices at which the ballot began.
+        var hall: AuditedHall
+        var left: Set<SeatIndex>
+        /// Whether the organizer or a late payment has given it a reason to stop early.
+        var isDisturbed: Bool
+    }
+
+    private(set) var row: WishListRow
+    private var event: EventRow
+    private var hall: AuditedHall
+    /// By place. While an entry is judged, a wish counts as waiting until its seats are taken.
+    private var wishes: [WishRow] = []
+    /// The places in the order of the lot. Empty until the draw.
+    private var drawn: [Int] = []
+    /// The numbers of the offers' holds, by place.
+    private var offered: [Int: UInt64] = [:]
+    private var ballot: Ballot?
+    private var violations: [Violation] = []
+
+    init(_ row: WishListRow, _ event: EventRow, _ hall: AuditedHall) {
+        self.row = row
+        self.event = event
+        self.hall = hall
+    }
+
+    /// The places in the order in which they are served.
+    private var line: [Int] { drawn + wishes.indices.dropFirst(drawn.count) }
+
+    private func hasOpened(at clock: WallTime) -> Bool { event.content.onSaleAt ?? clock <= clock }
+
+    private func isOver(at clock: WallTime) -> Bool {
+        let ends = [event.content.endsAt ?? event.content.startsAt, event.terms?.offSaleAt]
+        return event.terms?.status.isOver == true
+            || ends.contains { $0.map { $0 <= clock } == true }
+    }
+
+    private func isServing(at clock: WallTime) -> Bool {
+        row.state != .off && hasOpened(at: clock) && !isOver(at: clock)
+            && event.terms?.status != .paused
+    }
+
+    func hasWork(at clock: WallTime) -> Bool {
+        row.state != .off && hasOpened(at: clock) && event.terms?.status != .paused
+            && (row.search != nil || row.lot.map { $0.endedAt == nil } == true)
+    }
+
+    private mutating func expect(
+        _ holds: Bool, _ rule: Violation.Rule, _ what: @autoclosure () -> String
+    ) {
+        if !holds { violations.append(Violation(rule, "event \(event.number): \(what())")) }
+    }
+
+    mutating func take(_ entry: Entry, _ offers: [HoldRow]) -> [Violation] {
+        violations = []
+        let (former, formerCount) = (row, wishes.count)
+        if event.terms != entry.event.terms { ballot?.isDisturbed = true }
+        event = entry.event
+        row = entry.rows.lists.last { $0.eventNumber == event.number } ?? row
+        hall.prices = [event.content.ticketTypes.first?.prices ?? [], event.content.prices]
+        var served: [Int: WishRow] = [:]
+        for wish in entry.rows.wishes where wish.eventNumber == event.number {
+            let place = Int(wish.place)
+            if place == wishes.count { add(wish, entry) }
+            guard check(wish, after: served[place] ?? wishes.dropFirst(place).first, entry) else {
+                return violations
+            }
+            if wish.status == .offered, wishes[place].status == .waiting {
+                served[place] = wish
+            } else {
+                wishes[place] = wish
+            }
+        }
+        checkLot(after: former, formerCount, entry)
+        let free = followSeats(offers, &served, formerCount, entry)
+        expect(served.isEmpty, .offerAsWished, "no seats were held for \(served.keys.sorted())")
+        if row.lot?.endedAt != nil { endBallot(after: former, at: entry.clock) }
+        for place in formerCount..<wishes.count { checkIsOnlyWish(place, entry) }
+        checkFeed(offers, entry)
+        if row.search == nil, row.lot.map({ $0.endedAt != nil }) ?? true, !isOver(at: entry.clock) {
+            expectNoneFits(line, free, in: hall, at: entry.clock, "no search is under way")
+        }
+        return violations
+    }
+
+    private mutating func expectNoneFits(
+        _ places: some Sequence<Int>, _ free: Set<SeatIndex>, in hall: AuditedHall,
+        at clock: WallTime, _ what: @autoclosure () -> String
+    ) {
+        guard !free.isEmpty else { return }
+        let fitting = places.first {
+            wishes[$0].waits(at: clock) && hall.fits(wishes[$0].pick, free)
+        }
+        guard let wish = fitting.map({ wishes[$0] }) else { return }
+        let seats = free.map(\.rawValue).sorted()
+        expect(false, .firstWishServed, "\(wish) fits \(seats), but \(what())")
+    }
+
+    // MARK: wishes
+
+    private mutating func add(_ wish: WishRow, _ entry: Entry) {
+        let isAsked = entry.words.wishing.made.contains {
+            ($0.user, $0.pick, $0.validUntil) == (wish.user, wish.pick, wish.validUntil)
+        }
+        expect(isAsked && wish.waits(at: entry.clock), .asAsked, "nobody made \(wish)")
+        expect(
+            !entry.isSteady || row.state == .open && !isOver(at: entry.clock), .wishesKeepTimes,
+            "\(wish) was taken, although no wishes are")
+        wishes.append(wish)
+    }
+
+    /// A wish ends once, and only for a reason.
+    /// - Returns: false if the row doesn't follow from the former one.
+    private mutating func check(_ wish: WishRow, after former: WishRow?, _ entry: Entry) -> Bool {
+        guard let former, former.status == .waiting || former.status == wish.status,
+            (former.id, former.user, former.pick, former.validUntil)
+                == (wish.id, wish.user, wish.pick, wish.validUntil)
+        else {
+            expect(false, .rowsFollow, "\(wish) after \(former as Any)")
+            return false
+        }
+        guard former.status != wish.status else { return true }
+        let hasReason =
+            switch wish.status {
+            case .waiting, .offered: former.waits(at: entry.clock)
+            case .expired: !former.waits(at: entry.clock)
+            case .withdrawn:
+                entry.words.wishing.withdrawn.contains(wish.id)
+                    || entry.holds.values.contains {
+                        ($0.user, $0.key) == (wish.user, wish.id.text)
+                    }
+            case .overLimit:
+                !entry.isSteady
+                    || seatsAtMost(of: wish.user, entry) + Int(wish.pick.quantity)
+                        > event.content.maxSeatsPerUser ?? .max
+            }
+        expect(hasReason, .wishEndsForReason, "\(wish) at \(entry.clock)")
+        return true
+    }
+
+    /// No fewer than the user had at any time during the entry.
+    private func seatsAtMost(of user: String, _ entry: Entry) -> Int {
+        let changed = entry.changedHolds.filter { [$0.row.user, $0.former?.user].contains(user) }
+        let numbers = changed.map(\.row.number)
+        return entry.holds.values.reduce(0) { count, hold in
+            guard hold.eventNumber == event.number else { return count }
+            if numbers.contains(hold.number) { return count + hold.requestedSeats.count }
+            return count
+                + (hold.user == user && hold.isLive(at: entry.clock) ? hold.seats.count : 0)
+        }
+    }
+
+    private mutating func checkIsOnlyWish(_ place: Int, _ entry: Entry) {
+        guard let other = wishes[..<place].lastIndex(where: { $0.user == wishes[place].user })
+        else { return }
+        // A late payment may bring an offer back.
+        let hold = entry.words.speaksOfPayments ? nil : offered[other].flatMap { entry.holds[$0] }
+        let (wish, former) = (wishes[place], wishes[other])
+        expect(
+            !former.waits(at: entry.clock) && hold?.isLive(at: entry.clock) != true, .oneWishAUser,
+            "\(wish) after \(former)")
+    }
+
+    // MARK: the lot
+
+    private mutating func checkLot(after former: WishListRow, _ formerCount: Int, _ entry: Entry) {
+        let (before, now) = (former.lot, row.lot)
+        let isFixed =
+            before?.secret == now?.secret && before?.draw.beacon?.round == now?.draw.beacon?.round
+        expect(formerCount == 0 || isFixed, .drawUnforeseen, "\(now as Any) after \(before as Any)")
+        guard let lot = now else { return }
+        let isOpen = before?.draw.closedAt == nil
+        if entry.isSteady, isFixed {
+            let isEarly = isOpen && !hasOpened(at: entry.clock)
+            expect(
+                lot.entries == (isEarly ? UInt32(wishes.count) : before?.entries)
+                    && !(isEarly && lot.draw.closedAt != nil), .drawUnforeseen,
+                "\(lot) with \(formerCount) wishes before \(entry.clock)")
+        }
+        guard let drawnAt = lot.drawnAt, drawn.count < lot.entries else { return }
+        let entries = wishes.prefix(Int(lot.entries)).map(\.entryLine)
+        expect(
+            !lot.draw.isTooEarly(at: drawnAt, entries: entries.count), .drawUnforeseen,
+            "\(lot) is drawn too early")
+        drawn = lot.draw.order(of: entries, secret: lot.secret)
+    }
+
+    /// Begins the ballot if its record is of the seats that are free at this moment.
+    private mutating func beginBallot(
+        _ record: inout HallRow?, _ free: Set<SeatIndex>, _ entry: Entry
+    ) {
+        guard let found = record else { return }
+        let recorded = entry.seats.indices.filter { found.free[$0 / 8] & 0x80 >> ($0 % 8) != 0 }
+        guard Set(recorded.map { SeatIndex(UInt32($0)) }) == free else { return }
+        var priced = hall
+        priced.prices = [found.typePrices, found.prices]
+        expect(
+            !entry.isSteady || priced.prices == hall.prices, .firstWishServed,
+            "\(found) has other prices")
+        (ballot, record) = (Ballot(hall: priced, left: free, isDisturbed: !entry.isSteady), nil)
+    }
+
+    private mutating func endBallot(after former: WishListRow, at clock: WallTime) {
+        guard let lot = row.lot, former.lot?.endedAt == nil else { return }
+        let ballot = ballot.take()
+        expect(
+            lot.decidedCount == lot.entries || ballot?.isDisturbed == true || isOver(at: clock),
+            .firstWishServed, "\(lot) has stopped for no reason")
+        guard let ballot else { return }
+        expectNoneFits(
+            drawn.prefix(Int(lot.decidedCount)), ballot.left, in: ballot.hall, at: clock,
+            "the ballot has passed it")
+    }
+
+    // MARK: seats
+
+    /// Goes through the changes of seats in their order, and judges everybody who takes free ones.
+    /// - Parameter served: the wishes that the entry has made offers to. Those without seats stay.
+    /// - Returns: the seats that are free afterwards.
+    private mutating func followSeats(
+        _ offers: [HoldRow], _ served: inout [Int: WishRow], _ formerCount: Int, _ entry: Entry
+    ) -> Set<SeatIndex> {
+        let changes = entry.delta.changes.seats.filter { $0.eventNumber == event.number }
+        var states = entry.seats.map(\.state)
+        for change in changes.reversed() { states[Int(change.seat.rawValue)] = change.before.state }
+        var free = Set(
+            states.indices.filter { states[$0] == .available }.map { SeatIndex(UInt32($0)) })
+        var record = entry.rows.halls.last { $0.eventNumber == event.number }
+        var (offers, taker) = (offers, UInt64(0))
+        beginBallot(&record, free, entry)
+        for change in changes {
+            let isHeld = change.before.state == .available && change.after.state == .held
+            if isHeld, change.after.holdNumber != taker {
+                if let next = offers.firstIndex(where: { $0.number == change.after.holdNumber }) {
+                    check(offer: offers.remove(at: next), &served, free, entry)
+                } else {
+                    // A hold that swaps seats frees its old ones first.
+                    let own = changes.filter { $0.before.holdNumber == change.after.holdNumber }
+                    checkTaking(change, free.subtracting(own.map(\.seat)), formerCount, entry)
+                }
+            }
+            taker = isHeld ? change.after.holdNumber : 0
+            if change.after.state == .available {
+                free.insert(change.seat)
+            } else {
+                free.remove(change.seat)
+                let isOffered = offered.values.contains(change.after.holdNumber)
+                if !(isOffered && isHeld), ballot?.left.contains(change.seat) == true {
+                    ballot?.isDisturbed = true
+                }
+            }
+            beginBallot(&record, free, entry)
+        }
+        expect(record == nil, .firstWishServed, "\(record as Any) are not the free seats")
+        expect(offers.isEmpty, .offerAsWished, "\(offers) took no free seats")
+        return free
+    }
+
+    /// The public comes after the ballot, and after every wish that fits.
+    private mutating func checkTaking(
+        _ change: SeatChange, _ free: Set<SeatIndex>, _ formerCount: Int, _ entry: Entry
+    ) {
+        guard entry.isSteady, isServing(at: entry.clock) else { return }
+        expect(
+            row.lot.map { $0.endedAt != nil } ?? true
+                || !wishes[..<formerCount].contains { $0.waits(at: entry.clock) },
+            .firstWishServed, "\(change) before the ballot is through")
+        expectNoneFits(0..<formerCount, free, in: hall, at: entry.clock, "\(change)")
+    }
+
+    private mutating func check(
+        offer: HoldRow, _ served: inout [Int: WishRow], _ free: Set<SeatIndex>, _ entry: Entry
+    ) {
+        guard let (place, wish) = served.first(where: { $1.hold == offer.id }) else {
+            return expect(false, .offerAsWished, "nobody asked or waited for \(offer)")
+        }
+        (served[place], wishes[place], offered[place]) = (nil, wish, offer.number)
+        expect(offer.user == wish.user, .offerAsWished, "\(offer) is for \(wish)")
+        if entry.isSteady {
+            let end = entry.clock + .seconds(Int64(row.offerSeconds))
+            expect(
+                hall.suits(offer.firstSeats, wish.pick)
+                    && (offer.expiresAt == end || offer.extensions > 0), .offerAsWished,
+                "\(offer) is for \(wish) until \(end)")
+            expect(isServing(at: entry.clock), .wishesKeepTimes, "\(offer) while nothing is sold")
+        }
+        let earlier = line.prefix { $0 != place }
+        if wish.won.isEmpty {
+            expect(
+                row.lot.map { $0.endedAt != nil } ?? true, .firstWishServed,
+                "\(offer) before the ballot is through")
+            // A wish may fit at the entry's last prices only.
+            guard entry.isSteady else { return }
+            expectNoneFits(earlier, free, in: hall, at: entry.clock, "\(offer) came first")
+        } else if let ballot, earlier.count < drawn.count, wish.won == offer.firstSeats,
+            ballot.left.isSuperset(of: wish.won)
+        {
+            expectNoneFits(
+                earlier, ballot.left, in: ballot.hall, at: entry.clock, "\(offer) came first")
+            self.ballot?.left.subtract(wish.won)
+        } else {
+            expect(false, .firstWishServed, "no ballot can have given \(offer) to \(wish)")
+        }
+    }
+
+    private mutating func checkFeed(_ offers: [HoldRow], _ entry: Entry) {
+        let told = entry.delta.changes.feed.filter {
+            $0.kind == .wishOffered && $0.subjectNumber == event.number
+        }
+        let areTold = offers.allSatisfy { offer in
+            told.contains {
+                offered[Int($0.amount)] == offer.number && $0.seats == offer.firstSeats
+                    && ($0.refunded == offer.expiresAt.rawValue || offer.extensions > 0)
+            }
+        }
+        expect(areTold && told.count == offers.count, .feedTells, "\(told) tell of \(offers)")
+    }
+}
+
+extension WishRow {
+    fileprivate func waits(at clock: WallTime) -> Bool {
+        status == .waiting && validUntil.map { clock < $0 } ?? true
+    }
+}

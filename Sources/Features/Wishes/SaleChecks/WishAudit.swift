@@ -1,0 +1,75 @@
+import Inventory
+import Primitives
+
+/// What an entry's commands say about wishes.
+struct WishWords {
+    var made: [MakeWish] = []
+    var withdrawn: Set<WishID> = []
+    /// Of the events whose wishes it sets up.
+    var layouts: [EventID: Layout] = [:]
+    /// Events whose terms or wish settings may have changed between two of its commands. No row
+    /// shows what they were in between.
+    var unsteady: Set<EventID> = []
+
+    init() {}
+
+    init(_ commands: [Command], _ inventory: Inventory) {
+        for case .shard(_, let command) in commands.lazy.map(\.unsigned) {
+            switch command {
+            case .feature(.wishes(.make(let wish))): made.append(wish)
+            case .feature(.wishes(.withdraw(let withdrawal))): withdrawn.insert(withdrawal.wish)
+            case .feature(.wishes(.set(let settings))):
+                layouts[settings.event] = inventory.event(settings.event)?.content.layout
+                if commands.count > 1 { unsteady.insert(settings.event) }
+            case .amendEvent(let change) where commands.count > 1: unsteady.insert(change.event)
+            case _: break
+            }
+        }
+    }
+}
+
+/// Checks the rules of a shard's waiting lists and ballots using only their rows.
+struct WishAudit {
+    /// By event number.
+    private var lines: [UInt32: AuditedLine] = [:]
+
+    /// Checks the changes of one entry.
+    mutating func take(
+        _ delta: ShardDelta, _ rows: RowsAfterEntry, _ holds: [HoldChange], _ words: EntryWords
+    ) -> [Violation] {
+        let changes = delta.changes
+        let offers = holds.filter { words.isOffer($0) }.map(\.row)
+        for row in changes.features.wishes.lists where lines[row.eventNumber] == nil {
+            guard let event = rows.events[row.eventNumber],
+                let layout = words.wishing.layouts[event.content.event]
+            else { continue }
+            lines[row.eventNumber] = AuditedLine(row, event, AuditedHall(layout))
+        }
+        var violations = offers.filter { lines[$0.eventNumber] == nil }.map {
+            Violation(.offerAsWished, "nobody asked for \($0)")
+        }
+        guard !lines.isEmpty else { return violations }
+        let touched =
+            changes.events.map(\.number) + changes.features.wishes.lists.map(\.eventNumber)
+            + changes.features.wishes.wishes.map(\.eventNumber)
+        for number in Set(touched).sorted() {
+            guard var line = lines.removeValue(forKey: number), let event = rows.events[number],
+                let seats = rows.seats[number], event.archivedAt == nil
+            else { continue }
+            let entry = AuditedLine.Entry(
+                delta: delta, event: event, seats: seats, holds: rows.holds, changedHolds: holds,
+                words: words)
+            violations += line.take(entry, offers.filter { $0.eventNumber == number })
+            lines[number] = line
+        }
+        return violations
+    }
+
+    /// The draws, ballots and searches that could go on at this time, and haven't ended.
+    func unfinished(at clock: WallTime) -> [Violation] {
+        lines.keys.sorted().compactMap { number in
+            guard let line = lines[number], line.hasWork(at: clock) else { return nil }
+            return Violation(.convergence, "wishes still wait at \(clock): \(line.row)")
+        }
+    }
+}
