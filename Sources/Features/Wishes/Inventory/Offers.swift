@@ -25,6 +25,10 @@ extension EventShard {
         guard let index, let list = wishes.place(ofEvent: index),
             wishes.lists[list].waitingCount > 0, !Mutant.wishesOvertaken.isPlanted
         else { return }
+        // Otherwise a request would change something although it was judged to be refused.
+        guard canServe(list, at: now), !wishes.lists[list].row.isBallotPending,
+            wishes.lists[list].row.search == nil || wishes.stirred.contains(index)
+        else { return }
         for seat in seats where seat.rawValue < events[index].row.seatCount {
             freeLapsed(seat, ofEvent: index, at: now)
         }
