@@ -382,6 +382,8 @@ let features = """
     Annotations: API Inventory NodeCore IntegrationTests InventoryTests;
     Archiving: Inventory NodeCore Storage IntegrationTests InventoryTests NodeCoreTests
         SeatStoreTests;
+    Certificates: API Inventory NodeCore holdfast CallCostsTests HoldfastTests IntegrationTests
+        InventoryTests WholeLifeTests WireTests;
     ChosenSeats: API Inventory InventoryTests;
     Disputes: Inventory InventoryTests;
     Door: API Inventory NodeCore SaleChecks Simulation Storage CallCostsTests IntegrationTests

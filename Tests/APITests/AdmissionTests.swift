@@ -47,6 +47,8 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     ),
     ([.listUserOrders, .issueKey, .listKeys, .revokeKey], [401, 403, 403, 403, 403, 403, 200]),
     ([.setAllotment, .listAllotments], [401, 403, 403, 200, 403, 403, 200]),
+    ([.issueCertificate], [401, 403, 403, 200, 403, 403, 200]),
+    ([.readCertificate], [200, 200, 200, 200, 200, 200, 200]),
     ([.setQueue, .setWishes], [401, 403, 403, 200, 200, 403, 200]),
     ([.joinQueue, .readTicket], [401, 200, 200, 200, 403, 403, 200]),
     ([.makeWish, .readWish, .withdrawWish], [401, 200, 200, 200, 403, 403, 200]),

@@ -28,6 +28,7 @@ private func request(_ endpoint: Endpoint) -> String {
             .listEventPayments, .followEvent, .listUserHolds, .readSeatHistory:
             Sample.eventText
         case .setAllotment, .listAllotments, .readEventLog: Sample.eventText
+        case .issueCertificate, .readCertificate: Sample.eventText
         case .revokeKey: key.content.id.text
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries: Sample.eventText
         case .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
@@ -46,6 +47,9 @@ private func request(_ endpoint: Endpoint) -> String {
         .replacing("{name}", with: "fans").replacing("{seat}", with: "P-A-1")
         .replacing("{folder}", with: "buyer").replacing("{file}", with: "app.js")
         .replacing(/\{\w+\}/, with: id)
+    if endpoint == .readCertificate {
+        return path.replacing("fans", with: CertificateID.blank.text)
+    }
     return endpoint == .listUserHolds ? path + "?user_id=u" : path
 }
 
@@ -108,6 +112,7 @@ private let writes: [(Endpoint, Answer)] = [
     (.createVenue, .outcome(.venue(Sample.venueView(), .first))),
     (.amendVenue, .outcome(.venue(Sample.venueView(), .first))),
     (.erasePersonalData, .outcome(.done)), (.letOut, .outcome(.done)),
+    (.issueCertificate, .outcome(.feature(.certificate(.blank, .zero, .first)))),
     (.setDrawing, .outcome(.feature(.drawing(drawing)))),
     (.admitGuests, .outcome(.feature(.door(.verdict(verdicts[0]))))),
     (.admitGuests, .outcome(.feature(.door(.verdict(verdicts[1]))))),

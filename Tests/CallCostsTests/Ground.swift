@@ -49,6 +49,7 @@ struct Ground: Sendable {
         for number in 0..<size.events { createListed(number) }
         breakUp(.great)
         sell(.sold)
+        certify(.sold)
         sellMany(.plain)
         changePrices(of: .priced, times: 20)
         changePrices(of: .accessible, times: 1)

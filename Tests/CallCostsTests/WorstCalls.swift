@@ -6,7 +6,7 @@ import Primitives
 /// For each endpoint the requests that take most of a node, as far as its limits allow them.
 struct WorstCalls {
     let size: Ground.Size
-    private let shardCount: Int
+    let shardCount: Int
 
     init(_ size: Ground.Size, shardCount: Int = 8) {
         self.size = size
@@ -46,6 +46,7 @@ struct WorstCalls {
             .listUserHolds, .listEventOrders, .listEventPayments, .settlePayment, .payOutRefund,
             .listChanges, .webhook, .erasePersonalData, .listVenues, .amendVenue:
             orders(endpoint)
+        case .issueCertificate, .readCertificate: certificates(endpoint)
         case .setDrawing, .readDrawing: drawings(endpoint)
         case .admitGuests, .letOut, .readAttendance, .listTickets: door(endpoint)
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries:

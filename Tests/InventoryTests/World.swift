@@ -402,6 +402,7 @@ extension FeatureOutcome {
         case .door: "door"
         case .wishes(.list): "wishes"
         case .wishes(.wish(_, let replay)): replay == .first ? "wish" : "wish again"
+        case .certificate(_, _, let replay): replay == .first ? "certificate" : "certificate again"
         case .waitingRoom(let outcome): outcome.tag
         }
     }
@@ -413,7 +414,7 @@ extension FeatureRefusal {
         case .waitingRoom(let refusal): refusal.tag
         case .draw(let fault): "draw \(fault)"
         case .wishes(let refusal): "wishes \(refusal)"
-        case .keys, .drawing, .soldByAnother: "\(self)"
+        case .keys, .drawing, .certificate, .soldByAnother: "\(self)"
         }
     }
 }

@@ -114,6 +114,7 @@ extension FeatureOutcome {
         case .door: "door"
         case .wishes(.list): "wishes"
         case .wishes(.wish(_, let replay)): replay == .first ? "wish" : "wish again"
+        case .certificate: "certificate"
         case .waitingRoom(let outcome): outcome.word
         }
     }
@@ -125,7 +126,7 @@ extension FeatureRefusal {
         case .waitingRoom(let refusal): refusal.word
         case .draw(let fault): "draw \(fault)"
         case .wishes(let refusal): "wishes \(refusal)"
-        case .keys, .drawing, .soldByAnother: "\(self)"
+        case .keys, .drawing, .certificate, .soldByAnother: "\(self)"
         }
     }
 }

@@ -44,6 +44,7 @@ extension CommandName {
         case .setWishes: Attempt.wishSettings
         case .makeWish: Attempt.newWishes
         case .withdrawWish: Attempt.withdrawals
+        case .issueCertificate: Attempt.certificates
         case .setQueue: Attempt.queues
         case .joinQueue: Attempt.joins
         case .admitNext: Attempt.admissions

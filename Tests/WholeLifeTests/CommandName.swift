@@ -18,6 +18,7 @@ enum CommandName: String, CaseIterable {
     case drawingPart
     case admitGuests, letOut
     case setWishes, makeWish, withdrawWish
+    case issueCertificate
 
     init(_ command: Command) {
         self =
@@ -57,6 +58,7 @@ enum CommandName: String, CaseIterable {
             case .feature(.wishes(.set)): .setWishes
             case .feature(.wishes(.make)): .makeWish
             case .feature(.wishes(.withdraw)): .withdrawWish
+            case .feature(.certificate): .issueCertificate
             case .hold: .hold
             case .amendHold: .amendHold
             case .releaseHold: .releaseHold
@@ -88,6 +90,7 @@ enum CommandName: String, CaseIterable {
         case .drawingPart: true
         case .admitGuests, .letOut: false
         case .setWishes, .makeWish, .withdrawWish: false
+        case .issueCertificate: false
         case .admitNext: true
         case .setQueue, .joinQueue: false
         case .importVenuePart, .publishVenue, .keepWebhook, .createEvent, .amendEvent,
@@ -104,6 +107,7 @@ enum CommandName: String, CaseIterable {
             || ![
                 .observeDispute, .amendVenue, .moveStep, .erasePersonalData, .issueKey, .revokeKey,
                 .signed, .drawingPart, .admitGuests, .letOut, .setWishes, .makeWish, .withdrawWish,
+                .issueCertificate,
             ].contains(self)
     }
 }

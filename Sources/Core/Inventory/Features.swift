@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 // Where features take part in a sale: their commands, and the moments of an event's life at which
 // the kernel calls them. Each list has a line for each feature concerned. Sources/README.md names
@@ -9,6 +9,7 @@ package enum FeatureCommand: Hashable, Sendable {
     case waitingRoom(WaitingRoomCommand)
     case door(DoorCommand)
     case wishes(WishCommand)
+    case certificate(IssueCertificate)
 }
 
 /// The outcome of a feature's command, or the result of a read.
@@ -19,6 +20,8 @@ package enum FeatureOutcome: Sendable {
     case drawing(Drawing)
     case door(DoorOutcome)
     case wishes(WishOutcome)
+    /// With the time at which it was issued.
+    case certificate(CertificateID, WallTime, Replay)
 }
 
 package enum FeatureRefusal: Hashable, Sendable {
@@ -27,6 +30,7 @@ package enum FeatureRefusal: Hashable, Sendable {
     case keys(KeyRefusal)
     case drawing(DrawingRefusal)
     case wishes(WishRefusal)
+    case certificate(CertificateFault)
     /// A seller wants to undo a sale that another key has made.
     case soldByAnother
 }
@@ -49,6 +53,7 @@ extension FeatureCommand {
         case .waitingRoom(let command): command.traits
         case .door(let command): command.traits
         case .wishes(let command): command.traits
+        case .certificate(let command): command.traits
         }
     }
 
@@ -58,6 +63,7 @@ extension FeatureCommand {
         case .waitingRoom(let command): command.visit(&visitor, shard)
         case .door(let command): command.visit(&visitor, shard)
         case .wishes(let command): command.visit(&visitor, shard)
+        case .certificate(let command): visitor.visit(command, shard)
         }
     }
 }
@@ -149,6 +155,7 @@ extension EventShard {
         case .waitingRoom(let command): judge(command, at: now, level)
         case .door(let command): judge(command, at: now)
         case .wishes(let command): judge(command, at: now, level)
+        case .certificate(let command): decideCertificate(command, at: now).answer
         }
     }
 
@@ -161,6 +168,10 @@ extension EventShard {
         case .waitingRoom(let command): apply(command, at: now, level)
         case .door(let command): apply(command, at: now)
         case .wishes(let command): apply(command, at: now, level)
+        case .certificate(let command):
+            perform(decideCertificate(command, at: now)) {
+                $0.performCertificate($1.certificate, ofEvent: $1.eventIndex)
+            }
         }
     }
 }
@@ -221,6 +232,7 @@ extension EventShard {
     /// The hold has been paid.
     mutating func noteBooking(ofHold slot: Int, event index: Int) {
         endAdmission(byHold: slot, ofEvent: index)
+        recordOrigin(ofHold: slot, event: index)
         noteReturn(ofHold: slot)
     }
 

@@ -14,6 +14,8 @@ package enum FeatureRead: Sendable {
     case drawing(VenueID)
     case door(EventID, DoorRead)
     case wishes(EventID, WishRead)
+    /// Starting at a place among the event's orders.
+    case certificate(CertificateID, of: EventID, from: Int)
 
     /// Whether this read is for buyers, not for organizers.
     var isForBuyers: Bool {
@@ -25,6 +27,7 @@ package enum FeatureRead: Sendable {
         case .keys(.catchUp), .drawing: true
         case .door: false
         case .wishes(_, let operation): operation.isForBuyers
+        case .certificate: false
         case .waitingRoom(let operation): operation.isForBuyers
         }
     }
@@ -58,6 +61,7 @@ extension NodeCore {
         case .drawing(let venue): read(drawingOf: venue)
         case .door(let event, let operation): read(operation, at: event)
         case .wishes(let event, let operation): read(operation, at: event)
+        case .certificate(let id, let event, let place): read(id, of: event, from: place)
         }
     }
 

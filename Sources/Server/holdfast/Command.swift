@@ -6,7 +6,7 @@ struct Command {
     /// A word behind the command's name, such as `block` in `holdfast event block`. A new one also
     /// needs a line in the command's help.
     struct Verb {
-        /// Nil if the command has no verbs.
+        /// Nil for what the command does without a verb.
         var name: String?
         var syntax: CommandSyntax
         /// Returns the exit code.
@@ -96,13 +96,13 @@ struct Command {
 
     /// The verb, and the other arguments: options may stand before it, too.
     private func verb(of arguments: [String]) throws(UsageError) -> (Verb, [String]) {
-        if let only = verbs.first, only.name == nil { return (only, arguments) }
         for (place, argument) in arguments.enumerated() {
             guard let verb = verbs.first(where: { $0.name == argument }) else { continue }
             var rest = arguments
             rest.remove(at: place)
             return (verb, rest)
         }
+        if let plain = verbs.first(where: { $0.name == nil }) { return (plain, arguments) }
         let known = "use one of: \(verbs.compactMap(\.name).joined(separator: ", "))"
         guard let word = arguments.first(where: { !$0.hasPrefix("-") }) else {
             throw UsageError("missing command; \(known)")

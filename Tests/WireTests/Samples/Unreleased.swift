@@ -17,6 +17,7 @@ extension CommandSamples {
         drawings,
         door,
         wishLists,
+        certificates,
     ].joined().flatMap(\.self)
 
     private static func forms<Content>(

@@ -23,6 +23,8 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case alreadyAdmitted = "already_admitted"
     /// The user already has a different wish for the event.
     case wishExists = "wish_exists"
+    /// The sale isn't finished, or has no record.
+    case notCertifiable = "not_certifiable"
     case holdExpired = "hold_expired"
     case holdReleased = "hold_released"
     case eventArchived = "event_archived"
@@ -83,6 +85,7 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
         case .notOnSale: (.conflict, "Not on sale")
         case .alreadyAdmitted: (.conflict, "Already admitted")
         case .wishExists: (.conflict, "Wish exists")
+        case .notCertifiable: (.conflict, "Not certifiable")
         case .ticketCancelled: (.gone, "Ticket cancelled")
         case .holdExpired: (.gone, "Hold expired")
         case .holdReleased: (.gone, "Hold released")

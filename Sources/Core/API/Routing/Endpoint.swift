@@ -17,6 +17,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case readOrder, amendOrder, cancelOrder, listUserOrders, listEventOrders, listEventPayments
     case erasePersonalData
     case admitGuests, letOut, readAttendance, listTickets
+    case issueCertificate, readCertificate
     case listChanges, readEventLog
     case issueKey, listKeys, revokeKey
     case health, readiness, leadership, metrics, readLastDay, readDescription

@@ -30,6 +30,7 @@ struct RouteGroup: Sendable {
         .orders,
         .personalData,
         .door,
+        .certificates,
         .changes,
         .eventLog,
         .keys,

@@ -92,6 +92,7 @@ package enum CommandKind: UInt8, Sendable {
     case withdrawWish = 88
     /// `setDraw` that says whether users may join again.
     case setRejoin = 89
+    case issueCertificate = 90
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 

@@ -93,6 +93,7 @@ extension ShardCommand {
         case .setAllotment: self = .feature(.allotments(try reader.read(kind)))
         case .admitGuests: self = .feature(.door(.admit(try reader.read(kind))))
         case .letOut: self = .feature(.door(.letOut(try reader.read(kind))))
+        case .issueCertificate: self = .feature(.certificate(try reader.read(kind)))
         case .setQueue, .setDraw, .setRejoin, .joinQueue, .admitNext:
             self = .feature(.waitingRoom(try WaitingRoomCommand(kind, from: &reader)))
         case .setWishes, .makeWish, .withdrawWish:

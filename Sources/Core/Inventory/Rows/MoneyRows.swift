@@ -102,6 +102,7 @@ package struct OrderRow: Hashable, Sendable {
     package var cancelledSeats: [SeatIndex]
     /// Nil for most orders.
     package var terms: OrderTerms?
+    var origin = OrderOrigin()
     package init(
         number: UInt64, id: OrderID, holdNumber: UInt64, hold: HoldID, eventNumber: UInt32,
         user: String, seats: [SeatIndex], status: OrderStatus, amount: Int64,
@@ -159,6 +160,7 @@ extension OrderRow: ExtensibleRow {
         var moves = moves
         try visitor.added("moves", &moves)
         if !moves.isEmpty { terms?.moves = moves }
+        try origin.visitAddedFields(&visitor)
     }
 }
 

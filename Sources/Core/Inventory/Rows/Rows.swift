@@ -65,6 +65,7 @@ package struct EventRow: Hashable, Sendable {
     package var terms: EventTerms?
     /// Whether only the feed still mentions the event. Another event may have its id.
     package var isForgotten: Bool
+    var record: SaleRecord?
     package init(
         number: UInt32, content: CreateEvent, seatCount: UInt32, createdAt: WallTime,
         revision: Revision, archivedAt: WallTime? = nil, terms: EventTerms? = nil,
@@ -99,13 +100,15 @@ package struct AmendmentRecord: Hashable, Sendable {
         case firstSeatCount = 1
         /// The digest of the user whose seats the hold will replace.
         case formerHolder = 2
+        /// Why the hold could take its seats, as `Entrance` writes it.
+        case entrance = 3
     }
 
     init(_ note: Note, _ value: UInt128) {
         self.init(keyHash: UInt128(note.rawValue), bodyHash: value)
     }
 
-    var isNote: Bool { keyHash <= UInt128(Note.formerHolder.rawValue) }
+    var isNote: Bool { keyHash <= UInt128(Note.entrance.rawValue) }
 }
 
 /// A hold in any state. The fields are ordered so that there are few gaps between them, because a

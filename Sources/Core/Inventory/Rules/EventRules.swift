@@ -29,6 +29,7 @@ extension EventShard {
             seatCount: UInt32(layout.seatCount), createdAt: now, revision: .zero)
         if command.prices.haveRows(of: layout) { row.terms = EventTerms(revision: .zero) }
         row.takeInitialTerms()
+        row.record = SaleRecord(ofNew: command, at: now, rules)
         let index = events.count
         eventsByID.insert(command.event.bits, at: index)
         let event = EventState(row: row, layout: layout)
@@ -90,14 +91,17 @@ extension EventShard {
     {
         let index = plan.eventIndex
         makeGroup(plan.group, for: command, ofEvent: index)
+        var count = 0
         for seat in command.seats
         where conflict(at: seat, ofEvent: index, at: now) != command.target.sameState
             || events[index].group(of: seat) != plan.group
         {
             freeLapsed(seat, ofEvent: index, at: now)
+            if events[index].state(of: seat) != plan.state { count += 1 }
             keep(seat, ofEvent: index, for: plan.group)
             setSeat(seat, ofEvent: index, to: plan.state, claim: nil)
         }
+        recordBlocking(of: count, as: command.target, ofEvent: index)
         advanceRevisions()
         return .blocked(event: command.event, revision: events[plan.eventIndex].row.revision)
     }

@@ -45,6 +45,8 @@ extension EventShard {
         /// Nil if they stay as they are.
         var fares: [Fare]?
         var annotations: Annotations?
+        /// Only used if seats are added.
+        var entrance: Entrance?
     }
 
     func decideHoldChange(
@@ -96,6 +98,10 @@ extension EventShard {
             plan.fares = try fares(of: row, having: plan.seats, command.fares)
         } catch {
             return .refuse(error)
+        }
+        if !added.isEmpty {
+            plan.entrance = entrance(
+                of: row, adding: added, having: plan.seats.count, isBySeller: command.isBySeller)
         }
         if alters(command.annotations, hold: row.number) { plan.annotations = command.annotations }
         if level.remembersSeats {
@@ -172,6 +178,7 @@ extension EventShard {
             row.expiresAt = plan.expiresAt
             row.extensions = plan.extensions
             if let record = plan.record { row.amendments.append(record) }
+            if !added.isEmpty { row.setEntrance(plan.entrance) }
         }
         var place = slot
         if plan.seats.isEmpty {

@@ -93,8 +93,16 @@ extension EventShard {
         if !isWithinLimit { throw .limitExceeded(.seatsPerUser(max: max)) }
     }
 
-    mutating func performHold(_ command: HoldSeats, _ plan: HoldPlan, at now: WallTime) -> Outcome {
+    /// - Parameter isRequested: whether the command is in the log, and not made up by the rules.
+    mutating func performHold(
+        _ command: HoldSeats, _ plan: HoldPlan, at now: WallTime, isRequested: Bool = false
+    ) -> Outcome {
         let index = plan.eventIndex
+        recordOpening(ofEvent: index, at: now)
+        var notes = plan.terms?.notes ?? []
+        if let entrance = entrance(of: command, plan, isRequested: isRequested) {
+            notes.append(entrance.note)
+        }
         for seat in plan.seats { freeLapsed(seat, ofEvent: index, at: now) }
         let amount =
             plan.terms?.amount ?? command.amounts?.reduce(0, +)
@@ -105,7 +113,7 @@ extension EventShard {
             seats: plan.seats, requestedTTLSeconds: command.ttlSeconds, status: .held,
             createdAt: now, expiresAt: now + plan.ttl, endedAt: nil, extensions: 0,
             amount: amount - (plan.terms?.amountGivenBack ?? 0), orderNumber: nil,
-            amendments: plan.terms?.notes ?? [])
+            amendments: notes)
         if let amounts = command.amounts { setPrices(amounts, of: row) }
         let slot = holds.insert(HoldRecord(row: row), key: plan.keyHash)
         if let terms = plan.terms { setTerms(terms, of: row, in: slot) }

@@ -188,7 +188,9 @@ struct EventShard: Sendable {
     ) -> Outcome {
         endLapsedHolds(for: command, at: now)
         prepareTaking(command.seats, ofEvent: { $0.eventIndex(command.event) }, at: now)
-        return perform(decideHold(command, at: now, level)) { $0.performHold(command, $1, at: now) }
+        return perform(decideHold(command, at: now, level)) {
+            $0.performHold(command, $1, at: now, isRequested: true)
+        }
     }
 
     private mutating func amendHold(

@@ -162,7 +162,9 @@ extension EventShard {
     }
 
     mutating func updateOrder(_ index: Int, _ change: (inout OrderRow) -> Void) {
+        let seats = orders[index].row.soldSeats
         changeMoney(ofOrder: index) { change(&$0.orders[index].row) }
+        keepCertified(seats, ofOrder: index)
         let hash = RowHash.order(orders[index].row)
         digest = digest &- orders[index].hash &+ hash
         orders[index].hash = hash

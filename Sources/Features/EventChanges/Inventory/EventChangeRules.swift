@@ -61,6 +61,7 @@ extension EventShard {
         digest &+= events[index].contentHash
         digest &+= RowHash.revision(eventNumber: before.number, plan.row.revision)
         markEvent(index)
+        recordLimit(ofEvent: index, at: now)
         if before.content.maxSeatsPerUser != nil {
             // Keep the users' claims, because rebuilding them is slow for an event with many
             // buyers.

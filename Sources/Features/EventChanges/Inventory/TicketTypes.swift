@@ -63,5 +63,6 @@ extension EventRow: ExtensibleRow {
     ) throws(Visitor.Fault) {
         try visitor.added("ends_at", &content.endsAt)
         try visitor.added("ticket_types", &content.ticketTypes)
+        try visitor.added("record", &record)
     }
 }

@@ -15,7 +15,8 @@ extension ShardCommand {
         case .moveStep(let step): step.kind == .pledgeSeats
         case .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)), .amendHold,
             .releaseHold, .trackPayment, .observePayment, .observeDispute, .expireDue,
-            .archiveEvent, .purgeEvent, .erasePersonalData, .feature(.door), .feature(.wishes):
+            .archiveEvent, .purgeEvent, .erasePersonalData, .feature(.door), .feature(.wishes),
+            .feature(.certificate):
             false
         }
     }
@@ -120,7 +121,8 @@ extension EventShard {
         case .beginPayment, .bookPaid, .settlePayment, .feature(.waitingRoom(.join)),
             .feature(.waitingRoom(.admit)), .amendHold, .releaseHold, .trackPayment,
             .observePayment, .observeDispute, .expireDue, .archiveEvent, .purgeEvent,
-            .erasePersonalData, .feature(.door), .feature(.wishes):
+            .erasePersonalData, .feature(.door), .feature(.wishes),
+            .feature(.certificate):
             break
         }
     }

@@ -18,6 +18,7 @@ extension Endpoint {
             .payOutRefund, .readOrder, .amendOrder, .cancelOrder, .listUserOrders,
             .listEventOrders, .listEventPayments, .listChanges, .readEventLog, .issueKey,
             .listKeys, .revokeKey, .listVenues, .amendVenue, .erasePersonalData, .setDrawing,
+            .issueCertificate, .readCertificate,
             .readDrawing, .admitGuests, .letOut, .readAttendance, .listTickets,
             .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
             .listBallotResults, .readBallotHall:

@@ -63,6 +63,7 @@ extension NodeCore {
             .userHolds(_, let event), .feature(.allotments(let event)),
             .feature(.seatHistory(_, let event)), .feature(.eventLog(let event, _, _)),
             .feature(.door(let event, _)), .feature(.waitingRoom(.queue(let event))),
+            .feature(.certificate(_, let event, _)),
             .feature(.wishes(let event, _)), .feature(.waitingRoom(.ticket(_, let event))),
             .feature(.waitingRoom(.drawEntries(let event, _))):
             return unlessOwn(inventory.owner(of: event), .event)

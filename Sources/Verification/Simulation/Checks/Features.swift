@@ -6,7 +6,7 @@ extension FeatureOutcome {
     var fingerprint: UInt64 {
         switch self {
         case .allotments: AnswerKind.blocked.fingerprint
-        case .key, .drawing: AnswerKind.done.fingerprint
+        case .key, .drawing, .certificate: AnswerKind.done.fingerprint
         case .door(let outcome): outcome.fingerprint
         case .waitingRoom(let outcome): outcome.fingerprint
         case .wishes(let outcome): outcome.fingerprint
@@ -18,7 +18,7 @@ extension FeatureCommand {
     /// Random bits that tell it from all others.
     var ownBits: UInt128? {
         switch self {
-        case .allotments, .door: .none
+        case .allotments, .door, .certificate: .none
         case .waitingRoom(let command): command.ownBits
         case .wishes(let command): command.ownBits
         }

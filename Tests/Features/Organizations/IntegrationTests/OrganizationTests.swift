@@ -80,6 +80,8 @@ private struct Belongings {
             ("listEventPayments", .get(event + "/payments")),
             ("listEventPayments", .get(event + "/payments").with("Accept", "text/csv")),
             ("readEventLog", .get(event + "/log")),
+            ("issueCertificate", .post(event + "/certificates")),
+            ("readCertificate", .get(event + "/certificates/cert_\(tenant.event.dropFirst(4))")),
             ("revokeKey", .delete("/keys/\(tenant.admin.id)")),
         ]
     }
@@ -163,10 +165,10 @@ extension ClusterTests {
                     #expect(foreign.status == 404, "\(route): \(foreign.text)")
                     let answer = try ask(call, globe.tenant)
                     #expect(answer.header("Idempotent-Replayed") == nil, "\(route)")
-                    // This event has no draw, and its hold is booked by now.
+                    // This event has no draw, is still on sale, and its hold is booked by now.
                     let isRefused =
                         ["listDrawEntries", "releaseHold"].contains(route)
-                        || route.contains("Ballot")
+                        || route.contains("Ballot") || route.contains("Certificate")
                     #expect(
                         isRefused ? answer["detail"] != foreign["detail"] : answer.status < 300,
                         "\(route): \(answer.text)")

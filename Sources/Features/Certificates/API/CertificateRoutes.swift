@@ -1,0 +1,70 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+
+extension RouteGroup {
+    /// Routes that issue the certificate of a finished sale, and show it to anybody who has its id.
+    static let certificates = RouteGroup(
+        routes: [
+            Route(
+                .issueCertificate, .post, "/events/{id}/certificates", for: .organizer,
+                "Issue a certificate of a finished sale", answers: [.json(.ok, .certificate)],
+                refusals: [.notCertifiable, .limitExceeded]
+            ) { request, draw throws(Problem) in
+                let event: EventID = try request.id(.event)
+                let command = IssueCertificate(event: event, bits: draw(), secret: draw())
+                return .write(.feature(.certificate(command)))
+            },
+            Route(
+                .readCertificate, .get, "/events/{id}/certificates/{name}",
+                [.id(EventID.self), .id(CertificateID.self)], for: .open, limit: .reads,
+                "Read a certificate", [.read, .long], answers: [.other("text/plain")]
+            ) { request, _ throws(Problem) in
+                let (event, name) = try request.exchange.eventAndName()
+                guard let id = CertificateID(name) else { throw CertificateFault.notFound.problem }
+                return try request.read(.feature(.certificate(id, of: event, from: 0)))
+            },
+        ],
+        documents: [.certificate],
+        problem: { refusal, _ in
+            if case .feature(.certificate(let fault)) = refusal { fault.problem } else { nil }
+        },
+        response: { answer, rendering in
+            guard case .outcome(.feature(.certificate(let id, let time, _))) = answer else {
+                return nil
+            }
+            return rendering.exchange.json(.ok, headers: { _ in }) { object in
+                object.field("certificate_id", id.text)
+                object.field("issued_at", Timestamp(time))
+            }
+        })
+}
+
+extension NamedSchema {
+    fileprivate static let certificate = NamedSchema(
+        "Certificate",
+        [.always("certificate_id", .id(CertificateID.self)), .always("issued_at", .time)])
+}
+
+extension CertificateFault {
+    fileprivate var problem: Problem {
+        switch self {
+        case .saleNotFinished:
+            Problem(
+                .notCertifiable,
+                "The sale isn't finished. End it, or wait until it is sold out or off sale.")
+        case .saleNotRecorded:
+            Problem(
+                .notCertifiable,
+                "This sale has no record of its opening, limits and turns. An earlier version "
+                    + "created the event, or the event is being deleted.")
+        case .tooMany:
+            Problem(
+                .limitExceeded,
+                "An event can have at most \(IssueCertificate.countMax) certificates.")
+        case .notFound:
+            Problem(.notFound, "There is no such certificate, or its event has been deleted.")
+        }
+    }
+}

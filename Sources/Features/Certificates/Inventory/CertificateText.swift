@@ -1,0 +1,101 @@
+import Primitives
+
+/// One page of a certificate's public text. The feature's README.md describes the lines.
+package struct CertificatePage: Sendable {
+    package var lines: [UInt8]
+    /// The place among the event's orders where the next page begins. Nil at the end.
+    package var next: Int?
+
+    /// The most orders that are read in one step, because the node's thread has other work, too.
+    static let ordersMax = 256
+}
+
+extension Inventory {
+    /// Nil if the event has no such certificate.
+    package func certificate(
+        _ id: CertificateID, of event: EventID, from place: Int
+    ) -> CertificatePage? {
+        self.place(event.shard).flatMap { eventShards[$0].certificate(id, of: event, from: place) }
+    }
+}
+
+extension EventShard {
+    fileprivate func certificate(
+        _ id: CertificateID, of event: EventID, from first: Int
+    ) -> CertificatePage? {
+        guard let index = eventIndex(event), let record = events[index].row.record,
+            let number = record.certificates.firstIndex(where: { $0.id == id })
+        else { return nil }
+        let certificate = record.certificates[number]
+        let count = min(Int(certificate.orderCount), events[index].orders.count)
+        let end = min(count, first + CertificatePage.ordersMax)
+        let limits = record.limits.prefix(Int(certificate.limitCount))
+        var text = first == 0 ? certificate.head(of: events[index].row) : ""
+        for place in min(first, end)..<end {
+            let order = orders[Int(events[index].orders[place]) - 1].row
+            let then = order.origin.certified.first { $0.certificates > number }
+            guard let seats = then.map(\.seats) ?? order.soldSeats else { continue }
+            text += certificate.line(of: order, seats: seats, limit: limits.highest(for: order))
+        }
+        return CertificatePage(lines: Array(text.utf8), next: end < count ? end : nil)
+    }
+}
+
+extension ArraySlice<LimitPeriod> {
+    /// The highest limit from the creation of the order's hold until its booking. Seats can be
+    /// added at any time in between, and a late payment takes them again.
+    fileprivate func highest(for order: OrderRow) -> UInt32 {
+        let first = lastIndex { $0.lastHold < order.holdNumber } ?? startIndex
+        return self[first...].reduce(0) { highest, period in
+            period.since <= order.confirmedAt ?? .zero
+                ? Swift.max(highest, period.seatsMax) : highest
+        }
+    }
+}
+
+extension Certificate {
+    fileprivate func head(of event: EventRow) -> String {
+        func text(_ time: WallTime) -> String {
+            var bytes: [UInt8] = []
+            time.appendRFC3339(to: &bytes)
+            return String(decoding: bytes, as: UTF8.self)
+        }
+        let counts = opening.map {
+            """
+            opened_at \(text($0.at))
+            opening_on_sale \($0.onSale)
+            opening_allotted \($0.allotted)
+            opening_blocked \($0.blocked)
+            opening_taken \($0.taken)
+            later_withdrawn \(withdrawn)
+            later_released \(released)
+            """
+        }
+        return """
+            holdfast_certificate 1
+            certificate_id \(id.text)
+            event_id \(event.content.event.text)
+            issued_at \(text(at))
+            sale \(ending.rawValue)
+            seats \(event.seatCount)
+            still_held \(held)
+            \(counts ?? "opened_at never")
+
+            order buyer seats received limit way turn serving
+
+            """
+    }
+
+    fileprivate func line(of order: OrderRow, seats: UInt32, limit: UInt32) -> String {
+        // User ids can be guessed, so their hash needs a key. Cutting the hash short also prevents
+        // length extension.
+        var message = ByteWriter(capacity: 64)
+        message.u128(secret)
+        let buyer = UInt64(SHA256.first128(message.bytes + order.user.utf8) >> 64)
+        let entrance = order.origin.entrance
+        let turn = entrance.flatMap { $0.way == .turn ? "\($0.number) \($0.serving)" : nil }
+        return "\(Hex.encode(order.id.entry.bytes)) \(Hex.encode(buyer)) \(seats) "
+            + "\(order.origin.received ?? 0) \(limit == .max ? "none" : "\(limit)") "
+            + "\(entrance?.way.rawValue ?? "open") \(turn ?? "- -")\n"
+    }
+}

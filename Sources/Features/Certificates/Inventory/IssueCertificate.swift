@@ -1,0 +1,89 @@
+import Primitives
+
+/// Fixes the present state of a finished sale, and makes it readable under a new id.
+package struct IssueCertificate: Hashable, Sendable {
+    package var event: EventID
+    /// Both are drawn at random by the node that received the request.
+    package var certificate: CertificateID
+    package var secret: UInt128
+    package init(event: EventID, bits: UInt128, secret: UInt128) {
+        self.event = event
+        certificate = CertificateID(shard: event.shard, bits: bits)
+        self.secret = secret
+    }
+
+    /// The limit for each event.
+    package static let countMax = 50
+
+    var traits: FeatureCommandTraits { .init(event: event, name: "issue_certificate") }
+}
+
+extension IssueCertificate: CommandRecord {
+    package var kind: CommandKind { .issueCertificate }
+    package static var blank: Self { IssueCertificate(event: .blank, bits: 0, secret: 0) }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("event_id", &event)
+        try visitor.field("certificate_id", &certificate)
+        try visitor.field("", &secret)
+    }
+}
+
+package enum CertificateFault: Hashable, Sendable {
+    case saleNotFinished
+    case saleNotRecorded
+    case tooMany
+    case notFound
+}
+
+extension EventShard {
+    func decideCertificate(
+        _ command: IssueCertificate, at now: WallTime
+    ) -> Decision<(eventIndex: Int, certificate: Certificate)> {
+        func refuse(_ fault: CertificateFault) -> Outcome {
+            .refused(.feature(.certificate(fault)))
+        }
+        guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
+        let row = events[index].row
+        guard let record = row.record else { return .answer(refuse(.saleNotRecorded)) }
+        guard let ending = ending(ofEvent: index, at: now) else {
+            return .answer(refuse(.saleNotFinished))
+        }
+        // Orders of an archived event can still be cancelled, which doesn't change its revision.
+        let sold = events[index].money.sold
+        let same = record.certificates.last {
+            $0.id == command.certificate || $0.revision == row.revision && $0.sold == sold
+        }
+        if let same { return .answer(.feature(.certificate(same.id, same.at, .replayed))) }
+        guard record.certificates.count < IssueCertificate.countMax else {
+            return .answer(refuse(.tooMany))
+        }
+        let certificate = Certificate(
+            id: command.certificate, secret: command.secret, at: now, revision: row.revision,
+            sold: sold, ending: ending, held: UInt32(events[index].counts.held),
+            opening: record.opening, withdrawn: record.withdrawn, released: record.released,
+            limitCount: UInt32(record.limits.count), orderCount: UInt32(events[index].orders.count))
+        return .perform((index, certificate))
+    }
+
+    mutating func performCertificate(_ certificate: Certificate, ofEvent index: Int) -> Outcome {
+        updateRecord(ofEvent: index) { $0?.certificates.append(certificate) }
+        return .feature(.certificate(certificate.id, certificate.at, .first))
+    }
+
+    /// Nil while the public can buy seats, or may do so after a pause or a hold's expiry.
+    private func ending(ofEvent index: Int, at now: WallTime) -> Certificate.Ending? {
+        let (row, counts) = (events[index].row, events[index].counts)
+        switch row.terms?.status ?? .onSale {
+        case .cancelled: return .cancelled
+        case .ended: return .ended
+        case .onSale, .paused: break
+        }
+        let end = min(row.content.lastsUntil, row.terms?.offSaleAt ?? row.content.lastsUntil)
+        if end <= now || row.archivedAt != nil { return .over }
+        let hasOpened = row.content.onSaleAt ?? now <= now
+        return hasOpened && counts.booked > 0 && counts.available + counts.held == 0
+            ? .soldOut : nil
+    }
+}

@@ -1,0 +1,119 @@
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// `holdfast certificate EVENT` and `holdfast certificate check FILE`.
+enum CertificateCommand {
+    private static let help = """
+        USAGE: holdfast certificate EVENT > FILE
+               holdfast certificate check FILE [--order ORDER] [--offline]
+
+        The first form issues a certificate of a finished sale and prints it. It shows the seats at
+        the opening and has a line for each order, but names nobody. Anybody who gets the file can
+        read these figures.
+
+        `check` needs no key. It recomputes the file's totals, limits and turns from its orders, and
+        compares the file with the cluster's public answer. Both forms exit with 1 if they find
+        something wrong.
+
+        OPTIONS
+          --url URL          any node's address, http://127.0.0.1:8101 by default
+          --key-file FILE    file with an organizer's or administrator's key
+          --order ORDER      `check`: find this order in the file. Its id is sent nowhere
+          --offline          `check`: don't ask the cluster
+
+        """
+
+    static var command: Command {
+        let client: Set = ["--url", "--key-file"]
+        let checking = CommandSyntax(
+            words: ["FILE"], options: ["--order"], repeatable: client, flags: ["--offline"])
+        return Command(
+            "certificate", "write or check the certificate of a finished sale", help: help,
+            verbs: [
+                .init("check", checking, check),
+                .init(nil, CommandSyntax(words: ["EVENT"], repeatable: client), write),
+            ])
+    }
+
+    private static func write(_ arguments: CommandWords) throws -> Int32 {
+        let event = arguments.words[0]
+        let answer = try OrganizerClient(arguments)
+            .sendWrite(.post, path("/events", event, "/certificates"))
+        let id = answer.document?["certificate_id"]?.text ?? ""
+        let certificate = try fetch(id, of: event, arguments)
+        writeToStandardOutput(certificate.file)
+        if let fault = certificate.findings.first(where: { !$0.isSound }) {
+            throw CommandFailure("\(fault.name): \(fault.text)")
+        }
+        return ExitCode.success
+    }
+
+    private static func check(_ arguments: CommandWords) throws -> Int32 {
+        // Mail programs and editors may have changed the ends of lines.
+        let bytes = try readFile(arguments.words[0]).filter { $0 != UInt8(ascii: "\r") }
+        let file = String(decoding: bytes, as: UTF8.self)
+        let certificate = try SaleCertificate(file: file)
+        var findings = certificate.findings
+        findings.append(
+            .init(
+                "totals", "match the list, whose digest is \(certificate.digest)",
+                isSound: certificate.file == file,
+                fault: "the totals or the digest don't match the rest of the file"))
+        if let id = arguments.value("--order") { findings.append(find(id, in: certificate)) }
+        let sale = "\(certificate["event_id"]), \(certificate["sale"])"
+        let facts = [("sale", "\(sale), as of \(certificate["issued_at"])")]
+        func print(_ last: [(String, String)]) {
+            writeToStandardOutput(factList(facts + findings.map { ($0.name, $0.text) } + last))
+        }
+        if arguments.has("--offline") {
+            print([("cluster", "not asked; compare the digest with one that you trust")])
+        } else {
+            defer { print([]) }
+            findings.append(try compare(certificate, arguments))
+        }
+        guard findings.allSatisfy(\.isSound) else { throw CommandFailure("the check has failed") }
+        return ExitCode.success
+    }
+
+    private static func find(_ id: String, in certificate: SaleCertificate) -> DrawCheck.Finding {
+        let hash = SaleCertificate.hash(id)
+        let order = certificate.orders.first { $0.hash == hash }
+        let text = order.map { order in
+            let count = certificate.orders.count { $0.buyer == order.buyer }
+            let way = order.turn.map { "turn \($0.number) while serving \($0.serving)" }
+            return "seats: \(order.seats), by \(way ?? String(order.way)); your orders: \(count)"
+        }
+        return .init(
+            "your order", text ?? "", isSound: order != nil,
+            fault: "not listed; it belongs in the list if it was booked before the time above")
+    }
+
+    private static func compare(
+        _ certificate: SaleCertificate, _ arguments: CommandWords
+    ) throws -> DrawCheck.Finding {
+        let answer = try fetch(
+            certificate["certificate_id"], of: certificate["event_id"], arguments)
+        let (own, other) = (certificate.lines, answer.lines)
+        return .init(
+            "cluster", "\(arguments.url) has the same certificate",
+            isSound: answer.text == certificate.text,
+            fault: "its certificate differs; lines only in the file: "
+                + "\(own.subtracting(other).count), only in the answer: "
+                + "\(other.subtracting(own).count)")
+    }
+
+    /// A linearizable read, because a follower may not know a new certificate yet.
+    private static func fetch(
+        _ id: String, of event: String, _ arguments: CommandWords
+    ) throws -> SaleCertificate {
+        let url = arguments.url + path("/events", event, "/certificates") + path("", id)
+        var bytes: [UInt8] = []
+        try ClusterClient(keyFile: arguments.keyFile, of: "an organizer")
+            .stream("\(url)?consistency=linearizable", silence: .seconds(30)) { _, piece in
+                bytes += piece
+                return .more
+            }
+        return try SaleCertificate(text: String(decoding: bytes, as: UTF8.self))
+    }
+}

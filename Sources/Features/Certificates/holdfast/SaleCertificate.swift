@@ -1,0 +1,164 @@
+import Primitives
+
+/// A certificate's public text, and what follows from it. A certificate's file is the same text
+/// with a paragraph of totals between its facts and its orders.
+struct SaleCertificate {
+    struct Order {
+        var hash: Substring
+        var buyer: Substring
+        var seats: Int
+        var received: Int
+        /// `Int.max` for none.
+        var limit: Int
+        var way: Substring
+        /// Only for orders that were made in a turn.
+        var turn: (number: Int, serving: Int)?
+    }
+
+    /// As the cluster sends it.
+    let text: String
+    let orders: [Order]
+    private let head: Substring
+    private let list: Substring
+
+    fileprivate static let ways = ["open", "turn", "seller", "presale", "exchange", "wish"]
+
+    init(text: String) throws(CommandFailure) {
+        let parts = text.paragraphs
+        guard parts.count == 2, text.hasPrefix("holdfast_certificate 1\n") else {
+            throw CommandFailure("this isn't a certificate that this version can read")
+        }
+        (self.text, head, list) = (text, parts[0], parts[1])
+        orders = try list.pieces("\n").dropFirst().map { line throws(CommandFailure) in
+            guard let order = Order(line) else { throw CommandFailure("not an order: \(line)") }
+            return order
+        }
+    }
+
+    /// Ignores the file's totals. Compare `file` with it to check them.
+    init(file: String) throws(CommandFailure) {
+        let parts = file.paragraphs
+        try self.init(text: parts.count == 3 ? "\(parts[0])\n\n\(parts[2])" : "")
+    }
+
+    /// The value of a line in the first paragraph.
+    subscript(name: String) -> String {
+        head.pieces("\n").first { $0.hasPrefix("\(name) ") }
+            .map { String($0.dropFirst(name.count + 1)) } ?? ""
+    }
+
+    var lines: Set<Substring> { Set(text[...].pieces("\n")) }
+    var digest: String { Self.hash(text) }
+
+    static func hash(_ text: String) -> String { Hex.encode(SHA256.digest(Array(text.utf8)).bytes) }
+
+    var file: String {
+        var totals = ["orders \(orders.count)", "buyers \(buyers.count)", "sold \(orders.seats)"]
+        totals += seatsByWay.map { "sold_by_\($0) \($1)" }
+        totals += seatsByLimit.map { "sold_with_limit_\($0) \($1)" }
+        totals += [
+            "buyers_over_limit \(buyersOverLimit)", "orders_out_of_turn \(ordersOutOfTurn)",
+            "digest \(digest)",
+        ]
+        return "\(head)\n\n\(totals.joined(separator: "\n"))\n\n\(list)"
+    }
+
+    // MARK: recomputing
+
+    private var buyers: [Substring: [Order]] { Dictionary(grouping: orders, by: \.buyer) }
+
+    private var seatsByWay: [(String, Int)] {
+        Self.ways.map { way in (way, orders.filter { $0.way == way }.seats) }
+    }
+
+    private var seatsByLimit: [(String, Int)] {
+        Dictionary(grouping: orders, by: \.limit).sorted { $0.key < $1.key }
+            .map { ($0 == .max ? "none" : "\($0)", $1.seats) }
+    }
+
+    /// A lowered limit takes no seats away, so the highest limit among a buyer's orders applies.
+    private var buyersOverLimit: Int {
+        buyers.values.count { orders in
+            orders.reduce(0) { $0 + max(0, $1.seats - $1.received) }
+                > orders.map(\.limit).max() ?? 0
+        }
+    }
+
+    /// Orders whose number hadn't been called, or belongs to another buyer.
+    private var ordersOutOfTurn: Int {
+        var owners: [Int: Substring] = [:]
+        return orders.count { order in
+            guard let (number, serving) = order.turn else { return false }
+            let owner = owners[number] ?? order.buyer
+            owners[number] = owner
+            return number == 0 || number > serving || owner != order.buyer
+        }
+    }
+
+    var findings: [DrawCheck.Finding] {
+        func list(_ counts: [(String, Int)], _ word: String) -> String {
+            let parts = counts.filter { $1 > 0 }.map { "\($1) \(word) \($0)" }
+            return parts.isEmpty ? "" : "; seats: \(parts.joined(separator: ", "))"
+        }
+        let seats = Int(self["seats"]) ?? 0
+        let (overLimit, outOfTurn) = (buyersOverLimit, ordersOutOfTurn)
+        return [
+            opening(of: seats),
+            .init(
+                "orders", "\(orders.count) by \(buyers.count) buyers, with \(orders.seats) seats",
+                isSound: orders.seats <= seats && Set(orders.map(\.hash)).count == orders.count,
+                fault: "an order is listed twice, or more than \(seats) seats are sold"),
+            .init(
+                "limits", "kept" + list(seatsByLimit, "with limit"), isSound: overLimit == 0,
+                fault: "buyers with more seats than their limit: \(overLimit)"),
+            .init(
+                "turns", "kept" + list(seatsByWay, "by"), isSound: outOfTurn == 0,
+                fault: "orders that were made out of turn: \(outOfTurn)"),
+        ]
+    }
+
+    private func opening(of seats: Int) -> DrawCheck.Finding {
+        guard self["opened_at"] != "never" else {
+            return .init("opening", "no seat was held in the public sale", isSound: true, fault: "")
+        }
+        let counts = ["on_sale", "allotted", "blocked", "taken"].map {
+            Int(UInt32(self["opening_\($0)"]) ?? 0)
+        }
+        return .init(
+            "opening",
+            "\(self["opened_at"]): \(counts[0]) of \(seats) seats on sale, \(counts[1]) allotted, "
+                + "\(counts[2]) blocked, \(counts[3]) taken; later \(self["later_withdrawn"]) "
+                + "withdrawn, \(self["later_released"]) released",
+            isSound: counts.reduce(0, +) == seats, fault: "its seats don't add up to \(seats)")
+    }
+}
+
+extension SaleCertificate.Order {
+    fileprivate init?(_ line: Substring) {
+        let words = line.pieces(" ")
+        // 32 bits each, so that no sum overflows.
+        let numbers = words.map { UInt32($0).map(Int.init) }
+        guard words.count == 8, let seats = numbers[2], let received = numbers[3],
+            let limit = words[4] == "none" ? Int.max : numbers[4],
+            SaleCertificate.ways.contains(String(words[5]))
+        else { return nil }
+        self.init(
+            hash: words[0], buyer: words[1], seats: seats, received: received, limit: limit,
+            way: words[5], turn: words[5] == "turn" ? (numbers[6] ?? 0, numbers[7] ?? 0) : nil)
+    }
+}
+
+extension [SaleCertificate.Order] {
+    fileprivate var seats: Int { reduce(0) { $0 + $1.seats } }
+}
+
+extension String {
+    fileprivate var paragraphs: [Substring] { split(separator: "\n\n") }
+}
+
+extension Substring {
+    /// Splits by bytes, which is many times faster than by characters.
+    fileprivate func pieces(_ separator: Unicode.Scalar) -> [Substring] {
+        utf8.split(separator: UInt8(ascii: separator)).map(Substring.init)
+    }
+}

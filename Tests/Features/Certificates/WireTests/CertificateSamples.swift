@@ -1,0 +1,11 @@
+import Inventory
+import Primitives
+
+extension CommandSamples {
+    static let certificates: [[Sample]] = [
+        CommandForms(
+            "unreleased", "issueCertificate", IssueCertificate(event: id(1), bits: 2, secret: 3),
+            { .feature(.certificate($0)) }
+        ).with()
+    ]
+}
