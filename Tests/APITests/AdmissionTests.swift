@@ -7,12 +7,7 @@ import Testing
 @testable import API
 
 private func path(of endpoint: Endpoint) -> String {
-    "\(endpoint.path)".replacing("{id}", with: "x").replacing("{hash}", with: "x").replacing(
-        "{provider}", with: "x"
-    ).replacing("{ticket}", with: "x").replacing("{name}", with: "x")
-        .replacing("{seat}", with: "x").replacing("{folder}", with: "x").replacing(
-            "{file}", with: "x"
-        ).replacing("{code}", with: "x")
+    "\(endpoint.path)".replacing(/\{\w+\}/, with: "x")
 }
 
 private func status(_ client: Client, _ endpoint: Endpoint) throws -> Int {

@@ -11,7 +11,9 @@ private let methods: [HTTPMethod] = [
 func everyEndpointIsFoundByItsMethodAndPath(_ endpoint: Endpoint) {
     let path = "\(endpoint.path)".replacing("{id}", with: "x%2Fy")
         .replacing("{hash}", with: "x%2Fy").replacing("{provider}", with: "x%2Fy")
-        .replacing("{ticket}", with: "z").replacing("{name}", with: "z")
+        .replacing("{wish}", with: "z").replacing("{ticket}", with: "z").replacing(
+            "{name}", with: "z"
+        )
         .replacing("{seat}", with: "z").replacing("{folder}", with: "x%2Fy")
         .replacing("{file}", with: "z").replacing("{code}", with: "z")
     let hasSecond = path.hasSuffix("/z") || path.contains("/z/")

@@ -12,6 +12,7 @@ enum CommandLineProgram {
             ClusterCommand.command, VenueCommand.command, EventCommand.command,
             OrderCommand.command,
             DrawCommand.command,
+            BallotCommand.command,
             CertificateCommand.command,
             WebhookCommand.command,
             provider, VerifyCommand.command, HistoryCommand.command, LogCommand.command,

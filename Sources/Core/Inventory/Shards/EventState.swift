@@ -96,6 +96,9 @@ struct EventState: Sendable {
     var isArchived: Bool { row.archivedAt != nil }
     var isCancelled: Bool { row.terms?.status == .cancelled }
 
+    /// Whether the sale's opening time has come, even if the sale is paused or over.
+    func isOpening(at now: WallTime) -> Bool { row.content.onSaleAt.map { $0 <= now } ?? true }
+
     /// Whether `claimsByUser` is kept.
     var keepsClaims: Bool { findsHolds || row.content.maxSeatsPerUser != nil }
 

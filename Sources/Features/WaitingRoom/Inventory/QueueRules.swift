@@ -40,7 +40,8 @@ extension EventShard {
             ?? true
         do throws(Refusal) {
             try command.setDraw(
-                in: &row, isEmpty: isEmpty, isOpening: isOpening(index, at: now), at: now, level)
+                in: &row, isEmpty: isEmpty, isOpening: events[index].isOpening(at: now), at: now,
+                level)
         } catch {
             return .refuse(error)
         }
@@ -120,7 +121,7 @@ extension EventShard {
     mutating func performJoining(_ command: JoinQueue, _ plan: JoinPlan, at now: WallTime)
         -> Outcome
     {
-        let isOpening = isOpening(plan.eventIndex, at: now)
+        let isOpening = events[plan.eventIndex].isOpening(at: now)
         changeQueue(plan.queue) { room, changes in
             if let step = room.lobbyStep(at: now, isOpening: isOpening) {
                 room.take(step, at: now, &changes)
@@ -130,12 +131,6 @@ extension EventShard {
         let place = UInt32(waitingRooms.rooms[plan.queue].joinedCount - 1)
         return .ticket(
             ticketView(at: place, ofEvent: plan.eventIndex, plan.queue, at: now), .first)
-    }
-
-    /// Whether the sale's opening time has come, even if the organizer has since paused or ended
-    /// it.
-    private func isOpening(_ index: Int, at now: WallTime) -> Bool {
-        events[index].row.content.onSaleAt.map { $0 <= now } ?? true
     }
 
     // MARK: admission
@@ -158,7 +153,7 @@ extension EventShard {
         }
         let room = waitingRooms.rooms[queue].row
         let credit = room.credit(at: now)
-        let isOpening = isOpening(index, at: now)
+        let isOpening = events[index].isOpening(at: now)
         var plan = AdmissionPlan(
             queue: queue,
             lobbyStep: waitingRooms.rooms[queue].lobbyStep(at: now, isOpening: isOpening),
@@ -167,7 +162,9 @@ extension EventShard {
         let isSelling =
             plan.turns == nil ? isOpening : SaleHours(events[index].row).areOpen(at: now)
         let areNumbersKnown = waitingRooms.rooms[queue].isDrawn || plan.lobbyStep == .draw
-        if room.state == .open, isSelling, areNumbersKnown, events[index].counts.available > 0 {
+        if room.state == .open, isSelling, areNumbersKnown, events[index].counts.available > 0,
+            !isSaleDelayed(atEvent: index)
+        {
             let waiting = UInt32(waitingRooms.rooms[queue].joinedCount) - room.serving
             let active = UInt32(
                 clamping: waitingRooms.rooms[queue].admissions.activeCount(at: turnTime))

@@ -237,9 +237,6 @@ extension WishRow {
 }
 
 extension EventState {
-    /// Whether the sale's opening time has come, even if the sale is paused or over.
-    func isOpening(at now: WallTime) -> Bool { row.content.onSaleAt.map { $0 <= now } ?? true }
-
     /// Why wishes can no longer be served. Nil if they can, now or later.
     func endOfWishes(at now: WallTime) -> EventStatus? {
         if let status = row.terms?.status, status.isFinal { return status }

@@ -93,6 +93,19 @@ import Testing
         #expect(world.setWishes(event, nil, value: value).tag == "refused draw drawStands")
     }
 
+    @Test mutating func keepsAWaitingRoomShut() throws {
+        _ = world.setQueue(event, .open)
+        _ = world.join(event, "ann")
+        for wish in wishes.dropFirst() { _ = world.withdraw(wish, event) }
+        world.now = opensAt
+        world.admit(event, after: .seconds(1))
+        #expect(world.inventory.queue(of: event)?.serving == 0)
+        open()
+        try world.catchUp(event)
+        world.admit(event, after: .seconds(1))
+        #expect(world.inventory.queue(of: event)?.serving == 1)
+    }
+
     @Test mutating func passesOverWithdrawnWishes() throws {
         let absent = Set(stride(from: 0, to: 40, by: 2))
         for place in absent { _ = world.withdraw(wishes[place], event) }

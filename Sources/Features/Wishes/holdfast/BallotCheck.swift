@@ -1,0 +1,128 @@
+import HTTPProtocol
+import Inventory
+import Primitives
+
+/// Gives out a ballot's seats again, from its public record.
+struct BallotCheck {
+    private let draw: DrawCheck
+    private let layout: Layout
+    private let entries: [[Substring]]
+    /// By rank, up to the first result that is wrong. Nil for a wish that is marked as absent.
+    private var due: [[SeatIndex]?] = []
+    private var fault: String?
+
+    /// - Parameter hall: as `GET /events/{id}/wishes/hall` shows it.
+    init(_ draw: DrawCheck, entries: [UInt8], results: [UInt8], hall: JSONValue?, _ layout: Layout)
+    {
+        func lines(_ text: [UInt8]) -> [String] {
+            text.split(separator: UInt8(ascii: "\n")).map { String(decoding: $0, as: UTF8.self) }
+        }
+        (self.draw, self.layout) = (draw, layout)
+        self.entries = lines(entries).map { $0.split(separator: " ") }
+        var ballot = Ballot(HallRow(hall), layout)
+        let order = draw.order
+        for (rank, line) in lines(results).enumerated() {
+            let place = rank < draw.count ? Int(order.place(at: UInt32(rank))) : .max
+            guard place < self.entries.count, let pick = SeatPick(entry: self.entries[place]) else {
+                fault = "result \(rank + 1) has no entry that can be read"
+                return
+            }
+            let seats = line == "\(place) absent" ? nil : ballot.serve(pick) ?? []
+            let wanted = WishRow.resultLine(place: UInt32(place), seats)
+            guard line == wanted else {
+                fault = "result \(rank + 1) is '\(line.prefix(80))', but should be '\(wanted)'"
+                return
+            }
+            due.append(seats)
+        }
+    }
+
+    var finding: DrawCheck.Finding {
+        if let fault { return .init("seats", fault, .wrong) }
+        guard due.count == draw.count else {
+            let text = "the ballot stopped after \(due.count) of \(draw.count) wishes"
+            return .init("seats", "\(text), so the others' seats can't be recomputed", .unproven)
+        }
+        let won = due.compactMap(\.self)
+        return .init(
+            "seats",
+            "\(won.count { !$0.isEmpty }) wishes got \(won.joined().count) seats, as recomputed; "
+                + "\(due.count - won.count) are said to have been over before their turn")
+    }
+
+    /// - Parameter shown: the wish as its owner sees it.
+    func finding(ofWish shown: JSONValue?) -> DrawCheck.Finding {
+        func wrong(_ text: String) -> DrawCheck.Finding { .init("wish", text, .wrong) }
+        guard let id = (shown?["wish_id"]?.text).flatMap({ WishID($0) }) else {
+            return wrong("the cluster doesn't know it")
+        }
+        let arrival = UInt32(truncatingIfNeeded: id.bits)
+        guard draw.place == (arrival < draw.count ? arrival : nil) else {
+            return wrong("it was issued as entry \(Int(arrival) + 1), but the list disagrees")
+        }
+        guard let number = draw.number.map({ Int($0) }) else {
+            return .init("wish", "it was made after the lobby closed, and follows the lot")
+        }
+        guard shown?["number"]?.integer == Int64(number) else {
+            return wrong("its number is \(number), but the cluster says otherwise")
+        }
+        guard number <= due.count else { return .init("wish", "number \(number)", .unproven) }
+        let listed = SeatPick(entry: entries[Int(arrival)])
+        guard listed == SeatPick(shown: shown?["pick"], layout) else {
+            return wrong("the list has another pick for it")
+        }
+        let (state, reason) = (shown?["state"]?.text, shown?["reason"]?.text)
+        guard let seats = due[number - 1]?.map(layout.seatName) else {
+            return .init(
+                "wish", "number \(number); it was over before its turn (\(reason ?? ""))",
+                isSound: state == "over", fault: "it is marked as absent, but isn't over")
+        }
+        if seats.isEmpty { return .init("wish", "number \(number); no seats that fit were left") }
+        let text = "number \(number), which won \(seats.joined(separator: ", "))"
+        if reason == "offer_ended" || shown?["seat_ids"] == .array(seats.map { .string($0) }) {
+            return .init("wish", text)
+        }
+        // Buyers can change their holds, and a restore takes offers back.
+        return .init("wish", "\(text); it doesn't have exactly these seats now", .unproven)
+    }
+}
+
+extension HallRow {
+    fileprivate init(_ hall: JSONValue?) {
+        func prices(_ name: String) -> [SectionPrice] {
+            guard case .object(let members)? = hall?[name] else { return [] }
+            return members.map { SectionPrice(section: $0.key, amount: $0.value.integer ?? 0) }
+        }
+        self.init(
+            eventNumber: 0, free: Hex.decode((hall?["free"]?.text ?? "").utf8) ?? [],
+            prices: prices("prices"), typePrices: prices("ticket_type_prices"))
+    }
+}
+
+extension SeatPick {
+    /// Reads the words of `WishRow.entryLine`.
+    fileprivate init?(entry words: [Substring]) {
+        guard words.count == 6, let quantity = UInt32(words[1]),
+            1...HoldSeats.seatsMax ~= Int(quantity), UInt32(words[5]) ?? 0 <= quantity
+        else { return nil }
+        self.init(
+            quantity: quantity, sections: words[2].split(separator: ",").compactMap { UInt32($0) },
+            priceMax: Int64(words[3]), isTogether: words[4] == "together",
+            isAccessible: words[5] == "any",
+            accessibleCount: words[5] == "0" ? nil : UInt32(words[5]))
+    }
+
+    fileprivate init(shown pick: JSONValue?, _ layout: Layout) {
+        var sections: [UInt32] = []
+        if case .array(let names)? = pick?["sections"] {
+            sections = names.compactMap { layout.section(lookingLike: $0.text ?? "") }.map {
+                UInt32($0)
+            }
+        }
+        self.init(
+            quantity: UInt32(clamping: pick?["quantity"]?.integer ?? 0), sections: sections,
+            priceMax: pick?["price_max"]?.integer, isTogether: pick?["together"] == .boolean(true),
+            isAccessible: pick?["accessible"] == .boolean(true),
+            accessibleCount: pick?["accessible"]?.integer.map { UInt32(clamping: $0) })
+    }
+}

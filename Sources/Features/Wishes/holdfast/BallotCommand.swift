@@ -1,0 +1,65 @@
+import API
+import HTTPProtocol
+import Inventory
+import Primitives
+import SystemIO
+
+/// `holdfast ballot check URL EVENT`.
+enum BallotCommand {
+    private static let help = """
+        USAGE: holdfast ballot check URL EVENT [--value HEX] [--saved FILE]... [--wish WISH]
+
+        The command reads the public data of the ballot, draws the lot again, gives out the seats
+        again, and compares the result with the published one. URL, --value, --saved and the exit
+        codes are as for `holdfast draw check`. Save answers of GET /events/EVENT/wishes.
+
+        OPTIONS
+          --wish WISH       show this wish's number, and which seats it was due
+          --key-file FILE   file with a buyer's key, if reading the venue requires one
+
+        """
+
+    static var command: Command {
+        let syntax = CommandSyntax(
+            words: ["URL", "EVENT"], options: ["--wish", "--value"],
+            repeatable: ["--saved", "--url", "--key-file"])
+        return Command(
+            "ballot", "verify the seats that a ballot gave out", help: help,
+            verbs: [.init("check", syntax, check)])
+    }
+
+    private static func check(_ arguments: CommandWords) throws -> Int32 {
+        let (evidence, wish) = (try DrawEvidence(arguments), arguments.value("--wish"))
+        let client = try ClusterClient(keyFile: arguments.keyFile, of: "a buyer")
+        let root = arguments.words[0].withoutLastSlashes
+        let event = root + path("/events", arguments.words[1])
+        func get(_ url: String, or returned: Set<Int> = []) throws -> ClusterClient.Answer {
+            try client.answer(
+                to: .init(method: .get, url: url, bodyBytesMax: 64 << 20, returned: returned))
+        }
+        func list(_ name: String) throws -> [UInt8] {
+            var text: [UInt8] = []
+            try client.stream("\(event)/wishes/\(name)", silence: .seconds(30)) { _, piece in
+                text += piece
+                return .more
+            }
+            return text
+        }
+        let status = try get("\(event)/wishes").document
+        var draw = try DrawCheck(status?["draw"], ticket: wish, evidence: evidence)
+        guard status?["ballot"]?["ended_at"]?.text != nil else {
+            throw CommandFailure("the ballot isn't finished; it runs only while the sale is open")
+        }
+        let (entries, results) = (try list("entries"), try list("results"))
+        draw.take(entries)
+        let venue = try get(event).document?["venue_id"]?.text ?? ""
+        guard let layout = Layout(venue: try get(root + path("/venues", venue)).bytes) else {
+            throw CommandFailure("the venue can't be read")
+        }
+        let hall = results.isEmpty ? nil : try get("\(event)/wishes/hall").document
+        let check = BallotCheck(draw, entries: entries, results: results, hall: hall, layout)
+        guard let wish else { return (draw.findings + [check.finding]).report() }
+        let shown = try get("\(event)/wishes" + path("", wish), or: [404]).document
+        return (draw.findings + [check.finding, check.finding(ofWish: shown)]).report()
+    }
+}
