@@ -147,7 +147,7 @@ package struct SeatMapFeatures: Sendable {
 }
 
 extension EventShard {
-    func judge(
+    mutating func judge(
         _ command: FeatureCommand, at now: WallTime, _ level: FeatureLevel
     ) -> Outcome? {
         switch command {
@@ -222,6 +222,11 @@ extension EventShard {
     /// Whether the sale's time has come, but something else has to happen before the public buys.
     func isSaleDelayed(atEvent index: Int) -> Bool {
         isBallotPending(atEvent: index)
+    }
+
+    /// Whether buyers need a turn for the event's free seats.
+    func hasLine(atEvent index: Int) -> Bool {
+        waitingRooms.areNeeded(atEvent: index)
     }
 
     /// A restore is about to release all holds.

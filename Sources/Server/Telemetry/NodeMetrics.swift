@@ -26,12 +26,7 @@ package struct NodeMetrics: Sendable {
     package let unbalancedEvents: Gauge
     package let feedChanges: Gauge
     package let webhooksUnmatched: Counter
-    package let raftTerm: Gauge
-    package let raftCommitIndex: Gauge
-    package let raftAppliedIndex: Gauge
-    package let raftLeaderChanges: Counter
-    /// 1 on the leader, 0 elsewhere.
-    package let raftIsLeader: Gauge
+    package let raft: RaftMetrics
     /// In milliseconds: how far a quorum's clocks are ahead of this node's.
     package let clockOffset: Gauge
     package let steps: Histogram
@@ -73,10 +68,8 @@ package struct NodeMetrics: Sendable {
         pendingDraws = registry.gauge(
             "waiting_room_draws_pending", "Draws waiting for their public value.")
         waitingWishes = registry.gauge("wishes_waiting", "Wishes that wait for seats.")
-        pendingBallots = registry.gauge(
-            "ballots_pending", "Ballots waiting for their public value.")
-        steps = registry.histogram(
-            "step_duration_seconds", "Time between two waits of the node's thread.")
+        pendingBallots = registry.gauge("ballots_pending", "Ballots waiting for a public value.")
+        steps = registry.histogram("step_duration_seconds", "Busy spells of the node's thread.")
         activeHolds = registry.gauge(
             "active_holds", "Holds that have seats now, including those with a pending payment.")
         endedHoldsBytes = registry.gauge(
@@ -106,13 +99,7 @@ package struct NodeMetrics: Sendable {
         feedChanges = registry.gauge("feed_changes", "Changes kept in the feed.")
         webhooksUnmatched = registry.counter(
             "webhooks_unmatched_total", "Authentic webhooks that match no known payment attempt.")
-        raftTerm = registry.gauge("raft_term", "The current Raft term.")
-        raftCommitIndex = registry.gauge(
-            "raft_commit_index", "The last entry known to be committed.")
-        raftAppliedIndex = registry.gauge("raft_applied_index", "The last entry applied.")
-        raftLeaderChanges = registry.counter(
-            "raft_leader_changes_total", "Leader changes that this node has seen.")
-        raftIsLeader = registry.gauge("raft_is_leader", "1 on the leader, 0 elsewhere.")
+        raft = RaftMetrics(in: &registry)
         clockOffset = registry.milliseconds(
             "clock_offset_seconds", "How far a quorum's clocks are ahead of this node's.")
         queueDepth = registry.gauges(
@@ -211,4 +198,24 @@ package enum QueueName: Int, MetricLabel {
     case payments
 
     package static var name: String { "queue" }
+}
+
+/// A node's place in the consensus.
+package struct RaftMetrics: Sendable {
+    package let term: Gauge
+    package let commitIndex: Gauge
+    package let appliedIndex: Gauge
+    package let leaderChanges: Counter
+    /// 1 on the leader, 0 elsewhere.
+    package let isLeader: Gauge
+
+    init(in registry: inout MetricsRegistry) {
+        term = registry.gauge("raft_term", "The current Raft term.")
+        commitIndex = registry.gauge(
+            "raft_commit_index", "The last entry known to be committed.")
+        appliedIndex = registry.gauge("raft_applied_index", "The last entry applied.")
+        leaderChanges = registry.counter(
+            "raft_leader_changes_total", "Leader changes that this node has seen.")
+        isLeader = registry.gauge("raft_is_leader", "1 on the leader, 0 elsewhere.")
+    }
 }

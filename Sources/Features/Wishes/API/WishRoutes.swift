@@ -24,7 +24,9 @@ extension RouteGroup {
                 .makeWish, .post, "/events/{id}/wishes", for: .buyer, limit: .queue,
                 "Join a waiting list or ballot", body: .json(.newWish),
                 answers: [.json(.created, .wish)],
-                refusals: [.eventArchived, .limitExceeded, .notOnSale, .wishExists]
+                refusals: [
+                    .eventArchived, .limitExceeded, .notOnSale, .wishExists, .admissionRequired,
+                ]
             ) { request, draw throws(Problem) in
                 let event: EventID = try request.id(.event)
                 let body = try request.body(
@@ -110,6 +112,9 @@ extension WishRefusal {
         case .full:
             Problem(.limitExceeded, "This event has reached its \(MakeWish.countMax) wishes.")
         case .validUntilPassed: .unprocessable("valid_until", "must be in the future")
+        case .needsTurn:
+            Problem(
+                .admissionRequired, "Such seats are on sale. Join the waiting room to buy them.")
         case .exists(let wish): Problem(existing: wish)
         case .ballotRuns:
             Problem(.notOnSale, "The ballot is being drawn. The public sale begins right after it.")

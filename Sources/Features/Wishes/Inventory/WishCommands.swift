@@ -167,6 +167,8 @@ package enum WishRefusal: Hashable, Sendable {
     case closed
     case full
     case validUntilPassed
+    /// Seats that fit are on sale behind a waiting room.
+    case needsTurn
     /// The user already has a different wish.
     case exists(WishID)
     /// The public can't take seats before the ballot is through.

@@ -2,7 +2,9 @@ import Primitives
 
 /// What organizers and buyers do with wishes.
 extension EventShard {
-    func judge(_ command: WishCommand, at now: WallTime, _ level: FeatureLevel) -> Outcome? {
+    mutating func judge(
+        _ command: WishCommand, at now: WallTime, _ level: FeatureLevel
+    ) -> Outcome? {
         switch command {
         case .set(let command): decideWishSettings(command, at: now).answer
         case .make(let command): decideWish(command, at: now, level).answer
@@ -85,7 +87,7 @@ extension EventShard {
 
     // MARK: wishing
 
-    private func decideWish(
+    private mutating func decideWish(
         _ command: MakeWish, at now: WallTime, _ level: FeatureLevel
     ) -> Decision<Int> {
         do throws(Refusal) {
@@ -110,6 +112,7 @@ extension EventShard {
             {
                 throw .limitExceeded(.seatsPerUser(max: max))
             }
+            if jumpsLine(command.pick, list, at: now, level) { throw .wishes(.needsTurn) }
             return .perform(list)
         } catch {
             return .refuse(error)
@@ -129,6 +132,18 @@ extension EventShard {
         else { throw .wishes(.outOfRange) }
         if let time = command.validUntil, time <= now { throw .wishes(.validUntilPassed) }
         guard wishes.lists[list].wishes.count < MakeWish.countMax else { throw .wishes(.full) }
+    }
+
+    /// Whether the wish would get seats that people in a waiting room are queueing for. A lot comes
+    /// before the waiting room on purpose.
+    private mutating func jumpsLine(
+        _ pick: SeatPick, _ list: Int, at now: WallTime, _ level: FeatureLevel
+    ) -> Bool {
+        let (index, lot) = (wishes.lists[list].eventIndex, wishes.lists[list].row.lot)
+        let entersLot = lot != nil && lot?.draw.closedAt == nil && !events[index].isOpening(at: now)
+        guard hasLine(atEvent: index), !entersLot, let rows = events[index].content?.rows(for: pick)
+        else { return false }
+        return events[index].seats(for: pick, in: rows, group: 0, level) != nil
     }
 
     /// Whether the wish waits, or has seats.

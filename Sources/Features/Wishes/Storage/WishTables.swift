@@ -2,28 +2,38 @@ import Inventory
 
 /// Waiting lists and ballots, until their event is archived. Added in format 15.
 struct WishTables {
-    private static let names = (lists: "wish_lists", wishes: "wishes", halls: "ballot_halls")
-
-    static let schema = [names.lists, names.wishes, names.halls].map { name in
-        """
-        CREATE TABLE \(name) (
+    static let schema = """
+        CREATE TABLE wish_lists (
             event_no INTEGER NOT NULL,
-            place    INTEGER NOT NULL, -- a wish's, in order of arrival; otherwise 0
-            fields   TEXT NOT NULL, -- JSON; times are in ms
+            place    INTEGER NOT NULL, -- always 0
+            fields   TEXT NOT NULL,    -- JSON; times are in ms
+            PRIMARY KEY (event_no, place)
+        ) STRICT, WITHOUT ROWID;
+
+        CREATE TABLE wishes (
+            event_no INTEGER NOT NULL,
+            place    INTEGER NOT NULL, -- in order of arrival
+            fields   TEXT NOT NULL,    -- JSON; times are in ms
+            PRIMARY KEY (event_no, place)
+        ) STRICT, WITHOUT ROWID;
+
+        CREATE TABLE ballot_halls (
+            event_no INTEGER NOT NULL,
+            place    INTEGER NOT NULL, -- always 0
+            fields   TEXT NOT NULL,    -- JSON; times are in ms
             PRIMARY KEY (event_no, place)
         ) STRICT, WITHOUT ROWID;
 
         """
-    }.joined()
 
     private let lists: Table
     private let wishes: Table
     private let halls: Table
 
     init(_ connection: Connection) throws(StoreError) {
-        lists = try Table(Self.names.lists, connection)
-        wishes = try Table(Self.names.wishes, connection)
-        halls = try Table(Self.names.halls, connection)
+        lists = try Table("wish_lists", connection)
+        wishes = try Table("wishes", connection)
+        halls = try Table("ballot_halls", connection)
     }
 
     func saveWishes(_ changes: WishRows) throws(StoreError) {
@@ -42,9 +52,9 @@ struct WishTables {
 
     static func load(_ connection: Connection) throws(StoreError) -> WishRows {
         var rows = WishRows()
-        rows.lists = try Table.load(names.lists, connection)
-        rows.wishes = try Table.load(names.wishes, connection)
-        rows.halls = try Table.load(names.halls, connection)
+        rows.lists = try Table.load("wish_lists", connection)
+        rows.wishes = try Table.load("wishes", connection)
+        rows.halls = try Table.load("ballot_halls", connection)
         return rows
     }
 

@@ -23,14 +23,14 @@ extension Node {
         switch event {
         case .becameLeader(let term):
             logger.enter(term)
-            metrics.raftLeaderChanges.add()
+            metrics.raft.leaderChanges.add()
             logger.info("leads")
             for handler in handlers { handler.leads(core.raft.id) }
         case .lostLeadership(let term):
             logger.info("no longer leads", ["lost_term": .integer(Int64(term.rawValue))])
         case .follows(let leader, let term):
             logger.enter(term)
-            metrics.raftLeaderChanges.add()
+            metrics.raft.leaderChanges.add()
             logger.info("follows", ["leader": "\(leader)"])
             for handler in handlers { handler.leads(leader) }
         case .leaderUnknown(let term):

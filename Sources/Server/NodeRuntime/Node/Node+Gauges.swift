@@ -10,10 +10,10 @@ extension Node {
     private static let moneyInterval = Milliseconds.seconds(1)
 
     func updateGauges(_ core: inout NodeCore) {
-        metrics.raftTerm.set(Int64(core.raft.term.rawValue))
-        metrics.raftCommitIndex.set(Int64(core.raft.commitIndex.rawValue))
-        metrics.raftAppliedIndex.set(Int64(core.appliedIndex.rawValue))
-        metrics.raftIsLeader.set(core.isLeading ? 1 : 0)
+        metrics.raft.term.set(Int64(core.raft.term.rawValue))
+        metrics.raft.commitIndex.set(Int64(core.raft.commitIndex.rawValue))
+        metrics.raft.appliedIndex.set(Int64(core.appliedIndex.rawValue))
+        metrics.raft.isLeader.set(core.isLeading ? 1 : 0)
         if let offset = core.clockOffset { metrics.clockOffset.set(offset.rawValue) }
         metrics.activeHolds.set(Int64(core.inventory.activeHolds))
         metrics.endedHoldsBytes.set(Int64(core.inventory.endedHoldBytes))

@@ -87,6 +87,13 @@ import Testing
         #expect(try world.words(wishes, event) == ["offered [2, 3, 4]"])
     }
 
+    @Test mutating func isNoWayPastAWaitingRoom() throws {
+        _ = world.setQueue(event, .open)
+        _ = world.cancel(orders[0])
+        #expect(world.wish(event, "bot", two).refusal == .wishes(.needsTurn))
+        #expect(world.wish(event, "ann", three).tag == "wish")
+    }
+
     @Test mutating func takesOneWishAUser() throws {
         let wish = try world.wished(event, "ann", two)
         #expect(world.wish(event, "ann", two).tag == "wish again")
