@@ -5,6 +5,11 @@ import { figures } from "./figures.js";
 import { ask, isRefusal, read, readAll, refresh, watch } from "./session.js";
 import { isAhead, isOver } from "./status.js";
 
+/** @returns {HTMLElement} what a draw without a beacon is worth */
+export const drawHint = () => hint("Arriving early then gives no advantage. But somebody with "
+  + "access to the servers or their backups could influence the draw. To let buyers check "
+  + "that nobody did, ask your operator to add a public random value before anybody joins.");
+
 const refreshEveryMs = 2_000;
 const states = [
   ["off", "Off: everybody can buy immediately"],
@@ -64,9 +69,7 @@ export async function showQueue(panel, { show }, signal) {
         bound(fields, "rejoin", { type: "checkbox" })),
       isAhead(show.on_sale_at) && choice("Draw lots among everybody who comes before sales open",
         bound(fields, "draw", { type: "checkbox", disabled: before.joined > 0 })),
-      isAhead(show.on_sale_at) && hint("Arriving early then gives no advantage. But somebody with "
-        + "access to the servers or their backups could influence the draw. To let buyers check "
-        + "that nobody did, ask your operator to add a public random value before anybody joins."),
+      isAhead(show.on_sale_at) && drawHint(),
     ], { label: "Save", work })));
   progress.hidden = before.state === "off";
   return progress.hidden || watch(progress, refreshEveryMs, signal, async () => {

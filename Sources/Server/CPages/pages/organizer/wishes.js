@@ -4,6 +4,7 @@ import { fill, make } from "../common/dom.js";
 import { bound, card, choice, entry, form, hint, input, Mistake, note, select, toast }
   from "./controls.js";
 import { figures } from "./figures.js";
+import { drawHint } from "./queue.js";
 import { ask, isRefusal, read, refresh, watch } from "./session.js";
 import { isAhead, isOver } from "./status.js";
 import { when } from "./zones.js";
@@ -57,8 +58,8 @@ export async function showWishes(panel, { show }, signal) {
   fill(panel, progress, card("Waiting list",
     hint("Buyers say which seats they want. When such seats are free, they are reserved for the "
       + "first buyer on the list. Holdfast sends no emails, so give buyers time to come back."),
-    show.waiting_room && note("The list needs no turn in the waiting room. "
-      + "Unless it is a ballot, open it only once the show has sold out."),
+    show.waiting_room && note("A ballot comes before the waiting room. Afterwards, buyers can join "
+      + "the list only for seats that are sold out."),
     form([
       make("fieldset", { ariaLabel: "State" }, states.map(([state, label]) => choice(label, input({
         type: "radio", name: "state", checked: state === fields.state,
@@ -68,6 +69,7 @@ export async function showWishes(panel, { show }, signal) {
       isAhead(show.on_sale_at) && choice(
         "Hold a ballot: draw lots among everybody who joins before sales open",
         bound(fields, "isBallot", { type: "checkbox", disabled: before.wishes > 0 })),
+      isAhead(show.on_sale_at) && drawHint(),
     ], { label: "Save", work })));
   return progress.hidden || watch(progress, refreshEveryMs, signal, async () => {
     const list = await read(path, signal);
