@@ -48,7 +48,7 @@ private func request(_ endpoint: Endpoint) -> String {
         .replacing("{folder}", with: "buyer").replacing("{file}", with: "app.js")
         .replacing(/\{\w+\}/, with: id)
     if endpoint == .readCertificate {
-        return path.replacing("fans", with: CertificateID.blank.text)
+        return path.replacing("fans", with: CertificateID(shard: Sample.event.shard, bits: 1).text)
     }
     return endpoint == .listUserHolds ? path + "?user_id=u" : path
 }
@@ -112,7 +112,12 @@ private let writes: [(Endpoint, Answer)] = [
     (.createVenue, .outcome(.venue(Sample.venueView(), .first))),
     (.amendVenue, .outcome(.venue(Sample.venueView(), .first))),
     (.erasePersonalData, .outcome(.done)), (.letOut, .outcome(.done)),
-    (.issueCertificate, .outcome(.feature(.certificate(.blank, .zero, .first)))),
+    (
+        .issueCertificate,
+        .outcome(
+            .feature(.certificate(CertificateID(shard: Sample.event.shard, bits: 1), .zero, .first))
+        )
+    ),
     (.setDrawing, .outcome(.feature(.drawing(drawing)))),
     (.admitGuests, .outcome(.feature(.door(.verdict(verdicts[0]))))),
     (.admitGuests, .outcome(.feature(.door(.verdict(verdicts[1]))))),
