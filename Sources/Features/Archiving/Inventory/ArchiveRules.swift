@@ -105,7 +105,8 @@ extension EventShard {
     /// The newest orders are removed first, and the event together with its last order.
     mutating func purgeOrders(ofEvent index: Int, atMost limit: UInt32) {
         // A certificate must not be read or issued while some of its orders are gone.
-        updateRecord(ofEvent: index) { $0 = nil }
+        // A forgotten event can't be found anyway, and its row must not be written again.
+        if !events[index].row.isForgotten { updateRecord(ofEvent: index) { $0 = nil } }
         var users: Set<UInt128> = []
         let numbers = events[index].orders.suffix(Int(limit))
         events[index].orders.removeLast(numbers.count)
