@@ -413,7 +413,8 @@ let features = """
         WireTests;
     Webhooks: PaymentGateway holdfast HoldfastTests;
     Wishes: API Inventory NodeCore NodeDirectory NodeRuntime SaleChecks Simulation Storage holdfast
-        CallCostsTests HoldfastTests IntegrationTests InventoryTests WholeLifeTests WireTests;
+        APITests CallCostsTests HoldfastTests IntegrationTests InventoryTests WholeLifeTests
+        WireTests;
     """.split(separator: ";").map { $0.split { $0.isWhitespace || $0 == ":" } }
 
 /// What is below the folder, but not among the files or folders of `own`. SwiftPM warns about each

@@ -53,7 +53,7 @@ extension EventShard {
             }
         guard arePublic else { return }
         if wishes.lists[list].row.isBallotPending { throw .wishes(.ballotRuns) }
-        if wishes.lists[list].row.search != nil { throw .wishes(.searchRuns) }
+        if wishes.lists[list].row.search?.isOverdue == false { throw .wishes(.searchRuns) }
     }
 
     /// Whether the public has to wait for a ballot.
@@ -95,8 +95,11 @@ extension EventShard {
 
     /// Does the next part of the work that time brings, or that is too long for one entry.
     mutating func advanceWishes(_ budget: WishBudget, at now: WallTime) {
-        var budget = budget
-        for list in wishes.lists.indices where !budget.isSpent {
+        // Each step begins with another list, so that a long one doesn't hold up the others.
+        var (budget, dice) = (budget, StableHash(seed: 74))
+        dice.combine(UInt64(truncatingIfNeeded: now.rawValue))
+        for offset in wishes.lists.indices where !budget.isSpent {
+            let list = (Int(dice.value >> 32) + offset) % wishes.lists.count
             let index = wishes.lists[list].eventIndex
             let isOpening = events[index].isOpening(at: now)
             let isOver = isOpening && events[index].endOfWishes(at: now) != nil
@@ -153,7 +156,7 @@ extension EventShard {
         else { return }
         let (index, end) = (wishes.lists[list].eventIndex, wishes.lists[list].line.count)
         var matcher = WishMatcher(sections: search.sections, rules)
-        var rank = Int(search.rank)
+        var (rank, waste) = (Int(search.rank), Int(search.waste) + budget.units)
         while rank < end, !budget.isSpent, events[index].counts.available > 0 {
             rank = matcher.firstCandidate(in: wishes.lists[list].line, from: rank, &budget)
             guard rank < end, !budget.isSpent else { break }
@@ -164,11 +167,14 @@ extension EventShard {
                 admit(wish: place, list, &budget, at: now)
             else { continue }
             offer(seats, to: place, list, &budget, at: now)
+            waste -= WishBudget.wasteAllowedPerOffer
             if Mutant.wishSkipped.isPlanted { rank += 1 }
         }
-        let isThrough = rank >= end || events[index].counts.available == 0
-        let rest = isThrough ? nil : WishSearch(rank: UInt32(rank), sections: search.sections)
-        changeWishes(list) { $0.update(&$1) { $0.search = rest } }
+        var rest = search
+        (rest.rank, rest.waste) = (UInt32(rank), UInt32(clamping: waste - budget.units))
+        if rank >= end, search.repeats { (rest.rank, rest.repeats) = (0, false) }
+        let isThrough = rest.rank >= end || events[index].counts.available == 0
+        changeWishes(list) { $0.update(&$1) { $0.search = isThrough ? nil : rest } }
     }
 
     // MARK: offering
@@ -239,7 +245,9 @@ extension WishSearch {
     fileprivate func union(_ other: WishSearch) -> WishSearch {
         let both = sections + other.sections.filter { !sections.contains($0) }
         let areAll = sections.isEmpty || other.sections.isEmpty || both.count > Self.sectionsMax
-        return WishSearch(rank: min(rank, other.rank), sections: areAll ? [] : both)
+        return WishSearch(
+            rank: isOverdue ? rank : min(rank, other.rank), sections: areAll ? [] : both,
+            waste: waste, repeats: repeats || isOverdue)
     }
 }
 
@@ -266,7 +274,9 @@ struct WishBudget: Sendable {
 
     static let ofEntry = WishBudget(units: 1_000_000)
 
-    private var units: Int
+    static let wasteAllowedPerOffer = 200_000
+
+    private(set) var units: Int
 
     private init(units: Int) { self.units = units }
 

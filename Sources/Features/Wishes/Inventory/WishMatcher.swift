@@ -101,16 +101,18 @@ struct WishMatcher {
         let (layout, rows) = (content.layout, content.rows(for: pick))
         var wanted = pick
         if Mutant.partySplit.isPlanted { wanted.isTogether = false }
-        let seats = event.seats(for: wanted, in: rows, group: 0, level)
+        let isHopeless = !pick.isTogether && event.hasTooFew(for: pick, in: rows)
+        let seats = isHopeless ? nil : event.seats(for: wanted, in: rows, group: 0, level)
         if seats == nil { failed.insert(pick) }
         budget.pay(.choice)
         budget.pay(.section, pick.sections.isEmpty ? layout.sections.count : pick.sections.count)
         if content.hasRowPrices { budget.pay(.glance, layout.rows.count) }
         if pick.needsAccessible { budget.pay(.glance, layout.seatCountOfAccessibleRows) }
         // Without neighbours, every free seat may have been looked at.
-        if !pick.isTogether, seats?.areNeighbours(in: layout) != true {
+        if !pick.isTogether, !isHopeless, seats?.areNeighbours(in: layout) != true {
             budget.pay(.glance, layout.rows.count + event.counts.available / 4)
         }
+        if !pick.isTogether { budget.pay(.summary, rows.reduce(0) { $0 + $1.count }) }
         return seats
     }
 
@@ -141,9 +143,20 @@ struct WishMatcher {
             cheapest[run] = min(cheapest[run], cheapest[run + 1])
         }
         let accessible = event.freeAccessibleSeats(in: [layout.rows.indices], for: 0, layout)
-        if accessible.contains(where: { _ in true }) { cheapest[0] = 0 }
+        for seat in accessible {
+            cheapest[0] = min(cheapest[0], WishSummary.short(content.price(of: seat, asType: 0)))
+        }
         budget.pay(.glance, layout.seatCountOfAccessibleRows)
         (self.runs, isMeasured) = (runs, true)
+    }
+}
+
+extension EventState {
+    /// Whether these rows have fewer free seats than a pick of ordinary seats wants.
+    fileprivate mutating func hasTooFew(for pick: SeatPick, in rows: [Range<Int>]) -> Bool {
+        guard !pick.needsAccessible else { return false }
+        let index = placeOfVacancies(for: 0)
+        return vacancies[index].freeCount(in: rows) < pick.quantity
     }
 }
 

@@ -49,6 +49,13 @@ package struct WishSearch: Hashable, Sendable {
     var rank: UInt32
     /// A wish can only fit if it accepts one of these sections. Empty for all sections.
     var sections: [UInt32] = []
+    /// The work that it has taken so far, less an allowance for each offer.
+    var waste: UInt32 = 0
+    /// Whether it has to start over at its end, because seats came back while it was overdue.
+    var repeats = false
+
+    /// Wishes that never fit could otherwise stop the sale, and starve the wishes behind them.
+    var isOverdue: Bool { waste > 30_000_000 }
 }
 
 package struct WishRow: Hashable, Sendable {
@@ -191,6 +198,8 @@ extension WishSearch: FieldValue {
     ) throws(Visitor.Fault) {
         try visitor.field("rank", &rank)
         try visitor.field("sections", &sections)
+        try visitor.field("waste", &waste)
+        try visitor.field("repeats", &repeats)
     }
 }
 

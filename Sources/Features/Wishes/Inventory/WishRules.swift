@@ -125,6 +125,12 @@ extension EventShard {
         case .closed: throw .wishes(.closed)
         case .off: throw .wishes(.noList)
         }
+        // The sale was postponed after a draw without entries, so the organizer must renew the lot.
+        if wishes.lists[list].wishes.count == 0, wishes.lists[list].row.lot?.draw.closedAt != nil,
+            !events[wishes.lists[list].eventIndex].isOpening(at: now)
+        {
+            throw .wishes(.closed)
+        }
         try command.pick.checkQuantity()
         let sectionCount = events[wishes.lists[list].eventIndex].content?.layout.sections.count
         guard command.pick.sections.count <= MakeWish.sectionsMax,

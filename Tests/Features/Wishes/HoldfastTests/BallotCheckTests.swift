@@ -24,7 +24,7 @@ private struct Record {
         draw = try JSONValue(parsing: Array(text.utf8))
     }
 
-    /// - Parameter results: with `W` for the place that comes first in the lot, and `L` for the other.
+    /// - Parameter results: with `W` for the lot's first place, and `L` for the other.
     func check(_ results: String) throws -> (ballot: BallotCheck, winner: WishID) {
         var first = try DrawCheck(draw, ticket: nil)
         first.take(entries)

@@ -38,8 +38,11 @@ extension ClusterTests {
                 let states = wishes.compactMap { $0["state"]?.text }
                 #expect(states == Array(repeating: "offered", count: 4) + ["waiting"])
                 let port = cluster.files.httpPort(of: try cluster.awaitReady())
-                let check = try Program.run(
-                    ["ballot", "check", "http://127.0.0.1:\(port)", sale.event, "--wish", ids[2]])
+                try cluster.files.folder.write(ClusterFiles.adminKey, to: "key")
+                let check = try Program.run([
+                    "ballot", "check", "http://127.0.0.1:\(port)", sale.event, "--wish", ids[2],
+                    "--key-file", cluster.files.folder.file("key"),
+                ])
                 #expect(check.exitCode == 3, "\(check)")
                 #expect(check.output.contains("4 wishes got 8 seats"), "\(check)")
                 let (first, last) = (wishes[0]["wish_id"]?.text, wishes[4]["wish_id"]?.text)

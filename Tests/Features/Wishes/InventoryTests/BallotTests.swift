@@ -151,6 +151,18 @@ import Testing
         #expect(try lines(.results).isEmpty)
     }
 
+    @Test func isRenewedIfTheSaleIsPostponedAfterAnEmptyDraw() throws {
+        var (world, event) = World.withEvent(onSaleAt: opensAt)
+        world.setWishes(event, .open, .lot)
+        world.pass(.seconds(100))
+        let later = opensAt + .seconds(100)
+        _ = world.change(event) { $0.onSaleAt = .some(later) }
+        #expect(world.wish(event, "ann", picks[0]).refusal == .wishes(.closed))
+        world.setWishes(event, .open, .lot)
+        let wish = try world.wished(event, "ann", picks[0])
+        #expect(try world.words([wish], event) == ["waiting in the lobby"])
+    }
+
     @Test func needsASaleThatIsStillToCome() {
         var (world, event) = World.withEvent()
         #expect(world.setWishes(event, .open, .lot).refusal == .wishes(.lotTooLate))

@@ -206,4 +206,19 @@ import Testing
         #expect(try world.words([last], event) == ["offered [0]"])
         #expect(world.hold(event, [11]).tag == "hold held")
     }
+
+    /// Every change of the event begins the search again, like a seat that comes back.
+    @Test mutating func isNotStoppedByWishesThatNeverFit() throws {
+        for number: Int64 in 0..<1_500 {
+            let pick = SeatPick(
+                quantity: 2, sections: [0], priceMax: 500 + number, isTogether: false)
+            _ = try world.wished(event, "u\(number)", pick)
+        }
+        let last = try world.wished(event, "last", SeatPick(quantity: 1, sections: [0]))
+        _ = world.cancel(orders[3], seats: [11])
+        _ = world.cancel(orders[0], seats: [0])
+        for number in 0..<40 { _ = world.change(event) { $0.name = "Show \(number)" } }
+        #expect(try world.words([last], event) == ["offered [0]"])
+        #expect(world.hold(event, [11]).tag == "hold held")
+    }
 }
