@@ -104,6 +104,9 @@ private let reads: [(Endpoint, Answer)] = [
     (.readSeatHistory, .feature(.seatHistory(Sample.seatHistory))),
     (.readEventLog, .feature(.eventLog(log))), (.listKeys, .feature(.keys([key], hasMore: true))),
     (.readDrawing, .outcome(.feature(.drawing(drawing)))),
+    (.readWishes, .outcome(.wishes(.list(Sample.wishList)))),
+    (.readWish, .outcome(.wishes(.wish(Sample.wish, .first)))),
+    (.readBallotHall, .feature(.ballotHall(Sample.ballotHall))),
     (.readAttendance, .feature(.attendance(attendance))),
     (.listTickets, .feature(.tickets(tickets))),
 ]
@@ -127,6 +130,8 @@ private let writes: [(Endpoint, Answer)] = [
     (.setBlocked, .outcome(.blocked(event: Sample.event, revision: Revision(9)))),
     (.setQueue, .outcome(.queue(Sample.queueView))),
     (.setAllotment, .outcome(.allotment(Sample.allotment))),
+    (.setWishes, .outcome(.wishes(.list(Sample.wishList)))), (.withdrawWish, .outcome(.released)),
+    (.makeWish, .outcome(.wishes(.wish(Sample.wish, .replayed)))),
     (.amendOrder, .outcome(.order(Sample.orderView(), .first))),
     (.joinQueue, .outcome(.ticket(Sample.ticketView(.lobby), .first))),
     (.hold, .outcome(.hold(Sample.holdView(), .replayed))),

@@ -85,7 +85,8 @@ struct DescribedBodies {
         let schema = description.resolved(schema)
         if let choices = schema["oneOf"]?.elements {
             let isOptional = choices.count == 2 && choices[1].types == ["null"]
-            return isOptional ? broken(choices[0]).filter { $0 != .null } : [.boolean(true), .null]
+            let wrong: JSONValue = choices[0].types == ["boolean"] ? .string("!") : .boolean(true)
+            return isOptional ? broken(choices[0]).filter { $0 != .null } : [wrong, .null]
         }
         let isOptional = schema.types.contains("null")
         return (isOptional ? [] : [.null]) + ofWrongType(schema) + beyondLimits(schema)

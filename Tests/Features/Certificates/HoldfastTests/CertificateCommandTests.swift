@@ -37,7 +37,7 @@ struct CertificateCommandTests {
 
     private func check(_ file: String, against answer: String, _ more: String...) throws -> Int32 {
         let shell = try Shell { request in
-            request.path == "/events/evt_1/certificates/cert_1"
+            request.path.hasPrefix("/events/evt_1/certificates/cert_1")
                 ? .json(.ok, answer) : .json(.notFound, "{}")
         }
         let path = "\(shell.directory.path)/certificate"
