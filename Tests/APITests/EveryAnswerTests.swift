@@ -216,7 +216,8 @@ func whatTheParserCannotReadHasARequestID(_ error: HTTPParseError) throws {
 
 @Test func everyReadTellsItsStaleness() throws {
     // A stream goes on, and each piece has its revision.
-    let others = Endpoint.allCases.filter { $0.route.isRead && $0 != .followEvent }
+    let streams: [Endpoint] = [.followEvent, .readCertificate]
+    let others = Endpoint.allCases.filter { $0.route.isRead && !streams.contains($0) }
     #expect(Set(reads.map(\.0)) == Set(others))
     for (endpoint, found) in reads {
         #expect(try answer(endpoint, found)["holdfast-staleness-ms"] == "12", "\(endpoint)")

@@ -6,6 +6,11 @@ extension ClusterTests {
     /// More orders than one page of the list has.
     @Test func aCertificateIsCheckedWithoutAKeyAfterARefundAndAFailover() throws {
         try withCluster(.three, .bySilence) { cluster in
+            // A new cluster keeps no records until its leader knows all members' versions.
+            _ = try eventually("the leader knows the members' versions") {
+                let status = try cluster.send(.get("/cluster/status"), to: try cluster.awaitReady())
+                return status["feature_level"]?.integer ?? 0 >= 9 ? true : nil
+            }
             let sale = try Sale(in: cluster, terms: #","max_seats_per_user":2"#, rows: 11)
             let orders = try (0..<260).map { number in
                 let seat = "S-\(Sale.rowName(number / 25))-\(number % 25 + 1)"

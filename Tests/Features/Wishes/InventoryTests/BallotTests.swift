@@ -158,7 +158,7 @@ import Testing
         let later = opensAt + .seconds(100)
         _ = world.change(event) { $0.onSaleAt = .some(later) }
         #expect(world.wish(event, "ann", picks[0]).refusal == .wishes(.closed))
-        world.setWishes(event, .open, .lot)
+        world.setWishes(event, .open, .lot, secret: 5)
         let wish = try world.wished(event, "ann", picks[0])
         #expect(try world.words([wish], event) == ["waiting in the lobby"])
     }

@@ -6,11 +6,11 @@ extension World {
     @discardableResult
     mutating func setWishes(
         _ event: EventID, _ state: WishListState? = .open, _ order: WishOrder? = nil,
-        round: UInt64? = nil, value: Digest256? = nil
+        round: UInt64? = nil, value: Digest256? = nil, secret: UInt128 = 4
     ) -> Outcome {
         let settings = SetWishes(
             event: event, state: state, order: order, offerSeconds: 60,
-            secret: Digest256(high: 3, low: 4),
+            secret: Digest256(high: 3, low: secret),
             beacon: round.map { DrawBeacon(chain: "dice", round: $0) }, beaconValue: value)
         return apply(.shard(event.shard, .feature(.wishes(.set(settings)))))
     }
