@@ -15,7 +15,14 @@ struct Wishers: Participant {
     private var wishes: [WishView] = []
     private var lastBits = 0
 
-    init(_ random: PRNG) { self.random = random }
+    /// False in seeds that are made for the linearizability checker. Histories have no answers
+    /// about wishes, so it would not know how a wisher has learned of their order.
+    private let cancelsOrders: Bool
+
+    init(_ random: PRNG, cancelsOrders: Bool) {
+        self.random = random
+        self.cancelsOrders = cancelsOrders
+    }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
         learn(&cluster)
@@ -80,7 +87,7 @@ struct Wishers: Participant {
             case .waiting: break
             case .offered(let offer): answer(offer, to: wish, &cluster)
             case .served(_, let order):
-                guard random.next(below: 2) == 0 else { continue }
+                guard random.next(below: 2) == 0, cancelsOrders else { continue }
                 cluster.submit(.cancelOrder(order, refundBits: bits()), by: &random)
             case .over: continue
             }

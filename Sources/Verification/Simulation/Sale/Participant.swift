@@ -26,7 +26,7 @@ extension ClientLoad {
             (changesEvents, Organizer(PRNG(seed: mix64(~seed)))),
             (hasBoxOffice, BoxOffice(PRNG(seed: mix64(seed ^ 0x5EA75)), usher)),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
-            (hasWishes, Wishers(PRNG(seed: mix64(seed ^ 0x3154)))),
+            (hasWishes, Wishers(PRNG(seed: mix64(seed ^ 0x3154)), cancelsOrders: seed % 4 > 0)),
         ]
         return all.filter(\.isThere).map(\.person)
     }
