@@ -66,6 +66,7 @@ extension EventShard {
         // An empty list starts over, because its lobby may belong to a former lot.
         if let former = list, wishes.lists[former].wishes.count == 0,
             wishes.lists[former].row.lot?.secret != row.lot?.secret
+                || wishes.lists[former].row.lot?.draw.closedAt != row.lot?.draw.closedAt
         {
             forgetWishes(ofEvent: index)
             list = nil

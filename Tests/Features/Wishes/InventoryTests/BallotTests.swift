@@ -151,16 +151,31 @@ import Testing
         #expect(try lines(.results).isEmpty)
     }
 
-    @Test func isRenewedIfTheSaleIsPostponedAfterAnEmptyDraw() throws {
+    @Test(arguments: [4, 5] as [UInt128])
+    func isRenewedIfTheSaleIsPostponedAfterAnEmptyDraw(secret: UInt128) throws {
         var (world, event) = World.withEvent(onSaleAt: opensAt)
         world.setWishes(event, .open, .lot)
         world.pass(.seconds(100))
         let later = opensAt + .seconds(100)
         _ = world.change(event) { $0.onSaleAt = .some(later) }
         #expect(world.wish(event, "ann", picks[0]).refusal == .wishes(.closed))
-        world.setWishes(event, .open, .lot, secret: 5)
+        world.setWishes(event, .open, .lot, secret: secret)
         let wish = try world.wished(event, "ann", picks[0])
         #expect(try world.words([wish], event) == ["waiting in the lobby"])
+    }
+
+    @Test mutating func doesNotHoldUpAnotherEventOfItsShard() throws {
+        let events = (0..<100).map { world.newEvent("other\($0)", onSaleAt: opensAt) }
+        let other = try #require(events.first { $0.event.shard == event.shard })
+        _ = world.apply(other)
+        world.setWishes(other.event, .open, .lot)
+        let wish = try world.wished(other.event, "ann", picks[0])
+        open()
+        for _ in 0..<100 where try world.offer(of: wish, other.event) == nil {
+            world.pass(Milliseconds(1), limit: 1)
+        }
+        #expect(try world.offer(of: wish, other.event) != nil)
+        #expect(try lines(.results).count < 40)
     }
 
     @Test func needsASaleThatIsStillToCome() {
