@@ -12,7 +12,7 @@ import Testing
         let configuration = try load([
             "shards": "16", "leader_routing": "\"forward\"", "open_sales": "true",
             "log_level": "\"debug\"", "heartbeat_ms": "20", "election_timeout_min_ms": "80",
-            "election_timeout_max_ms": "160",
+            "election_timeout_max_ms": "160", "disconnect_timeout_ms": "30",
             "hold_ttl_seconds": "{\"min\": 60, \"default\": 300, \"max\": 600}",
             "http_loops": "2", "body_bytes_max": "1024", "queue_depth_max": "16",
             "open_monitoring": "false",
@@ -33,6 +33,7 @@ import Testing
         #expect(configuration.elections.heartbeat == Milliseconds(20))
         #expect(configuration.elections.timeoutMin == Milliseconds(80))
         #expect(configuration.elections.timeoutMax == Milliseconds(160))
+        #expect(configuration.core.raft.disconnectTicks == 3)
         let ttl = HoldTTL(minSeconds: 60, defaultSeconds: 300, maxSeconds: 600)
         #expect(configuration.api.holdTTL == ttl)
         #expect(configuration.httpLoops == 2)

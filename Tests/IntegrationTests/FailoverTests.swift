@@ -116,6 +116,14 @@ extension ClusterTests {
             }
         }
 
+        @Test func isReplacedBeforeAnElectionTimeout() throws {
+            try withCluster(.three, .byDisconnection) { cluster in
+                let leader = try cluster.awaitReady()
+                try cluster.kill([leader])
+                #expect(try cluster.awaitReady() != leader)
+            }
+        }
+
         @Test func comesBackAsAFollowerAndCatchesUp() throws {
             try withCluster(.three, .bySilence) { cluster in
                 let leader = try cluster.awaitReady()

@@ -83,6 +83,37 @@ struct PreVoteTests {
         #expect(answer.to(3) == [.preVoteGrant(2)])
     }
 
+    @Test func aFollowerWhoseLeaderDisconnectedVotesAndSoonCampaigns() throws {
+        var bench = try Bench(term: 1) { $0.disconnectTicks = 3 }
+        bench.receive(.heartbeat(1), from: 2)
+        bench.raft.noteDisconnection(from: NodeID(2))
+        let answer = bench.receive(.ask(.preVote, 2, last: .zero), from: 3)
+        #expect(answer.to(3) == [.preVoteGrant(2)])
+        #expect(bench.tick(2) == [])
+        #expect(bench.tick().to(3) == [.ask(.preVote, 2, last: .zero)])
+    }
+
+    @Test func followersOfADisconnectedLeaderCampaignOneAfterTheOther() throws {
+        var bench = try Bench(voters: [1, 2, 3, 4, 5], term: 1) {
+            ($0.id, $0.disconnectTicks) = (NodeID(4), 3)
+        }
+        bench.receive(.heartbeat(1), from: 2)
+        bench.raft.noteDisconnection(from: NodeID(2))
+        #expect(bench.tick(6) == [])
+        #expect(bench.tick().count == 4)
+    }
+
+    @Test(arguments: [2, 3] as [UInt16])
+    func aDisconnectionChangesNothingWhileTheLeaderIsHeard(peer: UInt16) throws {
+        var bench = try Bench(term: 1) { $0.disconnectTicks = 3 }
+        bench.receive(.heartbeat(1), from: 2)
+        bench.raft.noteDisconnection(from: NodeID(peer))
+        if peer == 2 { bench.receive(.heartbeat(1), from: 2) }
+        #expect(bench.tick(9) == [])
+        let answer = bench.receive(.ask(.preVote, 2, last: .zero), from: 3)
+        #expect(answer.to(3) == [.vote(.preVote, 1, .rejected)])
+    }
+
     @Test func aVoteForATransferPassesStickiness() throws {
         var bench = try Bench(term: 1)
         bench.receive(.heartbeat(1), from: 2)

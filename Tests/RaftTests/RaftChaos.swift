@@ -93,7 +93,9 @@ struct RaftChaos: Sendable {
         switch random.next(below: 40) {
         case 0...4: crash(id)
         case 5...18: restart(id)
-        case 19...22: if id != other { cluster.cut(from: id, to: other) }
+        case 19...22:
+            if id != other { cluster.cut(from: id, to: other) }
+            cluster.step(other) { raft, _ in raft.noteDisconnection(from: id) }
         case 23: cluster.isolate(id)
         case 24...31: cluster.healNetwork()
         case 32: cluster.step(id) { $0.stepDown(effects: &$1) }

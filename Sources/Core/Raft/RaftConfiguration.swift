@@ -18,6 +18,9 @@ package struct RaftConfiguration: Equatable, Sendable {
     /// The longest election timeout. A leader steps down if it has had no quorum for longer than
     /// this, and a leadership transfer that takes longer is abandoned.
     package var electionTicksMax = 60
+    /// How long a follower waits for a leader whose connection has ended. A leader that is still
+    /// running connects again and sends a heartbeat within this time.
+    package var disconnectTicks = 12
     /// The most bytes of entries in one append, headers included. The first entry is always sent,
     /// whatever its size.
     package var appendBytesMax = 128 * 1_024
@@ -67,7 +70,7 @@ package struct RaftConfiguration: Equatable, Sendable {
             ("heartbeatTicks", heartbeatTicks), ("appendBytesMax", appendBytesMax),
             ("inflightMessagesMax", inflightMessagesMax), ("inflightBytesMax", inflightBytesMax),
             ("uncommittedBytesMax", uncommittedBytesMax), ("tailBytesMax", tailBytesMax),
-            ("waitingReadsMax", waitingReadsMax),
+            ("waitingReadsMax", waitingReadsMax), ("disconnectTicks", disconnectTicks),
         ]
         for (name, value) in positive where value < 1 {
             throw .notPositive(setting: "\(name)", value: value)

@@ -11,12 +11,16 @@ enum Succession {
     /// As soon as the examples have it. On a busy machine a leader may fall that nobody has
     /// touched: see `LostPrecondition`.
     case bySilence
+    /// Only when the leader's connections end.
+    case byDisconnection
 
     var settings: [String: String] {
         switch self {
         case .byOrder: Self.electionTimeout(10_000...11_000)
         case .late: Self.electionTimeout(2_000...2_500)
         case .bySilence: [:]
+        case .byDisconnection:
+            Self.electionTimeout(60_000...60_010).filter { $0.key != "disconnect_timeout_ms" }
         }
     }
 
@@ -27,6 +31,7 @@ enum Succession {
         [
             "election_timeout_min_ms": "\(span.lowerBound)",
             "election_timeout_max_ms": "\(span.upperBound)",
+            "disconnect_timeout_ms": "\(span.upperBound)",
         ]
     }
 }

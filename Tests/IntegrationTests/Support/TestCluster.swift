@@ -79,8 +79,9 @@ final class TestCluster {
     func startAll() throws {
         let isFresh = nodes.count > 1 && processes.isEmpty
         switch succession {
-        case .byOrder where isFresh, .late where isFresh: try startWithALeader()
-        case .byOrder, .late, .bySilence:
+        case .byOrder where isFresh, .late where isFresh, .byDisconnection where isFresh:
+            try startWithALeader()
+        case .byOrder, .late, .bySilence, .byDisconnection:
             for node in nodes where !runningNodes.contains(node) { try start(node) }
         }
         try awaitReady()

@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 // Elections: Raft paper §5.2 and §5.4.1; pre-vote, thesis §9.6; stickiness, thesis §4.2.3.
 extension Raft {
@@ -21,6 +21,16 @@ extension Raft {
         become(.preCandidate(Tally()))
         askForVotes(.preVote, term: term.next, effects: &effects)
         count(.granted, from: id, effects: &effects)
+    }
+
+    /// The peer's connection to this node has ended. The kernel closes the connections of a process
+    /// that dies, so the leader's followers needn't wait for a whole election timeout. They notice
+    /// at the same moment, and campaign in the order of their ids so that votes don't split. If
+    /// only this node's connection broke, the others still hear the leader and reject the pre-vote.
+    package mutating func noteDisconnection(from peer: NodeID) {
+        guard role == .follower(leader: peer) else { return }
+        let earlier = voterSets.members.count { $0 < id && $0 != peer && voterSets.isVoter($0) }
+        timer.shorten(to: configuration.disconnectTicks + earlier * configuration.heartbeatTicks)
     }
 
     /// A node that is not a voter according to its own log needn't campaign. It receives the entry
@@ -102,6 +112,7 @@ extension Raft {
         switch state {
         case .follower(let leader):
             return leader != nil && timer.elapsed < configuration.electionTicksMin
+                && !timer.isShortened
         case .preCandidate, .candidate: return false
         // A leader checks at every tick that it has a quorum.
         case .leader: return true
@@ -155,6 +166,8 @@ extension Raft {
 struct ElectionTimer: Sendable {
     private(set) var elapsed = 0
     private var timeout: Int
+    /// Applies instead of `timeout` until the timer restarts.
+    private var shorterTimeout: Int?
 
     /// A random timeout between the configured bounds, drawn again each time so that split votes
     /// don't repeat.
@@ -163,12 +176,19 @@ struct ElectionTimer: Sendable {
             in: configuration.electionTicksMin...configuration.electionTicksMax)
     }
 
-    mutating func restart() { elapsed = 0 }
+    var isShortened: Bool { shorterTimeout != nil }
+
+    mutating func restart() { (elapsed, shorterTimeout) = (0, nil) }
+
+    /// Makes the timer run out after this many more ticks, unless it would do so anyway.
+    mutating func shorten(to ticks: Int) {
+        if elapsed + ticks < shorterTimeout ?? timeout { shorterTimeout = elapsed + ticks }
+    }
 
     /// Whether the timer has run out.
     mutating func tick() -> Bool {
         elapsed += 1
-        return elapsed >= timeout
+        return elapsed >= shorterTimeout ?? timeout
     }
 }
 

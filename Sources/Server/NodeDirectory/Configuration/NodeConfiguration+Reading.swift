@@ -79,6 +79,8 @@ extension NodeConfiguration {
             "election_timeout_min_ms", 40...60_000, .milliseconds, into: &elections.timeoutMin)
         try root.read(
             "election_timeout_max_ms", 50...120_000, .milliseconds, into: &elections.timeoutMax)
+        try root.read(
+            "disconnect_timeout_ms", 10...120_000, .milliseconds, into: &elections.disconnect)
     }
 
     private mutating func readHolds(
@@ -197,6 +199,7 @@ extension NodeConfiguration {
             raft.heartbeatTicks = ticks(elections.heartbeat)
             raft.electionTicksMin = ticks(elections.timeoutMin)
             raft.electionTicksMax = ticks(elections.timeoutMax)
+            raft.disconnectTicks = ticks(elections.disconnect)
             raft.uncommittedBytesMax = core.raft.uncommittedBytesMax
             try raft.validate()
             return raft
@@ -214,6 +217,7 @@ extension ElectionTiming {
         heartbeat = span(raft.heartbeatTicks)
         timeoutMin = span(raft.electionTicksMin)
         timeoutMax = span(raft.electionTicksMax)
+        disconnect = span(raft.disconnectTicks)
     }
 }
 

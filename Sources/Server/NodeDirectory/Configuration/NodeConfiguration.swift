@@ -127,6 +127,7 @@ package struct ElectionTiming: Hashable, Sendable {
     package var heartbeat: Milliseconds
     package var timeoutMin: Milliseconds
     package var timeoutMax: Milliseconds
+    package var disconnect: Milliseconds
 }
 
 /// The payment provider.

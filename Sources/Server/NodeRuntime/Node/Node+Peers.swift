@@ -43,6 +43,7 @@ extension Node: PeerReceiver {
 
     func peerLost(_ peer: NodeID, _ direction: PeerDirection, _ loss: PeerLoss) {
         for handler in handlers { handler.lost(peer) }
+        if direction == .receiving, loss != .replaced { handle(.disconnected(peer)) }
         logger.warn(
             "peer lost",
             ["peer": "\(peer)", "direction": "\(direction.word)", "reason": "\(loss)"])

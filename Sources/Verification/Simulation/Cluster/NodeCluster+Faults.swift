@@ -108,6 +108,12 @@ extension NodeCluster {
         guard let process = machine.process else { return }
         trace.noteEnd(machine.id, process, because: reason() ?? "\(ending)", at: time)
         loseProcess(machine, ending)
+        if ending == .killed { for other in ids { reportDisconnection(from: id, to: other) } }
+    }
+
+    private mutating func reportDisconnection(from: NodeID, to: NodeID) {
+        guard timings.reportsDisconnections, self[to].isUp, !self[to].isPaused else { return }
+        feed(.disconnected(from), slot(to))
     }
 
     private mutating func loseProcess(_ machine: NodeMachine, _ ending: NodeLog.Ending) {
@@ -135,7 +141,10 @@ extension NodeCluster {
     }
 
     /// Nothing that one node sends another arrives from now on.
-    package mutating func cut(from: NodeID, to: NodeID) { network.cut(from: from, to: to) }
+    package mutating func cut(from: NodeID, to: NodeID) {
+        network.cut(from: from, to: to)
+        reportDisconnection(from: from, to: to)
+    }
 
     /// Cuts a node off from all others, both ways.
     package mutating func isolate(_ id: NodeID) {

@@ -33,6 +33,8 @@ package struct NodeTimings: Hashable, Sendable {
     package var answersLostPermille = 0
     /// Of a thousand that are lost on the way there, so many are only late, and done after all.
     package var lateCallsPermille = 0
+    /// Whether the other nodes notice when a process is killed or a link is cut.
+    package var reportsDisconnections = false
     package init() {}
 }
 

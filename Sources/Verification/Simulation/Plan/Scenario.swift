@@ -78,6 +78,7 @@ package struct Scenario: Sendable {
             limits.featureLevelAtFirst = .current
         }
         if [18, 20, 23].contains(seed % 32) { addWishes() }
+        timings.reportsDisconnections = seed % 8 == 7 || seed % 32 == 24
         if seed % 4 == 0 { keepToTheRules() }
     }
 

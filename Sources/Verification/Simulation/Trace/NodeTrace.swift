@@ -115,8 +115,8 @@ enum NodeTraceEvent {
         switch input {
         case .message(let message, let peer, _): events.append(.receive(message, from: peer.node))
         case .durable(let report): events.append(.durable(report.upTo))
-        case .gossip, .connected, .request, .fetched, .provider, .writeBehindBacklog, .freeSpace,
-            .impaired, .flushed, .checkpointed, .logCut, .snapshotArrived, .turn:
+        case .gossip, .connected, .disconnected, .request, .fetched, .provider, .writeBehindBacklog,
+            .freeSpace, .impaired, .flushed, .checkpointed, .logCut, .snapshotArrived, .turn:
             break
         }
         if before.term != after.term || before.vote != after.vote { events.append(.term) }
@@ -149,6 +149,7 @@ extension Input {
         case .snapshotArrived: 13
         case .freeSpace: 14
         case .impaired: 15
+        case .disconnected: 16
         }
     }
 }
