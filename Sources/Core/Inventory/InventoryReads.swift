@@ -8,13 +8,21 @@ extension Inventory {
         id.rawValue < shardCount ? Int(id.rawValue) : nil
     }
 
+    /// Reads the shard that a client's id names, if there is one. Swift copies an element of an
+    /// array to call its methods, which takes 4,000 instructions for a shard. It doesn't copy what
+    /// is passed `inout`, and `body` still can't change the shard.
+    func read<Result>(_ id: ShardID, _ body: (EventShard) -> Result?) -> Result? {
+        guard let place = place(id) else { return nil }
+        func lend(_ shard: inout EventShard) -> Result? { body(shard) }
+        return eventShards.withUnsafeBufferPointer {
+            lend(&UnsafeMutableBufferPointer(mutating: $0)[place])
+        }
+    }
+
     /// The event, once its venue is known here.
     package func event(_ id: EventID) -> EventView? {
-        guard let place = place(id.shard) else { return nil }
-        // An array's subscript would copy the shard again.
-        return eventShards.withUnsafeBufferPointer { shards in
-            shards[place].eventIndex(id).flatMap { shards[place].view(ofEvent: $0) }
-        }.map(withTimeZone)
+        read(id.shard) { shard in shard.eventIndex(id).flatMap { shard.view(ofEvent: $0) } }
+            .map(withTimeZone)
     }
 
     /// The event's layout, once it is known here. Every hold needs it. Only `mutating` because
@@ -33,21 +41,15 @@ extension Inventory {
     /// The hold at `now`, or at the log's clock if that is later. A hold that has lapsed by then is
     /// shown as expired.
     package func hold(_ id: HoldID, at now: WallTime = .zero) -> HoldView? {
-        guard let place = place(id.shard), let hold = eventShards[place].holdPlace(id) else {
-            return nil
+        read(id.shard) { shard in
+            let time = max(now, shard.clock)
+            return shard.holdPlace(id).map { shard.view(ofHold: $0, at: time) }
         }
-        // A separate statement, because Swift keeps a copy of the receiver while it evaluates
-        // arguments.
-        let time = max(now, eventShards[place].clock)
-        return eventShards[place].view(ofHold: hold, at: time)
     }
 
     /// The order with its payments.
     package func order(_ id: OrderID) -> OrderView? {
-        guard let place = place(id.shard), let index = eventShards[place].orderIndex(id) else {
-            return nil
-        }
-        return eventShards[place].view(ofOrder: index)
+        read(id.shard) { shard in shard.orderIndex(id).map { shard.view(ofOrder: $0) } }
     }
 
     /// At most `limit` of the user's orders after `after`, by creation and then id.
@@ -68,48 +70,42 @@ extension Inventory {
 
     /// The payment, open or settled.
     package func payment(_ id: PaymentID) -> PaymentDetails? {
-        guard let place = place(id.shard), let index = eventShards[place].paymentIndex(id) else {
-            return nil
-        }
-        return eventShards[place].view(ofPayment: index)
+        read(id.shard) { shard in shard.paymentIndex(id).map { shard.view(ofPayment: $0) } }
     }
 
     /// The open payment that was started by a purchase with this key.
     package func openPayment(ofHold id: HoldID, key: String) -> PaymentID? {
-        guard let place = place(id.shard), let hold = eventShards[place].holdPlace(id) else {
-            return nil
+        read(id.shard) { shard in
+            guard let hold = shard.holdPlace(id) else { return nil }
+            let row = shard.holds.row(at: hold)
+            guard row.status == .paymentPending,
+                let index = shard.paymentIndex(
+                    ofPurchase: KeyHash.of(.purchase, eventNumber: row.eventNumber, row.user, key)),
+                shard.payments[index].row.status.isOpen
+            else { return nil }
+            return shard.payments[index].row.id
         }
-        let row = eventShards[place].holds.row(at: hold)
-        guard row.status == .paymentPending,
-            let index = eventShards[place].paymentIndex(
-                ofPurchase: KeyHash.of(.purchase, eventNumber: row.eventNumber, row.user, key)),
-            eventShards[place].payments[index].row.status.isOpen
-        else { return nil }
-        return eventShards[place].payments[index].row.id
     }
 
     /// The number of payments that were started for the hold.
     package func paymentCount(ofHold id: HoldID) -> Int {
-        guard let place = place(id.shard), let hold = eventShards[place].holdPlace(id),
-            let order = eventShards[place].holds.row(at: hold).orderNumber
-        else { return 0 }
-        return eventShards[place].orders[Int(order) - 1].payments.count
+        read(id.shard) { shard -> Int? in
+            guard let hold = shard.holdPlace(id), let order = shard.holds.row(at: hold).orderNumber
+            else { return nil }
+            return shard.orders[Int(order) - 1].payments.count
+        } ?? 0
     }
 
     /// The answer to the purchase that started this payment. Nil if there is no such payment.
     package func outcome(ofPurchase id: PaymentID, _ replay: Replay) -> Outcome? {
-        guard let place = place(id.shard), let index = eventShards[place].paymentIndex(id) else {
-            return nil
+        read(id.shard) { shard in
+            shard.paymentIndex(id).flatMap { shard.outcome(ofPayment: $0, replay) }
         }
-        return eventShards[place].outcome(ofPayment: index, replay)
     }
 
     /// The refund, due or confirmed.
     package func refund(_ id: RefundID) -> RefundView? {
-        guard let place = place(id.shard), let index = eventShards[place].refundIndex(id) else {
-            return nil
-        }
-        return eventShards[place].view(ofRefund: index)
+        read(id.shard) { shard in shard.refundIndex(id).map { shard.view(ofRefund: $0) } }
     }
 
     /// Payments whose outcome the provider has not reported yet, by shard and age.

@@ -30,9 +30,9 @@ extension CommandBatch {
     /// At least the command's size in a batch, for filling batches.
     package static func encodedBytesMax(of command: Command) -> Int { command.encodedBytesMax }
 
-    package func encoded() -> [UInt8] {
-        let size = commands.reduce(Self.overheadBytesMax) { $0 + Self.encodedBytesMax(of: $1) }
-        var output = ByteWriter(capacity: size)
+    /// - Parameter commandBytesMax: the size of all commands, if known. It saves reallocations.
+    package func encoded(commandBytesMax: Int = 0) -> [UInt8] {
+        var output = ByteWriter(capacity: Self.overheadBytesMax + commandBytesMax)
         output.u8(Self.version)
         output.u16(featureLevel.rawValue)
         output.i64(stamp.rawValue)

@@ -88,13 +88,13 @@ package final class EventLoop {
     private static let timeSlice = Milliseconds(20)
 
     /// When a time slice that begins now ends.
-    package var timeSliceEnd: MonotonicTime { clock.now.monotonic + Self.timeSlice }
+    package var timeSliceEnd: MonotonicTime { clock.monotonicNow + Self.timeSlice }
 
     /// Whether the time slice with this end is used up.
-    package func isOver(_ sliceEnd: MonotonicTime) -> Bool { clock.now.monotonic >= sliceEnd }
+    package func isOver(_ sliceEnd: MonotonicTime) -> Bool { clock.monotonicNow >= sliceEnd }
 
     /// The time since the last wait ended.
-    package var nanosecondsInTurn: UInt64 { clock.now.monotonic.nanoseconds - now.nanoseconds }
+    package var nanosecondsInTurn: UInt64 { clock.monotonicNow.nanoseconds - now.nanoseconds }
 
     /// How many descriptors are registered, the wakeup not counted.
     package private(set) var registrationCount = 0
@@ -203,7 +203,7 @@ package final class EventLoop {
         var limit = timeout
         if let earliest = timers.earliest {
             // Rounded up: a wait that ends before the deadline would be a turn for nothing.
-            let time = clock.now.monotonic
+            let time = clock.monotonicNow
             let left =
                 time < earliest ? earliest.milliseconds(since: time) + Milliseconds(1) : .zero
             limit = min(limit, left)

@@ -14,6 +14,14 @@ package enum LoopClock {
         }
     }
 
+    /// A third of the cost of `now`.
+    var monotonicNow: MonotonicTime {
+        switch self {
+        case .system: SystemClock.monotonicNow()
+        case .manual(let clock): clock.now.monotonic
+        }
+    }
+
     /// How long epoll_wait(2) may sleep when nothing is due before `limit`. With a manual clock no
     /// time passes in a wait, so it only looks at what is ready.
     func wait(atMost limit: Milliseconds) -> Milliseconds {

@@ -129,9 +129,8 @@ extension ShardCommand {
 
 extension CommandVisitor {
     mutating func visit(
-        _ command: some CommandRecord, as kind: CommandKind? = nil, _ shard: ShardID
+        _ command: consuming some CommandRecord, as kind: CommandKind? = nil, _ shard: ShardID
     ) {
-        var command = command
         let kind = kind ?? command.kind
         begin(kind, of: shard)
         command.visitFields(of: kind, &self)

@@ -10,7 +10,7 @@ extension EventShard {
         /// The allotment that the seats may belong to; 0 for public seats.
         var group: UInt8 = 0
         /// The wishes as the hold remembers them, if it has any.
-        var terms: WishedTerms?
+        @Rare var terms: WishedTerms?
     }
 
     mutating func decideHold(

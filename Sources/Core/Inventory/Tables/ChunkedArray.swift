@@ -15,8 +15,20 @@ struct ChunkedArray<Element> {
     }
 
     subscript(index: Int) -> Element {
-        get { chunks[index &>> Self.chunkBits][index & (Self.chunkSize - 1)] }
+        unsafeAddress { address(of: index) }
         _modify { yield &chunks[index &>> Self.chunkBits][index & (Self.chunkSize - 1)] }
+    }
+
+    /// Only for `unsafeAddress`, during which Swift keeps the array alive and unchanged. A getter
+    /// would copy the whole record to read one field, and an event has hundreds of bytes.
+    @inline(__always) func address(of index: Int) -> UnsafePointer<Element> {
+        chunks[index &>> Self.chunkBits].withUnsafeBufferPointer { chunk in
+            let place = index & (Self.chunkSize - 1)
+            guard place < chunk.count, let start = chunk.baseAddress else {
+                invariantFailure("there is no record at \(index)")
+            }
+            return start + place
+        }
     }
 
     fileprivate static func chunk(of index: Int) -> Int { index &>> chunkBits }
@@ -56,9 +68,9 @@ struct RecordTable<Record: Removable> {
 
     /// The position must have a record.
     subscript(place: Int) -> Record {
-        get {
+        @inline(__always) unsafeAddress {
             expectRecord(at: place)
-            return records[place]
+            return records.address(of: place)
         }
         _modify {
             expectRecord(at: place)

@@ -22,7 +22,7 @@ struct HoldSlab: Sendable {
     var endedBytes: Int { ended.bytes }
 
     subscript(slot: Int) -> HoldRecord {
-        get { records[slot] }
+        unsafeAddress { records.address(of: slot) }
         _modify { yield &records[slot] }
     }
 

@@ -36,7 +36,7 @@ package struct PaymentDriver: Sendable {
         /// The call is made once leadership is confirmed. → `calling`, or `resting` if it is not
         case due(Step)
         /// Waits for the provider's answer. → `reported` if it is final, otherwise `resting`
-        case calling(ProviderCall.Request)
+        indirect case calling(ProviderCall.Request)
         /// The final answer is on its way into the log, which ends the conversation. → `resting` if
         /// the payment is still open afterwards
         case reported(next: Step)

@@ -195,8 +195,9 @@ extension NodeCore {
                 stamp: stamp, level: members.featureLevel,
                 commands: proposals.nextBatch(bytesMax: bytesMax))
             let count = batch.commands.count
+            let data = batch.encoded(commandBytesMax: min(proposals.bytesGathered, bytesMax))
             do {
-                let position = try raft.propose(batch.encoded(), effects: &raftEffects)
+                let position = try raft.propose(data, effects: &raftEffects)
                 _ = consume batch
                 proposals.proposed(at: position, count: count)
                 members.noteProposal()

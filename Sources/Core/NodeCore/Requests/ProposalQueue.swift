@@ -51,7 +51,7 @@ package struct ProposalQueue: Sendable {
     /// For each waiting command, its waiter and its size in an entry.
     private var waiters: [Waiter] = []
     private var bytes: [Int] = []
-    private var bytesGathered = 0
+    private(set) var bytesGathered = 0
     /// Parts of venues and the commands that publish them, in order. Only a few go into each entry,
     /// so that no request has to wait for a whole venue.
     private var imports = Queue<(command: Command, waiter: Waiter, bytes: Int)>()

@@ -28,7 +28,7 @@ extension EventShard {
     /// no entry at `on_sale_at`, and because organizers block seats after they create an event.
     @inline(__always)
     mutating func recordOpening(ofEvent index: Int, at now: WallTime) {
-        guard events[index].row.record?.opening == nil, events[index].row.record != nil,
+        guard case .some(nil) = events[index].row.record.map(\.opening),
             events[index].row.content.onSaleAt ?? now <= now
         else { return }
         let (counts, allotments) = (events[index].counts, events[index].allotments)
@@ -74,7 +74,7 @@ extension EventShard {
     mutating func entrance(of command: HoldSeats, _ plan: HoldPlan, isRequested: Bool) -> Entrance?
     {
         let index = plan.eventIndex
-        guard events[index].row.record != nil else { return nil }
+        guard case .some = events[index].row.record else { return nil }
         guard isRequested else { return Entrance(way: .wish) }
         if let exchanged = plan.terms?.exchangedSeats.count {
             if plan.seats.count <= exchanged { return Entrance(way: .exchange) }

@@ -171,13 +171,14 @@ extension Inventory {
 
     /// The ticket's place, as of the log's clock. Nil if the event has no such ticket.
     package func ticket(_ ticket: TicketID, of id: EventID) -> TicketView? {
-        guard ticket.shard == id.shard, let place = place(id.shard),
-            let index = eventShards[place].eventIndex(id),
-            let queue = eventShards[place].waitingRooms.place(ofEvent: index),
-            let found = eventShards[place].waitingRooms.rooms[queue].place(ofTicket: ticket.bits)
-        else { return nil }
-        let now = eventShards[place].clock
-        return eventShards[place].ticketView(at: found, ofEvent: index, queue, at: now)
+        read(id.shard) { shard in
+            guard ticket.shard == id.shard, let index = shard.eventIndex(id),
+                let queue = shard.waitingRooms.place(ofEvent: index),
+                let found = shard.waitingRooms.rooms[queue].place(ofTicket: ticket.bits)
+            else { return nil }
+            let now = shard.clock
+            return shard.ticketView(at: found, ofEvent: index, queue, at: now)
+        }
     }
 
     /// The next step for each waiting room in which a turn is due to begin or end.
