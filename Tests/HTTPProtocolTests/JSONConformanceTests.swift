@@ -184,6 +184,17 @@ struct JSONConformanceTests {
         }
     }
 
+    /// Small objects compare their keys, and large ones hash them.
+    @Test(arguments: [1, 15, 16, 17, 40], [true, false])
+    func anObjectOfAnySizeHasEachKeyOnce(count: Int, repeatsFirst: Bool) throws {
+        let members = (1...count).map { #""k\#($0)":0"# }.joined(separator: ",")
+        #expect(try value("{\(members)}")["k\(count)"]?.integer == 0)
+        let error = #expect(throws: JSONError.self) {
+            try value(#"{\#(members),"k\#(repeatsFirst ? 1 : count)":0}"#)
+        }
+        #expect(error?.reason == .duplicate)
+    }
+
     @Test func aTreeIsAskedForItsParts() throws {
         let tree = try value(#"{"a":[1,"x"],"b":null}"#)
         #expect(tree["a"]?[0]?.integer == 1)

@@ -88,6 +88,13 @@ extension ResourceID {
     }
 }
 
+extension TextCursor {
+    /// Writes an id's `text`.
+    @inline(__always) package mutating func put<Kind>(_ id: ResourceID<Kind>) {
+        id.writeID(to: next(ResourceID<Kind>.textLength))
+    }
+}
+
 /// An id of any kind. This type isn't generic, because Swift would look up a generic type at run
 /// time, which costs as much as writing all the digits.
 private struct IDParts {

@@ -1,6 +1,6 @@
 /// Base 16 in lower case (RFC 4648 §8), two characters per byte. Decoding is strict: no capitals,
 /// no prefix, no spaces.
-package enum Hex {
+@usableFromInline package enum Hex {
     /// Two characters for each byte, the high half first.
     package static func encode(_ bytes: [UInt8]) -> String {
         var text: [UInt8] = []
@@ -34,7 +34,7 @@ package enum Hex {
     }
 
     /// The bytes that `encode(_:)` writes as this text; nil for any other text.
-    package static func decode(_ text: some Collection<UInt8>) -> [UInt8]? {
+    @inlinable package static func decode(_ text: some Collection<UInt8>) -> [UInt8]? {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(text.count / 2)
         var half: UInt8?
@@ -53,7 +53,7 @@ package enum Hex {
         value < 10 ? UInt8(ascii: "0") + value : UInt8(ascii: "a") + value - 10
     }
 
-    static func value(of character: UInt8) -> UInt8? {
+    @inlinable static func value(of character: UInt8) -> UInt8? {
         switch character {
         case UInt8(ascii: "0")...UInt8(ascii: "9"): character - UInt8(ascii: "0")
         case UInt8(ascii: "a")...UInt8(ascii: "f"): character - UInt8(ascii: "a") + 10

@@ -25,21 +25,27 @@ extension WallTime {
 
     /// Appends the 24 characters of this time, which must be in `rfc3339Range`.
     package func appendRFC3339(to text: inout [UInt8]) {
-        invariant(Self.rfc3339Range.contains(self), "\(rawValue) ms has no RFC 3339 text")
-        let (days, milliseconds) = Int(rawValue).quotientAndRemainder(dividingBy: 86_400_000)
-        let date = CivilDate(daysSinceEpoch: days)
-        text.appendText(count: 24) { text in
-            text.put("0000-00-00T00:00:00.000Z", at: 0)
-            text.put(twoDigits: date.year / 100, at: 0)
-            text.put(twoDigits: date.year % 100, at: 2)
-            text.put(twoDigits: date.month, at: 5)
-            text.put(twoDigits: date.day, at: 8)
-            text.put(twoDigits: milliseconds / 3_600_000, at: 11)
-            text.put(twoDigits: milliseconds / 60_000 % 60, at: 14)
-            text.put(twoDigits: milliseconds / 1_000 % 60, at: 17)
-            text.put(twoDigits: milliseconds / 10 % 100, at: 20)
-            text[22] += UInt8(truncatingIfNeeded: milliseconds % 10)
-        }
+        text.appendText(countMax: 24) { $0.put(self) }
+    }
+}
+
+extension TextCursor {
+    /// Writes the 24 characters of a time, which must be in `rfc3339Range`.
+    package mutating func put(_ time: WallTime) {
+        invariant(WallTime.rfc3339Range.contains(time), "\(time.rawValue) ms has no RFC 3339 text")
+        let (days, rest) = UInt64(time.rawValue).quotientAndRemainder(dividingBy: 86_400_000)
+        let (date, milliseconds) = (CivilDate(daysSinceEpoch: Int(days)), UInt32(rest))
+        let text = next(24)
+        text.put("0000-00-00T00:00:00.000Z", at: 0)
+        text.put(twoDigits: UInt32(date.year) / 100, at: 0)
+        text.put(twoDigits: UInt32(date.year) % 100, at: 2)
+        text.put(twoDigits: UInt32(date.month), at: 5)
+        text.put(twoDigits: UInt32(date.day), at: 8)
+        text.put(twoDigits: milliseconds / 3_600_000, at: 11)
+        text.put(twoDigits: milliseconds / 60_000 % 60, at: 14)
+        text.put(twoDigits: milliseconds / 1_000 % 60, at: 17)
+        text.put(twoDigits: milliseconds / 10 % 100, at: 20)
+        text[22] += UInt8(truncatingIfNeeded: milliseconds % 10)
     }
 }
 

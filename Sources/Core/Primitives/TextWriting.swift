@@ -23,17 +23,18 @@ extension [UInt8] {
     }
 
     @usableFromInline mutating func appendDigits(of number: UInt64) {
-        var length = 1
-        var rest = number
-        while rest >= 10 {
-            length += 1
-            rest /= 10
-        }
-        appendText(count: length) { text in
-            var rest = number
-            for place in text.indices.reversed() {
-                text[place] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10)
-                rest /= 10
+        appendText(countMax: TextCursor.decimalLengthMax) { $0.put(digitsOf: number) }
+    }
+
+    /// Appends what `write` puts, which must not exceed `countMax` bytes.
+    @inlinable @inline(__always) package mutating func appendText(
+        countMax: Int, _ write: (inout TextCursor) -> Void
+    ) {
+        append(addingCapacity: countMax) { span in
+            span.withUnsafeMutableBufferPointer { room, written in
+                var cursor = TextCursor(room.extracting(..<countMax))
+                write(&cursor)
+                written = cursor.count
             }
         }
     }
@@ -48,6 +49,58 @@ extension [UInt8] {
                 written = count
             }
         }
+    }
+}
+
+/// A function of its own, so that its message isn't inlined with every piece of text.
+@usableFromInline @inline(never) func lacksRoom(for count: Int) -> Never {
+    invariantFailure("no room for \(count) bytes")
+}
+
+/// Writes many short pieces of text into room that was made once. Each `append` to an array checks
+/// its capacity and that nobody shares it, which costs more than copying a few bytes.
+@usableFromInline package struct TextCursor {
+    @usableFromInline let room: UnsafeMutableBufferPointer<UInt8>
+    @usableFromInline var count = 0
+
+    @inlinable init(_ room: UnsafeMutableBufferPointer<UInt8>) { self.room = room }
+
+    /// The most digits of a 64-bit number, with its sign.
+    @inlinable package static var decimalLengthMax: Int { 20 }
+
+    /// The next bytes. The caller must set all of them.
+    @inlinable @inline(__always)
+    package mutating func next(_ length: Int) -> UnsafeMutableBufferPointer<UInt8> {
+        if length < 0 || length > room.count &- count { lacksRoom(for: length) }
+        defer { count &+= length }
+        return UnsafeMutableBufferPointer(start: room.baseAddress.map { $0 + count }, count: length)
+    }
+
+    @inlinable @inline(__always) package mutating func put(_ text: StaticString) {
+        put(UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
+    }
+
+    @inlinable @inline(__always) package mutating func put(_ bytes: UnsafeBufferPointer<UInt8>) {
+        next(bytes.count).put(bytes, at: 0)
+    }
+
+    @inlinable @inline(__always) package mutating func put(_ bytes: [UInt8]) {
+        bytes.withUnsafeBufferPointer { put($0) }
+    }
+
+    @inlinable package mutating func put(decimal number: some FixedWidthInteger) {
+        if number < 0 { put("-") }
+        put(digitsOf: UInt64(number.magnitude))
+    }
+
+    @usableFromInline mutating func put(digitsOf number: UInt64) {
+        var length = 1
+        var rest = number
+        while rest >= 10 {
+            length &+= 1
+            rest /= 10
+        }
+        next(length).put(decimal: number, before: length)
     }
 }
 
@@ -71,9 +124,9 @@ extension UnsafeBufferPointer<UInt8> {
 
 extension UnsafeMutableBufferPointer<UInt8> {
     /// Writes a number below 100 as two digits.
-    func put(twoDigits number: Int, at place: Int) {
-        self[place] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: number / 10)
-        self[place + 1] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: number % 10)
+    @inline(__always) func put(twoDigits number: UInt32, at place: Int) {
+        self[place] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: number / 10)
+        self[place + 1] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: number % 10)
     }
 
     /// Writes a number's decimal digits so that the last one is just before `end`. There must be
@@ -92,14 +145,15 @@ extension UnsafeMutableBufferPointer<UInt8> {
     }
 
     /// Writes a text's UTF-8 bytes. There must be room for them.
-    @inlinable package func put(_ text: StaticString, at place: Int) {
+    @inlinable @inline(__always) package func put(_ text: StaticString, at place: Int) {
         put(UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount), at: place)
     }
 
     /// Writes bytes. There must be room for them.
-    @inlinable package func put(_ bytes: UnsafeBufferPointer<UInt8>, at place: Int) {
+    @inlinable @inline(__always)
+    package func put(_ bytes: UnsafeBufferPointer<UInt8>, at place: Int) {
         guard let source = bytes.baseAddress, let target = baseAddress else { return }
-        invariant(bytes.count <= count - place, "no room for \(bytes.count) bytes")
+        if bytes.count > count &- place { lacksRoom(for: bytes.count) }
         (target + place).update(from: source, count: bytes.count)
     }
 }

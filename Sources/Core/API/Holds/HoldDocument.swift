@@ -34,8 +34,13 @@ extension HoldView {
     /// - Parameter isForSeller: the same as for an order.
     func writeHold(to hold: inout JSONObjectWriter, isForSeller: Bool) {
         let content = event.content
-        hold.field("hold_id", id)
-        hold.field("event_id", content.event.event)
+        hold.members(countMax: 128) { text in
+            text.put(#""hold_id":""#)
+            text.put(id)
+            text.put(#"","event_id":""#)
+            text.put(content.event.event)
+            text.put("\"")
+        }
         withStrings { user, key in
             hold.field("user_id", LentText(bytes: user))
             hold.field("client_reservation_id", LentText(bytes: key))
@@ -45,10 +50,16 @@ extension HoldView {
             "seat_ids",
             PricedSeats(seats: seats, event: content, hold: number, own: terms?.fares ?? []))
         hold.field("status", status.word)
-        hold.field("created_at", Timestamp(createdAt))
-        hold.field("expires_at", Timestamp(expiresAt))
-        hold.field("ttl_seconds", (expiresAt - createdAt).rawValue / 1_000)
-        hold.field("amount", amount)
+        hold.members(countMax: 160) { text in
+            text.put(#""created_at":""#)
+            text.put(createdAt)
+            text.put(#"","expires_at":""#)
+            text.put(expiresAt)
+            text.put(#"","ttl_seconds":"#)
+            text.put(decimal: (expiresAt - createdAt).rawValue / 1_000)
+            text.put(#","amount":"#)
+            text.put(decimal: amount)
+        }
         hold.field("currency", content.event.currency)
         hold.field("revision", event.revision.rawValue)
         if status == .booked, let order { hold.field("order_id", order) }
@@ -102,7 +113,7 @@ extension Rendering {
             return exchange.problemResponse(problem)
         }
         return exchange.json(isCreation ? .created : .ok) { headers in
-            headers.add("Cache-Control", "no-store")
+            headers.add("Cache-Control", fixed: "no-store")
             if isCreation { headers.addLocation("/reservations/", hold.id) }
             addReplay(replay, to: &headers)
             addRevision(hold.event.revision, to: &headers)

@@ -35,7 +35,7 @@ extension Problem {
     func response(_ requestID: RequestTag, instance: String?) -> HTTPResponse {
         var headers = HeaderBlock()
         headers.add("Content-Type", "application/problem+json")
-        headers.add("Request-Id", requestID.header)
+        requestID.addHeader(to: &headers)
         headers.add("Cache-Control", "no-store")
         switch hint {
         case .none: break

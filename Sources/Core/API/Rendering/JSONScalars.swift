@@ -5,9 +5,11 @@ import Primitives
 extension ResourceID: JSONEncodable {
     /// The text needs no escapes.
     package func appendJSON(to bytes: inout [UInt8]) {
-        bytes.append(UInt8(ascii: "\""))
-        append(to: &bytes)
-        bytes.append(UInt8(ascii: "\""))
+        bytes.appendText(countMax: Self.textLength + 2) { text in
+            text.put("\"")
+            text.put(self)
+            text.put("\"")
+        }
     }
 }
 
@@ -24,9 +26,11 @@ struct Timestamp: JSONEncodable {
     }
 
     func appendJSON(to bytes: inout [UInt8]) {
-        bytes.append(UInt8(ascii: "\""))
-        time.appendRFC3339(to: &bytes)
-        bytes.append(UInt8(ascii: "\""))
+        bytes.appendText(countMax: 26) { text in
+            text.put("\"")
+            text.put(time)
+            text.put("\"")
+        }
     }
 }
 
@@ -56,10 +60,7 @@ package struct SeatName: JSONEncodable, Hashable, Sendable {
         let start = bytes.count
         bytes.append(UInt8(ascii: "\""))
         layout.appendName(of: seat, to: &bytes)
-        let needsEscapes = bytes[(start + 1)...].contains {
-            $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\")
-        }
-        if needsEscapes {
+        if bytes.withUnsafeBufferPointer({ $0.extracting((start + 1)...).needsJSONEscapes }) {
             let name = String(decoding: bytes[(start + 1)...], as: UTF8.self)
             bytes.removeSubrange(start...)
             name.appendJSON(to: &bytes)

@@ -179,9 +179,9 @@ struct Rendering {
 
 extension HeaderBlock {
     mutating func addLocation<Kind>(_ path: StaticString, _ id: ResourceID<Kind>) {
-        add("Location") { location in
-            location.append(path)
-            id.append(to: &location)
+        add("Location", countMax: path.utf8CodeUnitCount + ResourceID<Kind>.textLength) {
+            $0.put(path)
+            $0.put(id)
         }
     }
 }

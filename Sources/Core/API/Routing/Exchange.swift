@@ -85,7 +85,7 @@ package struct Exchange: Sendable {
         _ status: HTTPStatus, _ body: [UInt8] = [], headers add: (inout HeaderBlock) -> Void
     ) -> HTTPResponse {
         var headers = HeaderBlock()
-        headers.add("Request-Id", requestID.header)
+        requestID.addHeader(to: &headers)
         call.sharing?.addSharingHeaders(to: &headers)
         add(&headers)
         return HTTPResponse(status, headers: headers, body: body)
@@ -100,7 +100,7 @@ package struct Exchange: Sendable {
         body.reserveCapacity(960)
         body.appendJSONObject(write)
         return response(status, body) { headers in
-            headers.add("Content-Type", "application/json")
+            headers.add("Content-Type", fixed: "application/json")
             add(&headers)
         }
     }

@@ -59,7 +59,7 @@ package final class RequestDecoder: Sendable {
             case .allowed(let origin)? = configuration.sharing(of: endpoint.route, with: head)
         else { return nil }
         var headers = HeaderBlock()
-        headers.add("Request-Id", requestID.header)
+        requestID.addHeader(to: &headers)
         OriginSharing.permit(method, from: origin, in: &headers)
         return HTTPResponse(.noContent, headers: headers)
     }

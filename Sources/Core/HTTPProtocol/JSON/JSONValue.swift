@@ -79,13 +79,20 @@ extension JSONReader {
         }
     }
 
+    private static var comparedKeysMax: Int { 16 }
+
     private mutating func members() throws(JSONError) -> [JSONValue.Member] {
         var members: [JSONValue.Member] = []
         var keys: Set<String> = []
         try beginObject()
         while let key = try nextKey() {
             let text = key.text
-            guard keys.insert(text).inserted else { throw duplicate() }
+            // Most objects are small, and comparing their keys is faster than hashing them.
+            if members.count == Self.comparedKeysMax { keys = Set(members.map(\.key)) }
+            let isNew =
+                members.count < Self.comparedKeysMax
+                ? !members.contains { $0.key == text } : keys.insert(text).inserted
+            guard isNew else { throw duplicate() }
             members.append(JSONValue.Member(text, try value()))
         }
         return members

@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 /// A value that can be written as JSON.
 package protocol JSONEncodable {
@@ -25,6 +25,16 @@ package struct JSONObjectWriter {
     package mutating func field(_ name: StaticString, _ value: some JSONEncodable) {
         startMember(name)
         value.appendJSON(to: &bytes)
+    }
+
+    /// Members that `write` formats itself, in at most `countMax` bytes. This is several times as
+    /// fast as `field`, but nothing is escaped, so never put a client's text.
+    package mutating func members(countMax: Int, _ write: (inout TextCursor) -> Void) {
+        let needsSeparator = bytes.needsJSONSeparator
+        bytes.appendText(countMax: countMax + 1) { text in
+            if needsSeparator { text.put(",") }
+            write(&text)
+        }
     }
 
     /// A member whose name is data.
@@ -58,14 +68,10 @@ package struct JSONObjectWriter {
     }
 
     private mutating func startMember(_ name: StaticString) {
-        let separator = bytes.needsJSONSeparator ? 1 : 0
-        let end = separator + name.utf8CodeUnitCount + 3
-        bytes.appendText(count: end) { text in
-            text[0] = ASCII.comma
-            text[separator] = ASCII.quote
-            text.put(name, at: separator + 1)
-            text[end - 2] = ASCII.quote
-            text[end - 1] = ASCII.colon
+        members(countMax: name.utf8CodeUnitCount + 3) { text in
+            text.put("\"")
+            text.put(name)
+            text.put("\":")
         }
     }
 

@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 /// A header's value without line breaks, NULs and other control characters. Only such values are
 /// written into messages, so that a client's text can't add headers.
@@ -58,6 +58,25 @@ package struct HeaderBlock: Hashable, Sendable {
                 line.put("\r\n", at: end)
             }
         }
+    }
+
+    /// Appends a line whose value the program makes up itself, in at most `countMax` bytes. The
+    /// value is not checked.
+    @inline(__always)
+    package mutating func add(
+        _ name: StaticString, countMax: Int, _ value: (inout TextCursor) -> Void
+    ) {
+        bytes.appendText(countMax: name.utf8CodeUnitCount + countMax + 4) { line in
+            line.put(name)
+            line.put(": ")
+            value(&line)
+            line.put("\r\n")
+        }
+    }
+
+    /// The same for a constant.
+    package mutating func add(_ name: StaticString, fixed value: StaticString) {
+        add(name, countMax: value.utf8CodeUnitCount) { $0.put(value) }
     }
 
     /// Appends a line whose value is written in place. It must never contain a client's text,

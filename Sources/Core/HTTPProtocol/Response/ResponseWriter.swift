@@ -76,25 +76,31 @@ package struct ResponseWriter: Hashable, Sendable {
     }
 
     private static func appendLength(_ bytes: Int, to output: inout [UInt8]) {
-        output.append("Content-Length: ")
-        output.appendDecimal(UInt64(bytes))
-        output.appendLineEnd()
+        output.appendText(countMax: 18 + TextCursor.decimalLengthMax) { text in
+            text.put("Content-Length: ")
+            text.put(decimal: bytes)
+            text.put("\r\n")
+        }
     }
 
     private func appendStart(
         _ status: HTTPStatus, _ headers: HeaderBlock, _ date: HTTPDate, to output: inout [UInt8]
     ) {
-        output.append("HTTP/1.1 ")
-        output.appendDecimal(UInt64(status.rawValue))
-        output.append(ASCII.space)
-        output.append(status.reason)
-        output.append(contentsOf: date.line)
-        switch (persistence, version) {
-        case (.close, _): output.append("Connection: close\r\n")
-        case (.keepAlive, .http10): output.append("Connection: keep-alive\r\n")
-        case (.keepAlive, .http11): break
+        let reason = status.reason
+        let variableCount = reason.utf8CodeUnitCount + date.line.count + headers.bytes.count
+        output.appendText(countMax: 40 + variableCount) { text in
+            text.put("HTTP/1.1 ")
+            text.put(decimal: status.rawValue)
+            text.put(" ")
+            text.put(reason)
+            text.put(date.line)
+            switch (persistence, version) {
+            case (.close, _): text.put("Connection: close\r\n")
+            case (.keepAlive, .http10): text.put("Connection: keep-alive\r\n")
+            case (.keepAlive, .http11): break
+            }
+            text.put(headers.bytes)
         }
-        output.append(contentsOf: headers.bytes)
     }
 }
 

@@ -201,13 +201,13 @@ package final class Layout: Sendable {
     /// Appends the UTF-8 bytes of the seat's name.
     package func appendName(of seat: SeatIndex, to text: inout [UInt8]) {
         let place = row(of: seat)
-        text.append(contentsOf: rows[place].prefix)
-        text.append(UInt8(ascii: "-"))
-        let position = seat.rawValue - rowStarts[place]
-        switch seats(of: rows[place]) {
-        case .range(let first, _): text.appendDecimal(first + position)
-        case .labels(let labels): text.append(contentsOf: labels[Int(position)].utf8)
+        let (seats, position) = (seats(of: rows[place]), seat.rawValue - rowStarts[place])
+        text.appendText(countMax: rows[place].prefix.count + 1 + TextCursor.decimalLengthMax) {
+            $0.put(rows[place].prefix)
+            $0.put("-")
+            if case .range(let first, _) = seats { $0.put(decimal: first + position) }
         }
+        if case .labels(let labels) = seats { text.appendUTF8(of: labels[Int(position)]) }
     }
 
     func seats(of place: RowPlace) -> RowSeats { sections[place.section].rows[place.row].seats }
