@@ -33,7 +33,7 @@ import Testing
         #expect(configuration.elections.heartbeat == Milliseconds(20))
         #expect(configuration.elections.timeoutMin == Milliseconds(80))
         #expect(configuration.elections.timeoutMax == Milliseconds(160))
-        #expect(configuration.core.raft.disconnectTicks == 3)
+        #expect(configuration.elections.disconnect == Milliseconds(30))
         let ttl = HoldTTL(minSeconds: 60, defaultSeconds: 300, maxSeconds: 600)
         #expect(configuration.api.holdTTL == ttl)
         #expect(configuration.httpLoops == 2)

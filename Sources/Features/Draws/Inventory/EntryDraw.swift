@@ -47,6 +47,20 @@ extension Refusal {
     package static func drawInvalid(_ fault: DrawFault) -> Self { .feature(.draw(fault)) }
 }
 
+/// What a draw needs to know about its event.
+struct DrawnEvent {
+    /// Whether the sale's opening time has come.
+    let isOpening: Bool
+    /// A paused sale goes on waiting for the beacon's value. Otherwise a cluster that was restored
+    /// from a backup would draw without it, and get other winners than the original.
+    let isPaused: Bool
+
+    init(_ event: EventState, at now: WallTime) {
+        isOpening = event.isOpening(at: now)
+        isPaused = event.row.terms?.status == .paused
+    }
+}
+
 extension EntryDraw {
     enum Step {
         case close
@@ -55,12 +69,11 @@ extension EntryDraw {
     }
 
     /// The step that is due, for a draw that hasn't taken place.
-    /// - Parameter isOpening: whether the sale's opening time has come.
-    func step(at now: WallTime, isOpening: Bool, entries: UInt32) -> Step? {
-        guard closedAt != nil || isOpening else { return nil }
+    func step(at now: WallTime, of event: DrawnEvent, entries: UInt32) -> Step? {
+        guard closedAt != nil || event.isOpening else { return nil }
         guard let beacon else { return .draw }
         let deadline = (closedAt ?? now) + Self.beaconPatience
-        let isReady = beacon.value != nil || entries == 0 || deadline <= now
+        let isReady = beacon.value != nil || entries == 0 || deadline <= now && !event.isPaused
         return isReady ? .draw : closedAt == nil ? .close : nil
     }
 

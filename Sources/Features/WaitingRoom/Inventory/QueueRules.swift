@@ -121,9 +121,9 @@ extension EventShard {
     mutating func performJoining(_ command: JoinQueue, _ plan: JoinPlan, at now: WallTime)
         -> Outcome
     {
-        let isOpening = events[plan.eventIndex].isOpening(at: now)
+        let event = DrawnEvent(events[plan.eventIndex], at: now)
         changeQueue(plan.queue) { room, changes in
-            if let step = room.lobbyStep(at: now, isOpening: isOpening) {
+            if let step = room.lobbyStep(at: now, of: event) {
                 room.take(step, at: now, &changes)
             }
             room.join(plan.user, ticketBits: command.ticketBits, &changes)
@@ -153,14 +153,14 @@ extension EventShard {
         }
         let room = waitingRooms.rooms[queue].row
         let credit = room.credit(at: now)
-        let isOpening = events[index].isOpening(at: now)
+        let event = DrawnEvent(events[index], at: now)
         var plan = AdmissionPlan(
             queue: queue,
-            lobbyStep: waitingRooms.rooms[queue].lobbyStep(at: now, isOpening: isOpening),
+            lobbyStep: waitingRooms.rooms[queue].lobbyStep(at: now, of: event),
             turns: turns(ofEvent: index, queue, at: now, level), count: 0, credit: credit)
         let turnTime = plan.turns?.time ?? now
         let isSelling =
-            plan.turns == nil ? isOpening : SaleHours(events[index].row).areOpen(at: now)
+            plan.turns == nil ? event.isOpening : SaleHours(events[index].row).areOpen(at: now)
         let areNumbersKnown = waitingRooms.rooms[queue].isDrawn || plan.lobbyStep == .draw
         if room.state == .open, isSelling, areNumbersKnown, events[index].counts.available > 0,
             !isSaleDelayed(atEvent: index)

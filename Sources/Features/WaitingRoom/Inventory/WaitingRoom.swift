@@ -105,11 +105,10 @@ struct WaitingRoom: Sendable {
 
     // MARK: the lobby
 
-    /// - Parameter isOpening: whether the sale's opening time has come.
-    func lobbyStep(at now: WallTime, isOpening: Bool) -> EntryDraw.Step? {
+    func lobbyStep(at now: WallTime, of event: DrawnEvent) -> EntryDraw.Step? {
         guard !isDrawn else { return nil }
         return (row.terms?.draw ?? EntryDraw())
-            .step(at: now, isOpening: isOpening, entries: row.lobbyCount)
+            .step(at: now, of: event, entries: row.lobbyCount)
     }
 
     mutating func take(_ step: EntryDraw.Step, at now: WallTime, _ changes: inout QueueChanges) {

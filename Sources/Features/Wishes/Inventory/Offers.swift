@@ -77,14 +77,17 @@ extension EventShard {
             let row = wishes.lists[list].row
             let event = events[wishes.lists[list].eventIndex].row
             let opening = event.content.onSaleAt ?? .zero
+            let isPaused = event.terms?.status == .paused
             let next: WallTime? =
                 if row.state == .off {
+                    nil
+                } else if !wishes.lists[list].isDrawn, isPaused, row.lot?.draw.closedAt != nil {
                     nil
                 } else if !wishes.lists[list].isDrawn {
                     row.lot?.draw.closedAt.map { $0 + EntryDraw.beaconPatience } ?? opening
                 } else if !wishes.lists[list].isLinedUp {
                     .zero
-                } else if row.isBallotPending || row.search != nil, event.terms?.status != .paused {
+                } else if row.isBallotPending || row.search != nil, !isPaused {
                     opening
                 } else {
                     nil
@@ -101,12 +104,12 @@ extension EventShard {
         for offset in wishes.lists.indices where !budget.isSpent {
             let list = (Int(dice.value >> 32) + offset) % wishes.lists.count
             let index = wishes.lists[list].eventIndex
-            let isOpening = events[index].isOpening(at: now)
-            let isOver = isOpening && events[index].endOfWishes(at: now) != nil
+            let event = DrawnEvent(events[index], at: now)
+            let isOver = event.isOpening && events[index].endOfWishes(at: now) != nil
             changeWishes(list) { list, changes in
                 while !budget.isSpent, list.endLapsed(at: now, &changes) { budget.pay(.row) }
                 guard list.row.state != .off else { return }
-                list.draw(at: now, isOpening: isOpening, &changes)
+                list.draw(at: now, of: event, &changes)
                 if list.isDrawn, !list.isLinedUp, !budget.isSpent {
                     let count = min(budget.count(of: .rank), list.wishes.count - list.line.count)
                     list.lineUp(count, &changes)
@@ -154,6 +157,8 @@ extension EventShard {
     private mutating func search(_ list: Int, _ budget: inout WishBudget, at now: WallTime) {
         guard let search = wishes.lists[list].row.search, !wishes.lists[list].row.isBallotPending
         else { return }
+        renewOffers(list, &budget, at: now)
+        guard wishes.lists[list].interrupted.isEmpty else { return }
         let (index, end) = (wishes.lists[list].eventIndex, wishes.lists[list].line.count)
         var matcher = WishMatcher(sections: search.sections, rules)
         var (rank, waste) = (Int(search.rank), Int(search.waste) + budget.units)

@@ -16,6 +16,8 @@ struct WishList: Sendable {
     private(set) var waitingCount = 0
     private var lapses = BinaryHeap<Lapse>()
     private(set) var hall: HallRow?
+    /// The places of the wishes that have `formerSeats`, rising.
+    var interrupted: [Int] = []
     /// The seats that a running ballot has left. Derived from the rows when it is needed.
     var ballot: Ballot?
     /// The sum of the hashes of all its rows.
@@ -109,6 +111,7 @@ struct WishList: Sendable {
         wishes.append(wish)
         if place < row.lot?.entries ?? 0 { lobby.append(line: wish.entryLine) }
         if wish.status == .waiting { waitingCount += 1 }
+        if !wish.formerSeats.isEmpty { interrupted.append(place) }
         if let time = wish.validUntil, !wish.hasLapsed {
             lapses.insert(Lapse(time: time, place: place))
         }
@@ -135,9 +138,9 @@ struct WishList: Sendable {
     // MARK: the lot
 
     /// Closes the lobby and draws, if it is time.
-    mutating func draw(at now: WallTime, isOpening: Bool, _ changes: inout WishRows) {
+    mutating func draw(at now: WallTime, of event: DrawnEvent, _ changes: inout WishRows) {
         guard let lot = row.lot, !isDrawn,
-            let step = lot.draw.step(at: now, isOpening: isOpening, entries: lot.entries)
+            let step = lot.draw.step(at: now, of: event, entries: lot.entries)
         else { return }
         update(&changes) { row in
             row.lot?.draw.closedAt = lot.draw.closedAt ?? now

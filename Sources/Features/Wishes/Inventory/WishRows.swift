@@ -81,6 +81,8 @@ package struct WishRow: Hashable, Sendable {
     package var status = Status.waiting
     /// More than one only if a restore has taken an offer back.
     package var offerCount: UInt32 = 0
+    /// The seats of the offer that a restore has taken back, until the sale resumes.
+    package var formerSeats: [SeatIndex] = []
     /// The seats that the ballot gave it.
     package var won: [SeatIndex] = []
     /// Whether it was no longer waiting when the ballot reached it.
@@ -219,6 +221,7 @@ extension WishRow: WishesRecord {
         try visitor.field("offers", &offerCount)
         try visitor.seats("won", &won)
         try visitor.field("absent", &wasAbsent)
+        try visitor.seats("former_seats", &formerSeats)
     }
 }
 

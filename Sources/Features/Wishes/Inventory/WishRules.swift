@@ -76,10 +76,10 @@ extension EventShard {
             journal.changes.features.wishes.note(row)
         }
         let place = list ?? wishes.insert(WishList(row))
-        let isOpening = events[index].isOpening(at: now)
+        let event = DrawnEvent(events[index], at: now)
         changeWishes(place) { list, changes in
             list.update(&changes) { $0 = row }
-            list.draw(at: now, isOpening: isOpening, &changes)
+            list.draw(at: now, of: event, &changes)
         }
         // Seats may have come free while the list was off.
         searchNow(place, at: now)
@@ -167,9 +167,9 @@ extension EventShard {
             eventNumber: events[index].row.number,
             id: WishID(shard: id, bits: (command.bits >> 32) << 32 | UInt128(place)),
             user: command.user, pick: command.pick, validUntil: command.validUntil)
-        let isOpening = events[index].isOpening(at: now)
+        let event = DrawnEvent(events[index], at: now)
         changeWishes(list) { list, changes in
-            list.draw(at: now, isOpening: isOpening, &changes)
+            list.draw(at: now, of: event, &changes)
             list.add(wish, &changes)
         }
         beginSearch(list, WishSearch(rank: wishes.lists[list].isLinedUp ? UInt32(place) : 0))
@@ -210,22 +210,6 @@ extension EventShard {
         case .wish(let place, let list):
             changeWishes(list) { $0.update(wish: place, &$1) { $0.status = .withdrawn } }
             return .released
-        }
-    }
-
-    /// Called before a restore releases all holds. Wishes with an open offer wait again, at their
-    /// old ranks.
-    mutating func takeOffersBack() {
-        for list in wishes.lists.indices {
-            for place in 0..<wishes.lists[list].wishes.count {
-                let wish = wishes.lists[list].wishes[place]
-                guard wish.status == .offered, !wish.hasLapsed,
-                    let slot = holds.place(ofID: wish.hold),
-                    status(ofHold: slot, at: clock) == .held
-                else { continue }
-                changeWishes(list) { $0.update(wish: place, &$1) { $0.status = .waiting } }
-            }
-            beginSearch(list, WishSearch(rank: 0))
         }
     }
 }

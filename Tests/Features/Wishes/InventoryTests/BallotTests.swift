@@ -93,6 +93,19 @@ import Testing
         #expect(world.setWishes(event, nil, value: value).tag == "refused draw drawStands")
     }
 
+    /// As after a restore.
+    @Test mutating func waitsForTheBeaconWhileTheSaleIsPaused() throws {
+        _ = world.change(event) { $0.status = .paused }
+        world.pass(.seconds(100))
+        world.pass(.seconds(3_600))
+        #expect(try world.catchUp(event) == 0)
+        world.setWishes(event, nil, value: value)
+        _ = world.change(event) { $0.status = .onSale }
+        try world.catchUp(event)
+        #expect(try world.inventory.wishes(of: event).draw?.beacon?.value == value)
+        #expect(try lines(.results) == recomputed())
+    }
+
     @Test mutating func keepsAWaitingRoomShut() throws {
         _ = world.setQueue(event, .open)
         _ = world.join(event, "ann")

@@ -182,13 +182,41 @@ import Testing
         let lost = try #require(try world.offer(of: wishes[0], event))
         _ = world.inventory.pauseSales()
         #expect(try world.words(wishes, event) == ["waiting 1", "waiting 2"])
+        resume()
+        let offer = try #require(try world.offer(of: wishes[0], event))
+        #expect(offer.seats == lost.seats && offer.hold != lost.hold)
+    }
+
+    /// The world's audit doesn't expect what a restore does, so this passes it by.
+    private mutating func resume(after commands: [ShardCommand] = []) {
         var change = AmendEvent(event: event)
         change.status = .onSale
         world.inventory.beginEntry(world.index.next, stamp: world.now, level: .current)
-        _ = world.inventory.apply(.shard(event.shard, .amendEvent(change)))
+        for command in commands + [.amendEvent(change)] {
+            _ = world.inventory.apply(.shard(event.shard, command))
+        }
         world.inventory.endEntry()
-        let offer = try #require(try world.offer(of: wishes[0], event))
-        #expect(offer.seats == lost.seats && offer.hold != lost.hold)
+    }
+
+    @Test mutating func keepsRestoredOffersFromEarlierWishes() throws {
+        let wishes = try line(SeatPick(quantity: 5), two, three)
+        _ = world.cancel(orders[0])
+        _ = world.cancel(orders[1])
+        let before = try world.words(wishes, event)
+        #expect(before == ["waiting 1", "offered [0, 1]", "offered [2, 3, 4]"])
+        _ = world.inventory.pauseSales()
+        resume()
+        #expect(try world.words(wishes, event) == before)
+    }
+
+    @Test mutating func endsARestoredOfferWhoseSeatsAreKeptForALostOrder() throws {
+        let wishes = try line(two, three)
+        _ = world.cancel(orders[0])
+        _ = world.cancel(orders[1])
+        _ = world.inventory.pauseSales()
+        let kept = SetBlocked(event: event, seats: [SeatIndex(0), SeatIndex(1)], target: .blocked)
+        resume(after: [.setBlocked(kept)])
+        #expect(try world.words(wishes, event) == ["offer_ended", "offered [2, 3, 4]"])
     }
 
     /// Each of these wishes has to be tried, because nothing simple rules it out.
