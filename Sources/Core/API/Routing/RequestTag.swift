@@ -7,7 +7,7 @@ package struct RequestTag: Hashable, Sendable {
     /// Random bits only become text in the response.
     private enum Value: Hashable {
         case given(HTTPHeaderValue)
-        case random(UInt128)
+        case drawn(UInt128)
     }
 
     private let value: Value
@@ -16,7 +16,7 @@ package struct RequestTag: Hashable, Sendable {
     package var text: String {
         switch value {
         case .given(let header): header.text
-        case .random(let bits): Base32.encode(bits, after: Self.prefix)
+        case .drawn(let bits): Base32.encode(bits, after: Self.prefix)
         }
     }
 
@@ -28,7 +28,7 @@ package struct RequestTag: Hashable, Sendable {
         value = .given(header)
     }
 
-    init(random bits: UInt128) { value = .random(bits) }
+    init(random bits: UInt128) { value = .drawn(bits) }
 
     init(of head: RequestHead, random: () -> UInt128) {
         self = head.fields.text("x-request-id").flatMap(RequestTag.init) ?? Self(random: random())
@@ -37,7 +37,7 @@ package struct RequestTag: Hashable, Sendable {
     func addHeader(to headers: inout HeaderBlock) {
         switch value {
         case .given(let header): headers.add("Request-Id", header)
-        case .random(let bits):
+        case .drawn(let bits):
             let length = Self.prefix.utf8CodeUnitCount + Base32.uint128Length
             headers.add("Request-Id", countMax: length) { text in
                 text.put(Self.prefix)

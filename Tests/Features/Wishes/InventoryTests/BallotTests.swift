@@ -188,7 +188,7 @@ import Testing
             world.pass(Milliseconds(1), limit: 1)
         }
         #expect(try world.offer(of: wish, other.event) != nil)
-        #expect(try lines(.results).count < 40)
+        #expect(try world.inventory.wishes(of: event).ballot?.endedAt == nil)
     }
 
     @Test func needsASaleThatIsStillToCome() {
