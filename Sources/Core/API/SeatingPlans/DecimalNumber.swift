@@ -44,7 +44,8 @@ struct DecimalNumber {
 
     private func digits(before end: Int) -> Int64? {
         var value: Int64 = 0
-        for place in 0..<max(end, 0) {
+        // Zero stays zero, even in `0e9999`. Other numbers are too large after 15 more places.
+        for place in 0..<max(min(end, digits.count + 15), 0) {
             value = value * 10 + Int64(place < digits.count ? digits[place] : 0)
             guard value < 1_000_000_000_000_000 else { return nil }
         }

@@ -6,6 +6,10 @@ import Primitives
 /// `PUT /venues/{id}/drawing`. Numbers are kept as they were written.
 struct DrawingBody: RequestBody {
     fileprivate static let shapesMax = PlanLimits.shapes
+    private static let idsMax = Layout.sectionCountMax + Layout.rowCountMax
+    private static var tooLarge: Problem {
+        Problem(.limitExceeded, field: "seats", "is larger than any venue")
+    }
 
     private var size = JSONValue.null
     private var seats: [SectionPositions]?
@@ -27,25 +31,33 @@ struct DrawingBody: RequestBody {
         for (index, shape) in (shapes ?? []).enumerated() {
             try shape.check(as: "shapes[\(index)]")
         }
+        let sections = seats ?? []
+        guard sections.reduce(0, { $0 + 1 + $1.rows.count }) <= Self.idsMax else {
+            throw Self.tooLarge
+        }
+        guard sections.allSatisfy({ $0.id.mayBeID && $0.rows.allSatisfy(\.id.mayBeID) }) else {
+            throw .unprocessable("seats", "has an id of more than \(Layout.textBytesMax) bytes")
+        }
     }
 
     func drawing(of venue: VenueID, seen: UInt128?) throws(Problem) -> NewDrawing {
         let document = document
+        guard document.count <= ImportVenuePart.layoutBytesMax else { throw Self.tooLarge }
         var drawing = NewDrawing(
             venue: venue, parts: DrawingPart.parts(of: document, for: venue, replacing: seen))
         for section in seats ?? [] {
-            if drawing.add(0, section: section.id) {
+            let id = NewDrawing.SectionID(section.id)
+            if drawing.add(0, section: id) {
                 throw .invalid("seats.\(section.id)", "is given twice")
             }
-            for row in section.rows
-            where drawing.add(row.points.count, section: section.id, row: row.id) {
+            for row in section.rows where drawing.add(row.points.count, section: id, row: row.id) {
                 throw .invalid("seats.\(section.id).\(row.id)", "is given twice")
             }
         }
-        for case let section? in (shapes ?? []).map(\.section) { drawing.add(1, section: section) }
-        guard drawing.idCount <= Layout.sectionCountMax + Layout.rowCountMax,
-            document.count <= ImportVenuePart.layoutBytesMax
-        else { throw Problem(.limitExceeded, field: "seats", "is larger than any venue") }
+        for case let section? in (shapes ?? []).map(\.section) {
+            drawing.add(1, section: NewDrawing.SectionID(section))
+        }
+        guard drawing.idCount <= Self.idsMax else { throw Self.tooLarge }
         return drawing
     }
 
@@ -177,6 +189,13 @@ private struct PositionsKind: FieldKind {
             sections.append(section)
         }
         return sections
+    }
+}
+
+extension String {
+    /// Whether a layout can have this id, as it is spelled or as it looks.
+    fileprivate var mayBeID: Bool {
+        utf8.count <= Layout.textBytesMax || normalized.utf8.count <= Layout.textBytesMax
     }
 }
 

@@ -19,24 +19,41 @@ package struct NewDrawing: Sendable {
 
     package var idCount: Int { counts.count }
 
+    /// A section's id, normalized and hashed once for all its rows.
+    package struct SectionID {
+        fileprivate let normalized: String
+        fileprivate let hashes: (normalized: StableHash, sent: StableHash)
+
+        package init(_ id: String) {
+            normalized = id.normalized
+            hashes = (NewDrawing.hash(of: normalized), NewDrawing.hash(of: id))
+        }
+    }
+
     /// Counts positions of a row, or shapes of a section.
     /// - Returns: whether the drawing has named it before.
     @discardableResult
-    package mutating func add(_ count: Int, section: String, row: String? = nil) -> Bool {
-        let (id, rowID) = (section.normalized, row?.normalized)
-        let known = places[Self.key(id, rowID)]
-        if known == nil { counts.append((id, rowID, 0)) }
+    package mutating func add(_ count: Int, section: SectionID, row: String? = nil) -> Bool {
+        let rowID = row?.normalized
+        let key = Self.key(section.hashes.normalized, rowID)
+        let known = places[key]
+        if known == nil { counts.append((section.normalized, rowID, 0)) }
         let place = known ?? counts.count - 1
         counts[place].count += count
-        places[Self.key(id, rowID)] = place
+        places[key] = place
         // The first release kept a layout's ids as they were sent.
-        places[Self.key(section, row)] = place
+        places[Self.key(section.hashes.sent, row)] = place
         return known != nil
     }
 
-    private static func key(_ section: String, _ row: String?) -> UInt64 {
+    private static func hash(of section: String) -> StableHash {
         var hash = StableHash()
         hash.combine(section)
+        return hash
+    }
+
+    private static func key(_ section: StableHash, _ row: String?) -> UInt64 {
+        var hash = section
         if let row { hash.combine(row) }
         return hash.value
     }
@@ -45,16 +62,17 @@ package struct NewDrawing: Sendable {
     /// leaves without positions.
     fileprivate func difference(from layout: Layout) -> DrawingRefusal? {
         var isKnown = Array(repeating: false, count: counts.count)
-        func count(_ section: String, _ row: String?) -> Int {
+        func count(_ section: StableHash, _ row: String?) -> Int {
             guard let place = places[Self.key(section, row)] else { return 0 }
             isKnown[place] = true
             return counts[place].count
         }
         var first: DrawingRefusal?
         for section in layout.sections {
-            let shapes = count(section.id, nil)
+            let hash = Self.hash(of: section.id)
+            let shapes = count(hash, nil)
             for row in section.rows {
-                let given = row.isStanding ? shapes : count(section.id, row.id)
+                let given = row.isStanding ? shapes : count(hash, row.id)
                 guard first == nil, given != (row.isStanding ? 1 : row.seats.count) else {
                     continue
                 }
