@@ -32,6 +32,15 @@ extension WorstCalls {
         return [
             Call(.readSeatingPlan, "one range", "/seating-plans", head + #"A,1-\#(seats)"}"#),
             Call(
+                .readSeatingPlan, "all labels in one range", "/seating-plans",
+                head + #"A,\#(String(repeating: "X", count: 120))1-\#(size.labels)"}"#),
+            Call(
+                .readSeatingPlan, "a range with a long prefix", "/seating-plans",
+                head + #"A,\#(String(repeating: "X", count: 1_000))1-200000"}"#),
+            Call(
+                .readSeatingPlan, "all rows on every line", "/seating-plans",
+                Call.repeated(head, #""}"#, separator: #"\n"#) { "1-20000,\($0)-\($0)" }),
+            Call(
                 .readSeatingPlan, "every line wrong", "/seating-plans",
                 Call.repeated(head, #""}"#, separator: #"\n"#) { "\($0),?" }),
         ]

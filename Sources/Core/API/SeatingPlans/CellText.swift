@@ -10,8 +10,10 @@ extension String {
             text = String(text.dropFirst(2).dropLast())
         } else if text.hasPrefix("'") {
             text.removeFirst()
+        } else {
+            return text
         }
-        return text
+        return text.normalized
     }
 
     /// The id in a cell. Whole numbers that a program wrote as `12.0` become `12` again.

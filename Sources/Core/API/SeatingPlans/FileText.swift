@@ -15,6 +15,9 @@ struct FileText {
             throw PlanFaults("this is \(format); save it as CSV and use that file")
         }
         if let text = file.decodedText {
+            guard !String(decoding: text, as: UTF8.self).hasTooManyMarks else {
+                throw PlanFaults("the file has too many accents on one letter")
+            }
             (bytes, note) = (text, nil)
         } else {
             let text = try Self.windows1252(file)
@@ -106,5 +109,22 @@ struct FileText {
             }
         }
         return uncertain
+    }
+}
+
+extension String {
+    /// Normalizing a text sorts the marks on each letter, in quadratic time. The limit is that of
+    /// `JSONReader`. Invisible characters count, because removing them brings marks together.
+    fileprivate var hasTooManyMarks: Bool {
+        var marks = 0
+        return unicodeScalars.contains { scalar in
+            let isMark =
+                scalar.value >= 0xAD
+                && (scalar.properties.canonicalCombiningClass != .notReordered
+                    || scalar.properties.isGraphemeExtend
+                    || scalar.properties.isDefaultIgnorableCodePoint)
+            marks = isMark ? marks + 1 : 0
+            return marks > 256
+        }
     }
 }

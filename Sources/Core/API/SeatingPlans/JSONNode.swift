@@ -21,10 +21,21 @@ struct JSONNode {
     }
 
     /// The elements of a member. Nil if it isn't an array.
-    func elements(_ key: String) -> [JSONNode]? {
-        guard case .array(let elements)? = value[key] else { return nil }
-        let path = path(of: key)
-        return elements.enumerated().map { JSONNode($1, "\(path)[\($0)]") }
+    func elements(_ key: String) -> Elements? {
+        guard case .array(let values)? = value[key] else { return nil }
+        return Elements(values: values, path: path(of: key))
+    }
+
+    /// Makes each element's path only when it is read, because a path takes fifty times the room
+    /// of `0,`.
+    struct Elements: RandomAccessCollection {
+        var values: [JSONValue] = []
+        var path = ""
+
+        var startIndex: Int { 0 }
+        var endIndex: Int { values.count }
+
+        subscript(index: Int) -> JSONNode { JSONNode(values[index], "\(path)[\(index)]") }
     }
 
     /// A text, or a whole number as digits, in the spelling that the API uses for ids.
@@ -45,11 +56,11 @@ struct JSONNode {
         }
     }
 
-    /// An object whose keys are ids, by the spelling that the API uses for them.
+    /// An object whose keys are ids, by the spelling that the API uses for them. Its members have
+    /// no paths, because a key may be long.
     var members: [String: JSONNode] {
         guard case .object(let members) = value else { return [:] }
-        let pairs = members.map { ($0.key.normalized, JSONNode($0.value, path(of: $0.key))) }
-        return Dictionary(pairs) { first, _ in first }
+        return Dictionary(members.map { ($0.key.normalized, JSONNode($0.value)) }) { old, _ in old }
     }
 
     private func path(of key: String) -> String { path.isEmpty ? key : "\(path).\(key)" }
@@ -57,10 +68,10 @@ struct JSONNode {
 
 extension PlanBuilder {
     /// The array. If there is none, a fault is noted.
-    mutating func elements(_ key: String, of node: JSONNode) -> [JSONNode] {
+    mutating func elements(_ key: String, of node: JSONNode) -> JSONNode.Elements {
         if let elements = node.elements(key) { return elements }
         complain("must have an array \"\(key)\"", at: node.place)
-        return []
+        return JSONNode.Elements()
     }
 
     /// The text. If there is none, a fault is noted.

@@ -4,20 +4,27 @@ import Primitives
 enum LabelList {
     private static let dots = "…"
 
-    /// The list's entries, with the dots replaced by what they stand for. Ranges stay as they are.
-    static func continued(_ entries: [String]) throws(SeatCell.Fault) -> [String] {
-        guard entries.count > 1 else { return entries }
+    enum Entry {
+        /// As it is written. It may be a range.
+        case text(String)
+        /// The labels that dots stand for, with the one after them.
+        case continuation(LabelRun)
+    }
+
+    /// The list's entries, with the dots replaced by what they stand for.
+    static func continued(_ entries: [String]) throws(SeatCell.Fault) -> [Entry] {
+        guard entries.count > 1 else { return entries.map { .text($0) } }
         let tokens = tokens(of: entries)
-        var labels: [String] = []
+        var labels: [Entry] = []
         // The single numbers directly before the token.
         var run: [SeatNumber] = []
         var rest = tokens[...]
-        while labels.count <= PlanLimits.seats, let token = rest.popFirst() {
+        while let token = rest.popFirst() {
             guard token == dots else {
                 guard !mayKeepStep(token, of: run) else {
                     throw SeatCell.Fault("may count in ones or in twos; write 5-11 or 1-11 odd")
                 }
-                labels.append(token)
+                labels.append(.text(token))
                 if let number = single(token) { run.append(number) } else { run = [] }
                 continue
             }
@@ -36,7 +43,8 @@ enum LabelList {
                 throw SeatCell.Fault(
                     "doesn't reach its last number in equal steps; write 1-12 or 1-11 odd")
             }
-            labels += try from.numbers(to: last, step: abs(step)).dropFirst().map(run[0].label)
+            let end = try from.value + from.distance(to: last)
+            labels.append(.continuation(run[0].run(from: from.value + step, to: end, step: step)))
             run = []
         }
         return labels

@@ -3,7 +3,7 @@ import Primitives
 /// Seats or rows that a file names by the first and the last: `1-24`, `A1..A12`, `1-23 odd`,
 /// `von 1 bis 12`.
 struct LabelRange {
-    let labels: [String]
+    let labels: LabelRun
     /// The prefix that only the first end has, such as `Box ` in `Box 1-4`. May be empty.
     let lonePrefix: String
 
@@ -22,9 +22,15 @@ struct LabelRange {
             throw ends.dropFirst().contains(where: SeatLabel.hasRemark)
                 ? SeatLabel.remark : SeatLabel.unknownRange
         }
-        labels = try first.numbers(to: last).filter { $0 % 2 == remainder ?? $0 % 2 }
-            .map(first.label)
-        guard !labels.isEmpty else { throw SeatCell.Fault("has no seats; correct its ends") }
+        let distance = try first.distance(to: last)
+        let direction = distance < 0 ? -1 : 1
+        let skipsFirst = remainder.map { $0 != first.value % 2 } ?? false
+        guard !skipsFirst || distance != 0 else {
+            throw SeatCell.Fault("has no seats; correct its ends")
+        }
+        labels = first.run(
+            from: first.value + (skipsFirst ? direction : 0), to: last.value,
+            step: remainder == nil ? direction : 2 * direction)
         lonePrefix = last.word.isEmpty ? String(first.word) : ""
     }
 

@@ -23,7 +23,7 @@ struct LoneNumbers {
 
     /// - Parameter seats: nil if the line has a fault.
     mutating func read(_ line: TableLine, seats: SeatCell?, rows keys: [[String]]) {
-        if let seats, !seats.isLoneNumber, line[.seat].idText != seats.labels.first {
+        if let seats, !seats.isLoneNumber, line[.seat].idText != seats.firstLabel {
             hasLineOfSeveralSeats = true
         }
         let number = seats?.isLoneNumber == true ? Int(line[.seat].idText) : nil
@@ -57,7 +57,7 @@ struct LoneNumbers {
 
     var faults: [TableLine.Fault] {
         guard !areSeats else { return [] }
-        return rows.values.compactMap(\.doubtful).map { line in
+        return rows.values.compactMap(\.doubtful).sorted { $0.number < $1.number }.map { line in
             let number = line[.seat].idText
             return line.fault(
                 .seat,

@@ -1,69 +1,150 @@
+import Inventory
+
 /// Finds seats that follow each other in a table's row, but may be far apart in the hall. A table
 /// has no positions, so only the numbers tell.
 struct Neighbours {
     private(set) var plan: SeatingPlan
     /// Pairs of seats that got an aisle between them.
-    private var separated: [String] = []
+    private var separated = Pairs()
     /// Pairs of seats that remain neighbours, although their numbers jump.
-    private var doubtful: [String] = []
+    private var doubtful = Pairs()
+
+    private struct Pairs {
+        private var first: String?
+        private var count = 0
+
+        var text: String? { first.map { count == 1 ? $0 : "\($0), and \(count - 1) more" } }
+
+        mutating func add(_ pair: () -> String) {
+            first = first ?? pair()
+            count += 1
+        }
+    }
 
     init(in plan: SeatingPlan) {
         self.plan = plan
-        var labels: [String: [Set<String>]] = [:]
-        for section in plan.sections {
-            guard case .rows(let rows) = section.content else { continue }
-            for row in rows { labels[row.id, default: []].append(Set(row.labels)) }
+        var rowsByID: [String: [PlanRow]] = [:]
+        for case .rows(let rows) in plan.sections.map(\.content) {
+            for row in rows { rowsByID[row.id, default: []].append(row) }
         }
+        let namesakes = rowsByID.filter { $0.value.count > 1 }.mapValues(Namesakes.init)
         for (index, section) in plan.sections.enumerated() {
             guard case .rows(let rows) = section.content else { continue }
             let prefix = section.id.isEmpty ? "" : "\(section.id)-"
-            let judged = rows.map { judge($0, name: prefix + $0.id, among: labels[$0.id] ?? []) }
+            let judged = rows.map { judge($0, name: prefix + $0.id, among: namesakes[$0.id]) }
             self.plan.sections[index].content = .rows(judged)
         }
     }
 
     var notes: [String] {
         [
-            Self.list(separated).map {
+            separated.text.map {
                 "an aisle was added where another section has the seats in between: \($0)"
             },
-            Self.list(doubtful).map {
+            doubtful.text.map {
                 "seats whose numbers are far apart are sold as neighbours: \($0); write aisle "
                     + "between them if they aren't"
             },
         ].compactMap(\.self)
     }
 
-    /// - Parameter namesakes: the labels of each section's row with the same id. If such a row
-    ///   shares no label with this one, it is probably the same row at another price.
-    private mutating func judge(_ row: PlanRow, name: String, among namesakes: [Set<String>])
+    /// - Parameter namesakes: each section's row with the same id. If such a row shares no label
+    ///   with this one, it is probably the same row at another price.
+    private mutating func judge(_ row: PlanRow, name: String, among namesakes: Namesakes?)
         -> PlanRow
     {
-        guard row.range == nil else { return row }
-        let own = Set(row.labels)
-        let numbers = row.places.map { $0.label.flatMap(SeatNumber.init) }
-        // The even numbers of the hall's other side don't lie between odd ones.
-        let step = Set(numbers.compactMap { $0?.value.isMultiple(of: 2) }).count == 1 ? 2 : 1
-        var places = Array(row.places.prefix(1))
-        for index in row.places.indices.dropFirst() {
-            defer { places.append(row.places[index]) }
-            guard let one = numbers[index - 1], let other = numbers[index], one.word == other.word,
-                abs(other.value - one.value) > step
-            else { continue }
-            let next = one.label(one.value + (other.value - one.value).signum() * step)
-            let pair = "\(name)-\(one.label(one.value)) and \(name)-\(other.label(other.value))"
-            if namesakes.contains(where: { $0.contains(next) && $0.isDisjoint(with: own) }) {
-                places.append(.aisle)
-                separated.append(pair)
+        guard case .list(let listed) = row.seats else { return row }
+        let overlapping = namesakes?.rows(withAnyOf: row.labels) ?? []
+        var places: [RowPlace] = []
+        var copied = 0
+        for gap in row.gaps {
+            let (one, other) = (gap.before, gap.after)
+            func pair() -> String {
+                "\(name)-\(one.label(one.value)) and \(name)-\(other.label(other.value))"
+            }
+            if namesakes?.has(gap.missing, besides: overlapping) == true {
+                places += listed[copied..<gap.index] + [.aisle]
+                copied = gap.index
+                separated.add(pair)
             } else if abs(other.value - one.value) > 2 {
                 // Many rows skip one number, such as 13.
-                doubtful.append(pair)
+                doubtful.add(pair)
             }
         }
-        return PlanRow(id: row.id, places: places)
+        return PlanRow(id: row.id, seats: .list(places + listed[copied...]))
+    }
+}
+
+/// A place in a row where the numbers jump.
+private struct Gap {
+    /// The index of the seat after the gap.
+    let index: Int
+    let before: SeatNumber
+    let after: SeatNumber
+    let step: Int
+
+    /// The first label that is left out.
+    var missing: String {
+        before.label(before.value + (after.value - before.value).signum() * step)
+    }
+}
+
+extension PlanRow {
+    fileprivate var gaps: [Gap] {
+        guard case .list(let places) = seats else { return [] }
+        let numbers = places.map { $0.label.flatMap(SeatNumber.init) }
+        // The even numbers of the hall's other side don't lie between odd ones.
+        let step = Set(numbers.compactMap { $0?.value.isMultiple(of: 2) }).count == 1 ? 2 : 1
+        return numbers.indices.dropFirst().compactMap { index in
+            guard let one = numbers[index - 1], let other = numbers[index],
+                abs(other.value - one.value) > step, one.word == other.word
+            else { return nil }
+            return Gap(index: index, before: one, after: other, step: step)
+        }
+    }
+}
+
+/// Rows of several sections that have the same id, by their labels. There may be a thousand, so
+/// they aren't compared in pairs.
+private struct Namesakes {
+    /// A bit for each row.
+    typealias Rows = [UInt64]
+
+    private let noRows: Rows
+    /// Has the labels that lists have or leave out, because nobody asks for others.
+    private var rowsByLabel: [String: Rows] = [:]
+
+    init(_ rows: [PlanRow]) {
+        noRows = Rows(repeating: 0, count: rows.count / 64 + 1)
+        for (index, row) in rows.enumerated() {
+            guard case .list = row.seats else { continue }
+            for label in row.labels { add(row: index, to: label) }
+            for label in row.gaps.map(\.missing) where rowsByLabel[label] == nil {
+                rowsByLabel[label] = noRows
+            }
+        }
+        let sorted = Set(rowsByLabel.keys.compactMap { UInt32($0) }).sorted()
+        for (index, row) in rows.enumerated() {
+            guard case .range(let range) = row.seats else { continue }
+            let first = sorted.partitionIndex { $0 >= range.lowerBound }
+            for number in sorted[first...].prefix(while: range.contains) {
+                add(row: index, to: String(number))
+            }
+        }
     }
 
-    private static func list(_ pairs: [String]) -> String? {
-        pairs.first.map { pairs.count == 1 ? $0 : "\($0), and \(pairs.count - 1) more" }
+    private mutating func add(row: Int, to label: String) {
+        rowsByLabel[label, default: noRows][row / 64] |= 1 << UInt64(row % 64)
+    }
+
+    func rows(withAnyOf labels: [String]) -> Rows {
+        labels.reduce(into: noRows) { all, label in
+            for (index, bits) in (rowsByLabel[label] ?? []).enumerated() { all[index] |= bits }
+        }
+    }
+
+    /// Whether a row other than the excluded ones has the label.
+    func has(_ label: String, besides excluded: Rows) -> Bool {
+        zip(rowsByLabel[label] ?? [], excluded).contains { $0 & ~$1 != 0 }
     }
 }

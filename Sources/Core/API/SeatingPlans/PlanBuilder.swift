@@ -12,7 +12,7 @@ struct PlanBuilder {
     fileprivate struct Section {
         var text: SectionText
         var place: PlanFault.Place
-        var rows: [PlanRow] = []
+        var rows: [(id: String, place: PlanFault.Place, seats: RowDraft)] = []
         var rowIndexes: [String: Int] = [:]
         var standing: Int?
     }
@@ -23,41 +23,49 @@ struct PlanBuilder {
     private var sections: [Section] = []
     private var sectionIndexes: [String: Int] = [:]
     private var placeCount = 0
-    /// The place of each seat's id in the file.
-    private var seatPlaces: [String: PlanFault.Place] = [:]
+    /// Seats that can't be part of a range, whatever else their rows get.
+    private var listedCount = 0
+    /// All seats' ids, tagged with their place's index in `claims`.
+    private var seatIDs = SeatSet()
+    private var claims: [PlanFault.Place] = []
 
     mutating func complain(_ message: String, value: String? = nil, at place: PlanFault.Place) {
+        guard faults.count < PlanLimits.faultCount else { return }
         faults.append(PlanFault(place: place, value: value, message: message))
     }
 
     /// Adds seats at the end of a row. Creates the section and the row if they are new.
     mutating func add(
-        _ places: [RowPlace], toRow row: String, of section: SectionText,
-        at place: PlanFault.Place
+        _ places: RowDraft, toRow row: String, of section: SectionText, at place: PlanFault.Place
     ) {
         if let fault = PlanLimits.fault(in: row) {
             return complain("the row \(fault)", value: row, at: place)
         }
-        guard count(places.count, at: place), let index = open(section, at: place) else { return }
+        guard count(places.seatCount, at: place), let index = open(section, at: place) else {
+            return
+        }
         guard sections[index].standing == nil else {
             return complain(
                 "this section has standing places, so it can't have rows; put the rows in another "
                     + "section", value: section.id, at: place)
         }
-        let prefix = section.id.isEmpty ? row : "\(section.id)-\(row)"
-        for case .seat(let label, _) in places {
-            if let fault = PlanLimits.fault(in: label) {
-                return complain("the seat \(fault)", value: label, at: place)
+        let runs = places.runs.map(\.labels)
+        for labels in runs {
+            if let fault = PlanLimits.fault(in: labels) {
+                return complain("the seat \(fault)", value: labels[0], at: place)
             }
+            if labels.range == nil { listedCount += labels.count }
         }
-        guard claim(places.lazy.compactMap(\.label).map { "\(prefix)-\($0)" }, at: place) else {
+        // `plan` refuses too many labels, and comparing them would take long.
+        let prefix = section.id.isEmpty ? "\(row)-" : "\(section.id)-\(row)-"
+        guard listedCount > PlanLimits.labels || claim(runs, prefix: prefix, at: place) else {
             return
         }
         if let known = sections[index].rowIndexes[row] {
-            sections[index].rows[known].places += places
+            sections[index].rows[known].seats.append(contentsOf: places)
         } else {
             sections[index].rowIndexes[row] = sections[index].rows.count
-            sections[index].rows.append(PlanRow(id: row, places: places))
+            sections[index].rows.append((row, place, places))
         }
     }
 
@@ -76,13 +84,14 @@ struct PlanBuilder {
                 "this section already exists (\(sections[index].place)); put these places in "
                     + "another one", value: section.id, at: place)
         }
-        guard claim((1...count).lazy.map { "\(section.id)-\($0)" }, at: place) else { return }
+        let numbers = LabelRun(from: 1, count: count)
+        guard claim([numbers], prefix: "\(section.id)-", at: place) else { return }
         sections[index].standing = count
     }
 
-    /// Whether the file has more places than a venue can have. Even a short file may name any
-    /// number of them, so readers stop then.
-    var isFull: Bool { placeCount > PlanLimits.seats }
+    /// Whether the file has more places than a venue can have, or too many faults. Even a short
+    /// file may have any number of both, so readers stop then.
+    var isFull: Bool { placeCount > PlanLimits.seats || faults.count >= PlanLimits.faultCount }
 
     /// Whether there is room for more places. If not, a fault is noted.
     private mutating func count(_ places: Int, at place: PlanFault.Place) -> Bool {
@@ -124,59 +133,57 @@ struct PlanBuilder {
 
     /// Records the seats' ids. False if some occurred before.
     private mutating func claim(
-        _ ids: some Sequence<String>, at place: PlanFault.Place
+        _ runs: [LabelRun], prefix: String, at place: PlanFault.Place
     ) -> Bool {
-        var repeated: (id: String, place: PlanFault.Place)?
+        let room = PlanLimits.textBytes - prefix.utf8.count
+        var repeated: SeatSet.Repetition?
         var count = 0
-        for id in ids {
-            guard id.utf8.count <= PlanLimits.textBytes else {
+        claims.append(place)
+        for labels in runs {
+            if let label = labels.ends.first(where: { $0.utf8.count > room }) {
                 complain(
                     "section, row and seat together exceed \(PlanLimits.textBytes) bytes",
-                    value: id, at: place)
+                    value: prefix + label, at: place)
                 return false
             }
-            guard let old = seatPlaces.updateValue(place, forKey: id) else { continue }
-            count += 1
-            if repeated == nil { repeated = (id, old) }
+            let repetition = seatIDs.insert(labels, prefix: prefix, tag: claims.count - 1)
+            count += repetition?.count ?? 0
+            repeated = repeated ?? repetition
         }
         guard let repeated else { return true }
         let others = count > 1 ? ", as do \(count - 1) more of these seats" : ""
-        let earlier =
-            repeated.place == place ? "appears twice" : "already appears in \(repeated.place)"
+        let old = claims[repeated.tag]
+        let earlier = old == place ? "appears twice" : "already appears in \(old)"
         complain("the seat \(repeated.id) \(earlier)\(others)\(repetitionAdvice)", at: place)
         return false
     }
 
-    /// The plan, if there were no faults.
+    /// The plan, if there were no faults. Only then are lists of labels spelled out.
     func plan(name: String?) throws(PlanFaults) -> SeatingPlan {
-        guard faults.isEmpty else { throw PlanFaults(inOrderOfLines: faults) }
-        let plan = SeatingPlan(name: name, sections: sections.map(\.section))
-        guard !plan.sections.isEmpty else { throw PlanFaults("the file has no seats") }
-        let limits = PlanLimits.faults(in: plan)
+        let more = PlanFault(
+            place: .init(), message: "there may be more errors; correct these first")
+        guard faults.isEmpty else {
+            let sorted = PlanFaults(inOrderOfLines: faults).faults
+            throw PlanFaults(sorted + (faults.count < PlanLimits.faultCount ? [] : [more]))
+        }
+        guard !sections.isEmpty else { throw PlanFaults("the file has no seats") }
+        let rows = sections.flatMap(\.rows)
+        let limits = PlanLimits.faults(sectionCount: sections.count, rows: rows.map(\.seats))
         guard limits.isEmpty else { throw PlanFaults(limits) }
-        return plan
+        if let row = rows.first(where: { $0.seats.seatCount == 0 }) {
+            throw PlanFaults("the row has no seats", value: row.id, at: row.place)
+        }
+        return SeatingPlan(name: name, sections: sections.map(\.section))
     }
 }
 
 extension PlanBuilder.Section {
     fileprivate var section: PlanSection {
-        let rows = rows.map { PlanRow(id: $0.id, places: $0.places.withoutLooseAisles) }
+        let rows = rows.map { PlanRow(id: $0.id, seats: $0.seats.seats) }
         // A section without an id is the whole hall, or the rest of it.
         let name = text.name ?? (text.id.isEmpty ? "Seats" : text.id)
         return PlanSection(
             id: text.id, name: name, color: text.color,
             content: standing.map { .standing($0) } ?? .rows(rows))
-    }
-}
-
-extension [RowPlace] {
-    /// Aisles without seats on both sides have no meaning.
-    fileprivate var withoutLooseAisles: [RowPlace] {
-        var places: [RowPlace] = []
-        for place in self where place != .aisle || (places.last ?? .aisle) != .aisle {
-            places.append(place)
-        }
-        if places.last == .aisle { places.removeLast() }
-        return places
     }
 }

@@ -50,22 +50,21 @@ extension PlanDrawing {
     init(_ drawing: JSONNode, of sections: [PlanSection]) throws(PlanFaults) {
         self.init(
             size: drawing["size"]?.value ?? .null, positions: [:],
-            shapes: drawing.elements("shapes")?.map(\.value) ?? [])
+            shapes: drawing.elements("shapes")?.values ?? [])
         var faults: [PlanFault] = []
         let seats = drawing["seats"]?.members ?? [:]
         for section in sections {
             guard case .rows(let rows) = section.content else { continue }
             let lists = seats[section.id]?.members ?? [:]
             for row in rows {
-                let labels = row.labels
-                guard case .array(let points)? = lists[row.id]?.value, points.count == labels.count
-                else {
+                let count = row.counts.seats
+                guard case .array(let points)? = lists[row.id]?.value, points.count == count else {
                     let field = "drawing.seats.\(section.id).\(row.id)"
-                    let message = "must have \(labels.count) positions, one for each seat"
+                    let message = "must have \(count) positions, one for each seat"
                     faults.append(PlanFault(place: .init(field: field), message: message))
                     continue
                 }
-                for (label, point) in zip(labels, points) {
+                for (label, point) in zip(row.labels, points) {
                     positions[Seat(section: section.id, row: row.id, label: label)] = point
                 }
             }
@@ -85,9 +84,9 @@ extension PlanDrawing {
         if let id = named.first(where: { !ids.contains($0) }) {
             throw PlanFaults("a shape names this section, which is missing", value: id, at: place)
         }
+        let counts = Dictionary(named.map { ($0, 1) }, uniquingKeysWith: +)
         for section in sections {
-            guard case .standing = section.content, named.count(where: { $0 == section.id }) != 1
-            else { continue }
+            guard case .standing = section.content, counts[section.id] != 1 else { continue }
             throw PlanFaults(
                 "this standing section needs exactly one shape", value: section.id, at: place)
         }

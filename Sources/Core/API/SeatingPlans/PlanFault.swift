@@ -10,6 +10,11 @@ package struct PlanFault: Hashable, Sendable, CustomStringConvertible {
         /// The column's name in the header, or the path in JSON: `zones[0].rows[2]`.
         package var field: String?
 
+        init(line: Int? = nil, field: String? = nil) {
+            self.line = line
+            self.field = field?.excerpt
+        }
+
         package var description: String {
             [line.map { "line \($0)" }, field].compactMap(\.self).joined(separator: ", ")
         }
@@ -20,6 +25,12 @@ package struct PlanFault: Hashable, Sendable, CustomStringConvertible {
     package var value: String?
     /// The fault, and how to correct it.
     package var message: String
+
+    init(place: Place, value: String? = nil, message: String) {
+        self.place = place
+        self.value = value?.excerpt
+        self.message = message
+    }
 
     package var description: String {
         let value = value.map { "\"\($0)\"" }
@@ -55,5 +66,17 @@ package struct PlanFaults: Error, Hashable, Sendable {
 
     init(_ message: String, value: String? = nil, at place: PlanFault.Place = .init()) {
         faults = [PlanFault(place: place, value: value, message: message)]
+    }
+}
+
+extension String {
+    /// The text, or its beginning if it is much longer than an id may be. Many faults may quote the
+    /// same text.
+    var excerpt: String {
+        let scalarsMax = 200
+        guard utf8.count > scalarsMax, !unicodeScalars.dropFirst(scalarsMax).isEmpty else {
+            return self
+        }
+        return String(unicodeScalars.prefix(scalarsMax)) + "…"
     }
 }

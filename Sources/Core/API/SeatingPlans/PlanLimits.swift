@@ -1,3 +1,5 @@
+import Primitives
+
 /// The limits of `POST /venues` for one venue, so that files can be checked before anything is
 /// sent.
 enum PlanLimits {
@@ -15,13 +17,20 @@ enum PlanLimits {
     static let shapeText = 100
     /// For a file. Far more than a venue with a million seats needs.
     static let fileBytes = 256 * 1_024 * 1_024
+    /// Reading stops after this many, because every few bytes of a file may be wrong.
+    static let faultCount = 1_000
 
     /// Why a text can't be an id or a name. Nil if it can.
     static func fault(in text: String) -> String? {
-        if text.isEmpty { return "is empty" }
-        if let fault = controlFault(in: text) { return fault }
         let count = text.utf8.count
-        return count > textBytes ? "has \(count) bytes; the limit is \(textBytes)" : nil
+        guard count <= textBytes else { return "has \(count) bytes; the limit is \(textBytes)" }
+        if let fault = text.isEmpty ? "is empty" : controlFault(in: text) { return fault }
+        // `POST /venues` normalizes the text again, which may remove what the first time has left.
+        return text.normalized == text ? nil : "contains an invisible character; type it again"
+    }
+
+    static func fault(in labels: LabelRun) -> String? {
+        labels.ends.lazy.compactMap { fault(in: $0) }.first
     }
 
     static func controlFault(in text: String) -> String? {
@@ -30,25 +39,17 @@ enum PlanLimits {
     }
 
     /// Limits that the plan as a whole exceeds.
-    static func faults(in plan: SeatingPlan) -> [PlanFault] {
-        let counts = plan.counts
-        let labels = plan.sections.reduce(0) { $0 + $1.labelCount }
+    static func faults(sectionCount: Int, rows drafts: [RowDraft]) -> [PlanFault] {
+        let labelCount = drafts.reduce(0) { $0 + ($1.range == nil ? $1.seatCount : 0) }
         let checks = [
-            (plan.sections.count, sections, "sections"),
-            (counts.rows, rows, "rows"),
-            (labels, self.labels, "seats in rows that aren't numbered 1, 2, 3 without a gap"),
+            (sectionCount, sections, "sections"),
+            (drafts.count, rows, "rows"),
+            (labelCount, labels, "seats in rows that aren't numbered 1, 2, 3 without a gap"),
         ]
         return checks.filter { $0.0 > $0.1 }.map { count, max, what in
             PlanFault(
                 place: .init(), value: nil,
                 message: "the file has \(count) \(what); the limit is \(max)")
         }
-    }
-}
-
-extension PlanSection {
-    fileprivate var labelCount: Int {
-        guard case .rows(let rows) = content else { return 0 }
-        return rows.reduce(0) { $0 + ($1.range == nil ? $1.places.count { $0 != .aisle } : 0) }
     }
 }

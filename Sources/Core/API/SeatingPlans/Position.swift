@@ -18,14 +18,15 @@ struct Position {
         return width * width + height * height
     }
 
-    /// Turned clockwise around the origin, by thousandths of a degree.
-    func turned(by angle: Int64) -> Position {
-        guard angle != 0 else { return self }
+    /// A function that turns positions clockwise around the origin, by thousandths of a degree.
+    static func turn(by angle: Int64) -> (Position) -> Position {
+        guard angle != 0 else { return { $0 } }
         let (sine, cosine) = (Self.sine(angle), Self.sine(angle + 90_000))
-        let (x, y) = (Int128(x), Int128(y))
-        return Position(
-            x: Int64((x * cosine - y * sine) / Self.one),
-            y: Int64((x * sine + y * cosine) / Self.one))
+        return { position in
+            let (x, y) = (Int128(position.x), Int128(position.y))
+            return Position(
+                x: Int64((x * cosine - y * sine) / one), y: Int64((x * sine + y * cosine) / one))
+        }
     }
 
     private static let one: Int128 = 1_000_000_000_000

@@ -35,9 +35,12 @@ struct PretixReader {
     ) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
         var reader = PretixReader()
         let plan = JSONNode(document)
-        for zone in reader.builder.elements("zones", of: plan) { reader.gather(zone) }
+        for zone in reader.builder.elements("zones", of: plan) {
+            guard !reader.builder.isFull else { break }
+            reader.gather(zone)
+        }
         let colors = Dictionary(
-            (plan.elements("categories") ?? []).map {
+            (plan.elements("categories") ?? .init()).lazy.map {
                 ($0["name"]?.label ?? "", $0["color"]?.label)
             },
             uniquingKeysWith: { first, _ in first })
@@ -45,7 +48,7 @@ struct PretixReader {
         let rows = reader.rows(colors: colors.compactMapValues(\.self))
         for row in rows {
             reader.builder.add(
-                inOrder(row.seats, spacing: spacing), toRow: row.id, of: row.section,
+                RowDraft(inOrder(row.seats, spacing: spacing)), toRow: row.id, of: row.section,
                 at: row.place)
         }
         var read = try reader.builder.plan(name: plan["name"]?.label)
@@ -92,20 +95,25 @@ struct PretixReader {
         let name = [zone["name"]?.label, zone["zone_id"]?.label].compactMap(\.self)
             .first { !$0.isEmpty }
         let corner = Position(zone["position"]) ?? .zero
-        for area in zone.elements("areas") ?? [] where shapes.count <= PlanLimits.shapes {
+        for area in zone.elements("areas") ?? .init() where shapes.count <= PlanLimits.shapes {
             let read = PretixArea(node: area).shapes(from: corner)
             shapes += read ?? []
             if read == nil { unreadAreas.append(area.path) }
         }
         for row in builder.elements("rows", of: zone) {
+            guard !builder.isFull else { return }
             let names = [row["row_number"]?.label, row["row_label"]?.label].compactMap(\.self)
             guard let id = names.first(where: { !$0.isEmpty }) else {
                 builder.complain(
                     "the row has no \"row_number\"; add one in pretix", at: row.place)
                 continue
             }
-            let first = seats.count
-            for seat in builder.elements("seats", of: row) {
+            let (first, start) = (seats.count, corner + (Position(row["position"]) ?? .zero))
+            let nodes = builder.elements("seats", of: row)
+            guard nodes.isEmpty || isShort(id, "row", row) && isShort(name ?? "", "section", row)
+            else { continue }
+            for seat in nodes {
+                guard !builder.isFull else { return }
                 guard let label = seat["seat_number"]?.label, !label.isEmpty else {
                     builder.complain(
                         "the seat has no \"seat_number\"; add one in pretix", at: seat.place)
@@ -118,17 +126,26 @@ struct PretixReader {
                     continue
                 }
                 let category = seat["category"]?.label ?? ""
-                let origin = corner + (Position(row["position"]) ?? .zero) + position
                 seats.append(
                     Seat(
                         zone: name ?? "", category: category, row: id, rowPlace: row.place,
                         seat: PlacedSeat(
                             label: label, isAccessible: AccessibleWords.areIn(category),
-                            position: origin)))
+                            position: start + position)))
             }
             let drawn = spacing(of: seats[first...].map(\.seat))
             for index in first..<seats.count { seats[index].seat.spacing = drawn }
         }
+    }
+
+    /// Notes a fault if a name is too long. This can't wait for the builder, because each seat is
+    /// looked up by its names.
+    private mutating func isShort(_ name: String, _ kind: String, _ row: JSONNode) -> Bool {
+        guard name.utf8.count > PlanLimits.textBytes, let fault = PlanLimits.fault(in: name) else {
+            return true
+        }
+        builder.complain("the \(kind) \(fault)", value: name, at: row.place)
+        return false
     }
 
     /// In the order of their first appearance in the file.

@@ -2,7 +2,7 @@ import Primitives
 
 /// The rows that a cell names: `A`, `1-20`, `A,B,C`, `Table 1-10`, `Box 1, left`.
 struct RowCell {
-    private(set) var ids: [String] = []
+    private(set) var ids: [LabelRun] = []
 
     private static let plurals = ["rows", "reihen", "tables", "tische"]
 
@@ -13,13 +13,17 @@ struct RowCell {
             ids = try Self.rows(inWords: cell)
             return
         }
-        for entry in try LabelList.continued(entries) where ids.count <= PlanLimits.rows {
-            if let damage = entry.damage { throw SeatCell.Fault(damage) }
-            ids += try LabelRange(entry)?.labels ?? [entry]
+        for entry in try LabelList.continued(entries) {
+            switch entry {
+            case .continuation(let labels): ids.append(labels)
+            case .text(let text):
+                if let damage = text.damage { throw SeatCell.Fault(damage) }
+                ids.append(try LabelRange(text)?.labels ?? LabelRun(text))
+            }
         }
     }
 
-    private static func rows(inWords cell: String) throws(SeatCell.Fault) -> [String] {
+    private static func rows(inWords cell: String) throws(SeatCell.Fault) -> [LabelRun] {
         let ambiguous = SeatCell.Fault(
             "may be one row or several; write a range such as 1-5, or give each row its own line")
         let words = cell.split(separator: " ")
@@ -29,16 +33,16 @@ struct RowCell {
             throw LabelRange.letters
         }
         if plurals.contains(lead.lowercased()), let range = try LabelRange(rest) {
-            return range.labels
+            return [range.labels]
         }
         if let range = try? LabelRange(cell) {
             let prefix = range.lonePrefix
-            if prefix.isEmpty || Column.isName(prefix, of: .row) { return range.labels }
+            if prefix.isEmpty || Column.isName(prefix, of: .row) { return [range.labels] }
             // `B1-2` is a usual name, but `Box 1-4` may be four boxes.
             guard prefix.last != " ", !cell.contains(" ") else { throw ambiguous }
         }
         guard !mayBeSeveral(words) else { throw ambiguous }
-        return [cell]
+        return [LabelRun(cell)]
     }
 
     /// `1-5 (front)`, `5 rows`, `A and B`, or a range in an unknown language.

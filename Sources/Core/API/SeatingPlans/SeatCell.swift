@@ -8,11 +8,12 @@ struct SeatCell {
         init(_ message: String) { self.message = message }
     }
 
-    fileprivate(set) var places: [RowPlace] = []
+    private(set) var places = RowDraft()
     /// The first label that may also be a remark.
     private(set) var doubtful: String?
 
-    var labels: [String] { places.compactMap(\.label) }
+    var firstLabel: String? { places.runs.first?.labels.first }
+    var lastLabel: String? { places.runs.last?.labels.last }
 
     /// Whether the cell is a single number. In a row's only line, that may be the number of seats.
     let isLoneNumber: Bool
@@ -20,7 +21,7 @@ struct SeatCell {
     init(_ cell: String) throws(Fault) {
         // Most lines of most files.
         if 1...4 ~= cell.utf8.count, cell.isDigits {
-            places = [.seat(label: cell, isAccessible: false)]
+            places = RowDraft(LabelRun(cell))
             isLoneNumber = true
             return
         }
@@ -42,15 +43,18 @@ struct SeatCell {
             throw Fault("may be one number; write two seats as \(first), \(second)")
         }
         isLoneNumber = parts.count == 1 && parts[0].idText.isDigits
-        for part in try LabelList.continued(parts) where places.count <= PlanLimits.seats {
-            try append(part)
+        for entry in try LabelList.continued(parts) where places.seatCount <= PlanLimits.seats {
+            switch entry {
+            case .text(let part): try append(part)
+            case .continuation(let labels): try append(labels)
+            }
         }
-        guard places.count <= PlanLimits.seats else {
+        guard places.seatCount <= PlanLimits.seats else {
             throw Fault("has more than \(PlanLimits.seats) seats")
         }
         // `left` is a seat in `left, right`, but not in `1-12, left`.
         if parts.count > 1, cell.contains(where: \.isNumber),
-            labels.contains(where: { SeatWords.positions.contains($0.lowercased()) })
+            places.runs.contains(where: { SeatWords.positions.contains($0.labels[0].lowercased()) })
         {
             throw SeatLabel.remark
         }
@@ -59,16 +63,21 @@ struct SeatCell {
     private mutating func append(_ part: String) throws(Fault) {
         guard !part.isEmpty else { throw Fault("has an empty entry between two commas") }
         if SeatWords.aisle.contains(part.lowercased().filter { !"()".contains($0) }) {
-            return places.append(.aisle)
+            return places.appendAisle()
         }
-        if let damage = part.damage { throw Fault("has \(part), which \(damage)") }
+        if let damage = part.damage { throw Fault("has \(part.excerpt), which \(damage)") }
         guard !Self.lacksCommas(part) else {
             throw Fault("needs commas between seats, such as 1,3,5")
         }
-        let labels = try LabelRange(part)?.labels ?? [part.idText]
+        let labels = try LabelRange(part)?.labels ?? LabelRun(part.idText)
         // The labels of a range differ only in their numbers.
         if try SeatLabel.check(labels[0]) == .doubtful { doubtful = doubtful ?? labels[0] }
-        places += labels.map { .seat(label: $0, isAccessible: false) }
+        try append(labels)
+    }
+
+    private mutating func append(_ labels: LabelRun) throws(Fault) {
+        if let reason = PlanLimits.fault(in: labels) { throw Fault("the seat \(reason)") }
+        places.append(labels)
     }
 
     /// `1 3 5`, `A1 A2`, `1-6 and 8-12`.
@@ -83,24 +92,28 @@ struct SeatCell {
 
 extension SeatCell {
     /// Marks the seats that a line's cell means: all, none, or those with the numbers in it.
-    mutating func mark(by cell: String) throws(Fault) {
-        let labels = labels
-        let isMeant: (String) -> Bool
+    mutating func mark(by cell: String, _ budget: inout RangeBudget) throws(Fault) {
+        let count = places.seatCount
         // In a line with several seats, a number may be a seat's label or a count.
-        if let answer = AccessibleWords.answer(cell), labels.count == 1 || Int(cell) ?? 0 == 0 {
-            isMeant = { _ in answer }
-        } else if labels.count > 1, !cell.isDigits, let meant = try? SeatCell(cell).labels,
-            meant.allSatisfy(labels.contains)
-        {
-            isMeant = Set(meant).contains
-        } else {
-            throw Fault(
-                "must be yes, no or seats of this line such as 1,2; a single seat needs a line of "
-                    + "its own")
+        if let answer = AccessibleWords.answer(cell), count == 1 || Int(cell) ?? 0 == 0 {
+            if answer { places.markAllAccessible() }
+            return
         }
-        places = places.map { place in
-            guard case .seat(let label, _) = place else { return place }
-            return .seat(label: label, isAccessible: isMeant(label))
+        let fault = Fault(
+            "must be yes, no or seats of this line such as 1,2; a single seat needs a line of its "
+                + "own")
+        guard count > 1, !cell.isDigits, let meant = try? SeatCell(cell).places else { throw fault }
+        try budget.spend(seats: count + meant.seatCount)
+        let own = labels(of: places)
+        guard meant.runs.allSatisfy({ !own.containsEach(of: $0.labels).contains(false) }) else {
+            throw fault
         }
+        places = places.marked(accessible: labels(of: meant))
+    }
+
+    private func labels(of places: RowDraft) -> SeatSet {
+        var set = SeatSet()
+        for run in places.runs { set.insert(run.labels) }
+        return set
     }
 }

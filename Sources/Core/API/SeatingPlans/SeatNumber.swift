@@ -3,7 +3,7 @@ struct SeatNumber {
     let word: Substring
     let value: Int
     /// The number of digits if there are leading zeros, otherwise 0.
-    private let width: Int
+    let width: Int
 
     /// Nil if the text doesn't end in a number.
     init?(_ text: String) {
@@ -15,17 +15,27 @@ struct SeatNumber {
     }
 
     /// Another number, written like this one.
-    func label(_ number: Int) -> String {
+    func label(_ number: Int) -> String { Self.label(word, number, width: width) }
+
+    static func label(_ word: some StringProtocol, _ number: Int, width: Int) -> String {
         let text = String(number)
-        return word + String(repeating: "0", count: max(0, width - text.count)) + text
+        let zeros = width - text.utf8.count
+        return String(word) + (zeros > 0 ? String(repeating: "0", count: zeros) + text : text)
     }
 
-    /// The numbers from this one to another, up or down.
-    func numbers(to last: SeatNumber, step: Int = 1) throws(SeatCell.Fault) -> StrideThrough<Int> {
+    /// Labels like this one, with the numbers from `first` up or down to `last`.
+    func run(from first: Int, to last: Int, step: Int) -> LabelRun {
+        LabelRun(
+            word: String(word), width: width, from: first, step: step,
+            count: (last - first) / step + 1)
+    }
+
+    /// How far another number is above this one, if both can be the ends of a range.
+    func distance(to last: SeatNumber) throws(SeatCell.Fault) -> Int {
         guard abs(last.value - value) < PlanLimits.seats else {
             throw SeatCell.Fault(
                 "is a range of more than \(PlanLimits.seats) numbers; correct its ends")
         }
-        return stride(from: value, through: last.value, by: last.value < value ? -step : step)
+        return last.value - value
     }
 }

@@ -31,29 +31,15 @@ extension PlanSection {
 }
 
 extension PlanRow {
-    /// The row's seats as a range, if their labels are consecutive plain numbers. 80,000 seats then
-    /// take no more room than their rows.
-    var range: ClosedRange<UInt32>? {
-        guard places.count > 1, case .seat(let text, false) = places[0],
-            let first = UInt32(text), String(first) == text,
-            let last = UInt32(exactly: Int(first) + places.count - 1)
-        else { return nil }
-        for (offset, place) in places.enumerated() {
-            guard case .seat(let label, false) = place,
-                label == String(first + UInt32(truncatingIfNeeded: offset))
-            else { return nil }
-        }
-        return first...last
-    }
-
     fileprivate func writeRow(to object: inout JSONObjectWriter) {
         object.field("id", id)
-        if let range {
+        switch seats {
+        case .range(let range):
             object.object("seats") { seats in
                 seats.field("from", Int(range.lowerBound))
                 seats.field("to", Int(range.upperBound))
             }
-        } else {
+        case .list(let places):
             object.array("seats") { seats in
                 for place in places { place.writePlace(to: &seats) }
             }

@@ -24,9 +24,36 @@ package struct PlanSection: Hashable, Sendable {
 
 package struct PlanRow: Hashable, Sendable {
     package var id: String
-    package var places: [RowPlace]
+    var seats: Seats
+
+    enum Seats: Hashable, Sendable {
+        /// Several consecutive plain numbers. 80,000 seats then take no more room than their rows.
+        case range(ClosedRange<UInt32>)
+        case list([RowPlace])
+    }
+
+    /// Spells out a range, which may have a million seats.
+    package var places: [RowPlace] {
+        switch seats {
+        case .range(let range): range.map { .seat(label: String($0), isAccessible: false) }
+        case .list(let places): places
+        }
+    }
 
     var labels: [String] { places.compactMap(\.label) }
+
+    var counts: PlanCounts {
+        switch seats {
+        case .range(let range): return PlanCounts(rows: 1, seats: range.count)
+        case .list(let places):
+            var counts = PlanCounts(rows: 1)
+            for case .seat(_, let isAccessible) in places {
+                counts.seats += 1
+                counts.accessible += isAccessible ? 1 : 0
+            }
+            return counts
+        }
+    }
 }
 
 /// A place in a row.
@@ -64,14 +91,8 @@ extension SeatingPlan {
 extension PlanSection {
     package var counts: PlanCounts {
         switch content {
-        case .standing(let places): return PlanCounts(standing: places)
-        case .rows(let rows):
-            var counts = PlanCounts(rows: rows.count)
-            for case .seat(_, let isAccessible) in rows.lazy.flatMap(\.places) {
-                counts.seats += 1
-                counts.accessible += isAccessible ? 1 : 0
-            }
-            return counts
+        case .standing(let places): PlanCounts(standing: places)
+        case .rows(let rows): rows.map(\.counts).reduce(PlanCounts(), +)
         }
     }
 }

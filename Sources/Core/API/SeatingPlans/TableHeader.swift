@@ -16,11 +16,14 @@ struct TableHeader {
     private static let separators = [",", ";", "\t", "|"].map { UInt8(ascii: $0) }
     /// How many lines of notes may precede the header.
     private static let linesMax = 100
+    /// As many as a spreadsheet has.
+    private static let columnsMax = 16_384
+    private static let rangeEndWords = SeatWords.to.union(SeatWords.last).map(Column.letters)
 
     var hasSections: Bool { columns[.section] != nil || columns[.sectionName] != nil }
 
     /// Whether the rows' column has its Czech or Slovak name.
-    var isCzech: Bool { cells.contains { ["rada", "rad"].contains(Column.letters(of: $0)) } }
+    let isCzech: Bool
 
     /// Finds the line that names the most columns, with any separator.
     static func find(in text: [UInt8]) throws(PlanFaults) -> TableHeader {
@@ -30,7 +33,7 @@ struct TableHeader {
             for _ in 0..<linesMax {
                 guard let record = records.next() else { break }
                 // `Row 1,Seat 1` is a seat, not a header.
-                let names = record.cells.map(\.cellText)
+                let names = record.cells.prefix(columnsMax).map(\.cellText)
                     .filter { !$0.prefix { $0 != "(" }.contains(where: \.isNumber) }
                     .compactMap(Column.named)
                 // A single name may be a title. The header is then the line with more cells.
@@ -50,9 +53,15 @@ struct TableHeader {
     }
 
     private init(_ record: DelimitedText.Record, _ separator: UInt8) throws(PlanFaults) {
+        guard record.cells.count <= Self.columnsMax else {
+            throw PlanFaults(
+                "has \(record.cells.count) columns; the limit is \(Self.columnsMax)",
+                at: .init(line: record.line, field: "header"))
+        }
         self.separator = separator
         line = record.line
         cells = record.cells.map(\.cellText)
+        isCzech = cells.contains { ["rada", "rad"].contains(Column.letters(of: $0)) }
         var faults = assignColumns()
         for (index, cell) in cells.enumerated()
         where !columns.values.contains(index) && !cell.isEmpty {
@@ -75,7 +84,7 @@ struct TableHeader {
     /// `Last`, `Last seat`, `seat_to`. A word such as `To` or `A` counts only beside the seats.
     private func endsRange(_ cell: String, followsSeats: Bool) -> Bool {
         let name = Column.letters(of: cell)
-        return SeatWords.to.union(SeatWords.last).map(Column.letters).contains { word in
+        return Self.rangeEndWords.contains { word in
             guard name != word else { return followsSeats || SeatWords.last.contains(word) }
             return name.hasPrefix(word) && Column.isName("\(name.dropFirst(word.count))", of: .seat)
                 || name.hasSuffix(word) && Column.isName("\(name.dropLast(word.count))", of: .seat)
@@ -93,9 +102,9 @@ struct TableHeader {
                 names[$0]?.column == column && names[$0]?.rank == rank
             }
             columns[column] = indexes[0]
+            let advice =
+                "means the same as \"\(cells[indexes[0]].excerpt)\"; rename or remove one of them"
             for index in indexes.dropFirst() where rank != .lesser {
-                let advice =
-                    "means the same as \"\(cells[indexes[0]])\"; rename or remove one of them"
                 faults.append(fault(cells[index], advice))
             }
         }

@@ -77,15 +77,20 @@ struct TableLine {
     func id(_ column: Column) throws(Fault) -> String { try checked(try word(column), column) }
 
     /// The rows that the line describes: `A`, `1-20` or `A,B,C`.
-    func rows() throws(Fault) -> [String] {
+    func rows(_ budget: inout RangeBudget) throws(Fault) -> [String] {
         let cell = try word(.row)
-        let rows: [String]
-        do { rows = try RowCell(cell).ids } catch { throw fault(.row, error.message) }
-        if rows == [cell] { return [try checked(cell, .row)] }
-        guard rows.count <= PlanLimits.rows else {
+        let runs: [LabelRun]
+        do { runs = try RowCell(cell).ids } catch { throw fault(.row, error.message) }
+        let count = runs.reduce(0) { $0 + $1.count }
+        if count == 1, runs[0][0] == cell { return [try checked(cell, .row)] }
+        guard count <= PlanLimits.rows else {
             throw fault(.row, "has more than \(PlanLimits.rows) rows")
         }
-        return rows
+        if let reason = runs.lazy.compactMap({ PlanLimits.fault(in: $0) }).first {
+            throw fault(.row, "the row \(reason)")
+        }
+        do { try budget.spend(rows: count - runs.count) } catch { throw fault(.row, error.message) }
+        return runs.flatMap(\.self)
     }
 
     private func word(_ column: Column) throws(Fault) -> String {
@@ -110,9 +115,9 @@ struct TableLine {
     }
 
     /// The seats of each row, with the accessible ones marked.
-    func seats(inEachOf rows: [String]) throws(Fault) -> SeatCell {
+    func seats(inEachOf rows: [String], _ budget: inout RangeBudget) throws(Fault) -> SeatCell {
         guard let cell = text(.seat) else {
-            let advice = text(.quantity).map { "; for \($0) seats, write 1-\($0)" }
+            let advice = text(.quantity).map(\.excerpt).map { "; for \($0) seats, write 1-\($0)" }
             guard header.columns[.seat] != nil else {
                 throw fault(.row, "has no seats, because no column is named Seat\(advice ?? "")")
             }
@@ -126,23 +131,26 @@ struct TableLine {
         }
         var seats: SeatCell
         do { seats = try SeatCell(cell) } catch { throw fault(.seat, error.message) }
-        try requireNoRangeEnd(after: seats.labels.last ?? "")
-        do { try seats.mark(by: self[.accessible]) } catch {
+        try requireNoRangeEnd(after: seats.lastLabel ?? "")
+        do { try seats.mark(by: self[.accessible], &budget) } catch {
             throw fault(.accessible, error.message)
         }
-        let seatCount = seats.labels.count * rows.count
+        let seatCount = seats.places.seatCount * rows.count
         guard seatCount <= PlanLimits.seats else {
             throw fault(.seat, "makes \(seatCount) seats; the limit is \(PlanLimits.seats)")
         }
         if text(.quantity) != nil, try count(.quantity) != seatCount {
             throw fault(.quantity, "doesn't match this line's number of seats, \(seatCount)")
         }
+        do { try budget.spend(seats: seats.places.runs.count * max(0, rows.count - 1)) } catch {
+            throw fault(.seat, error.message)
+        }
         return seats
     }
 
     /// Refuses a line whose seats continue in another column, because they would get lost.
     private func requireNoRangeEnd(after last: String) throws(Fault) {
-        for index in header.rangeEnds where index < cells.count {
+        for index in header.rangeEnds.prefix(while: { $0 < cells.count }) {
             let end = cells[index].idText
             guard end != last, (try? SeatCell(end)) != nil,
                 end.contains(where: \.isNumber) == last.contains(where: \.isNumber)

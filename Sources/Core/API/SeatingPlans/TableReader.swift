@@ -10,6 +10,7 @@ struct TableReader {
 
     private let header: TableHeader
     private var builder = PlanBuilder()
+    private var budget = RangeBudget()
     private var section: PlanBuilder.SectionText?
     private var heading: Heading?
     /// The first spelling of each id, by its `look`.
@@ -24,14 +25,17 @@ struct TableReader {
     static func read(_ text: [UInt8]) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
         var reader = TableReader(header: try TableHeader.find(in: text))
         var records = DelimitedText(text, separator: reader.header.separator)
-        while !reader.builder.isFull, let record = records.next() {
+        while !reader.isStopped, let record = records.next() {
             guard record.line > reader.header.line else { continue }
             reader.read(TableLine(record, reader.header))
         }
         try reader.unnamed.requireIgnorable()
-        reader.endHeading()
-        for fault in reader.loneNumbers.faults {
-            reader.builder.complain(fault.message, value: fault.value, at: fault.place)
+        // The lines that weren't read might have resolved these.
+        if !reader.isStopped {
+            reader.endHeading()
+            for fault in reader.loneNumbers.faults {
+                reader.builder.complain(fault.message, value: fault.value, at: fault.place)
+            }
         }
         let neighbours = Neighbours(in: try reader.builder.plan(name: nil))
         return (neighbours.plan, reader.notes + neighbours.notes)
@@ -42,6 +46,8 @@ struct TableReader {
         unnamed = UnnamedColumns(of: header)
         if !header.hasSections { builder.repetitionAdvice = "; \(TableLine.sectionAdvice)" }
     }
+
+    private var isStopped: Bool { builder.isFull || budget.isSpent }
 
     private var notes: [String] {
         var notes: [String] = []
@@ -85,12 +91,12 @@ struct TableReader {
     private mutating func addSeats(
         of line: TableLine, to section: PlanBuilder.SectionText
     ) throws(TableLine.Fault) {
-        let names = try line.rows()
+        let names = try line.rows(&budget)
         for row in names { try requireOneSpelling(of: row, in: [section.id], line, .row) }
         // A line with a fault is still a line of its rows.
         var found: SeatCell?
         defer { loneNumbers.read(line, seats: found, rows: names.map { [section.id, $0] }) }
-        let seats = try line.seats(inEachOf: names)
+        let seats = try line.seats(inEachOf: names, &budget)
         found = seats
         if let label = seats.doubtful {
             doubtfulLabels.append("\"\(label)\" in line \(line.number)")

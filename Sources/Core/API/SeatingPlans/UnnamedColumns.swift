@@ -27,8 +27,8 @@ struct UnnamedColumns {
         for (index, cells) in values.sorted(by: { $0.key < $1.key }) {
             guard let advice = advice(for: cells, at: index) else { continue }
             throw PlanFaults(
-                "column \(index + 1) has no name, but contains \"\(cells[0])\"; \(advice), or "
-                    + "name it Remark to have it ignored",
+                "column \(index + 1) has no name, but contains \"\(cells[0].excerpt)\"; "
+                    + "\(advice), or name it Remark to have it ignored",
                 at: .init(line: header.line, field: "header"))
         }
     }

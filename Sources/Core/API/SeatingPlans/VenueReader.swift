@@ -7,6 +7,7 @@ enum VenueReader {
         let venue = JSONNode(document)
         var ids: Set<String> = []
         for section in builder.elements("sections", of: venue) {
+            guard !builder.isFull else { break }
             builder.requireKnown(["id", "name", "color", "rows", "standing"], of: section)
             guard let id = builder.label("id", of: section),
                 let name = builder.label("name", of: section)
@@ -24,7 +25,8 @@ enum VenueReader {
                 }
                 builder.add(standing: Int(count), to: text, at: section.place)
             } else {
-                for row in builder.elements("rows", of: section) where !builder.isFull {
+                for row in builder.elements("rows", of: section) {
+                    guard !builder.isFull else { break }
                     builder.add(row, of: text)
                 }
             }
@@ -40,13 +42,13 @@ extension PlanBuilder {
         requireKnown(["id", "seats"], of: row)
         guard let id = label("id", of: row) else { return }
         guard let seats = row["seats"], let places = places(seats, row) else { return }
-        guard places.contains(where: { $0 != .aisle }) else {
+        guard places.seatCount > 0 else {
             return complain("the row has no seats", value: id, at: row.place)
         }
         add(places, toRow: id, of: section, at: row.place)
     }
 
-    private mutating func places(_ seats: JSONNode, _ row: JSONNode) -> [RowPlace]? {
+    private mutating func places(_ seats: JSONNode, _ row: JSONNode) -> RowDraft? {
         if case .object = seats.value {
             guard let first = seats["from"]?.value.integer, let last = seats["to"]?.value.integer,
                 0...Int64(UInt32.max) ~= first, first <= last, last <= UInt32.max,
@@ -57,15 +59,15 @@ extension PlanBuilder {
                     at: seats.place)
                 return nil
             }
-            return (first...last).map { .seat(label: String($0), isAccessible: false) }
+            return RowDraft(LabelRun(from: Int(first), count: Int(last - first) + 1))
         }
-        var places: [RowPlace] = []
+        var places = RowDraft()
         for seat in elements("seats", of: row) {
             if seat.value == .null {
-                places.append(.aisle)
+                places.appendAisle()
             } else if let label = (seat["id"] ?? seat).label {
                 let isAccessible = seat["accessible"]?.value == .boolean(true)
-                places.append(.seat(label: label, isAccessible: isAccessible))
+                places.append(LabelRun(label), isAccessible: isAccessible)
             } else {
                 complain(
                     "must be a string, null for an aisle, or {\"id\": \"7\", \"accessible\": true}",
@@ -81,7 +83,7 @@ extension PlanBuilder {
         guard case .object(let members) = node.value else { return }
         for member in members where !names.contains(where: { "\($0)" == member.key }) {
             guard let name = similarName(to: member.key, among: names) else { continue }
-            complain("\"\(member.key)\" is unknown; use \"\(name)\"", at: node.place)
+            complain("\"\(member.key.excerpt)\" is unknown; use \"\(name)\"", at: node.place)
         }
     }
 }

@@ -1,0 +1,66 @@
+/// Labels that differ only in the number at their end, which changes in equal steps: `A1`, `A3`,
+/// `A5`. Any single label is a run, too. A few bytes of a file may name a million labels, so they
+/// are spelled out only for a plan that is accepted.
+struct LabelRun: RandomAccessCollection {
+    /// The text before the number, or the whole label if it has no number.
+    let word: String
+    /// The first label's number. Nil if it has none.
+    private let start: Int?
+    let step: Int
+    /// Shorter numbers get leading zeros. 0 if no label has any.
+    let width: Int
+    let startIndex = 0
+    private(set) var endIndex: Int
+
+    init(_ label: String) {
+        let number = SeatNumber(label)
+        word = number.map { String($0.word) } ?? label
+        start = number?.value
+        step = 1
+        // `0` has no leading zero.
+        width = number?.width == 1 ? 0 : number?.width ?? 0
+        endIndex = 1
+    }
+
+    /// - Parameter count: at least 1.
+    init(word: String = "", width: Int = 0, from start: Int, step: Int = 1, count: Int) {
+        let lowest = Swift.min(start, start + (count - 1) * step)
+        self.word = word
+        self.start = start
+        self.step = count > 1 ? step : 1
+        self.width = width > 1 && width > String(lowest).utf8.count ? width : 0
+        endIndex = count
+    }
+
+    subscript(index: Int) -> String {
+        number(at: index).map { SeatNumber.label(word, $0, width: width) } ?? word
+    }
+
+    /// Nil for a label without a number.
+    func number(at index: Int) -> Int? { start.map { $0 + index * step } }
+
+    /// The labels as a range, if they are consecutive plain numbers.
+    var range: Range<Int>? {
+        guard let start, word.isEmpty, width == 0, step == 1 else { return nil }
+        return start..<start + count
+    }
+
+    /// The first and the last label. No other label is longer, or has other letters.
+    var ends: [String] { count > 1 ? [self[0], self[count - 1]] : [self[0]] }
+
+    /// - Parameter indices: at least one.
+    func part(_ indices: Range<Int>) -> LabelRun {
+        guard let start else { return self }
+        return LabelRun(
+            word: word, width: width, from: start + indices.lowerBound * step, step: step,
+            count: indices.count)
+    }
+
+    /// Appends another run if both together are a range.
+    /// - Returns: whether they are.
+    mutating func extend(by other: LabelRun) -> Bool {
+        guard let end = range?.upperBound, end == other.range?.lowerBound else { return false }
+        endIndex += other.count
+        return true
+    }
+}

@@ -1,0 +1,90 @@
+/// A set of seats' ids that remembers which insertion added each id last. Numbered seats are bits,
+/// so that a range needs no text for each of its seats.
+struct SeatSet {
+    /// Ids that an insertion found in the set.
+    struct Repetition {
+        /// The first one.
+        let id: String
+        /// The tag that it was last inserted with.
+        let tag: Int
+        var count: Int
+    }
+
+    /// Up to 64 ids with the same stem, whose numbers differ only in their lowest six bits.
+    private struct Block: Hashable {
+        let stem: Int
+        /// The number of digits if there are leading zeros, otherwise 0. -1 without a number.
+        let width: Int
+        let number: Int
+    }
+
+    /// Numbers the texts that precede the ids' numbers.
+    private var stems: [String: Int] = [:]
+    /// No two entries of a block have a bit in common, so a block has at most 64.
+    private var blocks: [Block: [(bits: UInt64, tag: Int)]] = [:]
+
+    /// Inserts the ids that consist of the prefix and a label.
+    @discardableResult
+    mutating func insert(_ labels: LabelRun, prefix: String = "", tag: Int = 0) -> Repetition? {
+        let text = prefix + labels.word
+        let stem = stems[text, default: stems.count]
+        if stem == stems.count { stems[text] = stem }
+        var repetition: Repetition?
+        Self.forEachBlock(of: labels, stem: stem) { block, bits, indices in
+            var entries = blocks.removeValue(forKey: block) ?? []
+            let repeated = entries.reduce(0) { $0 | $1.bits } & bits
+            if repeated != 0 {
+                for index in indices where repetition == nil {
+                    let bit = Self.bit(at: index, of: labels)
+                    guard let entry = entries.first(where: { $0.bits & bit != 0 }) else { continue }
+                    repetition = Repetition(id: prefix + labels[index], tag: entry.tag, count: 0)
+                }
+                repetition?.count += repeated.nonzeroBitCount
+                entries = entries.map { ($0.bits & ~bits, $0.tag) }.filter { $0.bits != 0 }
+            }
+            entries.append((bits, tag))
+            blocks[block] = entries
+        }
+        return repetition
+    }
+
+    /// Whether each label is in the set, without a prefix.
+    func containsEach(of labels: LabelRun) -> [Bool] {
+        var answers: [Bool] = []
+        Self.forEachBlock(of: labels, stem: stems[labels.word] ?? -1) { block, _, indices in
+            let known = blocks[block]?.reduce(0) { $0 | $1.bits } ?? 0
+            answers += indices.lazy.map { known & Self.bit(at: $0, of: labels) != 0 }
+        }
+        return answers
+    }
+
+    private static func bit(at index: Int, of labels: LabelRun) -> UInt64 {
+        1 << UInt64((labels.number(at: index) ?? 0) % 64)
+    }
+
+    /// Calls `visit` with each block that has labels, their bits, and their indices in the run.
+    private static func forEachBlock(
+        of labels: LabelRun, stem: Int, _ visit: (Block, UInt64, Range<Int>) -> Void
+    ) {
+        // Numbers below this one have leading zeros.
+        let padded = labels.width == 0 ? 0 : (1..<labels.width).reduce(1) { power, _ in power * 10 }
+        var index = 0
+        while index < labels.count {
+            guard let number = labels.number(at: index) else {
+                return visit(Block(stem: stem, width: -1, number: 0), 1, 0..<1)
+            }
+            let (base, isPadded) = (number / 64 * 64, number < padded)
+            let low = isPadded ? base : max(base, padded)
+            let high = isPadded ? min(base + 64, padded) : base + 64
+            let room = labels.step > 0 ? high - 1 - number : number - low
+            let end = min(labels.count, index + room / abs(labels.step) + 1)
+            let bits =
+                labels.step == 1
+                ? (UInt64.max >> (64 - (end - index))) << (number - base)
+                : (index..<end).reduce(0) { $0 | bit(at: $1, of: labels) }
+            let block = Block(stem: stem, width: isPadded ? labels.width : 0, number: base)
+            visit(block, bits, index..<end)
+            index = end
+        }
+    }
+}
