@@ -34,6 +34,17 @@ private func layout(_ rows: [(id: String, labels: [String])], section: String = 
         #expect(hall.seat(lookingLike: "S-B-1") == nil)
     }
 
+    /// A request would take as long as its seats times these rows.
+    @Test func unlessManyRowsLookAlike() {
+        func hall(rowCount: Int) -> Layout {
+            layout(
+                (1...rowCount).map { ("A" + String(repeating: " ", count: $0) + "-B", ["\($0)"]) })
+        }
+        #expect(hall(rowCount: 16).seat(lookingLike: "S-A-B-2") == SeatIndex(1))
+        #expect(hall(rowCount: 17).seat(lookingLike: "S-A-B-2") == nil)
+        #expect(hall(rowCount: 17).index(ofSeat: "S-A  -B-2") == SeatIndex(1))
+    }
+
     /// Every seat is looked at, one after the other, to see what is to be found.
     @Test func asIfAllWereCompared() {
         var random = PRNG(seed: 11)

@@ -107,12 +107,14 @@ extension Layout {
         }
     }
 
-    private static func check(_ text: String, _ field: String) throws(LayoutFault) {
+    private static func check(
+        _ text: String, _ field: @autoclosure () -> String
+    ) throws(LayoutFault) {
         let isPrintable = text.unicodeScalars.allSatisfy {
             $0.value >= 0x20 && !(0x7F...0x9F ~= $0.value)
         }
         guard isPrintable, 1...textBytesMax ~= text.utf8.count else {
-            throw LayoutFault(field: field, problem: .text)
+            throw LayoutFault(field: field(), problem: .text)
         }
     }
 

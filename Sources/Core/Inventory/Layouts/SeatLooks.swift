@@ -78,10 +78,13 @@ extension Layout {
         return found
     }
 
-    /// The rows whose seats' names look like this before the last dash.
+    /// The rows whose seats' names look like this before the last dash. A layout may have 20,000
+    /// that differ only in the blanks around their dashes. Searching them for each seat of a
+    /// request would stop the node, so such rows are found only by their exact spelling.
     private func rows(lookingLike prefix: [UInt8]) -> [Int] {
-        rows(withPrefix: prefix)
-            + (rowsByLook.isEmpty ? [] : rowsByLook[SeatPrefix(bytes: prefix)] ?? [])
+        let alikeCountMax = 16
+        let alike = rowsByLook.isEmpty ? [] : rowsByLook[SeatPrefix(bytes: prefix)] ?? []
+        return alike.count > alikeCountMax ? [] : rows(withPrefix: prefix) + alike
     }
 
     private func positions(lookingLike label: [UInt8], inRow row: Int) -> [Int] {
@@ -101,7 +104,7 @@ extension Layout {
         guard !isPriced(asSection: bytes), rows(withPrefix: bytes).isEmpty else { return nil }
         let look = id.look
         let sections =
-            (sectionsByLook[SeatPrefix(bytes: look)] ?? []).map { self.sections[$0].id }
+            (sectionsByLook[SeatPrefix(bytes: look)] ?? []).prefix(2).map { self.sections[$0].id }
             + (look == PriceList.all ? [String(decoding: look, as: UTF8.self)] : [])
         let alike =
             sections.isEmpty
