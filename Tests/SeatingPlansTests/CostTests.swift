@@ -69,6 +69,12 @@ struct CostTests {
         try requireOneShortFault("Row,Seat,Remark\nA,1-2,\(letter)", "too many accents")
     }
 
+    /// Searching a text of flags takes quadratic time.
+    @Test func hundredsOfFlagsInARowAreRefused() throws {
+        let flags = String(repeating: "🇩🇪", count: 150)
+        try requireOneShortFault("Row,Seat,Remark\nA,1-2,\(flags)", "flags in a row")
+    }
+
     @Test func manyAccessibleSeatsAreFoundInALongRow() throws {
         let text = "Row,Seat,Accessible\nA,1-40000,2-40000 even"
         let counts = try PlanFile(Array(text.utf8)).plan.counts

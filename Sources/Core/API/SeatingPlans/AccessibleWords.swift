@@ -15,8 +15,9 @@ enum AccessibleWords {
 
     /// Whether a price category's name says that its seats are accessible.
     static func areIn(_ category: String) -> Bool {
-        let name = category.lowercased()
+        // Searching characters instead of bytes takes quadratic time in a text of flags.
+        let name = Array(category.lowercased().utf8)
         return ["wheelchair", "accessible", "rollstuhl", "rollstühl", "barrierefrei"]
-            .contains(where: name.contains)
+            .contains { name.contains(Array($0.utf8)) }
     }
 }

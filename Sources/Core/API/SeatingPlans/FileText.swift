@@ -16,7 +16,7 @@ struct FileText {
         }
         if let text = file.decodedText {
             guard !String(decoding: text, as: UTF8.self).hasTooManyMarks else {
-                throw PlanFaults("the file has too many accents on one letter")
+                throw PlanFaults("the file has too many accents on one letter, or flags in a row")
             }
             (bytes, note) = (text, nil)
         } else {
@@ -115,6 +115,7 @@ struct FileText {
 extension String {
     /// Normalizing a text sorts the marks on each letter, in quadratic time. The limit is that of
     /// `JSONReader`. Invisible characters count, because removing them brings marks together.
+    /// Flags count, too, because a search finds each flag's start by counting those before it.
     fileprivate var hasTooManyMarks: Bool {
         var marks = 0
         return unicodeScalars.contains { scalar in
@@ -122,7 +123,8 @@ extension String {
                 scalar.value >= 0xAD
                 && (scalar.properties.canonicalCombiningClass != .notReordered
                     || scalar.properties.isGraphemeExtend
-                    || scalar.properties.isDefaultIgnorableCodePoint)
+                    || scalar.properties.isDefaultIgnorableCodePoint
+                    || 0x1F1E6...0x1F1FF ~= scalar.value)
             marks = isMark ? marks + 1 : 0
             return marks > 256
         }
