@@ -188,7 +188,8 @@ struct MalformedTests {
         #expect(loss(node) == .silent)
     }
 
-    /// In real time: the kernel measures how long the window stays shut.
+    /// In real time: the kernel measures how long the window stays shut. Without receipts, nothing
+    /// else notices.
     @Test func aPeerThatStopsReadingIsLostWhenItsWindowStaysShut() throws {
         var limits = PeerLimits.test
         limits.silenceTimeout = Milliseconds(300)
@@ -196,7 +197,7 @@ struct MalformedTests {
         let socket = try listener()
         try node.start(
             identity(1), peers: [PeerEndpoint(node: two, addresses: [socket.address])],
-            limits: limits, at: listener())
+            limits: limits, versions: .checksummed, at: listener())
         let raw = try answer(node, on: socket)
         var index: UInt64 = 0
         turn([node]) {

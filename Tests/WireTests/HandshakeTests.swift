@@ -273,9 +273,10 @@ struct HandshakeTests {
 
     @Test func theNewestVersionThatBothSpeakIsTaken() {
         let older = ProtocolVersionRange(oldest: 4, newest: 4)
+        let released = ProtocolVersionRange(oldest: 4, newest: 5)
         for (versions, others, agreed) in [
             (older, ProtocolVersionRange.supported, 4), (.supported, older, 4),
-            (.supported, .supported, 5),
+            (released, .supported, 5), (.supported, released, 5), (.supported, .supported, 6),
         ] {
             let outcome = run(versions: versions, acceptorVersions: others)
             let (initiated, accepted) = (outcome.initiator?.session, outcome.acceptor?.session)

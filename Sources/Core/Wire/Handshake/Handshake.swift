@@ -37,6 +37,14 @@ package struct PeerSession: Hashable, Sendable {
     package var peerPort: UInt16
 
     package var peerInstance: NodeInstance { NodeInstance(peer, peerIncarnation) }
+
+    /// Whether the acceptor sends a `receipt` now and then while bytes arrive. Earlier protocols
+    /// close a connection on which the acceptor sends anything.
+    package var hasReceipts: Bool { version >= ProtocolVersionRange.receipted }
+
+    /// ASCII's ACK. It needs no code, because a forged receipt only keeps a dead connection open,
+    /// and anyone who can forge one can also block the next connection.
+    package static let receipt: UInt8 = 0x06
 }
 
 /// Why a handshake failed. Send what is to be sent, then close the connection.

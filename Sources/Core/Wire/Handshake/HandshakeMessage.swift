@@ -13,12 +13,13 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
     package static let checksummed: UInt8 = 4
     /// Frames have a code that proves their sender and their order.
     package static let authenticated: UInt8 = 5
+    /// Frames are those of protocol 5, and the acceptor sends receipts for them.
+    package static let receipted: UInt8 = 6
 
     /// The versions that the first release speaks.
     package static let released = ProtocolVersionRange(oldest: checksummed, newest: checksummed)
     /// The versions that this program speaks.
-    package static let supported = ProtocolVersionRange(
-        oldest: checksummed, newest: authenticated)
+    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: receipted)
 
     package var description: String { oldest == newest ? "\(newest)" : "\(oldest) to \(newest)" }
 

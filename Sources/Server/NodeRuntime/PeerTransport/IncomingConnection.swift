@@ -2,8 +2,8 @@ import Primitives
 import SystemIO
 import Wire
 
-/// An authenticated peer's connection to this node. It is read only: this node sends to the peer
-/// over its own `OutgoingLink`.
+/// An authenticated peer's connection to this node. This node sends only receipts on it. Its
+/// frames go over its own `OutgoingLink`.
 final class IncomingConnection {
     var peer: NodeID { instance.node }
     let instance: NodeInstance
@@ -11,8 +11,10 @@ final class IncomingConnection {
     private let context: MeshContext
     private let lost: (IncomingConnection, PeerLoss) -> Void
     private var reader: FrameReader
-    private var receivedAt: MonotonicTime
-    private var silenceTimer: TimerID?
+    /// Nil once the connection is closed.
+    private var silenceTimer: SilenceTimer?
+    /// Nil if the peer's protocol has no receipts.
+    private var nextReceiptAt: MonotonicTime?
 
     /// - Parameter lost: called when the connection ends by itself, not by `close`.
     init(
@@ -24,39 +26,31 @@ final class IncomingConnection {
         self.context = context
         self.lost = lost
         reader = FrameReader(session.protection)
-        receivedAt = context.loop.now
+        nextReceiptAt = session.hasReceipts ? context.loop.now : nil
         try socket.register(for: .read) { [unowned self] _ in readFrames() }
-        startSilenceTimer(after: context.limits.silenceTimeout)
+        silenceTimer = SilenceTimer(on: context.loop, timeout: context.limits.silenceTimeout) {
+            [unowned self] in end(.silent)
+        }
     }
 
     /// Closes the connection without calling `lost`.
     func close() {
-        if let silenceTimer { context.loop.cancel(silenceTimer) }
-        silenceTimer = nil
+        silenceTimer.take()?.cancel()
         socket.close()
     }
 
     private var isOpen: Bool { silenceTimer != nil }
 
     /// Whether the peer was heard lately: it sends several frames a second.
-    var isAlive: Bool {
-        context.loop.now.milliseconds(since: receivedAt) < context.limits.presenceTimeout
-    }
+    var isAlive: Bool { wasHeard(within: context.limits.presenceTimeout) }
 
-    /// Restarted when it fires, not with each frame.
-    private func startSilenceTimer(after delay: Milliseconds) {
-        silenceTimer = context.loop.schedule(after: delay) { [unowned self] in
-            let silence = context.loop.now.milliseconds(since: receivedAt)
-            guard silence < context.limits.silenceTimeout else { return end(.silent) }
-            startSilenceTimer(after: context.limits.silenceTimeout - silence)
-        }
+    private func wasHeard(within span: Milliseconds) -> Bool {
+        silenceTimer.map { $0.silence < span } ?? false
     }
 
     private func readFrames() {
         // If this process stood still for so long, what waits in the socket is too old to act on.
-        guard
-            context.loop.now.milliseconds(since: receivedAt) < context.limits.silenceTimeout
-        else { return end(.silent) }
+        guard wasHeard(within: context.limits.silenceTimeout) else { return end(.silent) }
         do {
             switch try socket.stream.receiveBytes(into: &context.receiveBuffer) {
             case .wouldBlock: break
@@ -70,7 +64,8 @@ final class IncomingConnection {
 
     /// Reads the frames in the first bytes of the receive buffer.
     private func read(_ count: Int) {
-        receivedAt = context.loop.now
+        silenceTimer?.reset()
+        sendReceiptIfDue()
         context.counters.bytesReceived += UInt64(count)
         context.receiveBuffer.withUnsafeBytes {
             reader.feed(UnsafeRawBufferPointer(rebasing: $0[..<count]))
@@ -82,6 +77,14 @@ final class IncomingConnection {
             context.counters.malformedFrames += 1
             end(.malformed(error))
         }
+    }
+
+    /// Any bytes earn a receipt, so that a slow link survives a frame that takes long.
+    private func sendReceiptIfDue() {
+        guard let due = nextReceiptAt, due <= context.loop.now else { return }
+        nextReceiptAt = context.loop.now + context.limits.receiptInterval
+        // If the connection is broken, reading finds that out.
+        try? socket.send([PeerSession.receipt])
     }
 
     private func deliver(_ frame: ReceivedFrame) {

@@ -3,7 +3,7 @@ import SystemIO
 import Wire
 
 /// This node's way to one peer: connects, authenticates, sends frames, and connects again whenever
-/// the connection ends.
+/// the connection ends or hangs.
 final class OutgoingLink {
     private enum Phase {
         /// Until the timer fires, or the peer connects to this node. → connecting, closed
@@ -37,6 +37,9 @@ final class OutgoingLink {
     private var isWritable = true
     /// Nil unless the link is open.
     private var queue: SendQueue?
+    /// Nil unless the link is open and the peer sends receipts. TCP can't replace them, because a
+    /// proxy acknowledges bytes that it never delivers.
+    private var receiptTimer: SilenceTimer?
     private var backoff: Backoff
     /// Since the last wait.
     private var failures: [FailedDial] = []
@@ -76,6 +79,7 @@ final class OutgoingLink {
         }
         phase = .closed
         queue = nil
+        receiptTimer.take()?.cancel()
         isWritable = true
     }
 
@@ -92,8 +96,12 @@ final class OutgoingLink {
         }
     }
 
-    /// The peer's connection to this node has ended.
-    func peerDisconnected() { inbound = nil }
+    /// The peer's connection to this node has ended. Without receipts, silence on that connection
+    /// is the only sign that this one may hang too.
+    func peerDisconnected(_ loss: PeerLoss) {
+        inbound = nil
+        if loss == .silent, receiptTimer == nil { lose(.silent) }
+    }
 
     /// The peer has other addresses from now on. An open connection is kept.
     func setAddresses(_ addresses: [SocketAddress]) {
@@ -185,6 +193,7 @@ final class OutgoingLink {
             context.loop.cancel(timeout)
             phase = .open(socket, session.peerInstance, since: context.loop.now)
             queue = SendQueue(session.protection, limits: context.limits)
+            if session.hasReceipts { awaitReceipts() }
             lastAddress = untried[0]
             (untried, failures, reportedFailures) = ([], [], [])
             context.receiver.peerConnected(session, .sending)
@@ -235,14 +244,23 @@ final class OutgoingLink {
         }
     }
 
-    /// Nothing is received on this connection but its end: the peer sends over its own.
+    private func awaitReceipts() {
+        receiptTimer = SilenceTimer(on: context.loop, timeout: context.limits.silenceTimeout) {
+            [unowned self] in lose(.silent)
+        }
+    }
+
+    /// Only receipts and the end arrive on this connection. The peer sends frames over its own.
     private func readFromPeer(_ socket: PeerSocket) {
-        var byte: [UInt8] = [0]
+        var bytes = [UInt8](repeating: 0, count: 64)
         do {
-            switch try socket.stream.receiveBytes(into: &byte) {
+            switch try socket.stream.receiveBytes(into: &bytes) {
             case .wouldBlock: break
             case .closed: lose(.closedByPeer)
-            case .bytes: lose(.unexpectedBytes)
+            case .bytes(let count):
+                guard let receiptTimer, bytes[..<count].allSatisfy({ $0 == PeerSession.receipt })
+                else { return lose(.unexpectedBytes) }
+                receiptTimer.reset()
             }
         } catch {
             lose(.broken(error))

@@ -59,9 +59,9 @@ final class OutgoingLinks {
     }
 
     /// A peer's connection to this node has ended.
-    func peerDisconnected(_ node: NodeID) {
+    func peerDisconnected(_ node: NodeID, _ loss: PeerLoss) {
         inbound[node] = nil
-        link(to: node)?.peerDisconnected()
+        link(to: node)?.peerDisconnected(loss)
         for link in nonMembers where link.peer.node == node { link.close() }
         nonMembers.removeAll { $0.peer.node == node }
     }

@@ -180,7 +180,7 @@ final class PeerAcceptor {
     private func lose(_ connection: IncomingConnection, _ loss: PeerLoss) {
         connections.removeAll { $0 === connection }
         context.counters.connectionsLost += 1
-        if loss != .replaced { outgoing.peerDisconnected(connection.peer) }
+        if loss != .replaced { outgoing.peerDisconnected(connection.peer, loss) }
         context.receiver.peerLost(connection.peer, .receiving, loss)
     }
 }

@@ -53,9 +53,12 @@ package struct PeerLimits: Hashable, Sendable {
     package var backoffMax = Milliseconds.seconds(1)
     /// From connecting or accepting until the other end is authenticated.
     package var handshakeTimeout = Milliseconds.seconds(2)
-    /// An incoming connection is closed after this long without a byte, an outgoing one when bytes
-    /// stay unacknowledged for as long. Peers must send more often than this.
+    /// An incoming connection is closed after this long without a byte. An outgoing one is closed
+    /// after as long without a receipt, or without the kernel's acknowledgement. Peers must send
+    /// more often than this.
     package var silenceTimeout = Milliseconds.seconds(5)
+    /// The shortest time between two receipts on a connection.
+    package var receiptInterval = Milliseconds(200)
     /// If a peer was heard this recently, another incarnation of it is rejected, unless that one is
     /// a member and the connected one is not.
     package var presenceTimeout = Milliseconds.seconds(1)

@@ -17,7 +17,7 @@ package enum PeerLoss: Error, Hashable, Sendable {
     case broken(SystemError)
     /// The peer sent bytes that are no frame.
     case malformed(FrameError)
-    /// The peer sent bytes on a connection that only this node sends on.
+    /// The peer sent something other than receipts on a connection that this node has made.
     case unexpectedBytes
     /// Nothing arrived for `PeerLimits.silenceTimeout`.
     case silent

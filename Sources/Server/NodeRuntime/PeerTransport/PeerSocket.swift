@@ -34,7 +34,7 @@ final class PeerSocket {
         registration = nil
     }
 
-    /// Sends a message of a handshake. Any new connection has room for it.
+    /// Sends a receipt or a message of a handshake. Any working connection has room for these.
     func send(_ message: [UInt8]) throws(SystemError) {
         var output = OutputBuffer(byteLimit: 1)
         output.append(message)
