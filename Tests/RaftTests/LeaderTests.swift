@@ -198,6 +198,16 @@ struct LeaderTests {
         #expect(try bench.propose(1_000).appends(to: 3).map(\.entries.count) == [1])
     }
 
+    @Test func aLeaderSendsAHeartbeatAsSoonAsALinkIsBack() throws {
+        var bench = try Bench()
+        #expect(bench.perform { $0.noteLink(to: NodeID(3), effects: &$1) }.isEmpty)
+        bench.lead()
+        bench.receive(.accepted(1, 1), from: 2)
+        let sent = bench.perform { $0.noteLink(to: NodeID(3), effects: &$1) }
+        #expect(sent == [Outbound(3, .heartbeat(1))])
+        #expect(bench.perform { $0.noteLink(to: NodeID(9), effects: &$1) }.isEmpty)
+    }
+
     @Test func heartbeatsCarryNoMoreCommitThanTheFollowerHolds() throws {
         var bench = try Bench()
         bench.lead()

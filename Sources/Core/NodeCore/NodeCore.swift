@@ -117,6 +117,8 @@ package struct NodeCore: Sendable {
             receiveGossip(gossip, from: peer, clock)
         case .connected(let peer, let bootstrapNode):
             raft.noteConnection(with: peer, bootstrapNode: bootstrapNode)
+        case .linkOpened(let peer):
+            raft.noteLink(to: peer, effects: &raftEffects)
         case .disconnected(let peer):
             raft.noteDisconnection(from: peer)
         case .request(let request):

@@ -11,6 +11,8 @@ package enum Input: Sendable {
     case gossip(Gossip, from: NodeInstance, clock: WallTime)
     /// This incarnation of a peer is connected. `bootstrapNode` is what the peer reported.
     case connected(NodeInstance, bootstrapNode: NodeInstance?)
+    /// This node can send to the peer again.
+    case linkOpened(NodeID)
     /// The peer's connection to this node has ended.
     case disconnected(NodeID)
     case request(ClientRequest)

@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 // A leader's side of replication. `Progress` decides about probing, pipelining and backing up.
 extension Raft {
@@ -75,18 +75,27 @@ extension Raft {
         }
     }
 
-    /// Each heartbeat carries the newest round of reads, so any later heartbeat can replace a lost
-    /// one.
     mutating func sendHeartbeats(_ effects: inout RaftEffects) {
         state.leading.ticksSinceHeartbeat = 0
-        let round = state.leading.reads.newest
-        for slot in state.leading.peers.indices {
-            let peer = state.leading.peers[slot]
-            // A follower may only commit entries that it is known to have (scylladb #10578).
-            let known = Mutant.heartbeatCommitUnbounded.isPlanted ? commitIndex : peer.match
-            let heartbeat = Heartbeat(term: term, commit: min(known, commitIndex), round: round)
-            send(.heartbeat(heartbeat), to: peer.id, effects: &effects)
-        }
+        for slot in state.leading.peers.indices { sendHeartbeat(to: slot, effects: &effects) }
+    }
+
+    /// The host can send to this peer again. A leader sends a heartbeat at once, because a follower
+    /// that has lost its leader's connection waits only `disconnectTicks` before it campaigns.
+    package mutating func noteLink(to peer: NodeID, effects: inout RaftEffects) {
+        guard case .leader = state, let slot = state.leading.slot(of: peer) else { return }
+        sendHeartbeat(to: slot, effects: &effects)
+    }
+
+    /// Each heartbeat carries the newest round of reads, so any later heartbeat can replace a lost
+    /// one.
+    private mutating func sendHeartbeat(to slot: Int, effects: inout RaftEffects) {
+        let peer = state.leading.peers[slot]
+        // A follower may only commit entries that it is known to have (scylladb #10578).
+        let known = Mutant.heartbeatCommitUnbounded.isPlanted ? commitIndex : peer.match
+        let heartbeat = Heartbeat(
+            term: term, commit: min(known, commitIndex), round: state.leading.reads.newest)
+        send(.heartbeat(heartbeat), to: peer.id, effects: &effects)
     }
 
     mutating func handle(

@@ -39,6 +39,7 @@ extension Node: PeerReceiver {
         logger.info(
             "peer connected", ["peer": "\(session.peer)", "direction": "\(direction.word)"])
         handle(.connected(session.peerInstance, bootstrapNode: session.peerOrigin.bootstrapNode))
+        if direction == .sending { handle(.linkOpened(session.peer)) }
     }
 
     func peerLost(_ peer: NodeID, _ direction: PeerDirection, _ loss: PeerLoss) {

@@ -115,6 +115,7 @@ enum NodeTraceEvent {
         switch input {
         case .message(let message, let peer, _): events.append(.receive(message, from: peer.node))
         case .durable(let report): events.append(.durable(report.upTo))
+        case .linkOpened: break
         case .gossip, .connected, .disconnected, .request, .fetched, .provider, .writeBehindBacklog,
             .freeSpace, .impaired, .flushed, .checkpointed, .logCut, .snapshotArrived, .turn:
             break
@@ -143,7 +144,7 @@ extension Input {
         case .writeBehindBacklog: 7
         case .flushed: 8
         case .turn: 9
-        case .connected: 10
+        case .connected, .linkOpened: 10
         case .checkpointed: 11
         case .logCut: 12
         case .snapshotArrived: 13
