@@ -36,6 +36,25 @@ struct FailureTests {
         #expect(client.results.allSatisfy { $0.result.unknownReason == "no response in time" })
     }
 
+    /// A proxy that hangs keeps all connections open, and each would cost a call its timeout.
+    @Test func aTimeoutClosesTheIdleConnectionsToo() throws {
+        let clock = ManualClock()
+        let loop = try makeLoop(.manual(clock))
+        let stub = try StubServer(loop: loop) { _ in .silence }
+        let client = try ClientFixture(to: stub, loop: loop, timeout: .seconds(3))
+        for _ in 0..<5 { client.start(.fetch(.sample())) }
+        try loop.turn { stub.requests.count == 5 }
+        stub.release(.json(.ok, "{}"))
+        try client.wait(forResults: 5)
+        client.start(.fetch(.sample()))
+        try loop.turn { stub.requests.count == 6 }
+        clock.advance(by: Milliseconds(3_050))
+        try client.wait(forResults: 6)
+        stub.answer = { _ in .json(.ok, "{}") }
+        _ = try client.call(.fetch(.sample()))
+        #expect(stub.usedConnections.count == 6)
+    }
+
     @Test func aClosedConnectionIsUnknown() throws {
         let stub = try StubServer(loop: loop) { _ in .hangUp }
         let client = try ClientFixture(to: stub, loop: loop)

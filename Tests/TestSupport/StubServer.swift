@@ -22,6 +22,8 @@ package final class StubServer: HTTPService {
 
     /// In the order of their arrival.
     package private(set) var requests: [IncomingRequest] = []
+    /// The connections that have brought a request.
+    package private(set) var usedConnections: Set<ConnectionID> = []
     /// Decides on each request.
     package var answer: (IncomingRequest) -> Answer
     private var server: HTTPServer<StubServer>?
@@ -46,6 +48,7 @@ package final class StubServer: HTTPService {
 
     package func respond(to request: IncomingRequest, at place: ResponsePlace) {
         requests.append(request)
+        usedConnections.insert(place.connection)
         respond(answer(request), at: place)
     }
 

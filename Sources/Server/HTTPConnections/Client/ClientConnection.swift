@@ -24,6 +24,8 @@ final class ClientConnection {
     var output = OutputBuffer(byteLimit: 1 << 20)
     var head: ResponseHead?
     var body: [UInt8] = []
+    /// When it last became idle.
+    var releasedAt = MonotonicTime.zero
 
     init(
         to address: SocketAddress, else others: ArraySlice<SocketAddress>,

@@ -187,6 +187,7 @@ package final class HTTPClient {
 
     private func release(_ connection: ClientConnection) {
         connection.phase = .idle
+        connection.releasedAt = loop.now
         idle.append(connection)
         setInterest(connection)
     }
@@ -330,12 +331,21 @@ package final class HTTPClient {
         }
     }
 
+    /// A connection has hung for this long, so those that were idle all the while may hang too, as
+    /// behind a proxy that has lost them. Trying each of them would cost a timeout.
+    private func closeIdle(for span: Milliseconds) {
+        while let oldest = idle.first, oldest.releasedAt + span <= loop.now {
+            close(idle.removeFirst())
+        }
+    }
+
     private func sweep() {
         for connection in connections {
             switch connection.phase {
             case .connecting(let deadline) where deadline <= loop.now:
                 giveUp(connection, reason: "no connection in time")
             case .exchanging(let exchange) where exchange.deadline <= loop.now:
+                closeIdle(for: exchange.timeout)
                 fail(connection, .timedOut)
             case .connecting, .idle, .exchanging, .closed:
                 break
