@@ -37,12 +37,12 @@ private struct Door {
     /// The same, for a hold that names this user.
     mutating func hold(for user: String) throws -> Problem? {
         client.key = nil
-        let (_, decision) = try client.decode(
+        let (exchange, decision) = try client.decode(
             "POST", holds, headers: json,
             body: Array(
                 #"{"client_reservation_id":"k","user_id":"\#(user)","seat_ids":["A"]}"#.utf8))
         guard case .submit(let operation) = decision else { throw UnreadableResponse() }
-        return quotas.take(operation, of: .hold, at: .zero)
+        return quotas.take(operation, of: exchange, from: nil, at: .zero)
     }
 }
 
@@ -115,6 +115,31 @@ private struct Door {
         #expect(try door.hold(for: "b") == nil)
         #expect(try door.hold(for: "a")?.code == .rateLimited)
         #expect(try door.call("POST", holds) == nil)
+    }
+
+    @Test func ofABroadClassCountsItsNarrowClassesToo() throws {
+        var door = try Door(
+            CallLimit(.queue, by: .address, quota: 2, windowSeconds: 60),
+            CallLimit(.commits, by: .address, quota: 1, windowSeconds: 60))
+        let event = "/events/\(Sample.eventText)"
+        #expect(try door.call("POST", "\(event)/queue") == nil)
+        #expect(try door.call("POST", "\(event)/wishes") == nil)
+        #expect(try door.call("GET", "\(event)/queue") != nil)
+        let commit = "/reservations/hold_001g0000000000000000000000006/commit"
+        #expect(try door.call("POST", commit) == nil)
+        #expect(try door.call("POST", commit) != nil)
+    }
+
+    @Test func ofTheBackOfficeCountsScansUnlessTheDoorHasItsOwn() throws {
+        let scans = "/events/\(Sample.eventText)/admissions"
+        let office = CallLimit(.backOffice, by: .key, quota: 1, windowSeconds: 60)
+        var shared = try Door(office)
+        #expect(try shared.call("POST", scans, key: Client.organizer) == nil)
+        #expect(try shared.call("POST", scans, key: Client.organizer) != nil)
+        var own = try Door(office, CallLimit(.door, by: .key, quota: 2, windowSeconds: 60))
+        for _ in 0..<2 { #expect(try own.call("POST", scans, key: Client.organizer) == nil) }
+        #expect(try own.call("POST", scans, key: Client.organizer) != nil)
+        #expect(try own.call("POST", "/events", key: Client.organizer) == nil)
     }
 
     @Test func isThereOnlyIfSomebodyHasSetOne() {

@@ -28,7 +28,10 @@ private func limits(_ objects: String...) -> [String: String?] {
     }
 
     /// A limit that could never stop anybody is a mistake.
-    @Test(arguments: [("reads", "user"), ("commits", "user"), ("back_office", "address")])
+    @Test(arguments: [
+        ("reads", "user"), ("commits", "user"), ("back_office", "address"), ("door", "user"),
+        ("door", "address"),
+    ])
     func refuseALimitOfWhatIsNotKnown(calls: String, caller: String) {
         let object =
             #"{"calls": "\#(calls)", "by": "\#(caller)", "quota": 1, "window_seconds": 1}"#

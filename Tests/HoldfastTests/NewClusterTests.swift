@@ -48,6 +48,19 @@ struct NewClusterTests {
         }
     }
 
+    @Test(arguments: ["one/node-1", "three/node-1", "five/node-1", "kubernetes/base/nodes/node"])
+    func theExamplesHaveTheLimitsOfANewCluster(_ example: String) throws {
+        func limits(_ text: String) -> Set<Substring> {
+            Set(text.split(separator: "\n").filter { $0.contains(#""calls""#) })
+        }
+        let root = "\(#filePath)".split(separator: "/").dropLast(3).joined(separator: "/")
+        let bytes = try readFile("/\(root)/cluster-configs/\(example).json")
+        let own = limits(try cluster(["--node", "10.0.0.1"]).files[0].text)
+        let others = limits(String(decoding: bytes, as: UTF8.self))
+        // The lone node sells to browsers as it comes, and limits them further.
+        #expect(example.hasPrefix("one") ? own.isSubset(of: others) : own == others)
+    }
+
     /// Debian knows a machine's own name as 127.0.1.1, which the other nodes can't reach.
     @Test(arguments: [("alpha", "0.0.0.0:10100"), ("10.0.0.1", "10.0.0.1:10100")])
     func theSimulatedProviderListensForAllNodes(_ host: String, _ address: String) throws {

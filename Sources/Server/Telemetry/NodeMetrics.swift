@@ -146,7 +146,7 @@ package enum PurchaseOutcome: Int, MetricLabel {
 
 /// The calls that are limited together.
 package enum LimitedCalls: Int, MetricLabel {
-    case holds, commits, reads, queue, backOffice
+    case holds, commits, reads, queue, backOffice, joins, wishes, payments, door
 
     package static var name: String { "calls" }
 }

@@ -41,12 +41,18 @@ package struct CallBuckets: Sendable {
         _ limit: CallLimit, at place: Int, from caller: some Sequence<UInt8>,
         at now: MonotonicTime
     ) -> Milliseconds? {
-        let window = UInt64(limit.windowSeconds) * 1_000_000_000
-        let code = code(of: caller, place)
+        take(limit, from: code(of: caller, place), at: now)
+    }
+
+    /// The same for a caller's `code`.
+    mutating func take(
+        _ limit: CallLimit, from code: UInt64, at now: MonotonicTime
+    ) -> Milliseconds? {
+        let window = limit.windowNanoseconds
         let index = index(of: code)
         // The bucket may have belonged to another caller.
         let wholeAt = buckets[index].caller == code ? buckets[index].wholeAt : 0
-        let next = max(wholeAt, now.nanoseconds) + window / UInt64(limit.quota)
+        let next = max(wholeAt, now.nanoseconds) + limit.callNanoseconds
         guard next <= now.nanoseconds + window else {
             let wait = next - now.nanoseconds - window
             return Milliseconds(Int64((wait + 999_999) / 1_000_000))
@@ -55,7 +61,15 @@ package struct CallBuckets: Sendable {
         return nil
     }
 
-    private func code(of caller: some Sequence<UInt8>, _ place: Int) -> UInt64 {
+    /// Puts back a call that was taken.
+    mutating func giveBack(_ limit: CallLimit, to code: UInt64) {
+        let index = index(of: code)
+        guard buckets[index].caller == code else { return }
+        buckets[index].wholeAt -= min(buckets[index].wholeAt, limit.callNanoseconds)
+    }
+
+    /// Names a caller's quota under the limit with this index.
+    func code(of caller: some Sequence<UInt8>, _ place: Int) -> UInt64 {
         var hash = SipHash(key: key)
         hash.update(UInt64(place))
         return Array(caller).withUnsafeBytes { UInt64(truncatingIfNeeded: hash.finish($0)) }
@@ -71,4 +85,10 @@ package struct CallBuckets: Sendable {
         }
         return least
     }
+}
+
+extension CallLimit {
+    fileprivate var windowNanoseconds: UInt64 { UInt64(windowSeconds) * 1_000_000_000 }
+    /// The time in which a quota refills by one call.
+    fileprivate var callNanoseconds: UInt64 { windowNanoseconds / UInt64(quota) }
 }

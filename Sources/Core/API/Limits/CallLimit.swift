@@ -12,11 +12,29 @@ package enum CallClass: String, CaseIterable, Sendable {
     case queue
     /// Calls that need a seller's, organizer's or administrator's key.
     case backOffice = "back_office"
+    /// Calls that take a place in a waiting room.
+    case joins
+    /// Calls that make a wish.
+    case wishes
+    /// Attempts to pay through the provider, except for repeated and successful ones.
+    case payments
+    /// Scans, and the lists that scanners read.
+    case door
+
+    /// The class that includes this one, or this one itself.
+    var broad: CallClass {
+        switch self {
+        case .joins, .wishes: .queue
+        case .payments: .commits
+        case .door: .backOffice
+        case .holds, .commits, .reads, .queue, .backOffice: self
+        }
+    }
 }
 
 /// The kinds of callers that have quotas.
 package enum CallerKind: String, CaseIterable, Sendable {
-    /// The user that a hold is for, whoever sends the request.
+    /// The user that a hold, a place or a wish is for, whoever sends the request.
     case user
     /// The client's address. Requests with a key are exempt, because a shop calls for all its
     /// buyers.

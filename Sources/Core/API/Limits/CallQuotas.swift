@@ -3,11 +3,16 @@ import Inventory
 package import NodeCore
 package import Primitives
 
-/// Applies the configured limits to calls. If a call must pass several limits and is refused by
-/// one, it may still use up a little of the others.
+/// Applies the configured limits to calls. A call is checked twice: when its head has arrived, and
+/// when its body is decoded. If it is refused, it may still use up a little of its broad class.
 package struct CallQuotas: Sendable {
+    /// One call's cost under the limit with this index.
+    private typealias Charge = (limit: Int, quota: UInt64)
+
     private let rules: CallRules
     private var buckets: CallBuckets
+    /// Nil unless payments are limited.
+    private var notes: HoldNotes?
 
     /// Nil if there are no limits.
     /// - Parameter key: at least 16 random bytes.
@@ -15,6 +20,7 @@ package struct CallQuotas: Sendable {
         guard !rules.limits.isEmpty else { return nil }
         self.rules = rules
         buckets = CallBuckets(key: SipHash.Key(key))
+        if isLimited(.payments) { notes = HoldNotes(key: SipHash.Key(key)) }
     }
 
     /// Counts a call against the quota of its address or key, which its head tells.
@@ -24,47 +30,127 @@ package struct CallQuotas: Sendable {
     package mutating func take(
         _ exchange: Exchange, from peer: IPAddress?, at now: MonotonicTime
     ) -> Problem? {
-        switch exchange.caller {
-        case .holder(let name):
-            return take(exchange.endpoint, of: .key, name.utf8, at: now)
-        case .anonymous:
-            guard let peer else { return nil }
-            let client = exchange.head.client(at: peer, trusting: rules.trustedProxies)
-            return take(exchange.endpoint, of: .address, client.subscriber, at: now)
-        }
+        guard let calls = exchange.endpoint.callClass,
+            let (kind, sender) = sender(of: exchange, at: peer)
+        else { return nil }
+        // The door leaves the back office only for a limit of its own, so that a configuration
+        // without one keeps its meaning.
+        let counted = calls == .door && isLimited(.door) ? calls : calls.broad
+        return take(charges(counted, by: kind, sender), at: now)
     }
 
-    /// Counts a call against the quota of the user in its body.
+    /// Counts a call against the quotas that depend on its body: its user's, and those of joins,
+    /// wishes and payments.
+    /// - Parameter peer: as above. Only needed if the call `isLimitedAfterDecoding`.
     /// - Returns: why the call is refused, or nil.
     package mutating func take(
-        _ operation: Operation, of endpoint: Endpoint, in organization: String? = nil,
+        _ operation: Operation, of exchange: Exchange, from peer: IPAddress?,
         at now: MonotonicTime
     ) -> Problem? {
-        let user: String? =
-            switch operation {
-            case .write(.hold(let hold)): hold.user
-            case .write(.feature(let command)): command.traits.user
-            case .write, .read, .administer: nil
+        guard case .write(let write) = operation, let calls = exchange.endpoint.callClass else {
+            return nil
+        }
+        if case .hold(let hold) = write {
+            let user = exchange.name(ofUser: hold.user)
+            // A till may name the same user for all its buyers, so its holds count one by one.
+            if notes != nil, !exchange.isBySeller {
+                let code = buckets.code(of: user, 0)
+                notes?[HoldID(shard: hold.event.shard, bits: hold.holdBits), .user] = code
             }
-        // Two organizations may have users with the same id.
-        return user.flatMap {
-            take(
-                endpoint, of: .user, Owner(name: $0, organization: organization).text.utf8, at: now)
+            return take(charges(calls, by: .user, user), at: now)
+        }
+        if case .purchase(let payment) = write, case .token = payment.form, notes != nil {
+            return take(payment, of: exchange, from: peer, at: now)
+        }
+        guard case .feature(let command) = write, let name = command.traits.user else { return nil }
+        let user = exchange.name(ofUser: name)
+        let own = charges(calls, by: .user, user) + charges(calls, of: exchange, from: peer)
+        return take(own + charges(calls.broad, by: .user, user), at: now)
+    }
+
+    /// A commit was answered with the order, so its latest attempt tested no card in vain.
+    package mutating func giveBackPayment(of exchange: Exchange) {
+        guard let hold = HoldID(exchange.parameter) else { return }
+        for (place, limit) in rules.limits.enumerated() where limit.calls == .payments {
+            guard let quota = notes?[hold, .charge(limit: place)] else { continue }
+            notes?[hold, .charge(limit: place)] = nil
+            buckets.giveBack(limit, to: quota)
         }
     }
 
+    /// Repetitions are free, because a hold gets at most one payment for each idempotency key.
     private mutating func take(
-        _ endpoint: Endpoint, of kind: CallerKind, _ caller: some Sequence<UInt8>,
-        at now: MonotonicTime
+        _ payment: NewPayment, of exchange: Exchange, from peer: IPAddress?, at now: MonotonicTime
     ) -> Problem? {
-        guard let calls = endpoint.callClass else { return nil }
-        for (place, limit) in rules.limits.enumerated()
-        where limit.calls == calls && limit.caller == kind {
-            if let wait = buckets.take(limit, at: place, from: caller, at: now) {
-                return Problem(limit, wait: wait)
+        let hold = payment.hold
+        guard notes?[hold, .attempt(key: payment.key)] == nil else { return nil }
+        // If the user isn't known, the hold stands for them.
+        let user = notes?[hold, .user].map { UInt128($0) } ?? hold.bits
+        let charges =
+            charges(.payments, by: .user, withUnsafeBytes(of: user) { Array($0) })
+            + charges(.payments, of: exchange, from: peer)
+        if let problem = take(charges, at: now) { return problem }
+        notes?[hold, .attempt(key: payment.key)] = 1
+        for charge in charges { notes?[hold, .charge(limit: charge.limit)] = charge.quota }
+        return nil
+    }
+
+    /// Takes all or nothing. Otherwise a user who is refused would still use up the quota of an
+    /// address that others share.
+    private mutating func take(_ charges: [Charge], at now: MonotonicTime) -> Problem? {
+        for (count, charge) in charges.enumerated() {
+            let limit = rules.limits[charge.limit]
+            guard let wait = buckets.take(limit, from: charge.quota, at: now) else { continue }
+            for taken in charges[..<count] {
+                buckets.giveBack(rules.limits[taken.limit], to: taken.quota)
             }
+            return Problem(limit, wait: wait)
         }
         return nil
+    }
+
+    private func isLimited(_ calls: CallClass) -> Bool {
+        rules.limits.contains { $0.calls == calls }
+    }
+
+    private func charges(
+        _ calls: CallClass, by kind: CallerKind, _ caller: some Collection<UInt8>
+    ) -> [Charge] {
+        rules.limits.indices.compactMap { place in
+            guard rules.limits[place].calls == calls, rules.limits[place].caller == kind else {
+                return nil
+            }
+            return (place, buckets.code(of: caller, place))
+        }
+    }
+
+    /// The charges for the call's key or address.
+    private func charges(
+        _ calls: CallClass, of exchange: Exchange, from peer: IPAddress?
+    ) -> [Charge] {
+        sender(of: exchange, at: peer).map { charges(calls, by: $0, $1) } ?? []
+    }
+
+    private func sender(of exchange: Exchange, at peer: IPAddress?) -> (CallerKind, [UInt8])? {
+        switch exchange.caller {
+        case .holder(let name): (.key, Array(name.utf8))
+        case .anonymous:
+            peer.map {
+                (.address, exchange.head.client(at: $0, trusting: rules.trustedProxies).subscriber)
+            }
+        }
+    }
+}
+
+extension Exchange {
+    /// Whether the call's address may still count once its body is decoded.
+    package var isLimitedAfterDecoding: Bool {
+        caller == .anonymous && endpoint.callClass != endpoint.callClass?.broad
+    }
+
+    /// Two organizations may have users with the same id.
+    fileprivate func name(ofUser user: String) -> String.UTF8View {
+        Owner(name: user, organization: organization).text.utf8
     }
 }
 

@@ -10,7 +10,7 @@ extension RouteGroup {
         routes: [
             Route(
                 .purchase, .post, "/reservations/{id}/commit", [.id(HoldID.self)], for: .buyer,
-                limit: .commits, "Pay for a hold", headers: [.idempotencyKey],
+                limit: .payments, "Pay for a hold", headers: [.idempotencyKey],
                 body: .json(.purchase),
                 answers: [.json(.ok, .order), .json(.accepted, .pendingOrder)],
                 refusals: [

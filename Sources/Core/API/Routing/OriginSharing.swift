@@ -71,7 +71,8 @@ extension APIConfiguration {
     /// If a member's node has stopped, its page may continue with another member.
     func sharing(of route: Route, with head: RequestHead) -> OriginSharing? {
         let isForBuyers = route.access == .buyer || route.traits.contains(.forBuyersPages)
-        let isForStaff = route.limit == .backOffice || route.traits.contains(.forOperatorsPage)
+        let isForStaff =
+            route.limit?.broad == .backOffice || route.traits.contains(.forOperatorsPage)
         guard isForBuyers || isForStaff else { return nil }
         let origin = head.fields.text("origin")
         let isNamed = isForBuyers && corsOrigins.contains { $0.text == origin }

@@ -119,7 +119,8 @@ extension Access {
     fileprivate var usualLimit: CallClass? {
         switch self {
         case .buyer, .keyedBuyer: .reads
-        case .seller, .organizer, .organizerOrOperator, .door, .admin: .backOffice
+        case .seller, .organizer, .organizerOrOperator, .admin: .backOffice
+        case .door: .door
         case .open, .monitoring, .operator: nil
         }
     }

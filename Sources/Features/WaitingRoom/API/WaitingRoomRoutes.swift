@@ -25,7 +25,7 @@ extension RouteGroup {
                 try request.read(.queue(try request.id(.event)))
             },
             Route(
-                .joinQueue, .post, "/events/{id}/queue", for: .buyer, limit: .queue,
+                .joinQueue, .post, "/events/{id}/queue", for: .buyer, limit: .joins,
                 "Join a waiting room", body: .json(.newTicket),
                 answers: [.json(.created, .ticket)], refusals: [.eventArchived, .limitExceeded]
             ) { request, draw throws(Problem) in

@@ -21,7 +21,7 @@ extension RouteGroup {
                 .readWishes, "/events/{id}/wishes", "Read a waiting list's or ballot's status",
                 .list, [.read, .forBuyersPages], .json(.ok, .wishList)),
             Route(
-                .makeWish, .post, "/events/{id}/wishes", for: .buyer, limit: .queue,
+                .makeWish, .post, "/events/{id}/wishes", for: .buyer, limit: .wishes,
                 "Join a waiting list or ballot", body: .json(.newWish),
                 answers: [.json(.created, .wish)],
                 refusals: [

@@ -13,13 +13,16 @@ extension NodeConfiguration {
                 quota: try object.requiredNumber("quota", 1...1_000_000),
                 windowSeconds: try object.requiredNumber("window_seconds", 1...86_400))
             switch (limit.calls, limit.caller) {
-            case (.commits, .user), (.reads, .user), (.backOffice, .user):
+            case (.commits, .user), (.reads, .user), (.backOffice, .user), (.door, .user):
                 throw object.error(
-                    "by", .inconsistent("only holds and queue can be limited by user"))
-            case (.backOffice, .address):
+                    "by",
+                    .inconsistent(
+                        "only holds, queue, joins, wishes and payments can be limited by user"))
+            case (.backOffice, .address), (.door, .address):
                 throw object.error(
                     "by", .inconsistent("these calls need a key, so limit them by key"))
-            case (.holds, _), (.commits, _), (.reads, _), (.queue, _), (.backOffice, .key):
+            case (.holds, _), (.commits, _), (.reads, _), (.queue, _), (.backOffice, .key),
+                (.joins, _), (.wishes, _), (.payments, _), (.door, .key):
                 callRules.limits.append(limit)
             }
             try object.finish()

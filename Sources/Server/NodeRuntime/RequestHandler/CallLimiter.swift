@@ -1,4 +1,5 @@
 import API
+import HTTPConnections
 import HTTPProtocol
 import NodeCore
 import Primitives
@@ -30,19 +31,44 @@ final class CallLimiter: Sendable {
         return problem.map { response(to: exchange, $0) }
     }
 
-    /// The answer to a call that is too much by its user; nil if it is taken.
+    /// The answer to a call that is too much by what its body says; nil if it is taken.
+    /// - Parameter server: knows the address, if the request is a client's.
     func refusal(
-        of operation: Operation, _ exchange: Exchange, at now: MonotonicTime
+        of operation: Operation, _ exchange: Exchange, from origin: Origin,
+        on server: HTTPServer<RequestHandler>?, at now: MonotonicTime
     ) -> HTTPResponse? {
-        let problem = quotas.withLock {
-            $0.take(operation, of: exchange.endpoint, in: exchange.organization, at: now)
+        var peer: IPAddress?
+        if case .client(let place) = origin, exchange.isLimitedAfterDecoding {
+            // Clients that have hung up share one quota, or hanging up would escape the limit.
+            peer = IPAddress(server?.clientAddress(of: place.connection) ?? .ipv4(0, port: 0))
         }
+        let problem = quotas.withLock { $0.take(operation, of: exchange, from: peer, at: now) }
         return problem.map { response(to: exchange, $0) }
     }
 
+    /// A payment that has succeeded doesn't count.
+    func note(_ response: HTTPResponse, to exchange: Exchange) {
+        guard exchange.endpoint == .purchase, response.status == .ok else { return }
+        quotas.withLock { $0.giveBackPayment(of: exchange) }
+    }
+
     private func response(to exchange: Exchange, _ problem: Problem) -> HTTPResponse {
-        if let calls = exchange.endpoint.callClass { metrics.limitedCalls[calls.label].add() }
+        if case .limited(let limit, _) = problem.hint {
+            metrics.limitedCalls[limit.calls.label].add()
+        }
         return exchange.problemResponse(problem)
+    }
+}
+
+extension RequestHandler {
+    /// Whether the user may make this call; if not, the client is told.
+    func isTaken(_ decision: Decision, _ exchange: Exchange, _ origin: Origin) -> Bool {
+        guard let limiter, case .submit(let operation) = decision,
+            let refusal = limiter.refusal(
+                of: operation, exchange, from: origin, on: server, at: loop.now)
+        else { return true }
+        finish(refusal, exchange, origin, since: loop.now)
+        return false
     }
 }
 
@@ -54,6 +80,10 @@ extension CallClass {
         case .reads: .reads
         case .queue: .queue
         case .backOffice: .backOffice
+        case .joins: .joins
+        case .wishes: .wishes
+        case .payments: .payments
+        case .door: .door
         }
     }
 }

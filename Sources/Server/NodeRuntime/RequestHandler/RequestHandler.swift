@@ -153,15 +153,6 @@ package final class RequestHandler {
         act(on: decision, exchange, body, origin, since: loop.now)
     }
 
-    /// Whether the user may make this call; if not, the client is told.
-    private func isTaken(_ decision: Decision, _ exchange: Exchange, _ origin: Origin) -> Bool {
-        guard let limiter, case .submit(let operation) = decision,
-            let refusal = limiter.refusal(of: operation, exchange, at: loop.now)
-        else { return true }
-        finish(refusal, exchange, origin, since: loop.now)
-        return false
-    }
-
     private func act(
         on decision: Decision, _ exchange: Exchange, _ body: [UInt8], _ origin: Origin,
         since start: MonotonicTime
@@ -269,6 +260,7 @@ package final class RequestHandler {
         _ response: HTTPResponse, _ exchange: Exchange, _ origin: Origin,
         since start: MonotonicTime
     ) {
+        limiter?.note(response, to: exchange)
         observe(response, of: exchange.endpoint, since: start)
         give(response, to: origin)
     }

@@ -160,9 +160,16 @@ struct NewCluster {
                 // Edges that may name the client they forward for.
                 "trusted_proxies": [\(trusted.map { "\"\($0)\"" }.joined(separator: ", "))],
 
-                // Rate limits.
+                // Rate limits. Those by address apply only to callers without a key.
                 "limits": [
                     { "calls": "holds", "by": "user", "quota": 20, "window_seconds": 60 },
+                    { "calls": "joins", "by": "user", "quota": 30, "window_seconds": 60 },
+                    { "calls": "joins", "by": "address", "quota": 1000, "window_seconds": 600 },
+                    { "calls": "wishes", "by": "user", "quota": 30, "window_seconds": 3600 },
+                    { "calls": "wishes", "by": "address", "quota": 300, "window_seconds": 21600 },
+                    { "calls": "payments", "by": "user", "quota": 10, "window_seconds": 600 },
+                    { "calls": "payments", "by": "address", "quota": 60, "window_seconds": 3600 },
+                    { "calls": "door", "by": "key", "quota": 30000, "window_seconds": 60 },
                     { "calls": "back_office", "by": "key", "quota": 600, "window_seconds": 60 },
                 ],
 

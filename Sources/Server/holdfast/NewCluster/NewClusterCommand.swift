@@ -13,7 +13,7 @@ enum NewClusterCommand {
 
         HOST is the address or name at which the other nodes reach this one. Each node also uses
         PORT + 1000, for the other nodes. Three nodes survive the loss of one, five the loss of
-        two. Version 0.1 can't read these files.
+        two. Earlier versions can't read these files.
 
         OPTIONS
           --dir DIR          folder to create, holdfast-cluster by default. It must not exist
