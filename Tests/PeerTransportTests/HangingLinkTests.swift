@@ -93,6 +93,16 @@ struct HangingLinkTests {
         #expect(pair.connectionCounts == [2, 2])
     }
 
+    @Test func anOlderPeerIsMadeToDialAgainIfItCanStillBeReached() throws {
+        let pair = try ProxiedPair(versions: Self.protocol5)
+        try pair.pass(seconds: 1)
+        pair.proxies[0].hang(toAcceptor: .discarded, toDialler: .forwarded)
+        try pair.pass(seconds: 6)
+        #expect(try pair.hearEachOther())
+        try pair.pass(seconds: 20)
+        #expect(pair.connectionCounts == [2, 2])
+    }
+
     @Test(arguments: [ProtocolVersionRange.checksummed, protocol5, .supported])
     func aHealthyLinkIsKept(_ versions: ProtocolVersionRange) throws {
         let pair = try ProxiedPair(versions: versions)

@@ -98,6 +98,9 @@ final class IncomingConnection {
     }
 
     private func end(_ loss: PeerLoss) {
+        // A proxy may not pass the close on. A peer that expects no receipts dials again if it gets
+        // one.
+        if loss == .silent, nextReceiptAt == nil { try? socket.send([PeerSession.receipt]) }
         close()
         lost(self, loss)
     }
