@@ -79,6 +79,7 @@ private let json = ("Content-Type", "application/json")
             let answer = try Client.receive(response)
             #expect(answer["access-control-allow-origin"] == origin)
             #expect(answer["access-control-expose-headers"]?.contains("Retry-After") == true)
+            #expect(answer["access-control-expose-headers"]?.contains("Holdfast-Warning") == true)
             #expect(answer["vary"] == "Origin")
         }
     }
@@ -99,6 +100,7 @@ private let json = ("Content-Type", "application/json")
             #expect(answer["access-control-allow-origin"] == "https://shop.example")
             #expect(answer["access-control-allow-methods"] == method)
             #expect(answer["access-control-allow-headers"]?.contains("Content-Type") == true)
+            #expect(answer["access-control-allow-headers"]?.contains("Prefer") == true)
         }
     }
 

@@ -17,7 +17,7 @@ private func target(_ endpoint: Endpoint, _ bodies: DescribedBodies) throws -> S
     }
 }
 
-/// The refusal of a body by its decoder; nil when it is taken.
+/// The refusal of a body by its decoder, which is asked to ignore nothing; nil when it is taken.
 private func refusal(
     _ body: JSONValue, _ endpoint: Endpoint, _ bodies: DescribedBodies
 ) throws -> Received? {
@@ -28,7 +28,8 @@ private func refusal(
     let key = body["idempotency_key"]?.text ?? "k"
     let headers = key.utf8.allSatisfy { $0 > 0x20 } ? [("Idempotency-Key", key)] : []
     let answer = try client.refusal(
-        "\(endpoint.method.name)", try target(endpoint, bodies), headers: headers,
+        "\(endpoint.method.name)", try target(endpoint, bodies),
+        headers: headers + [("Prefer", "handling=strict")],
         String(decoding: text, as: UTF8.self))
     return answer?.status == 200 ? nil : answer
 }
@@ -44,6 +45,14 @@ private func refusal(
     }
     let paths = description.document["paths"] ?? .null
     #expect(paths.keys.reduce(0) { $0 + (paths[$1]?.keys.count ?? 0) } == count)
+}
+
+@Test(arguments: requests)
+func theHeadersAboutUnknownFieldsAreDescribed(_ endpoint: Endpoint) throws {
+    let operation = try #require(Description.ordinary?.operation(endpoint))
+    #expect(operation["parameters"]?.elements?.last?["name"] == .string("Prefer"))
+    let status = try #require(operation["responses"]?.keys.first)
+    #expect(operation["responses"]?[status]?["headers"]?["Holdfast-Warning"] != nil)
 }
 
 @Test func everyDocumentHasOneSchemaAndAUse() throws {

@@ -6,6 +6,11 @@ struct BodyReader: FieldVisitor {
     /// The first value that has the right type but isn't allowed. It is reported only if the whole
     /// body can be read, because errors of form come first.
     private(set) var fault: Problem?
+    var ignored: IgnoredFields
+    /// Whether a name that is nearly a known one is an error.
+    private var refusesMisspellings: Bool
+    /// Whether any field has been given a value.
+    private(set) var hasValue = false
 
     /// How far an object has been read.
     private struct Progress {
@@ -18,13 +23,17 @@ struct BodyReader: FieldVisitor {
         var come: UInt64 = 0
         /// Whether the object ended without all its required fields.
         var isIncomplete = false
-        /// The names of all fields, once an unknown field was found.
-        var names: [StaticString]?
+        /// Whether the fields that are being visited were added to a released call.
+        var isAdded = false
+        /// Whether the next value is left unread, although its field is known.
+        var isMisfit = false
+        /// Collects the names of all fields, once an unknown field was found.
+        var names: [(name: StaticString, isAdded: Bool)]?
 
         // Inlined, so that a field that isn't the next one costs only this check.
         @inline(__always) mutating func takes(_ name: StaticString) -> Bool {
             guard isOpen else {
-                names?.append(name)
+                names?.append((name, isAdded))
                 return false
             }
             guard name ~= key.unsafelyUnwrapped else { return false }
@@ -36,44 +45,70 @@ struct BodyReader: FieldVisitor {
     private var progress = Progress()
     private var error: JSONError?
 
-    init(_ bytes: [UInt8]) { json = JSONReader(bytes) }
+    /// - Parameter ignored: the fields that an earlier reading of this body has ignored.
+    init(
+        _ bytes: [UInt8], refusesMisspellings: Bool = false,
+        ignored: IgnoredFields = IgnoredFields()
+    ) {
+        json = JSONReader(bytes)
+        self.refusesMisspellings = refusesMisspellings
+        self.ignored = ignored
+    }
 
     /// Reads the next value, which must be an object.
     mutating func readObject(into body: inout some RequestBody) throws(JSONError) {
         let outer = progress
         defer { progress = outer }
         progress = Progress()
-        var known: [StaticString] = []
-        var unknown: [String] = []
+        var known: KnownNames?
         try json.beginObject()
         while let key = try json.nextKey() {
             progress.key = key
             (progress.isOpen, progress.number) = (true, 0)
+            let named = ignored.count
             body.visitFields(&self)
             if let error { throw error }
-            guard progress.isOpen else { continue }
-            // There may be thousands of unknown fields.
-            if known.isEmpty {
-                (progress.isOpen, progress.number, progress.names) = (false, 0, [])
-                body.visitFields(&self)
-                known = progress.names.take() ?? []
+            if progress.isOpen {
+                try ignore(key, of: &body, &known)
+            } else if ignored.count > named {
+                ignored.nest(from: named, in: key.text)
             }
-            if unknown.count < SlipSearch.namesMax {
-                var ahead = json
-                if (try? ahead.takeNull()) == false { unknown.append(key.text) }
-            }
-            try body.readOther(key, from: &json, known: known)
-        }
-        if !unknown.isEmpty,
-            let slip = SlipSearch(of: &body, required: progress.come)
-                .firstSlip(among: unknown, body.synonyms)
-        {
-            throw json.slip(slip.name, for: slip.field)
         }
         guard progress.key == nil || progress.come != 1 << progress.number - 1 else { return }
         (progress.isOpen, progress.number, progress.isIncomplete) = (false, 0, true)
         body.visitFields(&self)
         if let error { throw error }
+    }
+
+    /// All names of an object's fields, and those that can't be misspelt.
+    private typealias KnownNames = (all: [StaticString], guarded: [StaticString])
+
+    /// Skips a value that no field has taken.
+    /// - Parameter known: made once for an object, because it may have thousands of unknown fields.
+    private mutating func ignore<Body: RequestBody>(
+        _ key: JSONKey, of body: inout Body, _ known: inout KnownNames?
+    ) throws(JSONError) {
+        let name = key.text
+        let field = IgnoredField(
+            name: name, misfit: progress.isMisfit ? ignored.misfit(name) : nil, reader: json)
+        if progress.isMisfit {
+            progress.isMisfit = false
+            try json.skipValue()
+        } else {
+            let names = known ?? names(of: &body)
+            known = names
+            let isInAnswer = Body.answerFields.contains { $0 ~= key }
+            try json.skipValue(of: key, besides: isInAnswer ? [] : names.guarded)
+            ignored.addUnknown(name, of: Body.self, known: names.all)
+        }
+        try body.notice(field)
+    }
+
+    private mutating func names(of body: inout some RequestBody) -> KnownNames {
+        (progress.isOpen, progress.number, progress.names) = (false, 0, [])
+        body.visitFields(&self)
+        let names = progress.names.take() ?? []
+        return (names.map(\.name), names.filter { refusesMisspellings && !$0.isAdded }.map(\.name))
     }
 
     /// The next value, without reading it.
@@ -114,15 +149,44 @@ struct BodyReader: FieldVisitor {
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
 
+    @inline(__always) mutating func added(_ visit: (inout Self) -> Void) {
+        progress.isAdded = true
+        visit(&self)
+        progress.isAdded = false
+    }
+
     /// Nil if the value can't be read.
     private mutating func read<Kind: FieldKind>(_ kind: Kind, isFirst: Bool) -> Kind.Value? {
         do {
             if !isFirst { try json.refuseDuplicate(true) }
+            if progress.isAdded { return readIfItFits(kind) }
+            hasValue = true
             return try kind.read(&self)
         } catch {
             self.error = error
             return nil
         }
+    }
+
+    /// Leaves a value that doesn't fit unread, like that of an unknown field.
+    private mutating func readIfItFits<Kind: FieldKind>(_ kind: Kind) -> Kind.Value? {
+        let name = progress.key?.text ?? ""
+        if ignored.misfit(name) == nil {
+            var trial = self
+            (trial.fault, trial.refusesMisspellings) = (nil, false)
+            do {
+                let value = try kind.read(&trial)
+                guard let problem = trial.fault else {
+                    (json, ignored, hasValue) = (trial.json, trial.ignored, true)
+                    return value
+                }
+                ignored.addMisfit(name, problem)
+            } catch {
+                ignored.addMisfit(name, Problem(error))
+            }
+        }
+        (progress.isOpen, progress.isMisfit) = (true, true)
+        return nil
     }
 
     private mutating func takesNull() -> Bool {

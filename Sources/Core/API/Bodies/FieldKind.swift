@@ -39,7 +39,8 @@ struct IDKind: FieldKind {
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
         let sent = try body.json.string()
         let text = isNormalized ? sent.normalized : sent
-        guard !mayBeEmpty || !text.isEmpty else { return text }
+        // Only the first fault is reported, and finding a value's path reads the body again.
+        guard !mayBeEmpty || !text.isEmpty, body.fault == nil else { return text }
         do throws(Problem) { try FieldRule.requireID(text, body.json.path) } catch {
             body.note(error)
         }
@@ -114,6 +115,7 @@ struct TimeKind: FieldKind {
     func read(_ body: inout BodyReader) throws(JSONError) -> WallTime {
         let text = try body.json.string().normalized.utf8
         if let time = WallTime(rfc3339: text) { return time }
+        guard body.fault == nil else { return .zero }
         let rule =
             WallTime(bound: text) == nil
             ? "must be an RFC 3339 time, such as 2026-11-22T10:15:30Z or 2026-11-22T11:15:30+01:00"
@@ -211,7 +213,11 @@ struct ObjectsKind<Element: RequestBody>: FieldKind {
         try body.json.beginArray()
         while try body.json.nextElement() {
             var element = empty
+            let named = body.ignored.count
             try body.readObject(into: &element)
+            if body.ignored.count > named {
+                body.ignored.nest(from: named, in: "[\(elements.count)]")
+            }
             elements.append(element)
         }
         return elements

@@ -3,49 +3,53 @@ import Inventory
 import Primitives
 
 /// The body of a request, or an object in it. `visitFields` is the only list of its fields. Reading
-/// them, finding misspelt ones, and the schema in the API's description all use it.
+/// them, naming unknown ones, and the schema in the API's description all use it.
 protocol RequestBody {
     /// Names each field with the variable for its value, required fields first.
     mutating func visitFields(_ fields: inout some FieldVisitor)
 
-    /// Reads or skips the value of a field that `visitFields` doesn't name.
-    mutating func readOther(
-        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
-    ) throws(JSONError)
+    /// Fields of the call's answer that look like misspellings. Some clients send them back.
+    static var answerFields: [StaticString] { get }
 
-    /// Names that have other words than the fields they mean. Shortened names needn't be listed.
-    var synonyms: Synonyms { get }
-
-    /// Fields that can't be combined with those that were sent, so no unknown name means them.
-    var excludedFields: [StaticString] { get }
+    /// Looks at a field that is ignored, so that `check` can refuse it if that would do harm.
+    mutating func notice(_ field: IgnoredField) throws(JSONError)
 
     /// Checks rules that involve several fields.
     mutating func check() throws(Problem)
 }
 
 extension RequestBody {
-    func readOther(
-        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
-    ) throws(JSONError) {
-        try reader.skipValue(of: name, besides: known)
-    }
+    static var answerFields: [StaticString] { [] }
 
-    var synonyms: Synonyms { [] }
-    var excludedFields: [StaticString] { [] }
+    func notice(_ field: IgnoredField) throws(JSONError) {}
 
     func check() throws(Problem) {}
 
     /// Reads the values that a client has sent.
-    mutating func read(_ bytes: [UInt8]) throws(Problem) {
-        var reader = BodyReader(bytes)
+    /// - Parameter isStrict: whether to refuse the fields that would otherwise be ignored.
+    mutating func read(
+        with reader: inout BodyReader, isStrict: @autoclosure () -> Bool
+    ) throws(Problem) {
         do {
             try reader.readObject(into: &self)
             try reader.json.finish()
         } catch {
             throw Problem(error)
         }
+        if !reader.ignored.isEmpty, isStrict(), let refusal = reader.ignored.refusal {
+            throw refusal
+        }
         if let fault = reader.fault { throw fault }
-        try check()
+        do { try check() } catch {
+            // If a change's only value doesn't fit, say why, instead of asking for another field.
+            throw reader.hasValue ? error : reader.ignored.misfit() ?? error
+        }
+    }
+
+    /// Reads a body as a node does when one of our commands sends it.
+    mutating func read(_ bytes: [UInt8]) throws(Problem) {
+        var reader = BodyReader(bytes)
+        try read(with: &reader, isStrict: true)
     }
 
     var schema: Schema {
@@ -84,9 +88,15 @@ protocol FieldVisitor {
     /// An optional field, which may also be sent as `null` with the same meaning.
     mutating func nullable<Kind: FieldKind>(
         _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind)
+
+    /// Optional fields that were added after the call was released. A shop may already send a field
+    /// of its own under such a name, so a value that doesn't fit is ignored.
+    mutating func added(_ visit: (inout Self) -> Void)
 }
 
 extension FieldVisitor {
+    mutating func added(_ visit: (inout Self) -> Void) { visit(&self) }
+
     /// A field of something that exists. If it is omitted, its value doesn't change. `null` removes
     /// the value.
     mutating func settable<Kind: FieldKind>(

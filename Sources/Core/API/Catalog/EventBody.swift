@@ -20,6 +20,7 @@ struct EventBody: RequestBody {
     private var isPaused: Bool?
     private var endsAt: WallTime?
     private var ticketTypes: [TicketType]?
+    private var draft = DraftSigns()
 
     init(bounds: HoldTTL) { self.bounds = bounds }
 
@@ -32,38 +33,23 @@ struct EventBody: RequestBody {
         fields.required("prices", &prices, .prices)
         fields.nullable("hold_ttl_seconds", &ttl, .object(TTLBody(bounds: bounds)))
         fields.nullable("max_seats_per_user", &maxSeatsPerUser, IntegerKind(1...UInt32.max))
-        fields.nullable("off_sale_at", &offSaleAt, .time)
-        fields.nullable("ends_at", &endsAt, .time)
-        fields.nullable("ticket_types", &ticketTypes, TicketTypesKind())
-        fields.nullable("listed", &isListed, .flag)
-        fields.nullable(
-            "status", &isPaused,
-            .choice([("on_sale", false), ("paused", true)], "must be on_sale or paused"))
+        fields.added {
+            $0.nullable("off_sale_at", &offSaleAt, .time)
+            $0.nullable("ends_at", &endsAt, .time)
+            $0.nullable("ticket_types", &ticketTypes, TicketTypesKind())
+            $0.nullable("listed", &isListed, .flag)
+            $0.nullable(
+                "status", &isPaused,
+                .choice([("on_sale", false), ("paused", true)], "must be on_sale or paused"))
+        }
     }
 
-    /// For new events and for changes.
-    static var synonyms: Synonyms {
-        [
-            ("on_sale_at", ["sale_starts", "sale_opens", "opens_at", "on_sale_from"]),
-            ("off_sale_at", ["sale_ends", "sale_closes", "closes_at", "on_sale_until"]),
-            ("ticket_types", ["ticket_categories", "price_types"]),
-            ("hold_ttl_seconds", ["ttl"]),
-            (
-                "max_seats_per_user",
-                [
-                    "limit", "seats_per_user", "max_tickets", "max_tickets_per_user",
-                    "ticket_limit", "limit_per_user", "max_seats_per_customer",
-                ]
-            ),
-            (
-                "listed",
-                ["unlisted", "hidden", "visible", "published", "public", "private", "visibility"]
-            ),
-            ("status", ["state", "paused", "draft", "cancelled"]),
-        ]
-    }
+    mutating func notice(_ field: IgnoredField) throws(JSONError) { try draft.notice(field) }
 
-    var synonyms: Synonyms { Self.synonyms }
+    func check() throws(Problem) {
+        if isPaused == nil, let field = draft.pausing { throw field.refusal(use: "status") }
+        if isListed == nil, let field = draft.hiding { throw field.refusal(use: "listed") }
+    }
 
     private var terms: InitialTerms {
         var terms = InitialTerms()
@@ -114,7 +100,7 @@ struct EventBody: RequestBody {
 }
 
 extension Request {
-    func newEvent() throws(Problem) -> WriteOperation {
+    mutating func newEvent() throws(Problem) -> WriteOperation {
         let key = try exchange.requiredIdempotencyKey()
         let event = try body(EventBody(bounds: configuration.holdTTL))
         return try key.operation { key throws(Problem) in
@@ -190,6 +176,7 @@ struct NameKind: FieldKind {
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
         let name = try body.json.string()
+        guard body.fault == nil else { return name }
         do throws(Problem) { try FieldRule.requireName(name.visible, body.json.path) } catch {
             body.note(error)
         }

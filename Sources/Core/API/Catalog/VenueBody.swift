@@ -17,7 +17,12 @@ struct VenueBody {
 
     init(_ body: [UInt8]) throws(Problem) {
         var sent = VenueFields()
-        try sent.read(body)
+        var reader = BodyReader(body)
+        try sent.read(with: &reader, isStrict: false)
+        try self.init(sent)
+    }
+
+    fileprivate init(_ sent: VenueFields) throws(Problem) {
         let sections = try VenueBody.sections(sent.sections)
         self.sections = sections.map(\.normalized)
         name = sent.name.visible
@@ -119,10 +124,8 @@ private struct VenueFields: RequestBody {
         fields.required(
             "sections", &sections,
             .objects(SectionFields(), .newSection, 1...Layout.sectionCountMax))
-        fields.nullable("time_zone", &timeZone, TimeZoneKind())
+        fields.added { $0.nullable("time_zone", &timeZone, TimeZoneKind()) }
     }
-
-    var synonyms: Synonyms { TimeZoneKind.synonyms }
 }
 
 private struct SectionFields: RequestBody {
@@ -163,7 +166,14 @@ private struct SeatsOfRowKind: FieldKind {
         ]).saying("A range of numbers, or a list of labels.")
     }
 
-    func read(_ body: inout BodyReader) throws(JSONError) -> JSONValue { try body.json.value() }
+    func read(_ body: inout BodyReader) throws(JSONError) -> JSONValue {
+        let seats = try body.json.value()
+        guard case .object(let members) = seats else { return seats }
+        for member in members where member.key != "from" && member.key != "to" {
+            body.ignored.addUnknown(member.key, of: Self.self, known: ["from", "to"])
+        }
+        return seats
+    }
 }
 
 extension NamedSchema {
@@ -203,9 +213,9 @@ extension NamedSchema {
 }
 
 extension Request {
-    func newVenue() throws(Problem) -> WriteOperation {
+    mutating func newVenue() throws(Problem) -> WriteOperation {
         let key = try exchange.requiredIdempotencyKey()
-        let venue = try VenueBody(bytes)
+        let venue = try VenueBody(try body(VenueFields()))
         let layoutHash = LayoutCodec.hash(ofEncoded: venue.layout)
         return try key.operation { key in
             var new = NewVenue(

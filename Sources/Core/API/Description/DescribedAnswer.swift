@@ -50,6 +50,11 @@ struct DescribedParameter: Sendable {
     }
 
     static let idempotencyKey = DescribedParameter("Idempotency-Key", .text())
+    static let prefer = DescribedParameter(
+        "Prefer",
+        .word.such(as: "handling=strict").saying(
+            "With `handling=strict`, fields are refused that would otherwise be ignored and named "
+                + "in `Holdfast-Warning`."))
 
     /// The same parameter, but required.
     var required: DescribedParameter {

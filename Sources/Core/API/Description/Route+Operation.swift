@@ -60,7 +60,7 @@ extension Route {
             + (isRead ? query : []).map {
                 .parameter("query", "\($0.name)", $0.schema, isRequired: $0.isRequired)
             }
-            + (headers + (savesBytes ? tag : [])).map {
+            + (headers + (savesBytes ? tag : []) + (request == nil ? [] : [.prefer])).map {
                 .parameter("header", "\($0.name)", $0.schema, isRequired: $0.isRequired)
             }
     }
@@ -168,6 +168,7 @@ extension DescribedAnswer {
         if route.method != .get, route.limit != nil, !contents.isEmpty {
             names.append("Idempotent-Replayed")
         }
+        if route.request != nil { names.append("Holdfast-Warning") }
         return names
     }
 }

@@ -17,7 +17,7 @@ struct HoldBody: RequestBody {
     private(set) var amounts: [String: Int64]?
     private(set) var allotment = AllotmentFields()
     private(set) var ticket: String?
-    private(set) var tickets: [String: String]?
+    var tickets: [String: String]?
     private(set) var annotations = AnnotationFields()
     private var hasAmount = false
 
@@ -33,57 +33,41 @@ struct HoldBody: RequestBody {
         fields.nullable("amounts", &amounts, AmountsKind())
         allotment.visit(&fields)
         fields.nullable("queue_ticket", &ticket, .word)
-        fields.nullable("tickets", &tickets, TicketsKind())
+        fields.added { $0.nullable("tickets", &tickets, TicketsKind()) }
         annotations.visit(&fields)
     }
 
-    var synonyms: Synonyms {
-        [
-            (
-                "ttl_seconds",
-                [
-                    "hold_ttl", "hold_seconds", "timeout", "duration", "lifetime", "expires_in",
-                    "expires_after",
-                ]
-            ),
-            ("code", ["access_code", "presale_code", "allotment_code"]),
-            ("allotment", ["allotment_name"]),
-        ] + TicketsKind.synonyms + AnnotationFields.synonyms
-            + (pick == nil ? [] : PickBody.misplaced)
-    }
+    static var answerFields: [StaticString] { ["amount"] }
 
-    var excludedFields: [StaticString] { pick != nil ? ["seat_ids"] : seats != nil ? ["pick"] : [] }
-
-    /// `amount` is a hold's total, and some clients send back everything they received. But an
-    /// object was meant to be `amounts`.
-    mutating func readOther(
-        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
-    ) throws(JSONError) {
-        guard "amount" ~= name else {
-            return try reader.skipValue(of: name, besides: known.withoutAnnotations)
-        }
-        if case .object = try reader.value() { hasAmount = true }
+    /// `amount` is a hold's total. But an object was meant to be `amounts`.
+    mutating func notice(_ field: IgnoredField) throws(JSONError) {
+        if field.name == "amount", case .object = try field.value() { hasAmount = true }
     }
 
     func check() throws(Problem) {
-        if hasAmount { throw .invalid("amount", "is unknown; use amounts") }
+        if hasAmount { throw .unknownField("amount", use: "amounts") }
         guard seats != nil || pick != nil else { throw .invalid("seat_ids", "is missing") }
         guard seats == nil || pick == nil else {
             throw .invalid("pick", "can't be combined with seat_ids")
         }
         let seats = seats ?? []
-        if let seat = tickets?.keys.filter({ !seats.contains($0) }).min() {
-            let rule =
-                pick == nil
-                ? "is not one of the requested seats"
-                : "can't be combined with pick; send it in a PATCH"
-            throw .unprocessable("tickets.\(seat)", rule)
-        }
         guard let amounts else { return }
         // There may be thousands of amounts, but few seats.
         let others = amounts.count > seats.count || !seats.allSatisfy { amounts[$0] != nil }
         guard others, let seat = amounts.keys.filter({ !seats.contains($0) }).min() else { return }
         throw .unprocessable("amounts.\(seat)", "is not one of the requested seats")
+    }
+
+    /// Why `tickets` doesn't fit the requested seats. Nil if it does.
+    var ticketsMisfit: Problem? {
+        guard let seat = tickets?.keys.filter({ seats?.contains($0) != true }).min() else {
+            return nil
+        }
+        let rule =
+            pick == nil
+            ? "is not one of the requested seats"
+            : "can't be combined with pick; send it in a PATCH"
+        return .unprocessable("tickets.\(seat)", rule)
     }
 
     /// Nil for most holds, which only ask for seats by name.
@@ -126,9 +110,13 @@ struct AmountsKind: FieldKind {
 }
 
 extension Request {
-    func newHold(_ draw: () -> UInt128) throws(Problem) -> WriteOperation {
+    mutating func newHold(_ draw: () -> UInt128) throws(Problem) -> WriteOperation {
         let event: EventID = try id(.event)
-        let hold = try body(HoldBody(seatsMax: configuration.seatsPerRequestMax))
+        var hold = try body(HoldBody(seatsMax: configuration.seatsPerRequestMax))
+        if hold.tickets != nil, let problem = hold.ticketsMisfit {
+            guard exchange.ignore("tickets", for: problem) else { throw problem }
+            hold.tickets = nil
+        }
         if hold.amounts != nil { try exchange.requireSeller("amounts") }
         if hold.exchange != nil { try exchange.requireSeller("exchange") }
         var new = NewHold(

@@ -72,24 +72,11 @@ private struct HoldChangeBody: RequestBody {
         fields.nullable("extend_seconds", &extendSeconds, IntegerKind(1...UInt32.max))
         fields.optional("release_seat_ids", &releaseSeats, .seats(max: seatsMax))
         fields.optional("add_seat_ids", &addSeats, .seats(max: seatsMax))
-        fields.nullable("tickets", &tickets, TicketsKind())
-        fields.nullable("amounts", &amounts, AmountsKind())
+        fields.added {
+            $0.nullable("tickets", &tickets, TicketsKind())
+            $0.nullable("amounts", &amounts, AmountsKind())
+        }
         annotations.visit(&fields)
-    }
-
-    /// `amount` is a hold's total, and some clients send back everything they received.
-    func readOther(
-        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
-    ) throws(JSONError) {
-        try reader.skipValue(of: name, besides: "amount" ~= name ? [] : known.withoutAnnotations)
-    }
-
-    var synonyms: Synonyms {
-        [
-            ("extend_seconds", ["ttl", "extend_by", "extension"]),
-            ("release_seat_ids", ["remove", "remove_seat_ids"]),
-            ("add_seat_ids", ["more_seat_ids", "new_seat_ids"]),
-        ] + TicketsKind.synonyms + AnnotationFields.synonyms
     }
 
     func check() throws(Problem) {
@@ -107,7 +94,7 @@ private struct HoldChangeBody: RequestBody {
 }
 
 extension Request {
-    fileprivate func holdChange() throws(Problem) -> WriteOperation {
+    fileprivate mutating func holdChange() throws(Problem) -> WriteOperation {
         let hold: HoldID = try id(.hold)
         let key = try exchange.idempotencyKey()
         let seatsMax = configuration.seatsPerRequestMax

@@ -35,17 +35,7 @@ extension RouteGroup {
                 "Cancel an order or some of its seats", body: .optionalJSON(.cancellation),
                 answers: [.json(.ok, .order)],
                 refusals: [.paymentPending, .idempotencyKeyReused, .limitExceeded, .unknownSeat]
-            ) { request, draw throws(Problem) in
-                let order: OrderID = try request.id(.order)
-                // The request can be repeated without a key, but a key must be well formed.
-                _ = try request.exchange.idempotencyKey()
-                let all = CancellationBody(seatsMax: request.configuration.seatsPerRequestMax)
-                let wanted = request.bytes.isEmpty ? all : try request.body(all)
-                return .write(
-                    .cancelOrder(
-                        order, seats: wanted.seats, refund: wanted.refund ?? nil, refundBits: draw()
-                    ))
-            },
+            ) { request, draw throws(Problem) in try request.cancellation(draw) },
             Route(
                 .listUserOrders, .get, "/users/{id}/orders", [.text()], for: .admin,
                 "List a user's orders", [.read, .long, .anyName],
@@ -95,84 +85,8 @@ private struct OrderChangeBody: RequestBody {
         annotations.visit(&fields)
     }
 
-    var synonyms: Synonyms { AnnotationFields.synonyms }
-
-    func readOther(
-        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
-    ) throws(JSONError) {
-        try reader.skipValue(of: name, besides: known.withoutAnnotations)
-    }
-
     func check() throws(Problem) {
         guard user != nil || annotations.areGiven else { throw .invalid("user_id", "is missing") }
-    }
-}
-
-/// The size of a refund. Nil for the full price, which programs have always been able to ask for in
-/// words.
-private struct RefundKind: FieldKind {
-    var remark: StaticString? = "In minor units. By default, the seats' full price."
-    var schema: Schema { .count }
-
-    func read(_ body: inout BodyReader) throws(JSONError) -> Int64? {
-        switch try body.peek() {
-        case .boolean(true), .string("full"):
-            try body.json.skipValue()
-            return nil
-        case _: return try body.json.integer(in: 0...Int64.max)
-        }
-    }
-}
-
-/// `POST /orders/{id}/cancel`
-private struct CancellationBody: RequestBody {
-    let seatsMax: Int
-    /// Nil for all seats.
-    private(set) var seats: [String]?
-    private(set) var refund: Int64??
-    /// Any other list was probably meant as seats. Ignoring it would cancel all of them.
-    private var otherList: String?
-    /// A field that asks for a different refund. Ignoring it would refund the full price.
-    private var otherRefund: String?
-
-    init(seatsMax: Int) { self.seatsMax = seatsMax }
-
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
-        fields.optional("seat_ids", &seats, .seats(max: seatsMax))
-        fields.nullable("refund", &refund, RefundKind())
-    }
-
-    var synonyms: Synonyms {
-        [
-            (
-                "seat_ids",
-                ["ticket_id", "only", "cancel_seat_id", "seat_label", "seat_code", "quantity"]
-            )
-        ]
-    }
-
-    mutating func readOther(
-        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
-    ) throws(JSONError) {
-        var ahead = reader
-        try reader.skipValue(of: name, besides: known)
-        switch try ahead.value() {
-        case .array: otherList = name.text
-        case .null: break
-        case .string("full"): break
-        // Such as a `refund_reason`.
-        case .string(let text) where text.first?.isNumber != true: break
-        case _:
-            let text = name.text.lowercased()
-            if ["refund", "amount", "fee"].contains(where: { text.contains($0) }) {
-                otherRefund = name.text
-            }
-        }
-    }
-
-    func check() throws(Problem) {
-        if let otherList { throw .invalid(otherList, "is unknown; use seat_ids") }
-        if let otherRefund, refund == nil { throw .invalid(otherRefund, "is unknown; use refund") }
     }
 }
 

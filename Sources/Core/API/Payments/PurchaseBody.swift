@@ -25,23 +25,6 @@ struct PurchaseBody: RequestBody {
         annotations.visit(&fields)
     }
 
-    func readOther(
-        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
-    ) throws(JSONError) {
-        try reader.skipValue(of: name, besides: known.withoutAnnotations)
-    }
-
-    var synonyms: Synonyms {
-        if let paying { return paying.seconds == nil ? [("paying.seconds", ["seconds"])] : [] }
-        return [("payment_token", ["token"]), ("payment_signature", ["signature"])]
-    }
-
-    var excludedFields: [StaticString] {
-        if token != nil { return ["paid", "paying"] }
-        guard paid != nil || paying != nil else { return [] }
-        return ["payment_token", "payment_signature", "paid", "paying"]
-    }
-
     func check() throws(Problem) {
         guard [token != nil, paid != nil, paying != nil].count(where: \.self) <= 1 else {
             throw Problem(
@@ -103,12 +86,10 @@ private struct PayingBody: RequestBody {
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         fields.nullable("seconds", &seconds, IntegerKind(Self.secondsRange))
     }
-
-    var synonyms: Synonyms { [("seconds", ["ttl", "timeout", "expires_in", "pay_by"])] }
 }
 
 extension Request {
-    func newPayment(_ draw: () -> UInt128) throws(Problem) -> WriteOperation {
+    mutating func newPayment(_ draw: () -> UInt128) throws(Problem) -> WriteOperation {
         let hold: HoldID = try id(.hold)
         let header = try exchange.idempotencyKey()
         let purchase = try body(PurchaseBody())

@@ -16,10 +16,12 @@ package struct Exchange: Sendable {
         let secret: String?
         let parameter: String
         let sharing: OriginSharing?
+        let notes: BodyNotes
 
         init(
             _ route: Route, _ head: RequestHead, _ requestID: RequestTag, _ credential: Credential,
-            _ parameter: String, _ sharing: OriginSharing?, secret: String? = nil
+            _ parameter: String, _ sharing: OriginSharing?, secret: String? = nil,
+            notes: BodyNotes = BodyNotes()
         ) {
             self.route = route
             self.head = head
@@ -28,6 +30,7 @@ package struct Exchange: Sendable {
             self.secret = secret
             self.parameter = parameter
             self.sharing = sharing
+            self.notes = notes
         }
     }
 
@@ -69,14 +72,29 @@ package struct Exchange: Sendable {
     /// Keeps a secret for the answer, so that the core never sees it.
     mutating func keep(secret: String) {
         call = Call(
-            route, head, requestID, call.credential, parameter, call.sharing, secret: secret)
+            route, head, requestID, call.credential, parameter, call.sharing, secret: secret,
+            notes: notes)
+    }
+
+    var notes: BodyNotes {
+        get { call.notes }
+        set {
+            call = Call(
+                route, head, requestID, call.credential, parameter, call.sharing, secret: secret,
+                notes: newValue)
+        }
+    }
+
+    private func addCommonHeaders(to headers: inout HeaderBlock) {
+        call.sharing?.addSharingHeaders(to: &headers)
+        if !call.notes.ignored.isEmpty { headers.add("Holdfast-Warning", notes.ignored.warning) }
     }
 
     /// The answer to a failed request, as a problem document.
     package func problemResponse(_ problem: Problem) -> HTTPResponse {
         var response = problem.response(
             requestID, instance: String(decoding: head.path, as: UTF8.self))
-        call.sharing?.addSharingHeaders(to: &response.headers)
+        addCommonHeaders(to: &response.headers)
         return response
     }
 
@@ -86,7 +104,7 @@ package struct Exchange: Sendable {
     ) -> HTTPResponse {
         var headers = HeaderBlock()
         requestID.addHeader(to: &headers)
-        call.sharing?.addSharingHeaders(to: &headers)
+        addCommonHeaders(to: &headers)
         add(&headers)
         return HTTPResponse(status, headers: headers, body: body)
     }

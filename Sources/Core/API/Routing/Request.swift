@@ -36,9 +36,13 @@ struct Request {
 
     /// The body with the client's values.
     /// - Parameter empty: its value if the client omits everything.
-    func body<Body: RequestBody>(_ empty: consuming Body) throws(Problem) -> Body {
+    mutating func body<Body: RequestBody>(_ empty: consuming Body) throws(Problem) -> Body {
         var body = consume empty
-        try body.read(bytes)
+        var reader = BodyReader(
+            bytes, refusesMisspellings: exchange.endpoint.refusesMisspellings,
+            ignored: exchange.notes.ignored)
+        defer { if !reader.ignored.isEmpty { exchange.notes.ignored = reader.ignored } }
+        try body.read(with: &reader, isStrict: exchange.head.fields.prefersStrictHandling)
         return body
     }
 
@@ -54,6 +58,20 @@ struct Request {
         let query = if let query { query } else { try self.query() }
         exchange.consistency = try query.consistency(default: consistency)
         return .submit(.read(operation, exchange.consistency))
+    }
+}
+
+extension Endpoint {
+    /// Whether a field that is spelt nearly like a known one is refused, such as `onSaleAt`. These
+    /// calls were released with that rule. All later calls ignore such a field, like any other.
+    fileprivate var refusesMisspellings: Bool {
+        switch self {
+        case .createVenue, .createEvent, .amendEvent, .setBlocked, .setAllotment, .setQueue,
+            .joinQueue, .hold, .amendHold, .purchase, .settlePayment, .payOutRefund, .amendOrder,
+            .cancelOrder, .addMember, .transferLeadership:
+            true
+        case _: false
+        }
     }
 }
 
@@ -85,7 +103,7 @@ extension RequestDecoder {
             }
             return .respond(exchange.problemResponse(error.placed(in: body)))
         } catch {
-            return .respond(exchange.problemResponse(error))
+            return .respond(request.exchange.problemResponse(error))
         }
     }
 }

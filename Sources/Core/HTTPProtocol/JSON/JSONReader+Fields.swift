@@ -55,12 +55,6 @@ extension JSONReader {
         return JSONError(path: object.appending(name), reason: .missing, offset: position)
     }
 
-    /// The error for an unknown field in the object which has just ended.
-    package func slip(_ name: String, for known: StaticString) -> JSONError {
-        let path = JSONPath(in: bytes, upTo: position).appending(name)
-        return JSONError(path: path, reason: .misspelt(known: "\(known)"), offset: position)
-    }
-
     /// Skips the value of an unknown key. A key that is similar to a known one is an error, because
     /// it is probably misspelt, and ignoring it would lose data.
     package mutating func skipValue(

@@ -51,14 +51,6 @@ extension SetAllotment: RequestBody {
         fields.settable("opens_at", &opensAt, .time)
         fields.settable("closes_at", &closesAt, .time)
     }
-
-    var synonyms: Synonyms {
-        [
-            ("code", ["access_code", "presale_code", "promo_code", "passcode", "password"]),
-            ("opens_at", ["starts_at", "on_sale_at", "from", "valid_from"]),
-            ("closes_at", ["ends_at", "off_sale_at", "expires_at", "until", "valid_until"]),
-        ]
-    }
 }
 
 extension WishFault {

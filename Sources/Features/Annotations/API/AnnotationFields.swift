@@ -10,12 +10,12 @@ struct AnnotationFields {
     private var holder: HolderBody??
 
     mutating func visit(_ fields: inout some FieldVisitor) {
-        fields.settable("reference", &reference, ReferenceKind())
-        fields.settable("metadata", &metadata, MetadataKind())
-        fields.settable("holder", &holder, HolderKind())
+        fields.added {
+            $0.settable("reference", &reference, ReferenceKind())
+            $0.settable("metadata", &metadata, MetadataKind())
+            $0.settable("holder", &holder, HolderKind())
+        }
     }
-
-    static var synonyms: Synonyms { [("holder", ["holder_name", "holder_email"])] }
 
     var areGiven: Bool { reference != nil || metadata != nil || holder != nil }
 
@@ -32,13 +32,6 @@ struct AnnotationFields {
         guard areGiven else { return nil }
         let annotations = Annotations().changed(by: change)
         return annotations.isEmpty ? nil : annotations
-    }
-}
-
-extension [StaticString] {
-    /// A shop's own field, such as `preference` or `folder`, is not a misspelt annotation.
-    var withoutAnnotations: [StaticString] {
-        filter { !["reference", "holder"].contains("\($0)") }
     }
 }
 
@@ -136,13 +129,6 @@ private struct HolderBody: RequestBody {
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         fields.nullable("name", &name, HolderNameKind())
         fields.nullable("email", &email, .text(.text(bytesMin: 0, bytesMax: Self.emailBytesMax)))
-    }
-
-    var synonyms: Synonyms {
-        [
-            ("name", ["full_name", "first_name", "last_name", "given_name", "family_name"]),
-            ("email", ["mail", "e_mail", "email_address"]),
-        ]
     }
 
     var holder: TicketHolder {

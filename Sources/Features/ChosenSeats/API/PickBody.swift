@@ -20,24 +20,6 @@ struct PickBody: RequestBody {
             isAccessible: accessible?.isAny ?? false, accessibleCount: accessible?.count)
     }
 
-    /// Wishes that a caller has put beside `pick` instead of inside it.
-    static var misplaced: Synonyms {
-        [
-            ("pick.sections", ["section_ids"]), ("pick.price_max", ["price_max"]),
-            ("pick.together", ["together"]), ("pick.accessible", ["accessible", "wheelchair"]),
-        ]
-    }
-
-    var synonyms: Synonyms {
-        [
-            ("quantity", ["count", "qty", "seats"]),
-            ("price_max", ["price_limit", "maximum_price", "budget"]),
-            ("together", ["adjacent", "contiguous"]),
-            ("sections", ["section_ids"]),
-            ("accessible", ["wheelchair", "wheelchair_accessible"]),
-        ]
-    }
-
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         fields.required("quantity", &quantity, IntegerKind(1...UInt32(seatsMax)))
         fields.optional("sections", &sections, SectionsKind())

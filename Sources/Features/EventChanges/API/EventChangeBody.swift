@@ -19,18 +19,16 @@ struct EventChangeBody: RequestBody {
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         fields.optional("name", &change.name, .name)
         fields.optional("starts_at", &change.startsAt, .time)
-        fields.settable("ends_at", &change.endsAt, .time)
+        fields.added { $0.settable("ends_at", &change.endsAt, .time) }
         fields.settable("on_sale_at", &change.onSaleAt, .time)
         fields.settable("off_sale_at", &change.offSaleAt, .time)
         fields.optional("prices", &change.prices, .prices)
-        fields.settable("ticket_types", &ticketTypes, TicketTypesKind())
+        fields.added { $0.settable("ticket_types", &ticketTypes, TicketTypesKind()) }
         fields.nullable("hold_ttl_seconds", &ttl, .object(TTLBody(bounds: bounds)))
         fields.settable("max_seats_per_user", &change.maxSeatsPerUser, IntegerKind(1...UInt32.max))
         fields.optional("listed", &change.isListed, .flag)
         fields.optional("status", &change.status, .status)
     }
-
-    var synonyms: Synonyms { EventBody.synonyms }
 
     /// The command for the state of the event that the client has seen.
     func command(seen revision: Revision?) -> AmendEvent {
@@ -63,7 +61,7 @@ extension NamedSchema {
 }
 
 extension Request {
-    func eventChange() throws(Problem) -> WriteOperation {
+    mutating func eventChange() throws(Problem) -> WriteOperation {
         let event: EventID = try id(.event)
         // Repeating the request changes nothing, with or without a key.
         _ = try exchange.idempotencyKey()

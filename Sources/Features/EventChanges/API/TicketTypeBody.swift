@@ -16,8 +16,6 @@ private struct TicketTypeBody: RequestBody {
         fields.nullable("prices", &prices, PricesKind(mayBeEmpty: true))
     }
 
-    var synonyms: Synonyms { [("prices", ["amounts", "cost"])] }
-
     /// Ids are ASCII, so two ids that look the same are the same.
     var hasValidID: Bool {
         1...Self.idBytesMax ~= id.utf8.count && id.utf8.allSatisfy { $0 < 0x80 }

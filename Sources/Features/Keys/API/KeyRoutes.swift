@@ -64,7 +64,12 @@ private struct KeyBody: RequestBody {
     private var role = KeyRole.buyer
     private var organization: String?
     private var expiresAt: WallTime?
-    private var unknown: String?
+    private var restriction: String?
+
+    private static let restrictionWords: Set = [
+        "org", "organization", "organisation", "tenant", "expire", "expiry", "expiration", "ttl",
+        "until", "scope", "permission", "event", "venue", "readonly", "only",
+    ]
 
     mutating func visitFields(_ fields: inout some FieldVisitor) {
         let roles = KeyRole.allCases.map { (word: $0.rawValue, value: $0) }
@@ -76,26 +81,21 @@ private struct KeyBody: RequestBody {
         fields.nullable("expires_at", &expiresAt, .time)
     }
 
-    /// An unknown field may be meant to restrict the key. If it were ignored, the key would allow
-    /// more than that.
-    mutating func readOther(
-        _ name: JSONKey, from reader: inout JSONReader, known: [StaticString]
-    ) throws(JSONError) {
-        unknown = unknown ?? name.text
-        try reader.skipValue(of: name, besides: known)
+    /// If a restriction were ignored, the key would allow more than its creator thinks, and what
+    /// was done or read with it can't be undone.
+    mutating func notice(_ field: IgnoredField) throws(JSONError) {
+        guard
+            FieldName(field.name).has(anyOf: Self.restrictionWords)
+                || similarName(to: field.name, among: ["organization", "expires_at"]) != nil,
+            try field.value() != .null
+        else { return }
+        restriction = field.name
     }
 
     func check() throws(Problem) {
-        if let unknown {
-            throw .invalid(unknown, "is unknown; use role, organization or expires_at")
+        if let restriction {
+            throw .invalid(restriction, "is unknown; use role, organization or expires_at")
         }
-    }
-
-    var synonyms: Synonyms {
-        [
-            ("organization", ["org", "organisation", "org_id", "organization_id", "tenant"]),
-            ("expires_at", ["expires_in", "expiry", "expiration", "ttl", "valid_until"]),
-        ]
     }
 
     func command(_ text: String, for request: Request) throws(Problem) -> IssueKey {

@@ -7,16 +7,7 @@ struct TicketsKind: FieldKind {
     var remark: StaticString? = "Ticket type per seat. Other seats keep theirs, or get the first."
     var schema: Schema { .map(to: .text()) }
 
-    static var synonyms: Synonyms {
-        [("tickets", ["ticket_types", "seat_types"]), ("amounts", ["seat_prices"])]
-    }
-
     func read(_ body: inout BodyReader) throws(JSONError) -> [String: String] {
-        // Shops have sent their number of tickets, which released versions ignored.
-        if case .integer = try body.peek() {
-            try body.json.skipValue()
-            return [:]
-        }
         var tickets: [String: String] = [:]
         try body.json.beginObject()
         while let seat = try body.json.nextKey() {

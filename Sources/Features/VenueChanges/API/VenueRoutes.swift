@@ -54,8 +54,6 @@ private struct VenueChangeBody: RequestBody {
         fields.settable("time_zone", &timeZone, TimeZoneKind())
     }
 
-    var synonyms: Synonyms { TimeZoneKind.synonyms }
-
     func check() throws(Problem) {
         guard name == nil, timeZone == nil else { return }
         throw .invalid("time_zone", "is required without name; a venue's seats can't be changed")
@@ -66,8 +64,6 @@ private struct VenueChangeBody: RequestBody {
 struct TimeZoneKind: FieldKind {
     var remark: StaticString? = "A name from the IANA time zone database."
     var schema: Schema { .word.such(as: "Europe/Berlin") }
-
-    static var synonyms: Synonyms { [("time_zone", ["tz", "zone"])] }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
         let sent = String(

@@ -22,20 +22,10 @@ struct QueueSettings: RequestBody {
             "active_max", &activeMax, IntegerKind(1...SetQueue.activeCounts.upperBound))
         fields.optional("session_seconds", &sessionSeconds, IntegerKind(SetQueue.sessionLengths))
         fields.optional("draw", &hasDraw, .flag)
-        fields.optional("rejoin", &allowsRejoin, .flag)
-        beacon.visit(&fields)
-    }
-
-    var synonyms: Synonyms {
-        [
-            ("state", ["status"]),
-            (
-                "active_max",
-                ["limit", "capacity", "max_users", "max_active_users", "max_concurrent"]
-            ),
-            ("session_seconds", ["ttl", "session_ttl", "turn"]),
-            ("draw", ["lottery", "shuffle"]),
-        ]
+        fields.added {
+            $0.optional("rejoin", &allowsRejoin, .flag)
+            beacon.visit(&$0)
+        }
     }
 
     func check() throws(Problem) {

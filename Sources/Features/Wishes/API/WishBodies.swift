@@ -21,10 +21,6 @@ struct WishSettings: RequestBody {
         beacon.visit(&fields)
     }
 
-    var synonyms: Synonyms {
-        [("state", ["status"]), ("order", ["draw", "mode"]), ("offer_seconds", ["ttl_seconds"])]
-    }
-
     func check() throws(Problem) {
         guard state == nil, order == nil, offerSeconds == nil, beacon.named == nil,
             beacon.value == nil
@@ -54,8 +50,6 @@ struct WishBody: RequestBody {
         fields.required("pick", &pick, .object(blank, .pick))
         fields.nullable("valid_until", &validUntil, .time)
     }
-
-    var synonyms: Synonyms { [("valid_until", ["expires_at"])] + PickBody.misplaced }
 
     func check() throws(Problem) {
         guard pick.sections?.count ?? 0 > MakeWish.sectionsMax else { return }

@@ -15,6 +15,12 @@ extension RequestHandler {
     func goesOn(_ request: PendingRequest, after answer: Answer) -> Bool {
         if continuesList(request, after: answer) { return true }
         if continuesWithKeys(request, after: answer) { return true }
+        if let exchange = request.exchange.reconsidered(after: answer) {
+            take(
+                exchange, request.body, from: request.origin, since: request.startedAt,
+                isRepeated: true)
+            return true
+        }
         switch answer {
         case .eventOrders(let page) where request.exchange.wantsTable:
             var request = request

@@ -111,7 +111,8 @@ func otherChangesAreRefused(_ body: String, _ status: Int, _ field: String) thro
 ])
 func otherTicketTypesAreRefused(_ types: String, _ status: Int, _ field: String) throws {
     var client = Client()
-    let refused = try client.refusal("PATCH", path, #"{"ticket_types":[\#(types)]}"#)
+    let refused = try client.refusal(
+        "PATCH", path, headers: [("Prefer", "handling=strict")], #"{"ticket_types":[\#(types)]}"#)
     #expect(refused?.status == status)
     #expect(refused?.blamed == ["ticket_types" + field])
 }

@@ -1,0 +1,54 @@
+import HTTPProtocol
+import Inventory
+package import NodeCore
+
+/// The findings about a request's body, kept until the request is answered.
+struct BodyNotes: Sendable {
+    /// The order that a cancellation must see before it can ignore a field.
+    enum OrderLookup {
+        case unneeded
+        case awaited
+        indirect case found(OrderView)
+    }
+
+    var ignored = IgnoredFields()
+    var order = OrderLookup.unneeded
+}
+
+extension Exchange {
+    /// Ignores an added field whose value has the right form, but doesn't fit the request's seats.
+    /// - Returns: false if the client wants nothing to be ignored.
+    mutating func ignore(_ name: String, for problem: Problem) -> Bool {
+        guard !head.fields.prefersStrictHandling, notes.ignored.misfit(name) == nil else {
+            return false
+        }
+        notes.ignored.addMisfit(name, problem)
+        return true
+    }
+
+    /// The request to decode again, if the core's answer decides whether a field is ignored.
+    /// Nothing has been changed by then. Nil if the answer is for the client.
+    package func reconsidered(after answer: Answer) -> Exchange? {
+        switch answer {
+        case .outcome(.order(let order, _)) where endpoint == .cancelOrder:
+            guard case .awaited = notes.order else { return nil }
+            var exchange = self
+            exchange.notes.order = .found(order)
+            return exchange
+        case .outcome(.refused(.fareInvalid(let fault))):
+            // If the event has types, the client has meant one of them.
+            if case .unknownType(_, let known) = fault, !known.isEmpty { return nil }
+            return ignoringFares(for: fault.problem)
+        case .unknownSeats(let positions, .key(let field)):
+            return ignoringFares(for: unknownSeats(positions, .key(field)))
+        case _: return nil
+        }
+    }
+
+    private func ignoringFares(for problem: Problem) -> Exchange? {
+        let name = String(problem.errors.first?.field.prefix { $0 != "." } ?? "")
+        guard endpoint == .amendHold || endpoint == .hold && name == "tickets" else { return nil }
+        var exchange = self
+        return exchange.ignore(name, for: problem) ? exchange : nil
+    }
+}

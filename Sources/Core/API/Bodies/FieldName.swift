@@ -1,0 +1,62 @@
+import HTTPProtocol
+
+/// The name of a field as words, so that `refundAmount` and `refund_amounts` are the same.
+struct FieldName {
+    /// Nobody types a longer name.
+    private static let bytesMax = 64
+
+    private let text: String
+    /// In lower case and in the singular.
+    private(set) var words: [String] = []
+
+    /// Words end at anything but a letter, and before a capital that follows a small letter.
+    init(_ text: String) {
+        self.text = text
+        var (word, wasSmall) = ("", false)
+        for byte in text.utf8.prefix(Self.bytesMax) {
+            let isLetter = UInt8(ascii: "a")...UInt8(ascii: "z") ~= byte | 0x20
+            let isSmall = isLetter && byte >= UInt8(ascii: "a")
+            if !isLetter || wasSmall && !isSmall { end(&word) }
+            if isLetter { word.unicodeScalars.append(Unicode.Scalar(byte | 0x20)) }
+            wasSmall = isSmall
+        }
+        end(&word)
+    }
+
+    private mutating func end(_ word: inout String) {
+        if word.utf8.count > 2, word.hasSuffix("s"), !word.hasSuffix("us") { word.removeLast() }
+        if !word.isEmpty, word != "is" { words.append(word) }
+        word = ""
+    }
+
+    var isPlural: Bool { text.hasSuffix("s") }
+
+    func has(anyOf others: Set<String>) -> Bool { words.contains(where: others.contains) }
+
+    func has(only others: Set<String>) -> Bool { words.allSatisfy(others.contains) }
+
+    /// The known name that this one misspells or shortens, such as `ttl_seconds` for `ttl`.
+    func meant(among known: [StaticString]) -> StaticString? {
+        similarName(to: text, among: known)
+            ?? known.first { name in
+                let own = FieldName("\(name)").words
+                return own.first.map(words.contains) == true && words.allSatisfy(own.contains)
+            }
+    }
+}
+
+extension JSONValue {
+    /// The value as yes or no, in the ways that programs write these. Nil for other values.
+    var asFlag: Bool? {
+        switch self {
+        case .boolean(let flag): flag
+        case .integer(let number): [0: false, 1: true][number]
+        case .string(let text): Self.flags[text.lowercased()]
+        case .object, .array, .number, .null: nil
+        }
+    }
+
+    private static let flags = [
+        "true": true, "yes": true, "1": true, "false": false, "no": false, "0": false,
+    ]
+}

@@ -1,0 +1,145 @@
+import HTTPProtocol
+
+/// The fields of a body that were ignored, for the header `Holdfast-Warning`.
+struct IgnoredFields: Sendable {
+    /// A body may have thousands of unknown fields. Only the first are named.
+    private static let countMax = 32
+    /// By default, nginx passes on an answer only if all its headers fit into 4 KiB.
+    private static let warningBytesMax = 2_000
+    private static let nameBytesMax = 128
+    private static let reasonBytesMax = 256
+
+    private struct Field {
+        /// The path of the field's object. Empty until that object has been read.
+        var parent = ""
+        let name: String
+        let reason: Reason
+
+        var path: String { parent.isEmpty ? name : "\(parent).\(name)" }
+    }
+
+    private enum Reason {
+        /// `object` is the type of the field's object, so that a list's elements count as one.
+        case unknown(object: ObjectIdentifier, meant: StaticString?)
+        case misfit(Problem)
+    }
+
+    private var fields: [Field] = []
+    private var hasMore = false
+
+    var count: Int { fields.count }
+    var isEmpty: Bool { fields.isEmpty }
+
+    mutating func addUnknown(_ name: String, of object: Any.Type, known: [StaticString]) {
+        guard !hasMore else { return }
+        let object = ObjectIdentifier(object)
+        for field in fields {
+            if case .unknown(object, _) = field.reason, field.name == name { return }
+        }
+        hasMore = count >= Self.countMax
+        guard !hasMore else { return }
+        let meant = FieldName(name).meant(among: known)
+        fields.append(Field(name: name, reason: .unknown(object: object, meant: meant)))
+    }
+
+    /// Adds a known field whose value doesn't fit.
+    mutating func addMisfit(_ name: String, _ problem: Problem) {
+        fields.append(Field(name: name, reason: .misfit(problem)))
+    }
+
+    /// Why the value of a field of the object that is being read doesn't fit.
+    /// - Parameter name: nil for any such field.
+    func misfit(_ name: String? = nil) -> Problem? {
+        for field in fields where field.parent.isEmpty && field.name == name ?? field.name {
+            if case .misfit(let problem) = field.reason { return problem }
+        }
+        return nil
+    }
+
+    /// Puts a field's name, or an index in brackets, before the paths that were added last.
+    mutating func nest(from start: Int, in step: String) {
+        for index in start..<count {
+            let inner = fields[index].parent
+            fields[index].parent = step + (inner.isEmpty || inner.first == "[" ? "" : ".") + inner
+        }
+    }
+
+    /// The answer to a client that wants nothing to be ignored. Nil if nothing was.
+    var refusal: Problem? {
+        var (unknown, misfit): (Problem?, Problem?)
+        for field in fields {
+            switch field.reason {
+            case .unknown(_, let meant):
+                let problem = Problem.unknownField(field.path, use: meant)
+                if unknown == nil { unknown = problem } else { unknown?.errors += problem.errors }
+            case .misfit(let problem): misfit = misfit ?? problem
+            }
+        }
+        return unknown ?? misfit
+    }
+
+    /// The header's value, in printable ASCII.
+    var warning: HTTPHeaderValue {
+        var (parts, bytes) = ([String](), 0)
+        for field in fields {
+            let name = field.path.escaped(bytesMax: Self.nameBytesMax)
+            let part =
+                switch field.reason {
+                case .unknown(_, nil): "unknown field \"\(name)\""
+                case .unknown(_, let meant?):
+                    "unknown field \"\(name)\"; did you mean \"\(meant)\"?"
+                case .misfit(let problem):
+                    "ignored field \"\(name)\"; "
+                        + problem.firstError.escaped(bytesMax: Self.reasonBytesMax)
+                }
+            bytes += part.utf8.count + 2
+            guard bytes <= Self.warningBytesMax else { break }
+            parts.append(part)
+        }
+        if hasMore || parts.count < count { parts.append("and more") }
+        return HTTPHeaderValue(parts.joined(separator: ", ")) ?? ""
+    }
+}
+
+/// A field that is about to be ignored, for bodies in which that may do harm.
+struct IgnoredField {
+    let name: String
+    /// Why the value doesn't fit. Nil if the field is unknown.
+    let misfit: Problem?
+    /// Stands before the value.
+    let reader: JSONReader
+
+    func value() throws(JSONError) -> JSONValue {
+        var reader = reader
+        return try reader.value()
+    }
+
+    /// The answer if the field can't be ignored, because it probably means `known`.
+    func refusal(use known: StaticString) -> Problem { misfit ?? .unknownField(name, use: known) }
+}
+
+extension Problem {
+    static func unknownField(_ path: String, use known: StaticString?) -> Problem {
+        .invalid(path, known.map { "is unknown; use \($0)" } ?? "is unknown")
+    }
+
+    fileprivate var firstError: String {
+        errors.first.map { "\($0.field) \($0.message)" } ?? detail
+    }
+}
+
+extension String {
+    /// With the escapes of a JSON string for all but printable ASCII, and cut if it is long.
+    fileprivate func escaped(bytesMax: Int) -> String {
+        var text = ""
+        for unit in utf16 {
+            guard text.utf8.count < bytesMax else { return text + "..." }
+            switch unit {
+            case 0x22, 0x5C: text += "\\\(Unicode.Scalar(UInt8(unit)))"
+            case 0x20...0x7E: text.unicodeScalars.append(Unicode.Scalar(UInt8(unit)))
+            case _: text += "\\u" + ("000" + String(unit, radix: 16)).suffix(4)
+            }
+        }
+        return text
+    }
+}

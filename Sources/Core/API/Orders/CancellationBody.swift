@@ -1,0 +1,68 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+
+/// `POST /orders/{id}/cancel`
+struct CancellationBody: RequestBody {
+    let seatsMax: Int
+    /// Nil for all seats.
+    private(set) var seats: [String]?
+    private(set) var refund: Int64??
+    /// Any other list was probably meant as seats. Ignoring it would cancel all of them.
+    private var otherList: IgnoredField?
+    private(set) var limits = CancellationLimits()
+
+    init(seatsMax: Int) { self.seatsMax = seatsMax }
+
+    mutating func visitFields(_ fields: inout some FieldVisitor) {
+        fields.optional("seat_ids", &seats, .seats(max: seatsMax))
+        fields.added { $0.nullable("refund", &refund, RefundKind()) }
+    }
+
+    mutating func notice(_ field: IgnoredField) throws(JSONError) {
+        let value = try field.value()
+        if case .array = value { otherList = field }
+        limits.notice(field, value)
+    }
+
+    mutating func check() throws(Problem) {
+        if let otherList { throw otherList.refusal(use: "seat_ids") }
+        if seats != nil { limits.onSeats = [] }
+        if refund != nil { limits.onRefund = [] }
+    }
+}
+
+/// The size of a refund. Nil for the full price, which programs have always been able to ask for in
+/// words.
+private struct RefundKind: FieldKind {
+    var remark: StaticString? = "In minor units. By default, the seats' full price."
+    var schema: Schema { .count }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> Int64? {
+        switch try body.peek() {
+        case .boolean(true), .string("full"):
+            try body.json.skipValue()
+            return nil
+        case _: return try body.json.integer(in: 0...Int64.max)
+        }
+    }
+}
+
+extension Request {
+    mutating func cancellation(_ draw: () -> UInt128) throws(Problem) -> Decision {
+        let id: OrderID = try id(.order)
+        // The request can be repeated without a key, but a key must be well formed.
+        _ = try exchange.idempotencyKey()
+        let all = CancellationBody(seatsMax: configuration.seatsPerRequestMax)
+        let wanted = bytes.isEmpty ? all : try body(all)
+        if !wanted.limits.isEmpty {
+            guard case .found(let order) = exchange.notes.order else {
+                exchange.notes.order = .awaited
+                return .submit(.read(.order(id), .linearizable))
+            }
+            try wanted.limits.check(cancelling: wanted.seats, of: order)
+        }
+        return .write(
+            .cancelOrder(id, seats: wanted.seats, refund: wanted.refund ?? nil, refundBits: draw()))
+    }
+}
