@@ -181,17 +181,20 @@ class Clock:
 
 
 class Client:
-    """Threads can share a client. `timeout` is the seconds for one call with all its retries."""
+    """Threads can share a client. `timeout` is the seconds for one call with all its retries.
+
+    With `strict`, the cluster refuses the fields that it would otherwise ignore.
+    """
 
     def __init__(self, nodes: Sequence[str], api_key: str | None = None, *,
-                 timeout: float = 30, clock: Clock | None = None) -> None:
+                 timeout: float = 30, strict: bool = False, clock: Clock | None = None) -> None:
         self._nodes = [_origin(node) for node in nodes]
         if not nodes or not all(self._nodes) or any(urlsplit(n).path.strip("/") for n in nodes):
             raise ValueError("nodes must be a list of addresses such as http://127.0.0.1:8101")
         if api_key is not None and not re.fullmatch("[!-~]+", api_key):
             raise ValueError("api_key must be visible ASCII characters, without a line break")
         self._api_key, self._timeout, self._clock = api_key, timeout, clock or Clock()
-        self._first = self._nodes[0]
+        self._first, self._strict = self._nodes[0], strict
 
     def hold(self, event_id: str, *, key: str, user_id: str, **fields: Unpack[HoldFields]) -> Hold:
         """Holds all the seats, or none. `key` must be as hard to guess as a UUID."""
@@ -259,6 +262,8 @@ class Client:
             raise ValueError("path must begin with / and be percent-encoded")
         content = None if body is None else json.dumps(body).encode()
         headers = {"accept": "application/json", "content-type": "application/json", **headers}
+        if self._strict:
+            headers.setdefault("prefer", "handling=strict")
         if self._api_key:
             headers["authorization"] = f"Bearer {self._api_key}"
         clock, node, pause = self._clock, self._first, PAUSE_SECONDS_MIN

@@ -171,6 +171,8 @@ export interface Options {
   apiKey?: string | undefined;
   /** Seconds for one call with all its retries. The default is 30. */
   timeout?: number;
+  /** Makes the cluster refuse the fields that it would otherwise ignore. */
+  strict?: boolean;
   clock?: Clock;
 }
 
@@ -186,10 +188,13 @@ export class Client {
   readonly #nodes: string[];
   readonly #apiKey: string | undefined;
   readonly #timeout: number;
+  readonly #strict: boolean;
   readonly #clock: Clock;
   #first: string;
 
-  constructor(nodes: string[], { apiKey, timeout = 30, clock = systemClock }: Options = {}) {
+  constructor(
+    nodes: string[], { apiKey, timeout = 30, strict = false, clock = systemClock }: Options = {},
+  ) {
     this.#nodes = nodes.map(originOf);
     this.#first = this.#nodes[0] ?? "";
     if (!this.#first || nodes.some((node) => !originOf(node) || new URL(node).pathname !== "/")) {
@@ -200,6 +205,7 @@ export class Client {
     }
     this.#apiKey = apiKey;
     this.#timeout = timeout;
+    this.#strict = strict;
     this.#clock = clock;
   }
 
@@ -332,6 +338,7 @@ export class Client {
     for (const name of ["accept", "content-type"]) {
       if (!headers.has(name)) headers.set(name, "application/json");
     }
+    if (this.#strict && !headers.has("prefer")) headers.set("prefer", "handling=strict");
     if (this.#apiKey) headers.set("authorization", `Bearer ${this.#apiKey}`);
     if (key !== undefined) {
       // `fetch` sends each character of a header as one byte, and Holdfast reads UTF-8.

@@ -19,10 +19,10 @@ private final class Script: Sendable {
 
     var requests: [URLRequest] { state.withLock { $0.requests } }
 
-    func client(timeLimit: Duration = .seconds(30)) -> HoldfastClient {
+    func client(timeLimit: Duration = .seconds(30), strict: Bool = false) -> HoldfastClient {
         HoldfastClient(
             nodes: ["http://a:1", "http://b:2/"].compactMap { URL(string: $0) }, key: "k-1",
-            timeLimit: timeLimit,
+            timeLimit: timeLimit, strict: strict,
             time: PassingTime(
                 now: { self.now.withLock { $0 } },
                 wait: { pause in self.now.withLock { $0 += pause } })
@@ -43,6 +43,14 @@ private let hold = #"""
     {"hold_id": "hold_1", "seat_ids": ["A-1"], "status": "held", "amount": 4500, "currency": "EUR",
      "expires_at": "2026-11-22T19:49:53.139Z", "revision": 7}
     """#
+
+@Test(arguments: [false, true])
+func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
+    let script = Script([answer(201, hold)])
+    _ = try await script.client(strict: strict).hold(["A-1"], of: "evt_1", for: "u", key: "k")
+    let preference = script.requests.first?.value(forHTTPHeaderField: "Prefer")
+    #expect(preference == (strict ? "handling=strict" : nil))
+}
 
 @Test func aHoldIsRepeatedUnchangedUntilItIsAnswered() async throws {
     var redirect = answer(307)

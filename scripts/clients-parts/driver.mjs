@@ -30,10 +30,11 @@ const clocks = new Map();
 async function perform(name, call, values) {
   const client = clients.get(name);
   if (call === "new") {
-    const [nodes, apiKey, timeout, isTimeStill] = values;
+    const [nodes, apiKey, timeout, isTimeStill, strict] = values;
     const clock = isTimeStill ? new StillClock() : undefined;
     clocks.set(name, clock);
-    clients.set(name, new holdfast.Client(nodes, { apiKey: apiKey ?? undefined, timeout, clock }));
+    const options = { apiKey: apiKey ?? undefined, timeout, strict, clock };
+    clients.set(name, new holdfast.Client(nodes, options));
     return null;
   }
   if (call === "changes") {

@@ -44,9 +44,10 @@ CALLS = {
 clients, clocks, output = {}, {}, threading.Lock()
 
 
-def make(name, nodes, api_key, timeout, is_time_still):
+def make(name, nodes, api_key, timeout, is_time_still, strict):
     clocks[name] = StillClock() if is_time_still else None
-    clients[name] = holdfast.Client(nodes, api_key, timeout=timeout, clock=clocks[name])
+    clients[name] = holdfast.Client(nodes, api_key, timeout=timeout, strict=strict,
+                                    clock=clocks[name])
 
 
 def perform(number, name, call, arguments):

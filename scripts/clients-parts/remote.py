@@ -45,9 +45,9 @@ class Client:
 
     names = itertools.count()
 
-    def __init__(self, driver, nodes, api_key, timeout=30, is_time_still=True):
+    def __init__(self, driver, nodes, api_key, timeout=30, is_time_still=True, strict=False):
         self.driver, self.name = driver, next(self.names)
-        self.made = self.attempt("new", nodes, api_key, timeout, is_time_still)
+        self.made = self.attempt("new", nodes, api_key, timeout, is_time_still, strict)
 
     def attempt(self, call, *arguments):
         """Returns the whole reply."""

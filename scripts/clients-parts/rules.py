@@ -57,11 +57,11 @@ class Stage:
         return answer(status, Location=f"{self.urls[name]}/events/evt_1/reservations")
 
     def play(self, *script, call=HOLDING, nodes="ABC", api_key=API_KEY, timeout=30,
-             is_time_still=True):
+             is_time_still=True, strict=False):
         """Makes a call with a new client. The last answer of the script is repeated."""
         self.is_time_still = is_time_still
         urls = [self.urls[name] for name in nodes]
-        self.client = Client(self.driver, urls, api_key, timeout, is_time_still)
+        self.client = Client(self.driver, urls, api_key, timeout, is_time_still, strict)
         return self.again(*script, call=call)
 
     def again(self, *script, call=HOLDING):
@@ -155,6 +155,12 @@ def the_api_key_stays_with_the_listed_nodes(stage):
     expect(stage.play(HELD, call=("call", "GET", path, {})), error="Misuse", asked="")
 
 
+def only_a_strict_client_prefers_strict_handling(stage):
+    for strict, preference in [(False, None), (True, "handling=strict")]:
+        expect(stage.play(HELD, strict=strict), result=HOLD)
+        assert stage.requests[-1].headers.get("prefer") == preference, stage.requests
+
+
 def mistakes_are_not_retried(stage):
     for nodes, api_key in [([], None), (["127.0.0.1"], None), ([stage.urls["A"] + "/v1"], None),
                            ([stage.urls["A"]], API_KEY + "\n")]:
@@ -230,6 +236,7 @@ RULES = [
     each_call_sends_its_key_every_time, refusals_are_final, pauses_double_up_to_two_seconds,
     after_503_another_node_is_asked_at_once, retry_after_is_obeyed, redirects_are_followed,
     the_api_key_stays_with_the_listed_nodes, mistakes_are_not_retried,
+    only_a_strict_client_prefers_strict_handling,
     dead_and_hanging_nodes_are_left, half_an_answer_is_no_answer, the_deadline_tells_the_truth,
     a_pending_payment_is_awaited, changes_go_on_where_they_were, the_real_clock_ends_a_call]
 

@@ -33,7 +33,7 @@ struct Call {
             + (pairs.isEmpty ? "" : "?" + pairs.joined(separator: "&"))
     }
 
-    func request(to node: URL, key: String?) throws -> URLRequest {
+    func request(to node: URL, key: String?, isStrict: Bool) throws -> URLRequest {
         let base = node.absoluteString
         let origin = base.hasSuffix("/") ? String(base.dropLast()) : base
         guard let url = URL(string: origin + target) else { throw URLError(.badURL) }
@@ -42,6 +42,7 @@ struct Call {
         request.httpMethod = method
         request.httpBody = body
         if body != nil { request.setValue("application/json", forHTTPHeaderField: "Content-Type") }
+        if isStrict { request.setValue("handling=strict", forHTTPHeaderField: "Prefer") }
         if let key { request.setValue("Bearer \(key)", forHTTPHeaderField: "Authorization") }
         return request
     }
@@ -65,7 +66,8 @@ extension HoldfastClient {
         var node = attempts.first
         var mayBeDone = false
         while true {
-            let answer = try await transport(try call.request(to: node, key: key))
+            let answer = try await transport(
+                try call.request(to: node, key: key, isStrict: isStrict))
             var outcome = answer?.outcome ?? .unknown
             // "Not now" says nothing about an earlier attempt, so it can't be the last word.
             if mayBeDone, let answer, answer.asksToWait {

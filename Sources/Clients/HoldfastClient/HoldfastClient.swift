@@ -15,6 +15,7 @@ public struct HoldfastClient: Sendable {
     let nodes: [URL]
     let key: String?
     let timeLimit: Duration
+    let isStrict: Bool
     let time: PassingTime
     let transport: Transport
 
@@ -23,20 +24,25 @@ public struct HoldfastClient: Sendable {
     ///   - others: further nodes, for when that one is down.
     ///   - key: an API key, where calls need one.
     ///   - timeLimit: how long a call may take with all its repetitions.
+    ///   - strict: makes the cluster refuse the fields that it would otherwise ignore, such as a
+    ///     holder whose email address is malformed.
     public init(
-        node: URL, others: [URL] = [], key: String? = nil, timeLimit: Duration = .seconds(30)
+        node: URL, others: [URL] = [], key: String? = nil, timeLimit: Duration = .seconds(30),
+        strict: Bool = false
     ) {
         self.init(
-            nodes: [node] + others, key: key, timeLimit: timeLimit, transport: WebExchange.send)
+            nodes: [node] + others, key: key, timeLimit: timeLimit, strict: strict,
+            transport: WebExchange.send)
     }
 
     init(
-        nodes: [URL], key: String?, timeLimit: Duration, time: PassingTime = .system,
-        transport: @escaping Transport
+        nodes: [URL], key: String?, timeLimit: Duration, strict: Bool = false,
+        time: PassingTime = .system, transport: @escaping Transport
     ) {
         self.nodes = nodes
         self.key = key
         self.timeLimit = timeLimit
+        isStrict = strict
         self.time = time
         self.transport = transport
     }

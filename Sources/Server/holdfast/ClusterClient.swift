@@ -311,6 +311,8 @@ final class ClusterClient {
         }
         var headers = HeaderBlock()
         if credentials == .key, let authorization { headers.add("Authorization", authorization) }
+        // A command must not report success if a node has ignored one of its options.
+        if !call.body.isEmpty { headers.add("Prefer", "handling=strict") }
         for (name, text) in call.headers {
             guard let value = HTTPHeaderValue(text) else {
                 throw CommandFailure("\(name) can't be \(text)")

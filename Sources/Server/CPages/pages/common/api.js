@@ -49,7 +49,11 @@ export async function call(method, path, {
   body, key, idempotencyKey, headers, signal, patienceMs = 20_000,
 } = {}) {
   const sent = { ...headers };
-  if (body !== undefined) sent["Content-Type"] = "application/json";
+  if (body !== undefined) {
+    sent["Content-Type"] = "application/json";
+    // Otherwise a node would ignore a value that doesn't fit, such as a mistyped email address.
+    sent["Prefer"] = "handling=strict";
+  }
   if (key) sent["Authorization"] = `Bearer ${key}`;
   if (idempotencyKey) sent["Idempotency-Key"] = idempotencyKey;
   const until = performance.now() + patienceMs;
