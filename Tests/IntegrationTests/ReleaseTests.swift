@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-// What users stored with a released version opens in this one, whole.
+// What users stored with a released version opens in this one, whole, and their programs work.
 
 extension ClusterTests {
     @Suite struct WhatAReleaseStored {
@@ -42,9 +42,36 @@ extension ClusterTests {
             try cluster.expect(notes.exchanges)
         }
 
+        /// Through a follower, which forwards the writes.
+        @Test(arguments: KeptRequests.releases)
+        func acceptsItsRequestsAndAnswersAsThen(_ release: String) throws {
+            try withCluster(.three) { cluster in
+                try cluster.startProvider()
+                let follower = cluster.followers(of: try cluster.awaitReady())[0]
+                try KeptRequests(of: release).replay(in: cluster, startingAt: follower)
+            }
+        }
+
+        @Test func hasBothItsFilesAndItsRequests() {
+            #expect(KeptRequests.releases == KeptRelease.all.map(\.name))
+        }
+
         @Test(.enabled(if: released != nil, "scripts/keep-release asks for it"))
-        func isKept() throws {
+        func isKeptWithItsRequests() throws {
+            let program = try #require(Self.environment["HOLDFAST_RELEASED_PROGRAM"])
+            // The first release doesn't know this setting.
+            let files = try ClusterFiles(.one, settings: ["shutdown_delay_ms": ""])
+            let cluster = try TestCluster(files, .byOrder, program: program)
+            try cluster.initialise()
+            try cluster.startProvider()
+            try cluster.startAll()
+            try ShopProgram(in: cluster).kept.write(of: try #require(Self.released))
+        }
+
+        @Test(.enabled(if: released != nil, "scripts/keep-release asks for it"))
+        func isKeptWithItsFiles() throws {
             let release = KeptRelease(name: try #require(Self.released))
+            guard !release.exists else { return }
             let program = try #require(Self.environment["HOLDFAST_RELEASED_PROGRAM"])
             let files = try ClusterFiles(
                 .one,
@@ -56,7 +83,13 @@ extension ClusterTests {
             try cluster.initialise()
             try cluster.startProvider()
             try cluster.startAll()
-            let sale = try KeptSale(in: cluster, key: "first")
+            let level = try cluster.programLevel()
+            try cluster.awaitFeatureLevel(level)
+            func sell(_ key: String) throws -> [KeptRelease.Exchange] {
+                try KeptSale(in: cluster, key: key).exchanges
+                    + (level < KeptEvening.level ? [] : KeptEvening.play(in: cluster, key: key))
+            }
+            let first = try sell("first")
             let saved = try Program.run(
                 [
                     "backup", "http://127.0.0.1:\(files.httpPort(of: 1))",
@@ -65,13 +98,17 @@ extension ClusterTests {
             #expect(saved.exitCode == 0, "\(saved.errors)")
             let past = try KeptSale.leavePast(in: cluster)
             // Much of this is in the log alone.
-            let later = try KeptSale(in: cluster, key: "second")
+            var later = try sell("second")
+            if level >= KeptEvening.level {
+                later.append(
+                    try KeptRelease.Exchange(method: "GET", path: "/keys", body: "").asked(cluster))
+            }
             try KeptSale.leaveOpen(in: cluster)
             try cluster.kill([1])
             try release.write(
                 KeptRelease.Notes(
-                    ports: files.ports, exchanges: sale.exchanges,
-                    laterExchanges: past + later.exchanges,
+                    ports: files.ports, exchanges: first,
+                    laterExchanges: past + later,
                     // Today's: the released one may be wrong about its own files.
                     verdict: try Self.verdict(files, Program.holdfast)), files)
         }

@@ -10,12 +10,14 @@ struct KeptRelease: CustomTestStringConvertible {
     let name: String
 
     static let folder = ClusterFiles.repository.appending(path: "Tests/IntegrationTests/Releases")
-    static let all: [KeptRelease] = {
+    static let all = names(endingIn: ending).map(KeptRelease.init)
+
+    /// The releases that have a file with this ending.
+    static func names(endingIn ending: String) -> [String] {
         let files = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
-        return files.filter { $0.hasSuffix(ending) }.sorted().map {
-            KeptRelease(name: String($0.dropLast(ending.count)))
-        }
-    }()
+        return files.filter { $0.hasSuffix(ending) }.map { String($0.dropLast(ending.count)) }
+            .sorted()
+    }
 
     /// For as long as a configuration allows: tests run years after the sale.
     static let historyDays = 36_500
@@ -23,6 +25,7 @@ struct KeptRelease: CustomTestStringConvertible {
     private static let ending = ".tar.gz"
     private static let backup = "backup.tar"
     private static let notes = "notes.json"
+    var exists: Bool { FileManager.default.fileExists(atPath: archive) }
     private var archive: String { Self.folder.appending(path: name + Self.ending).path }
     var testDescription: String { name }
 
@@ -31,11 +34,24 @@ struct KeptRelease: CustomTestStringConvertible {
         var method: String
         var path: String
         var body: String
+        /// The `Idempotency-Key`.
+        var key: String?
         var status = 0
         var answer = ""
 
         var call: Call {
-            (method == "POST" ? Call.post(path, body) : Call.get(path)).asAdmin
+            let known = HTTPMethod.allCases.first { "\($0.name)" == method }
+            let call = Call(method: known ?? .get, path: path, body: Array(body.utf8)).asAdmin
+            return key.map { call.with("Idempotency-Key", $0) } ?? call
+        }
+
+        /// The same question with its answer.
+        func asked(_ cluster: TestCluster) throws -> Exchange {
+            let answer = try cluster.persist(call)
+            var exchange = self
+            exchange.status = answer.status
+            exchange.answer = answer.text
+            return exchange
         }
     }
 
@@ -93,7 +109,10 @@ extension TestCluster {
         for exchange in exchanges {
             let answer = try persist(exchange.call)
             #expect(answer.status == exchange.status, "\(exchange.path): \(answer.text)")
-            let old = try JSONValue(parsing: Array(exchange.answer.utf8))
+            guard let old = try? JSONValue(parsing: Array(exchange.answer.utf8)) else {
+                #expect(answer.text == exchange.answer, "\(exchange.path)")
+                continue
+            }
             let new = try #require(answer.json, "\(exchange.path): \(answer.text)")
             #expect(new.says(old), "\(exchange.path), once \(exchange.answer)")
         }
@@ -104,7 +123,7 @@ extension JSONValue {
     /// Whether this has every member that `other` has, with the same value. Exceptions are values
     /// that are new for each request or change by themselves, and the sentences for people in a
     /// problem document: a release may reword them, but not leave them out.
-    fileprivate func says(_ other: JSONValue) -> Bool {
+    func says(_ other: JSONValue) -> Bool {
         switch (self, other) {
         case (.object, .object(let members)):
             members.allSatisfy { member in

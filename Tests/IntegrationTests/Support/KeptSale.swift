@@ -4,7 +4,7 @@ import Testing
 /// A sale in which everything happens that is stored, and what it answers for good.
 struct KeptSale {
     /// Too late for the archive of any version.
-    private static let start = "2999-01-01T20:00:00.000Z"
+    static let start = "2999-01-01T20:00:00.000Z"
     /// Aisles, a seat for a wheelchair, and places to stand.
     private static let sections =
         #",{"id":"T","name":"Terrace","rows":[{"id":"A","seats":["1","2",null,"3",{"id":"4","#
@@ -24,7 +24,7 @@ struct KeptSale {
         let cancelled = try book(#""seat_ids":["S-A-2"]"#, user: "ben")
         exchanges.removeLast()
         try sale.order(cancelled, cancel: "")
-        let declined = try sale.hold(#""seat_ids":["S-A-3"]"#, user: "cem")
+        let declined = try sale.hold(with: #""seat_ids":["S-A-3"]"#, user: "cem")
         try ask("POST", "/reservations/\(declined)/commit", Self.card("tok_declined", "no"))
         _ = try cluster.persist(sale.release(declined))
         try sale.change("blocks", #""seat_ids":["S-B-1"],"blocked":true"#)
@@ -46,7 +46,8 @@ struct KeptSale {
         let kept = #""seat_ids":["S-B-2","S-B-3"],"blocked":true,"allotment":"fans""#
         try sale.change("blocks", kept)
         try sale.change("allotments/fans", #""code":"SNOW""#, method: .put)
-        let priced = try sale.hold(#""seat_ids":["S-B-5"],"amounts":{"S-B-5":3900}"#, user: "fay")
+        let priced = try sale.hold(
+            with: #""seat_ids":["S-B-5"],"amounts":{"S-B-5":3900}"#, user: "fay")
         let cash =
             #"{"paid":{"method":"cash","reference":"R-17","amount":3900,"currency":"EUR"},"#
             + #""idempotency_key":"till"}"#
@@ -59,12 +60,13 @@ struct KeptSale {
 
     /// Cancelled in part, exchanged, handed over.
     private mutating func changeOrders() throws -> [String] {
-        let part = try sale.buy(#""seat_ids":["S-C-1","S-C-2"]"#, user: "ida")
+        let part = try sale.buy(with: #""seat_ids":["S-C-1","S-C-2"]"#, user: "ida")
         try sale.order(part, cancel: #""seat_ids":["S-C-2"]"#)
-        let former = try sale.buy(#""seat_ids":["S-C-3"]"#, user: "jon")
+        let former = try sale.buy(with: #""seat_ids":["S-C-3"]"#, user: "jon")
         let exchange = #""exchange":{"order_id":"\#(former)","seat_ids":["S-C-3"]}"#
-        let new = try sale.hold(#""seat_ids":["S-C-4"],\#(exchange)"#, user: "jon", key: "other")
-        let given = try sale.buy(#""seat_ids":["S-C-5"]"#, user: "kim")
+        let new = try sale.hold(
+            with: #""seat_ids":["S-C-4"],\#(exchange)"#, user: "jon", key: "other")
+        let given = try sale.buy(with: #""seat_ids":["S-C-5"]"#, user: "kim")
         try sale.order(given, giveTo: "friend")
         return [part, former, given, try commit(new, #"{"idempotency_key":"difference"}"#)]
     }
@@ -72,8 +74,8 @@ struct KeptSale {
     /// An event that was archived, and two of its orders that were changed since.
     static func leavePast(in cluster: TestCluster) throws -> [KeptRelease.Exchange] {
         let sale = try Sale(in: cluster, key: "past", startsAt: "2020-01-01T20:00:00.000Z")
-        let given = try sale.buy(#""seat_ids":["S-A-1","S-A-2"]"#, user: "ann")
-        let part = try sale.buy(#""seat_ids":["S-A-3","S-A-4"]"#, user: "ben")
+        let given = try sale.buy(with: #""seat_ids":["S-A-1","S-A-2"]"#, user: "ann")
+        let part = try sale.buy(with: #""seat_ids":["S-A-3","S-A-4"]"#, user: "ben")
         try cluster.kill([1])
         let config = try cluster.files.variant(of: 1, settings: ["archive_after_days": "0"])
         try cluster.start(1, with: config)
@@ -96,8 +98,8 @@ struct KeptSale {
     /// A hold, and a payment that nobody has heard the end of.
     static func leaveOpen(in cluster: TestCluster) throws {
         let sale = try Sale(in: cluster, key: "open", startsAt: Self.start)
-        _ = try sale.hold(#""seat_ids":["S-A-1"]"#, user: "dee")
-        let paying = try sale.hold(#""seat_ids":["S-A-2"]"#, user: "eva")
+        _ = try sale.hold(with: #""seat_ids":["S-A-1"]"#, user: "dee")
+        let paying = try sale.hold(with: #""seat_ids":["S-A-2"]"#, user: "eva")
         let answer = try cluster.persist(sale.purchase(paying, key: "slow", token: "tok_timeout"))
         #expect(answer.status == 202)
     }
@@ -108,7 +110,7 @@ struct KeptSale {
 
     /// - Returns: the order.
     private mutating func book(_ wishes: String, user: String) throws -> String {
-        try commit(try sale.hold(wishes, user: user), Self.card("tok_visa", user))
+        try commit(try sale.hold(with: wishes, user: user), Self.card("tok_visa", user))
     }
 
     private mutating func commit(_ hold: String, _ body: String) throws -> String {
@@ -126,66 +128,55 @@ struct KeptSale {
     }
 }
 
-extension KeptRelease.Exchange {
-    /// The same question with its answer.
-    fileprivate func asked(_ cluster: TestCluster) throws -> KeptRelease.Exchange {
-        let answer = try cluster.persist(call)
-        var exchange = self
-        exchange.status = answer.status
-        exchange.answer = answer.text
-        return exchange
-    }
-}
-
 // What organizers and sellers do. Each call must succeed.
 extension Sale {
     @discardableResult
-    private func expect(_ method: HTTPMethod, _ path: String, _ fields: String) throws -> Answer {
+    func expect(_ method: HTTPMethod, _ path: String, _ fields: String) throws -> Answer {
         let call = Call(method: method, path: path, body: Array("{\(fields)}".utf8))
         let answer = try cluster.persist(call.asAdmin)
         try #require(200..<300 ~= answer.status, "\(path) {\(fields)}: \(answer.text)")
         return answer
     }
 
-    fileprivate func change(
+    func change(
         _ part: String, _ fields: String, method: HTTPMethod = .post
     ) throws {
         try expect(method, "/events/\(event)\(part.isEmpty ? "" : "/")\(part)", fields)
     }
 
     /// - Returns: the hold.
-    fileprivate func hold(_ wishes: String, user: String, key: String = "first") throws -> String {
+    func hold(with wishes: String, user: String, key: String = "first") throws -> String {
         let fields = #""client_reservation_id":"\#(key)","user_id":"\#(user)",\#(wishes)"#
         let hold = try expect(.post, "/events/\(event)/reservations", fields)
         return try #require(hold["hold_id"]?.text)
     }
 
     /// - Returns: the order.
-    fileprivate func buy(_ wishes: String, user: String) throws -> String {
+    func buy(with wishes: String, user: String) throws -> String {
         let paid = try cluster.persist(
             .post(
-                "/reservations/\(try hold(wishes, user: user))/commit",
+                "/reservations/\(try hold(with: wishes, user: user))/commit",
                 KeptSale.card("tok_visa", user)
             ).asAdmin)
         return try #require(paid["order_id"]?.text, "\(paid.text)")
     }
 
-    fileprivate func order(_ order: String, cancel seats: String) throws {
+    func order(_ order: String, cancel seats: String) throws {
         try expect(.post, "/orders/\(order)/cancel", seats)
     }
 
-    fileprivate func order(_ order: String, giveTo user: String) throws {
+    func order(_ order: String, giveTo user: String) throws {
         try expect(.patch, "/orders/\(order)", #""user_id":"\#(user)""#)
     }
 
     /// People wait, and their waiting room is over.
-    fileprivate func wait(for users: [String]) throws {
+    func wait(for users: [String]) throws {
         try change("queue", #""state":"open","rate_per_second":1"#, method: .put)
         for user in users { try change("queue", #""user_id":"\#(user)""#) }
         try change("queue", #""state":"off""#, method: .put)
     }
 
-    fileprivate func awaitRefunds() throws {
+    func awaitRefunds() throws {
         _ = try eventually("all refunds are done") {
             try cluster.metric(#"holdfast_money{kind="refund_due"}"#, of: 1) == 0 ? true : nil
         }

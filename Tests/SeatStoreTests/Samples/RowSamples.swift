@@ -40,5 +40,5 @@ struct RowSample: Sendable {
         }
     }
 
-    static let all = (first + second + unreleased).flatMap(\.self)
+    static let all = (first + second + third).flatMap(\.self)
 }

@@ -4,17 +4,17 @@ import Primitives
 extension CommandSamples {
     /// A show's end and ticket types, and picks of wheelchair places.
     static let evenings: [[Sample]] = [
-        CommandForms("unreleased", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
+        CommandForms("15d7e71", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
             .only([
                 "ends_at": { $0.endsAt = WallTime(10) }, "no ends_at": { $0.endsAt = .some(nil) },
                 "ticket types": { ($0.name, $0.ticketTypes) = ("n", ticketTypes) },
                 "no ticket types": { $0.ticketTypes = [] },
             ]),
-        CommandForms("unreleased", "createEvent", festival, { .createEvent($0) }).only([
+        CommandForms("15d7e71", "createEvent", festival, { .createEvent($0) }).only([
             "ends_at": { $0.endsAt = WallTime(10) },
             "ticket types": { $0.ticketTypes = ticketTypes },
         ]),
-        CommandForms("unreleased", "hold", Release.hold, { .hold($0) }).only([
+        CommandForms("15d7e71", "hold", Release.hold, { .hold($0) }).only([
             "with a wheelchair place": {
                 $0.wishes = HoldWishes(pick: SeatPick(quantity: 4, accessibleCount: 1))
             },

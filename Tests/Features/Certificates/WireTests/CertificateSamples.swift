@@ -4,7 +4,7 @@ import Primitives
 extension CommandSamples {
     static let certificates: [[Sample]] = [
         CommandForms(
-            "unreleased", "issueCertificate", IssueCertificate(event: id(1), bits: 2, secret: 3),
+            "15d7e71", "issueCertificate", IssueCertificate(event: id(1), bits: 2, secret: 3),
             { .feature(.certificate($0)) }
         ).with()
     ]

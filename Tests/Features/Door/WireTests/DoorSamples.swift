@@ -4,7 +4,7 @@ import Primitives
 extension CommandSamples {
     static let door: [[Sample]] = [
         CommandForms(
-            "unreleased", "admitGuests", AdmitGuests(event: id(1), scans: [Scan(code: "c")]),
+            "15d7e71", "admitGuests", AdmitGuests(event: id(1), scans: [Scan(code: "c")]),
             { .feature(.door(.admit($0))) }
         ).with([
             "reported": {
@@ -13,7 +13,7 @@ extension CommandSamples {
             }
         ]),
         CommandForms(
-            "unreleased", "letOut", LetOut(event: id(1), code: "c"),
+            "15d7e71", "letOut", LetOut(event: id(1), code: "c"),
             { .feature(.door(.letOut($0))) }
         ).with(),
     ]

@@ -9,11 +9,11 @@ extension CommandSamples {
         return [
             [
                 Sample(
-                    name: "unreleased signed",
+                    name: "15d7e71 signed",
                     command: .signed(
                         by: "root", shard, .giveOrder(GiveOrder(order: id(3), user: "u")))),
                 Sample(
-                    name: "unreleased signed, a seller's hold",
+                    name: "15d7e71 signed, a seller's hold",
                     command: .signed(by: owner, shard, .hold(hold))),
             ]
         ]

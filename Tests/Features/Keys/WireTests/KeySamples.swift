@@ -4,7 +4,7 @@ import Primitives
 extension CommandSamples {
     static let keys: [[Sample]] = [
         CommandForms(
-            "unreleased", "issueKey",
+            "15d7e71", "issueKey",
             IssueKey(
                 digest: Digest256(high: 1, low: .max), name: "Kasse ü", role: "seller",
                 issuer: "root"), system: { .keys(.issue($0)) }
@@ -13,7 +13,7 @@ extension CommandSamples {
             "that expires": { $0.expiresAt = WallTime(9) },
         ]),
         CommandForms(
-            "unreleased", "revokeKey", RevokeKey(key: KeyID(shard: .system, bits: 1)),
+            "15d7e71", "revokeKey", RevokeKey(key: KeyID(shard: .system, bits: 1)),
             system: { .keys(.revoke($0)) }
         ).with(),
     ]

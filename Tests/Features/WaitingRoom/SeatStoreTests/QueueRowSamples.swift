@@ -22,7 +22,7 @@ extension RowSample {
             ["nobody has ordered": { $0.ordered = [] }])
 
     static let draws = forms(
-        "unreleased queue", \.features.queues.rows,
+        "15d7e71 queue", \.features.queues.rows,
         QueueRow(
             eventNumber: 1, state: .open, ratePerSecond: 50, activeMax: 9, sessionSeconds: 600,
             secret: .zero, lobbyCount: 3, drawnAt: nil, serving: 4, credit: 999,

@@ -33,7 +33,7 @@ extension CommandSamples.Release {
 extension CommandSamples {
     private static func forms<Content>(
         _ kind: String, _ content: Content, _ command: @escaping (Content) -> ShardCommand
-    ) -> CommandForms<Content> { CommandForms("unreleased", kind, content, command) }
+    ) -> CommandForms<Content> { CommandForms("15d7e71", kind, content, command) }
 
     static let draws: [[Sample]] = [
         forms(

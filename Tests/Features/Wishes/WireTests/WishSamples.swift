@@ -4,7 +4,7 @@ import Primitives
 extension CommandSamples {
     static let wishLists: [[Sample]] = [
         CommandForms(
-            "unreleased", "setWishes",
+            "15d7e71", "setWishes",
             SetWishes(event: id(1), state: nil, secret: Digest256(high: 1, low: 2)),
             { .feature(.wishes(.set($0))) }
         ).with([
@@ -14,7 +14,7 @@ extension CommandSamples {
             }
         ]),
         CommandForms(
-            "unreleased", "makeWish",
+            "15d7e71", "makeWish",
             MakeWish(event: id(1), user: "u", pick: SeatPick(quantity: 2), bits: 3),
             { .feature(.wishes(.make($0))) }
         ).with([
@@ -24,7 +24,7 @@ extension CommandSamples {
             }
         ]),
         CommandForms(
-            "unreleased", "withdrawWish", WithdrawWish(event: id(1), wish: id(2)),
+            "15d7e71", "withdrawWish", WithdrawWish(event: id(1), wish: id(2)),
             { .feature(.wishes(.withdraw($0))) }
         ).with(),
     ]

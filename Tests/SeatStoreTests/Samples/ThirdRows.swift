@@ -1,11 +1,10 @@
 import Inventory
 import Primitives
 
-// What no release stores yet. Hashes and tables may still change; once they are released, their
-// parts of the golden file get the release's name.
+// Rows, and forms of rows, that came with `15d7e71`.
 
 extension RowSample {
-    static let unreleased: [[RowSample]] = [
+    static let third: [[RowSample]] = [
         changed,
         draws,
         system,
@@ -13,7 +12,7 @@ extension RowSample {
 
     private static let changed: [RowSample] =
         others(
-            "unreleased event", \.events, event(1, seats: 5),
+            "15d7e71 event", \.events, event(1, seats: 5),
             [
                 "forgotten": {
                     ($0.isForgotten, $0.archivedAt) = (true, WallTime(1_800_000_000_000))
@@ -21,7 +20,7 @@ extension RowSample {
             ]
         )
         + others(
-            "unreleased order", \.orders, order(1, hold: 2, seats: [], status: .confirmed),
+            "15d7e71 order", \.orders, order(1, hold: 2, seats: [], status: .confirmed),
             [
                 "past": {
                     $0.terms = OrderTerms()
@@ -33,7 +32,7 @@ extension RowSample {
             ]
         )
         + others(
-            "unreleased payment", \.payments, payment(1, order: 2, status: .declined),
+            "15d7e71 payment", \.payments, payment(1, order: 2, status: .declined),
             [
                 "cause": { $0.cause = .insufficientFunds },
                 "disputes": {
@@ -46,8 +45,8 @@ extension RowSample {
         )
 
     private static let system = [
-        RowSample("unreleased level", shard: .system) { $0.level = .wholeLives },
-        RowSample("unreleased former history", shard: .system) {
+        RowSample("15d7e71 level", shard: .system) { $0.level = .wholeLives },
+        RowSample("15d7e71 former history", shard: .system) {
             $0.formerHistories = [FormerHistory(HistoryID(.max), lastIndex: LogIndex(7))]
         },
     ]

@@ -1,11 +1,10 @@
 import Inventory
 import Primitives
 
-// What no release writes yet. These bytes may still change; once they are released, their lines in
-// the golden file get the release's name.
+// The commands, and forms of commands, that came with `15d7e71`.
 
 extension CommandSamples {
-    static let unreleased = [
+    static let third = [
         sellers,
         draws,
         payments,
@@ -22,7 +21,7 @@ extension CommandSamples {
 
     private static func forms<Content>(
         _ kind: String, _ content: Content, _ command: @escaping (Content) -> ShardCommand
-    ) -> CommandForms<Content> { CommandForms("unreleased", kind, content, command) }
+    ) -> CommandForms<Content> { CommandForms("15d7e71", kind, content, command) }
 
     private static let sellers: [[CommandSamples.Sample]] = [
         forms("hold", Release.hold, { .hold($0) }).only([

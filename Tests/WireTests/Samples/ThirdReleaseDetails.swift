@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-// Annotations, fares, fees, moves and time zones, which no release writes yet.
+// Annotations, fares, fees, moves and time zones, which came with `15d7e71`.
 
 extension CommandSamples {
     private static let person = Annotations(
@@ -13,11 +13,11 @@ extension CommandSamples {
     private static let otherOrder = OrderID(shard: ShardID(2), bits: 5)
 
     private static func sample(_ name: String, _ command: ShardCommand) -> [Sample] {
-        [Sample(name: "unreleased \(name)", command: .shard(shard, command))]
+        [Sample(name: "15d7e71 \(name)", command: .shard(shard, command))]
     }
 
     private static func sample(_ name: String, system command: SystemCommand) -> [Sample] {
-        [Sample(name: "unreleased \(name)", command: .system(command))]
+        [Sample(name: "15d7e71 \(name)", command: .system(command))]
     }
 
     private static func step(_ name: String, _ action: MoveStep.Action) -> [Sample] {

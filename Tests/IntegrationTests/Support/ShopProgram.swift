@@ -1,0 +1,150 @@
+import HTTPProtocol
+import Testing
+
+/// A shop's program that makes every call with a body that a sale needs, and adds fields of its
+/// own. It records the requests that a release accepts. Add each new call under its feature level.
+struct ShopProgram {
+    private let cluster: TestCluster
+    private(set) var kept: KeptRequests
+    private var venue = ""
+    private var event = ""
+    private var seatsSold = 0
+
+    /// Each of these is sent in a request of its own, so that a release can refuse some of them.
+    private enum Own {
+        static let any = #""shop":{"id":7,"tags":["a"]},"trace_id":"t-1""#
+        static let venue = [#""timezone":"Europe/Berlin""#, #""time_zone":"CET+1","capacity":40"#]
+        static let event = [
+            #""published":true"#, #""draft":false"#, #""status":"published""#,
+            #""end_time":"22:00""#, #""ends_at":"22:00","listed":"yes","ticket_types":["adult"]"#,
+        ]
+        static let hold = [
+            #""holder_name":"Ann""#, #""amount":5000,"ticket":1"#, #""tickets":["adult"]"#,
+            #""holder":7,"reference":{"cart":1},"metadata":{"cart":{"id":1}}"#,
+            #""tickets":{"SEAT":"adult"}"#,
+        ]
+        static let cancellation = [
+            #""refund_reason":"2 guests ill""#, #""refund_id":4711"#, #""full_refund":true"#,
+            #""cancellation_fee":0"#, #""amount":5000"#, #""refund":"to the card""#,
+        ]
+    }
+
+    init(in cluster: TestCluster) throws {
+        self.cluster = cluster
+        kept = KeptRequests(level: try cluster.programLevel())
+        try cluster.awaitFeatureLevel(kept.level)
+        try createEvents()
+        try sell()
+        if kept.level >= 8 { try changeSales() }
+        if kept.level >= 9 { try runEvening() }
+        try send("GET", "/events/\(event)/seatmap?include=availability&consistency=linearizable")
+    }
+
+    private mutating func createEvents() throws {
+        let hall =
+            #""name":"Hall","sections":[{"id":"S","name":"Stalls","floor":0,"rows":[{"id":"A","#
+            + #""note":"front","seats":{"from":1,"to":40,"step":1}}]}]"#
+        for own in Own.venue { venue = try text("venue_id", "POST", "/venues", hall, own) }
+        let show =
+            #""name":"Concert","venue_id":"\#(venue)","starts_at":"2999-01-01T20:00:00Z","#
+            + #""currency":"EUR","prices":{"*":5000}"#
+        for own in Own.event { event = try text("event_id", "POST", "/events", show, own) }
+        try send("POST", "/events/\(event)/blocks", #""seat_ids":["S-A-40"],"blocked":true"#)
+    }
+
+    private mutating func sell() throws {
+        for own in Own.hold {
+            let hold = "/reservations/\(try self.hold(own: own))"
+            try send("PATCH", hold, #""extend_seconds":60"#, #""ttl":60,"amounts":[5000]"#)
+            try send("DELETE", hold)
+        }
+        for own in Own.cancellation {
+            let order = try buy(try hold())
+            try send("POST", "/orders/\(order)/cancel", "", own)
+            try send("GET", "/orders/\(order)")
+        }
+    }
+
+    private mutating func changeSales() throws {
+        let path = "/events/\(event)"
+        try send("PATCH", path, #""name":"Late concert""#, #""ends_at":"23:00","published":true"#)
+        try send("PUT", path + "/allotments/fans", #""code":"SNOW""#)
+        let hold = try hold()
+        try send("PATCH", "/reservations/\(hold)", #""add_seat_ids":["S-A-39"]"#)
+        let order = "/orders/\(try buy(hold))"
+        try send("PATCH", order, #""user_id":"ben""#, #""holder":false,"holder_email":"b""#)
+        try send("POST", order + "/cancel", #""seat_ids":["S-A-39"]"#, #""amount":5000"#)
+        let invoice = try send(
+            "POST", "/reservations/\(try self.hold())/commit",
+            #""paying":{"seconds":600,"terms":"net"},"idempotency_key":"invoice""#)
+        let payment = try #require(invoice?["payment"]?["payment_id"]?.text)
+        try send("POST", "/payments/\(payment)", #""status":"succeeded","reference":"R-1""#)
+        try send(
+            "POST", path + "/reservations",
+            #""client_reservation_id":"pick","user_id":"cem","pick":{"quantity":2,"view":"good"}"#)
+        try send("PUT", path + "/queue", #""state":"paused""#, #""rejoin":"never","value":1"#)
+        try send("POST", path + "/queue", #""user_id":"dee""#)
+        try send("PUT", path + "/queue", #""state":"off""#)
+    }
+
+    private mutating func runEvening() throws {
+        let path = "/events/\(event)"
+        try send("PATCH", "/venues/\(venue)", #""time_zone":"Europe/Berlin""#)
+        let points = (1...40).map { "[\($0 * 10),50]" }.joined(separator: ",")
+        try send(
+            "PUT", "/venues/\(venue)/drawing", #""size":[500,99],"seats":{"S":{"A":[\#(points)]}}"#)
+        try send("POST", "/seating-plans", #""text":"Row,Seat\nA,1-4""#)
+        try send("POST", "/keys", #""name":"gate","role":"door""#)
+        try send("PATCH", path, #""ticket_types":[{"id":"adult","name":"Adult","vat":7}]"#)
+        let hold = try hold(own: #""reference":17,"holder":{"name":"Ann","phone":"1"}"#)
+        let order = "/orders/\(try buy(hold))"
+        let code = try #require(try send("GET", order)?["tickets"]?[0]?["code"]?.text)
+        try send("POST", path + "/admissions", #""code":"\#(code)","gate":"North""#)
+        try send("POST", order + "/cancel", #""refund":1500"#, #""fee":3500"#)
+        try send("PUT", path + "/wishes", #""state":"open""#)
+        try send("POST", path + "/wishes", #""user_id":"eva","pick":{"quantity":1,"price_max":1}"#)
+    }
+
+    /// Holds the next seat, for which `SEAT` stands in `own`.
+    private mutating func hold(own: String = Own.any) throws -> String {
+        seatsSold += 1
+        let seat = "S-A-\(seatsSold)"
+        return try text(
+            "hold_id", "POST", "/events/\(event)/reservations",
+            #""client_reservation_id":"\#(seat)","user_id":"ann","seat_ids":["\#(seat)"]"#,
+            own.replacing("SEAT", with: seat))
+    }
+
+    private mutating func buy(_ hold: String) throws -> String {
+        try text(
+            "order_id", "POST", "/reservations/\(hold)/commit",
+            #""payment_token":"tok_visa","idempotency_key":"pay-\#(seatsSold)""#,
+            #""holder":[],"token":"t""#)
+    }
+
+    private mutating func text(
+        _ member: String, _ method: String, _ path: String, _ fields: String, _ own: String
+    ) throws -> String {
+        try #require(try send(method, path, fields, own)?[member]?.text)
+    }
+
+    /// Sends a request. If the release refuses the shop's own fields, sends it again without them.
+    /// - Parameter fields: nil for a request without a body.
+    @discardableResult
+    private mutating func send(
+        _ method: String, _ path: String, _ fields: String? = nil, _ own: String = Own.any
+    ) throws -> JSONValue? {
+        let bodies = fields.map { ["{\($0)\($0.isEmpty ? "" : ",")\(own)}", "{\($0)}"] } ?? [""]
+        var refusal = ""
+        for body in bodies {
+            var exchange = KeptRelease.Exchange(method: method, path: path, body: body)
+            if ["/venues", "/events"].contains(path) { exchange.key = "\(kept.exchanges.count)" }
+            exchange = try exchange.asked(cluster)
+            refusal = exchange.answer
+            guard exchange.status < 300 else { continue }
+            kept.exchanges.append(exchange)
+            return try? JSONValue(parsing: Array(exchange.answer.utf8))
+        }
+        throw ClusterFailure("\(method) \(path): \(refusal)")
+    }
+}
