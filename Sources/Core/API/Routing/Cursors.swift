@@ -97,12 +97,14 @@ enum FeedCursor {
     }
 
     static func place(_ text: String) -> FeedPlace? {
-        form.position(text) { reader throws(ByteReaderError) in
+        let place = form.position(text) { reader throws(ByteReaderError) in
             let history = HistoryID(try reader.u32())
             let position = FeedPosition(
                 index: LogIndex(try reader.u64()), shard: ShardID(try reader.u8()),
                 step: try reader.u32())
             return FeedPlace(history: history, position: position)
         }
+        // No log gets that far, and the feed computes the next index.
+        return place.flatMap { $0.position.index.rawValue <= Int64.max ? $0 : nil }
     }
 }
