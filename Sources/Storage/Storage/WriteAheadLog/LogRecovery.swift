@@ -119,9 +119,15 @@ struct LogRecovery<D: Disk> {
     /// - Returns: the size of the newest segment's file.
     mutating func makeDurable(_ newest: Newest, of scan: inout LogScan) throws(WALError) -> Int {
         let end = scan.segments[scan.segments.count - 1].end
+        let (oldest, syncedEnd) = (scan.segments[0].number, scan.syncedEnd)
         guard scan.isKnownSynced, newest.isBlank(from: end) else {
-            return try moveBatch(upTo: end, of: newest, &scan)
+            // Before any change, because this finds damage if `syncedEnd` is inside a record.
+            scan = newest.before
+            try scan.scan(newest.bytes, of: newest.header, file: newest.file, upTo: syncedEnd)
+            try removeLeftovers(before: oldest)
+            return try moveBatch(from: syncedEnd, upTo: end, of: newest, &scan)
         }
+        try removeLeftovers(before: oldest)
         // Marks hold nothing that was reported: they may be written in place.
         let (start, marks) = (scan.closingMarks, newest.bytes[scan.closingMarks..<end])
         try onDisk { () throws(DiskError) in
@@ -132,11 +138,9 @@ struct LogRecovery<D: Disk> {
     }
 
     private mutating func moveBatch(
-        upTo end: Int, of newest: Newest, _ scan: inout LogScan
+        from syncedEnd: Int, upTo end: Int, of newest: Newest, _ scan: inout LogScan
     ) throws(WALError) -> Int {
-        let (old, syncedEnd) = (newest.header.number, scan.syncedEnd)
-        scan = newest.before
-        try scan.scan(newest.bytes, of: newest.header, file: newest.file, upTo: syncedEnd)
+        let old = newest.header.number
         let header = SegmentHeader(
             identity: newest.header.identity, number: old.next, base: scan.metadata.last,
             hardState: scan.metadata.hardState, previousEnd: syncedEnd,
@@ -166,7 +170,7 @@ struct LogRecovery<D: Disk> {
     }
 
     /// Removes a spare segment, and what an interrupted cut has left, oldest first.
-    mutating func removeLeftovers(before oldest: SegmentNumber) throws(WALError) {
+    private mutating func removeLeftovers(before oldest: SegmentNumber) throws(WALError) {
         try onDisk { () throws(DiskError) in
             for name in try disk.list(directory: directory) {
                 let number = SegmentNumber(fileName: name)

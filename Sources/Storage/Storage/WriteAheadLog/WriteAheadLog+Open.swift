@@ -69,7 +69,6 @@ extension WriteAheadLog {
             if let old, scan.metadata.base.index > old.durable {
                 throw .damaged(found[0].header.number, offset: 0, .previousSegmentMissing)
             }
-            try recovery.removeLeftovers(before: scan.segments[0].number)
             let fileEnd = try recovery.makeDurable(newest, of: &scan)
             var log = WriteAheadLog(
                 disk: recovery.disk, directory: directory, identity: identity, options: options,
