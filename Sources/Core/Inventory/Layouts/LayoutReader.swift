@@ -115,6 +115,9 @@ struct LayoutReader: Sendable {
         case .standing where version == LayoutCodec.version,
             .markedLabels where version == LayoutCodec.version:
             throw .unknownRowKind(kind)
+        // A row without an id is standing places, which no release has written like this.
+        case .range where id.isEmpty, .labels where id.isEmpty && version == LayoutCodec.version:
+            throw .unknownRowKind(kind)
         case .standing:
             guard let count = UInt32(exactly: try reader.number()), count > 0, id.isEmpty else {
                 throw .emptyRange
