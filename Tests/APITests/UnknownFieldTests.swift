@@ -72,6 +72,9 @@ private let strict = ["handling=strict"]
         (.venue, "timezone", #""Europe/Berlin""#), (.hold, "holder_name", #""Ann""#),
         (.hold, "amount", "9000"), (.hold, "meta_data", "{}"), (.hold, "ticket", "null"),
         (.hold, "expires_in", "600"), (.holdChange, "amount", "{}"), (.commit, "token", "1"),
+        (.event, "stage", #""Off Broadway""#), (.event, "craft", "true"),
+        (.event, "publisher", #""no""#), (.cancel, "refund_to", "12"),
+        (.cancel, "fee_included", "true"),
         (.event, "offSaleAt", "1"), (.eventChange, "draft", "true"), (.queue, "values", "1"),
         (.key, "note", #""till 3""#),
     ])

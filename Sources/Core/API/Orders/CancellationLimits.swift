@@ -109,6 +109,8 @@ enum RefundLimit {
         let number = Self.number(in: value)
         let isPercent =
             name.has(anyOf: ["percent", "percentage", "pct"]) || value.text?.last == "%"
+        // Such as `refund_to`, which names an account.
+        guard !["to", "in"].contains(name.words.last) else { return nil }
         if let number, !isPercent, isRefund || name.has(anyOf: ["amount"]),
             name.has(only: Self.amountWords)
         {
@@ -117,7 +119,9 @@ enum RefundLimit {
         }
         let isPart =
             if name.has(anyOf: ["fee", "penalty", "deduction"]) {
-                !name.has(anyOf: ["id", "no", "code", "waive", "waived", "refund", "refunded"])
+                !name.has(anyOf: [
+                    "id", "no", "code", "included", "waive", "waived", "refund", "refunded",
+                ])
                     && number.map { $0.whole != 0 || $0.fraction?.contains { $0 != "0" } == true }
                         ?? (value == .boolean(true) && !isNegated)
             } else if !isRefund {
