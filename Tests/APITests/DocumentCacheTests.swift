@@ -17,7 +17,7 @@ import Testing
     }
 
     @Test func aDocumentIsRenderedOnce() {
-        var cache = DocumentCache()
+        var cache = DocumentCache(bytesMax: 32 << 20)
         #expect(ask(&cache, 1).isNew)
         #expect(ask(&cache, 2).isNew)
         let again = ask(&cache, 1)
@@ -26,20 +26,20 @@ import Testing
     }
 
     @Test func aSmallDocumentIsRenderedEachTime() {
-        var cache = DocumentCache()
+        var cache = DocumentCache(bytesMax: 32 << 20)
         #expect(ask(&cache, 1, bytes: 100).isNew)
         #expect(ask(&cache, 1, bytes: 100).isNew)
     }
 
     @Test func onlySoManyAreKept() {
-        var cache = DocumentCache()
+        var cache = DocumentCache(bytesMax: 32 << 20)
         for hash in 0...64 as ClosedRange<UInt128> { _ = ask(&cache, hash, bytes: 2_000) }
         #expect(!ask(&cache, 1, bytes: 2_000).isNew)
         #expect(ask(&cache, 0, bytes: 2_000).isNew)
     }
 
     @Test func whatWasAskedForLongestAgoMakesRoom() {
-        var cache = DocumentCache()
+        var cache = DocumentCache(bytesMax: 32 << 20)
         let large = 12 * 1_024 * 1_024
         for hash in [1, 2, 1] as [UInt128] { _ = ask(&cache, hash, bytes: large) }
         #expect(ask(&cache, 3, bytes: large).isNew)

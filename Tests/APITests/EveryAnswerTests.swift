@@ -82,7 +82,8 @@ private let tickets = TicketPage(
 private let forAll: [Answer] = [
     .notLeader(LeaderHint(leader: NodeID(1), term: Term(7))), .unavailable(.noLeader),
     .unavailable(.stale(nil, max: .seconds(5))), .unavailable(.overloaded),
-    .unavailable(.storageFull), .outcomeUnknown, .outcome(.refused(.notFound(.event))),
+    .unavailable(.storageFull), .unavailable(.memoryFull),
+    .outcomeUnknown, .outcome(.refused(.notFound(.event))),
 ]
 
 private let reads: [(Endpoint, Answer)] = [

@@ -289,7 +289,10 @@ func aReadThatIsTooStaleSaysSo(_ staleness: Milliseconds?, _ detail: String) thr
         (410, ["hold_expired", "hold_released"]),
         (422, ["idempotency_key_reused", "limit_exceeded", "unknown_seat", "ttl_out_of_range"]),
         (422, ["payment_refused"]),
-        (503, ["no_leader", "not_leader", "not_ready", "overloaded", "storage_full"]),
+        (
+            503,
+            ["no_leader", "not_leader", "not_ready", "overloaded", "storage_full", "memory_full"]
+        ),
         (504, ["outcome_unknown"]),
     ]
     for (status, codes) in table {

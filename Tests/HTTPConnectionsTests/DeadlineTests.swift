@@ -26,6 +26,24 @@ struct DeadlineTests {
         #expect(client.server.requests.isEmpty)
     }
 
+    @Test func unfinishedRequestsAreRefusedOnceTheyTakeTooMuchMemory() throws {
+        var limits = HTTPServerLimits()
+        limits.inputBytesTotalMax = 4_000
+        let server = try TestServer(limits: limits)
+        let clients = try (0..<3).map { _ in try RawClient(server) }
+        let start = "GET / HTTP/1.1\r\nHost: a\r\nX: " + String(repeating: "y", count: 3_000)
+        try clients[0].begin(start)
+        try clients[1].send(start)
+        clients[1].awaitEnd()
+        try clients[0].send("\r\nConnection: close\r\n\r\n")
+        clients[0].awaitEnd()
+        // The room is free again.
+        try clients[2].begin(start)
+        try clients[2].send("\r\nConnection: close\r\n\r\n")
+        clients[2].awaitEnd()
+        #expect(clients.map { $0.parsed().map(\.status) } == [[200], [503], [200]])
+    }
+
     @Test func bytesThatTrickleInDoNotHelp() throws {
         let client = try RawClient(TestServer(limits: .with(\.requestTimeout, .seconds(1))))
         try client.begin("GET / HTTP/1.1\r\nHost: a\r\nX: ")

@@ -119,6 +119,7 @@ final class TestServer: HTTPService {
         return switch error {
         case .malformed(let error):
             HTTPResponse(error.status, body: Array("\(error)".utf8))
+        case .noRoom: HTTPResponse(.serviceUnavailable)
         case .tooSlow:
             HTTPResponse(.requestTimeout, body: Array("too slow".utf8))
         }

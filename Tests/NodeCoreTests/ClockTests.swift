@@ -221,6 +221,29 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
+    @Test(arguments: [1, 3]) func aLogThatIsAheadIsReportedAndSlewsBack(nodes: Int) {
+        var cluster = NodeCluster(nodes: nodes)
+        let sale = cluster.openSale()
+        for id in cluster.ids { cluster[id].skew = .seconds(20) }
+        for id in cluster.ids { cluster.crash(id) }
+        for id in cluster.ids { cluster.start(id) }
+        cluster.run(for: .seconds(2))
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
+        #expect(cluster.ids.allSatisfy { cluster.core($0).logClockLead < .seconds(1) })
+        for id in cluster.ids { cluster[id].skew = .zero }
+        cluster.run(for: .seconds(3))
+        #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).word == "held")
+        cluster.run(for: Milliseconds(200))
+        for id in cluster.ids {
+            #expect(cluster.core(id).logClockLead > LogClock.leadMax)
+            #expect(Self.saw(cluster, id) { if case .logClockAhead = $0 { true } else { false } })
+        }
+        let leader = cluster.leader ?? NodeID(1)
+        let lead = cluster.core(leader).logClockLead
+        cluster.run(for: .seconds(20))
+        #expect(cluster.core(leader).logClockLead + Milliseconds(150) < lead)
+    }
+
     @Test func aSingleNodeFollowsItsClockForwardAndNeverBack() {
         var cluster = NodeCluster(nodes: 1)
         let sale = cluster.openSale()

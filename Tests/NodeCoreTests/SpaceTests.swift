@@ -189,7 +189,7 @@ import Testing
     @Test func roomMustBeMoreThanTheLimitToCountAgain() {
         var (cluster, _) = Self.cluster(1)
         let id = NodeID(1)
-        func spaces() -> [DiskSpace] {
+        func spaces() -> [Headroom] {
             cluster[id].events.compactMap {
                 if case .diskSpace(let space, _) = $0 { space } else { nil }
             }

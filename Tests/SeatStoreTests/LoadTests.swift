@@ -61,7 +61,7 @@ import Testing
         (edit(",0]", to: ",0,null,null,null,null,null,null]"), "hold number 1"),
         ("UPDATE hold_blocks SET holds = json_array(json_array())", "no lines of holds"),
         ("UPDATE hold_blocks SET first_hold_no = 1", "first_hold_no"),
-        ("UPDATE orders SET seats = '[0,10]'", "has no order"),
+        ("UPDATE orders SET seats = '[0,10]'", "does not own"),
         ("UPDATE events SET seat_count = 4000000000", "4000000000 seats"),
         ("UPDATE meta SET digest = 'x'", "digest"),
         ("UPDATE meta SET applied_index = -1", "out of range"),
@@ -86,6 +86,8 @@ import Testing
         let person = try Person(directory.file("shard.sqlite"))
         #expect(person.run(edit) == 0)
         let error = thrown { () throws(StoreError) in _ = try store.load() }
+        let inPieces = thrown { () throws(StoreError) in _ = try store.findDamage(rowsMax: 1) }
+        #expect("\(inPieces as Any)" == "\(error as Any)")
         guard case .damaged(let file) = error else {
             Issue.record("\(String(describing: error))")
             return

@@ -270,6 +270,41 @@ tests:
             max_over_time(ALERTS{alertname="HoldfastRequestsQueue", alertstate="firing"}[1d]))
         eval_time: 5m
         exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
+  - name: HoldfastLogClockAhead
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_log_clock_ahead_seconds{job="holdfast-ill"}', values: 11x5}
+      - {series: 'holdfast_log_clock_ahead_seconds{job="holdfast-well"}', values: 10x5}
+    promql_expr_test:
+      - expr: |
+          count by (job) (
+            max_over_time(ALERTS{alertname="HoldfastLogClockAhead", alertstate="firing"}[1d]))
+        eval_time: 5m
+        exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
+  - name: HoldfastMemoryFills
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_memory_needed_bytes{job="holdfast-ill"}', values: 61x5}
+      - {series: 'holdfast_memory_max_bytes{job="holdfast-ill"}', values: 100x5}
+      - {series: 'holdfast_memory_needed_bytes{job="holdfast-well"}', values: 60 61 60x3}
+      - {series: 'holdfast_memory_max_bytes{job="holdfast-well"}', values: 100x5}
+    promql_expr_test:
+      - expr: |
+          count by (job) (
+            max_over_time(ALERTS{alertname="HoldfastMemoryFills", alertstate="firing"}[1d]))
+        eval_time: 5m
+        exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
+  - name: HoldfastMemoryFull
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_memory_full{job="holdfast-ill"}', values: 0 1 0x3}
+      - {series: 'holdfast_memory_full{job="holdfast-well"}', values: 0x5}
+    promql_expr_test:
+      - expr: |
+          count by (job) (
+            max_over_time(ALERTS{alertname="HoldfastMemoryFull", alertstate="firing"}[1d]))
+        eval_time: 5m
+        exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
   - name: HoldfastEndedHoldsGrow
     interval: 1m
     input_series:

@@ -166,6 +166,14 @@ groups:
             {{ $labels.instance }} is off by {{ $value | humanizeDuration }}. Above 0.5 s, it can't
             lead.
           runbook_url: '{{ $externalLabels.runbook }}#clocks-disagree'
+      # The lead at which nodes report `log_clock_ahead`.
+      - alert: HoldfastLogClockAhead
+        expr: holdfast_log_clock_ahead_seconds > 10
+        labels: {severity: page}
+        annotations:
+          summary: The cluster's time is ahead, so sales open and close too early
+          description: '{{ $labels.instance }} finds it {{ $value | humanizeDuration }} ahead.'
+          runbook_url: '{{ $externalLabels.runbook }}#the-logs-clock-is-ahead'
       - alert: HoldfastDescriptorsRunOut
         expr: process_open_fds{job=~"holdfast.*"} > 0.9 * process_max_fds
         for: 1m
@@ -225,6 +233,22 @@ groups:
           summary: Requests pile up in a node, which will soon reject new ones
           description: '{{ $value }} requests are waiting in {{ $labels.instance }}.'
           runbook_url: '{{ $externalLabels.runbook }}#a-crowd-at-the-door'
+      # New holds are rejected at 0.75.
+      - alert: HoldfastMemoryFills
+        expr: holdfast_memory_needed_bytes / holdfast_memory_max_bytes > 0.6
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: A node's memory is filling up, and new holds will soon be rejected
+          description: '{{ $labels.instance }} needs {{ $value | humanizePercentage }} of its limit.'
+          runbook_url: '{{ $externalLabels.runbook }}#memory-fills-up'
+      - alert: HoldfastMemoryFull
+        expr: holdfast_memory_full == 1
+        labels: {severity: page}
+        annotations:
+          summary: New holds are rejected because a node is low on memory
+          description: '{{ $labels.instance }} reports `memory_full`.'
+          runbook_url: '{{ $externalLabels.runbook }}#memory-fills-up'
       # Three quarters of ended_holds_bytes_max.
       - alert: HoldfastEndedHoldsGrow
         expr: holdfast_ended_holds_bytes > 3e9

@@ -186,6 +186,17 @@ extension EventShard {
         try loadWishes(image.features.wishes)
     }
 
+    /// Memory for the rows of whole crowds while a start reads them. An array takes up to three
+    /// times its size while it grows.
+    var loadingBytesOfFeatures: Int {
+        let places = waitingRooms.rooms.indices.reduce(0) {
+            $0 + waitingRooms.rooms[$1].joinedCount
+        }
+        let wished = wishes.lists.indices.reduce(0) { $0 + wishes.lists[$1].wishes.count }
+        return 3
+            * (places * MemoryLayout<QueuePlaceRow>.stride + wished * MemoryLayout<WishRow>.stride)
+    }
+
     /// The lowest feature level at which the features' rows can have been written.
     var levelOfFeatures: FeatureLevel {
         if hasAllotments { return .chosenSeats }

@@ -268,6 +268,18 @@ extension Inventory {
         eventShards.indices.reduce(0) { $0 + eventShards[$1].holds.endedBytes }
     }
 
+    /// Memory that isn't in use yet, but will be needed: for an order for each open hold, and for
+    /// the rows that a start reads at once. It reads one shard at a time.
+    package var reservedBytes: Int {
+        let start = eventShards.indices.reduce(0) {
+            max($0, eventShards[$1].holds.endedBytes + eventShards[$1].loadingBytesOfFeatures)
+        }
+        return activeHolds * Self.orderBytes + start
+    }
+
+    /// An order with its payment and holder, its change in the feed, and their places in tables.
+    private static let orderBytes = 2_048
+
     /// Webhooks that were kept because they match no payment.
     package var unmatchedWebhooks: Int { system.webhooks.count }
 }

@@ -37,6 +37,7 @@ package struct NodeCore: Sendable {
 
     // The log and the files.
     var space: SpaceState
+    var memory = MemoryState()
     var writeBehind: WriteBehindSchedule
     private var retention: LogRetention
     var expiry = ExpirySchedule()
@@ -134,6 +135,8 @@ package struct NodeCore: Sendable {
             writeBehind.rowsBeingWritten = rows
         case .freeSpace(let bytes):
             noteFreeSpace(bytes: bytes, &effects)
+        case .memory(let use):
+            noteMemory(use, &effects)
         case .impaired(let impairments):
             hostImpairments = impairments
         case .flushed(let request):
@@ -186,6 +189,9 @@ package struct NodeCore: Sendable {
         case .unknown: nil
         }
     }
+
+    /// How far the log's clock was ahead of a quorum's at the last tick, or zero.
+    package var logClockLead: Milliseconds { clocks.logLead }
 
     /// Whether this node leads its term.
     package var isLeading: Bool {
@@ -245,6 +251,7 @@ extension NodeCore {
         // Whether this node may lead must be known before Raft's timers make it campaign or keep
         // leading.
         clocks.compare(at: now, &effects)
+        clocks.watchLead(ofLog: inventory.clock, at: now, &effects)
         if isLeading { raft.skewedMembers = clocks.peers.skewedMembers(at: now) }
         watchLog(&effects)
         watchCommits(&effects)

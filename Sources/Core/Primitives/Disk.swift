@@ -98,12 +98,3 @@ package enum DiskOpenMode: Sendable {
     case existing
     case create
 }
-
-/// How much space is left on a node's disk. Raw values are the encoding on the wire.
-package enum DiskSpace: UInt8, Hashable, Sendable {
-    case ample = 0
-    /// Enough to finish what has begun, but nothing new should start.
-    case scarce = 1
-    /// Only enough for what consensus itself writes.
-    case exhausted = 2
-}

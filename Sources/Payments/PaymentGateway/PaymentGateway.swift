@@ -401,6 +401,7 @@ extension PaymentGateway: HTTPService {
         switch error {
         case .malformed(let error):
             ProviderProblem(error.status, error.detail.description).response
+        case .noRoom: ProviderProblem(.serviceUnavailable, "The server is overloaded.").response
         case .tooSlow:
             ProviderProblem(.requestTimeout, "The request took too long to arrive.").response
         }

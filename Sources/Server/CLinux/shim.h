@@ -12,6 +12,11 @@ struct sockaddr;
 extern int accept4(int, struct sockaddr *, unsigned int *, int);
 extern int gettid(void);
 extern int malloc_trim(unsigned long);
+// mallinfo2(3), whose header would bring malloc's other declarations twice.
+struct holdfast_heap {
+    unsigned long arena, ordblks, smblks, hblks, hblkhd, usmblks, fsmblks, uordblks, fordblks, keepcost;
+};
+extern struct holdfast_heap holdfast_heap_now(void) __asm__("mallinfo2");
 extern char *secure_getenv(const char *);
 extern int pthread_setname_np(unsigned long, const char *);
 #endif

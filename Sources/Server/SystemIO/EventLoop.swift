@@ -93,6 +93,9 @@ package final class EventLoop {
     /// Whether the time slice with this end is used up.
     package func isOver(_ sliceEnd: MonotonicTime) -> Bool { clock.monotonicNow >= sliceEnd }
 
+    /// The monotonic clock at this moment, which is later than `now`.
+    package var exactNow: MonotonicTime { clock.monotonicNow }
+
     /// The time since the last wait ended.
     package var nanosecondsInTurn: UInt64 { clock.monotonicNow.nanoseconds - now.nanoseconds }
 

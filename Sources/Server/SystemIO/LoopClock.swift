@@ -37,12 +37,13 @@ package enum LoopClock {
 /// Time that stands still until it is moved. A loop with this clock never sleeps: its owner moves
 /// the time between turns, and what is due by then happens in the next one. Descriptors are real.
 package final class ManualClock {
-    /// Both clocks; they start an hour after zero.
-    package private(set) var now = Instant(monotonic: .zero, wall: .zero) + .seconds(3_600)
+    package private(set) var now: Instant
     /// How long the loop could have slept in its last wait, by its timers and the turn's limit.
     package fileprivate(set) var lastWait = Milliseconds.zero
 
-    package init() {}
+    package init(at now: Instant = Instant(monotonic: .zero, wall: .zero) + .seconds(3_600)) {
+        self.now = now
+    }
 
     /// Moves both clocks.
     package func advance(by span: Milliseconds) {

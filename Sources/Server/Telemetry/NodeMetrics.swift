@@ -13,7 +13,7 @@ package struct NodeMetrics: Sendable {
     package let waitingWishes: Gauge
     package let pendingBallots: Gauge
     package let activeHolds: Gauge
-    package let endedHoldsBytes: Gauge
+    package let memory: MemoryMetrics
     package let events: Labeled<EventStageName, Gauge>
     package let purgedRows: Counter
     package let oversells: Counter
@@ -29,6 +29,8 @@ package struct NodeMetrics: Sendable {
     package let raft: RaftMetrics
     /// In milliseconds: how far a quorum's clocks are ahead of this node's.
     package let clockOffset: Gauge
+    /// In milliseconds.
+    package let logClockLead: Gauge
     package let steps: Histogram
     package let queueDepth: Labeled<QueueName, Gauge>
     package let storage: StorageMetrics
@@ -72,8 +74,7 @@ package struct NodeMetrics: Sendable {
         steps = registry.histogram("step_duration_seconds", "Busy spells of the node's thread.")
         activeHolds = registry.gauge(
             "active_holds", "Holds that have seats now, including those with a pending payment.")
-        endedHoldsBytes = registry.gauge(
-            "ended_holds_bytes", "Memory used by remembered holds that ended without an order.")
+        memory = MemoryMetrics(in: &registry)
         events = registry.gauges(
             "events", "Events in memory, by whether their seats are in memory too.",
             by: EventStageName.self)
@@ -102,6 +103,8 @@ package struct NodeMetrics: Sendable {
         raft = RaftMetrics(in: &registry)
         clockOffset = registry.milliseconds(
             "clock_offset_seconds", "How far a quorum's clocks are ahead of this node's.")
+        logClockLead = registry.milliseconds(
+            "log_clock_ahead_seconds", "How far the log's clock is ahead of a quorum's clocks.")
         queueDepth = registry.gauges(
             "queue_depth", "Work waiting for the node, its disk, or the payment provider.",
             by: QueueName.self)

@@ -47,6 +47,7 @@ enum RestoreCommand {
                 made.map {
                     "restored \(place): \($0.summary)\n"
                         + "Make sure that the old cluster has stopped selling.\n"
+                        + ($0.clockLead.map(note(onClockLead:)) ?? "")
                         + advice(on: $0.pausedEvents, at: configuration.httpURL)
                 } ?? "\(place) was already restored from this backup\n")
             return ExitCode.success
@@ -61,6 +62,11 @@ enum RestoreCommand {
             return try directory.restore(from: try BackupFile(path), sales: sales)
         }
         return try directory.restore(from: try StoppedNode(directory: path), sales: sales)
+    }
+
+    private static func note(onClockLead lead: Milliseconds) -> String {
+        "The old cluster's clock was \(lead.rawValue / 1_000) s ahead of this machine's. The new "
+            + "cluster begins at this machine's time.\n"
     }
 
     /// What opens the sale again, to be kept and pasted.

@@ -119,6 +119,7 @@ extension StandInService: HTTPService {
     func errorResponse(to error: RequestError, head: RequestHead?) -> HTTPResponse {
         switch error {
         case .malformed(let error): HTTPResponse(error.status)
+        case .noRoom: HTTPResponse(.serviceUnavailable)
         case .tooSlow: HTTPResponse(.requestTimeout)
         }
     }

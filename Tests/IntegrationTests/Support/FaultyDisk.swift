@@ -20,14 +20,20 @@ struct FaultyDisk {
     private let control: String
 
     init(in folder: TemporaryFolder) throws {
-        let source = ClusterFiles.repository.appending(path: "chaos/parts/disk-errors.c").path
-        let library = folder.file("disk-errors.so")
+        environment = try Self.preloading("disk-errors", in: folder)
+        control = folder.file("control")
+    }
+
+    /// Compiles a library of the chaos scripts, which reads the folder's file `control`.
+    /// - Returns: the environment for a node that is to have it.
+    static func preloading(_ name: String, in folder: TemporaryFolder) throws -> [String] {
+        let source = ClusterFiles.repository.appending(path: "chaos/parts/\(name).c").path
+        let library = folder.file("\(name).so")
         let compilation = try Program.run(
             ["-shared", "-fPIC", "-o", library, source, "-ldl"], of: #require(Self.compiler))
         #expect(compilation.exitCode == 0, "\(compilation.errors)")
-        control = folder.file("control")
-        try Data(count: 8).write(to: URL(filePath: control))
-        environment = ["LD_PRELOAD=\(library)", "CHAOS_CONTROL_FILE=\(control)"]
+        try Data(count: 8).write(to: URL(filePath: folder.file("control")))
+        return ["LD_PRELOAD=\(library)", "CHAOS_CONTROL_FILE=\(folder.file("control"))"]
     }
 
     /// In place: the node has the file mapped.

@@ -52,7 +52,7 @@ final class HandlerStage {
         let limiter = CallLimiter(configuration.callRules, metrics)
         handler = RequestHandler(
             number: 0, loop: loop, configuration: configuration, metrics: metrics,
-            limiter: limiter, node: node)
+            limiter: limiter, memory: mailboxes.memory, node: node)
         handler.serve(node)
         handlers = [handler]
         switch threads {
@@ -73,6 +73,8 @@ final class HandlerStage {
     }
 
     deinit { end() }
+
+    var memory: MemoryBudget { mailboxes.memory }
 
     /// As a node that ends: what the loops were sent is still done.
     func end() {

@@ -37,11 +37,14 @@ final class WireClient {
     /// Their ids are `id` and what is in the array's place.
     /// - Parameters:
     ///   - key: that all of them show.
+    ///   - headers: further lines of each head.
     ///   - beginning: what there is of one more request.
     func send(
-        _ requests: [String], id: String = "r", key: String? = nil, beginning: String = ""
+        _ requests: [String], id: String = "r", key: String? = nil, headers: String = "",
+        beginning: String = ""
     ) throws {
         let authorization = key.map { "Authorization: Bearer \($0)\r\n" } ?? ""
+        let headers = authorization + headers
         var output = OutputBuffer(byteLimit: 1)
         for (place, request) in requests.enumerated() {
             let parts = request.split(separator: "\n", maxSplits: 1)
@@ -49,7 +52,7 @@ final class WireClient {
             output.append(
                 Array(
                     ("\(parts[0]) HTTP/1.1\r\nHost: a\r\nX-Request-Id: \(id)\(place)\r\n"
-                        + "\(authorization)Content-Length: \(body.utf8.count)\r\n\r\n\(body)").utf8)
+                        + "\(headers)Content-Length: \(body.utf8.count)\r\n\r\n\(body)").utf8)
             )
         }
         output.append(Array(beginning.utf8))

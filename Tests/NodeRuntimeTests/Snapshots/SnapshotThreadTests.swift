@@ -37,7 +37,9 @@ import Wire
         }
         inbox.close()
         let outbox = Mailbox<NodeMessage>(capacity: 16, wakeup: wakeup)
-        try SnapshotThread.start(directory, identity, inbox: inbox, outbox: outbox).join()
+        try SnapshotThread.start(
+            directory, identity, inbox: inbox, outbox: outbox, memory: MemoryBudget()
+        ).join()
         var reports: [NodeMessage] = []
         outbox.drain(into: &reports)
         let ended = reports.count {

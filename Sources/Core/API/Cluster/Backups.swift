@@ -31,6 +31,8 @@ package enum BackupRefusal: Error, Hashable, Sendable {
     case nothingYet
     /// There is no room for the copy.
     case storageFull
+    /// There is no memory to check or complete the copy.
+    case memoryFull
     /// The files could not be copied. The node's log says why.
     case failed
 }
@@ -80,6 +82,10 @@ extension Problem {
             self.init(
                 .storageFull,
                 "This node lacks the disk space to prepare a backup. Try another node.")
+            hint = .retryAfter(seconds: 60)
+        case .memoryFull:
+            self.init(
+                .memoryFull, "This node lacks the memory to prepare a backup. Try another node.")
             hint = .retryAfter(seconds: 60)
         case .failed:
             self.init(

@@ -50,7 +50,7 @@ extension RouteGroup {
                 .backup, .get, "/cluster/backup", for: .operator,
                 "Download a backup of the whole cluster as a tar archive", [.long],
                 answers: [.other("application/x-tar", .bytes)],
-                refusals: [.notReady, .overloaded, .storageFull]
+                refusals: [.notReady, .overloaded, .storageFull, .memoryFull]
             ) { _, _ in .backup },
             Route(
                 .killNode, .post, "/cluster/kill", for: .operator,

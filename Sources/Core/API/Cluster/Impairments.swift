@@ -12,6 +12,8 @@ extension Impairment {
     var code: String {
         switch self {
         case .storageFull: "storage_full"
+        case .memoryFull: "memory_full"
+        case .logClockAhead: "log_clock_ahead"
         case .writesStalled: "writes_stalled"
         case .overloaded: "overloaded"
         case .stateDisputed: "state_disputed"
@@ -27,6 +29,9 @@ extension Impairment {
         switch self {
         case .storageFull:
             "Too many nodes are low on disk space. New holds, events and venues are rejected."
+        case .memoryFull: "A node is low on memory. New holds, events and venues are rejected."
+        case .logClockAhead:
+            "The log's clock is ahead of the nodes' clocks, so sales open and close too early."
         case .writesStalled:
             "All writes fail because too few nodes have a working disk with free space. Reads work."
         case .overloaded: "New holds are rejected until this leader's SQLite files have caught up."

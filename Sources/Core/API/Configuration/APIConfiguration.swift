@@ -47,6 +47,11 @@ package struct APIConfiguration: Equatable, Sendable {
     /// takes about 10 bytes.
     package var seatMapsCachedMax: Int = 256
     package var seatMapSeatsCachedMax: Int = 4_000_000
+    /// Memory for rendered venues, layouts and lists. A single document may be larger.
+    package var documentBytesCachedMax = 32 << 20
+    /// Memory for the events that clients follow: thirty thousand of a theatre, or thirty of a
+    /// million seats.
+    package var followedBytesMax = 192 << 20
     /// A provider may have several secrets. Each of its webhooks matches one.
     package var webhookSecrets: [WebhookSecret] = []
 

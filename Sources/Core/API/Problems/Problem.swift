@@ -97,6 +97,8 @@ extension Problem {
             self.init(.overloaded, "The server is overloaded. Nothing was done.")
         case .storageFull:
             self.init(.storageFull, "There is no disk space for this write. Nothing was done.")
+        case .memoryFull:
+            self.init(.memoryFull, "There is no memory for this request. Nothing was done.")
         case .membersAreOlder:
             self.init(
                 .notReady,

@@ -56,6 +56,7 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case noQuorum = "no_quorum"
     case overloaded
     case storageFull = "storage_full"
+    case memoryFull = "memory_full"
     case outcomeUnknown = "outcome_unknown"
     case versionNotSupported = "http_version_not_supported"
 
@@ -110,6 +111,7 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
         case .noQuorum: (.conflict, "No quorum")
         case .overloaded: (.serviceUnavailable, "Overloaded")
         case .storageFull: (.serviceUnavailable, "Storage full")
+        case .memoryFull: (.serviceUnavailable, "Memory full")
         case .outcomeUnknown: (.gatewayTimeout, "Outcome unknown")
         case .versionNotSupported: (.httpVersionNotSupported, "HTTP version not supported")
         }

@@ -20,14 +20,16 @@ struct DocumentCache: Sendable {
     /// Smaller documents aren't kept, because rendering them again is cheaper than searching for
     /// them.
     private static let documentBytesMin = 1_024
-    /// The limit for all documents together. A single document may be larger.
-    private static let bytesMax = 32 * 1_024 * 1_024
     /// Few enough for a linear search.
     private static let countMax = 64
 
     /// The least recently used document is first.
     private var documents: [(key: DocumentKey, bytes: [UInt8])] = []
     private var byteCount = 0
+    /// The limit for all documents together. A single document may be larger.
+    private let bytesMax: Int
+
+    init(bytesMax: Int) { self.bytesMax = bytesMax }
 
     func has(_ key: DocumentKey) -> Bool { documents.contains { $0.key == key } }
 
@@ -46,7 +48,7 @@ struct DocumentCache: Sendable {
     mutating func keep(_ bytes: [UInt8], of key: DocumentKey) {
         documents.append((key, bytes))
         byteCount += bytes.count
-        while documents.count > 1, documents.count > Self.countMax || byteCount > Self.bytesMax {
+        while documents.count > 1, documents.count > Self.countMax || byteCount > bytesMax {
             byteCount -= documents.removeFirst().bytes.count
         }
     }

@@ -10,11 +10,12 @@ package struct ResponseRenderer: Sendable {
     package var configuration: APIConfiguration { shared.configuration }
     private let seatMapCacheControl: HTTPHeaderValue
     private var seatMaps: SeatMapCache
-    private var documents = DocumentCache()
+    private var documents: DocumentCache
 
     package init(_ configuration: APIConfiguration) {
         shared = Rendering.Shared(configuration)
         seatMapCacheControl = configuration.seatMapCacheControl
+        documents = DocumentCache(bytesMax: configuration.documentBytesCachedMax)
         seatMaps = SeatMapCache(
             interval: configuration.seatMapInterval, countMax: configuration.seatMapsCachedMax,
             seatsMax: configuration.seatMapSeatsCachedMax, stalenessMax: configuration.stalenessMax)
@@ -118,6 +119,8 @@ package struct ResponseRenderer: Sendable {
 /// The document of a large hall. Writing it takes longer than other requests may wait.
 package struct LargeDocument: Sendable {
     package let key: DocumentKey
+    /// Roughly the memory for writing it.
+    package let bytesMax: Int
     /// To be called on another thread.
     package let write: @Sendable () -> [UInt8]
 
@@ -129,6 +132,7 @@ package struct LargeDocument: Sendable {
     ) {
         guard layout.seatCount > Self.seatsMin else { return nil }
         self.key = key
+        bytesMax = 32 * layout.seatCount
         self.write = write
     }
 }

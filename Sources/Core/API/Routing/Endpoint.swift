@@ -34,8 +34,15 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     package var access: Access { route.access }
     /// Whether an answer may have megabytes. A connection gets only one of these at a time.
     package var mayAnswerAtLength: Bool { route.traits.contains(.long) }
-    /// Whether even a short body may name a million seats.
-    package var takesHall: Bool { self == .createVenue || self == .readSeatingPlan }
+    /// Whether its requests take turns with each other and with the sale.
+    package var waitsForTurn: Bool { route.waitsForTurn }
+    /// How many of those requests a thread works on at once, if they are cheap.
+    package var readsAtOnceMax: Int { route.isList ? 8 : 64 }
+    /// Whether even a short request, or its answer, may name a million seats.
+    package var takesHall: Bool {
+        self == .createVenue || self == .readSeatingPlan || self == .setDrawing
+            || self == .amendVenue
+    }
     /// Nil for calls without limits, which are those for the cluster and the payment program.
     package var callClass: CallClass? { route.limit }
 }

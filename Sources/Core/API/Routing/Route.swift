@@ -94,6 +94,17 @@ final class Route: Sendable {
 extension Route {
     var isRead: Bool { traits.contains(.read) }
 
+    /// Whether the call may keep a thread busy for milliseconds, without changing anything.
+    var waitsForTurn: Bool {
+        traits.contains(.long) && method == .get
+            && (isRead || limit != nil || access == .monitoring)
+    }
+
+    /// Whether the answer is a list that is made anew for each request.
+    var isList: Bool {
+        access != .buyer && access != .open || query.contains { "\($0.name)" == "limit" }
+    }
+
     func isOpen(to role: KeyRole) -> Bool {
         role.permits(access) || role == .door && traits.contains(.forDoor)
     }

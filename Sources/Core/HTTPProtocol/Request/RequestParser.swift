@@ -50,6 +50,9 @@ package struct RequestParser {
     /// Whether no part of a request has arrived, so that the connection can be closed without loss.
     package private(set) var isIdle = true
 
+    /// Bytes that have arrived, and that no event has returned yet.
+    package var heldBytes: Int { buffer.count + body.count }
+
     /// Takes bytes as they arrive. Once a message is refused, they are dropped.
     package mutating func feed(_ bytes: Span<UInt8>) {
         if case .refused = phase { return }

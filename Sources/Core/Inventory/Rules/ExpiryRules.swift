@@ -138,7 +138,7 @@ extension EventShard {
 
     /// Forgets these holds' ids and keys. Holds that ended in the same millisecond are forgotten
     /// together, even beyond the limit, because nodes may have them in different orders.
-    private mutating func forgetHolds(endedBy time: WallTime, atMost limit: UInt32) {
+    mutating func forgetHolds(endedBy time: WallTime, atMost limit: UInt32) {
         var remaining = limit
         var last: WallTime?
         while let end = holds.oldestEnd, end <= time, remaining > 0 || end == last {

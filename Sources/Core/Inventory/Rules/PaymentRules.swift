@@ -166,6 +166,7 @@ extension EventShard {
                     status: .pending, amount: hold.amountToPay, createdAt: now, confirmedAt: nil,
                     cancelledAt: nil),
                 holdSlot: slot))
+        noteOrderTime(now)
         ordersByID.insert(id.bits, at: index)
         ordersByUser[KeyHash.of(.user, hold.user), default: []].append(number)
         events[Int(hold.eventNumber) - 1].orders.append(number)

@@ -29,13 +29,16 @@ struct EventShard: Sendable {
     var refundsByID = IDTable()
     /// Order numbers by user (`KeyHash`), rising.
     var ordersByUser: [UInt128: [UInt64]] = [:]
+    /// Whether later orders have later times. They may not after a restore has set the clock back.
+    var areOrdersByTime = true
+    var lastOrderTime = WallTime.zero
     /// Indices of orders by their hold's id, for holds that were removed when their event was
     /// archived.
     var archivedHolds = IDTable()
     var retired = RetiredNumbers()
     /// By hold number.
     var holdPrices: [UInt64: HoldPricesRow] = [:]
-    var holdTerms: [UInt64: HoldTermsRow] = [:]
+    var holdTerms = HoldTermsTable()
     /// Holds that should replace an order's seats: for each order number, the holds' numbers and
     /// slots. A slot may belong to another hold by now.
     var exchangesByOrder: [UInt64: [UInt64: Int]] = [:]

@@ -229,8 +229,10 @@ extension EventShard {
     func orders(
         ofUser user: String, in organization: String?, after: OrderPosition?, limit: Int
     ) -> [(position: OrderPosition, index: Int)] {
-        // In the order of numbers, which is also the order of creation.
-        let numbers = ordersByUser[KeyHash.of(.user, user)] ?? []
+        var numbers = ordersByUser[KeyHash.of(.user, user)] ?? []
+        if !areOrdersByTime {
+            numbers.sort { orders[Int($0) - 1].row.createdAt < orders[Int($1) - 1].row.createdAt }
+        }
         let first = numbers.partitionIndex { number in
             after.map { orders[Int(number) - 1].row.createdAt >= $0.createdAt } ?? true
         }

@@ -4,23 +4,28 @@ package import Primitives
 /// rows. If rows contradict each other although they are exactly what was stored, a bug in a
 /// program has written them.
 extension EventShard {
-    init(restoring image: ShardImage) throws(InventoryRestoreError) {
+    /// - Parameter pieces: the rows of a growing table, by rising number.
+    init(
+        restoring image: ShardImage, _ sums: RowSums,
+        _ pieces: (GrowingTable) -> AnySequence<ShardImage>
+    ) throws(InventoryRestoreError) {
         self.init(id: image.shard)
         appliedIndex = image.appliedIndex
         clock = image.clock
-        excludedDigest = try image.checkEventRows()
+        try image.checkEventRows(with: sums)
         digest = image.digest
+        excludedDigest = sums.excluded
         retired = image.retired
-        try checkIDs(of: image)
         try loadEvents(image.events)
-        let slots = try loadHolds(image.holds)
-        try loadSeats(image.seats, slots)
-        try loadOrders(image.orders, slots)
-        try loadPayments(image.payments)
-        try loadRefunds(image.refunds)
-        loadPrices(image.holdPrices)
-        loadTerms(image.terms, slots)
-        try loadFeed(image.feed)
+        let slots = try loadHolds(pieces(.holds))
+        for piece in pieces(.seats) { try loadSeats(piece.seats, slots) }
+        try checkClaims()
+        for piece in pieces(.orders) { try loadOrders(piece.orders, slots) }
+        for piece in pieces(.payments) { try loadPayments(piece.payments) }
+        for piece in pieces(.refunds) { try loadRefunds(piece.refunds) }
+        for piece in pieces(.holdPrices) { loadPrices(piece.holdPrices) }
+        for piece in pieces(.holdTerms) { loadTerms(piece.terms, slots) }
+        for piece in pieces(.feed) { try loadFeed(piece.feed) }
         try loadFeatures(image)
         for index in orders.places {
             events[Int(orders[index].row.eventNumber) - 1].money += money(ofOrder: index)
@@ -42,20 +47,13 @@ extension EventShard {
     }
 
     /// Hashes only cover the own bits of ids. The rest of an id depends on where its row is.
-    private func checkIDs(of image: ShardImage) throws(InventoryRestoreError) {
-        let areOwn =
-            image.events.allSatisfy {
-                $0.content.event.isOf(id) && $0.content.venue.isOf(.system)
-            }
-            && image.holds.allSatisfy { $0.id.isOf(id) }
-            && image.orders.allSatisfy { $0.id.isOf(id) && $0.hold.isOf(id) }
-            && image.payments.allSatisfy { $0.id.isOf(id) }
-            && image.refunds.allSatisfy { $0.id.isOf(id) }
+    private func checkIDs(areOwn: Bool) throws(InventoryRestoreError) {
         guard areOwn else { throw .inconsistent("an id of another shard") }
     }
 
     private mutating func loadEvents(_ rows: [EventRow]) throws(InventoryRestoreError) {
         for row in rows.sorted(by: { $0.number < $1.number }) {
+            try checkIDs(areOwn: row.content.event.isOf(id) && row.content.venue.isOf(.system))
             guard
                 follows(UInt64(row.number), events.count, retired: UInt64(retired.event))
             else { throw .inconsistent("event \(row.number) after \(events.count)") }
@@ -74,32 +72,27 @@ extension EventShard {
 
     /// - Returns: the slots of the holds that have one, by number.
     private mutating func loadHolds(
-        _ rows: [HoldRow]
+        _ pieces: AnySequence<ShardImage>
     ) throws(InventoryRestoreError) -> [UInt64: Int] {
         var slots: [UInt64: Int] = [:]
-        // Stores positions instead of rows, because there may be millions.
-        var ended: [Int] = []
-        for place in rows.indices.sorted(by: { rows[$0].number < rows[$1].number }) {
-            let row = rows[place]
-            if !row.status.isLive, row.orderNumber == nil, row.endedAt != nil {
-                ended.append(place)
-                continue
+        // Packed until their order is known, because there may be millions.
+        var packed = EndedHolds()
+        var ended: [(at: WallTime, place: Int)] = []
+        for piece in pieces {
+            let rows = piece.holds
+            for place in rows.indices.sorted(by: { rows[$0].number < rows[$1].number }) {
+                let row = rows[place]
+                try checkIDs(areOwn: row.id.isOf(id))
+                if !row.status.isLive, row.orderNumber == nil, let end = row.endedAt {
+                    ended.append((end, packed.append(row)))
+                } else {
+                    try loadHold(row, &slots)
+                }
             }
-            let event = Int(row.eventNumber) - 1
-            guard events.contains(event), slots[row.number] == nil else {
-                throw .inconsistent("hold \(row.number) of event \(row.eventNumber)")
-            }
-            let slot = holds.insert(HoldRecord(row: row), key: try newKey(of: row))
-            slots[row.number] = slot
-            if row.status.isOpen { holds.openCount += 1 }
-            if row.status.isLive, !events[event].isArchived, !Mutant.claimsForgotten.isPlanted {
-                noteClaims(of: slot)
-            }
-            schedule(slot)
         }
-        ended.sort { rows[$0].endedAt ?? .zero < rows[$1].endedAt ?? .zero }
-        for place in ended {
-            let row = rows[place]
+        ended.sort { $0.at < $1.at }
+        for (_, place) in ended {
+            let row = packed[place]
             // The hold may outlive its event.
             guard row.eventNumber > 0,
                 row.eventNumber <= retired.event || events.contains(Int(row.eventNumber) - 1)
@@ -107,6 +100,22 @@ extension EventShard {
             holds.insertEnded(row, key: try newKey(of: row))
         }
         return slots
+    }
+
+    private mutating func loadHold(
+        _ row: HoldRow, _ slots: inout [UInt64: Int]
+    ) throws(InventoryRestoreError) {
+        let event = Int(row.eventNumber) - 1
+        guard events.contains(event), slots[row.number] == nil else {
+            throw .inconsistent("hold \(row.number) of event \(row.eventNumber)")
+        }
+        let slot = holds.insert(HoldRecord(row: row), key: try newKey(of: row))
+        slots[row.number] = slot
+        if row.status.isOpen { holds.openCount += 1 }
+        if row.status.isLive, !events[event].isArchived, !Mutant.claimsForgotten.isPlanted {
+            noteClaims(of: slot)
+        }
+        schedule(slot)
     }
 
     /// The hold's `KeyHash`. Throws if another hold has the same key or id.
@@ -137,7 +146,6 @@ extension EventShard {
                     eventNumber: number, seat, image)
             }
         }
-        try checkClaims()
     }
 
     private func claimFits(_ image: SeatImage, _ slot: Int?) -> Bool {
@@ -171,6 +179,7 @@ extension EventShard {
         for row in rows.sorted(by: { $0.number < $1.number }) {
             let event = Int(row.eventNumber) - 1
             let slot = slots[row.holdNumber]
+            try checkIDs(areOwn: row.id.isOf(id) && row.hold.isOf(id))
             guard follows(row.number, orders.count, retired: retired.order),
                 events.contains(event), slot != nil || events[event].isArchived,
                 slot.map({ holds[$0].row.orderNumber == row.number }) ?? true,
@@ -178,6 +187,7 @@ extension EventShard {
             else { throw .inconsistent("order \(row.number) of hold \(row.holdNumber)") }
             orders.skip(to: Int(row.number) - 1)
             let hash = RowHash.order(row)
+            noteOrderTime(row.createdAt)
             ordersByID.insert(row.id.bits, at: orders.count)
             ordersByUser[KeyHash.of(.user, row.holder), default: []].append(row.number)
             if row.terms?.holder != nil { noteHandover(of: row) }
@@ -192,6 +202,7 @@ extension EventShard {
 
     private mutating func loadPayments(_ rows: [PaymentRow]) throws(InventoryRestoreError) {
         for row in rows.sorted(by: { $0.number < $1.number }) {
+            try checkIDs(areOwn: row.id.isOf(id))
             guard follows(row.number, payments.count, retired: retired.payment),
                 let place = Int(exactly: row.orderNumber), orders.contains(place - 1),
                 paymentIndex(row.id) == nil
@@ -218,6 +229,7 @@ extension EventShard {
 
     private mutating func loadRefunds(_ rows: [RefundRow]) throws(InventoryRestoreError) {
         for row in rows.sorted(by: { $0.number < $1.number }) {
+            try checkIDs(areOwn: row.id.isOf(id))
             guard follows(row.number, refunds.count, retired: retired.refund),
                 let place = Int(exactly: row.paymentNumber), payments.contains(place - 1),
                 refundIndex(row.id) == nil
@@ -279,12 +291,24 @@ package struct RestoredShard: Sendable {
 
     /// The rows must match the digest and the checksum that were stored with them.
     package init(_ image: ShardImage) throws(InventoryRestoreError) {
+        var sums = RowSums()
+        sums.add(image)
+        try self.init(image, sums) { _ in AnySequence(CollectionOfOne(image)) }
+    }
+
+    /// The same for an image without its growing tables.
+    /// - Parameters:
+    ///   - sums: of all pieces, from an earlier pass over them.
+    ///   - pieces: the rows of a table, by rising number.
+    package init(
+        _ image: ShardImage, _ sums: RowSums, pieces: (GrowingTable) -> AnySequence<ShardImage>
+    ) throws(InventoryRestoreError) {
         shard = image.shard
         content =
             if shard.isSystem {
                 .system(try SystemShard(restoring: image))
             } else {
-                .events(try EventShard(restoring: image))
+                .events(try EventShard(restoring: image, sums, pieces))
             }
     }
 }

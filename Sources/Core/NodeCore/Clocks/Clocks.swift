@@ -10,6 +10,8 @@ struct Clocks: Sendable {
     private(set) var agreement: ClockSamples.Agreement
     /// Gives a leader's entries their stamps. Nil while this node does not lead.
     private(set) var log: LogClock?
+    /// How far the log's clock was ahead of the quorum's at the last tick, or zero.
+    private(set) var logLead = Milliseconds.zero
     private var retirement: RetirementClock
 
     /// - Parameter logTime: the stamp of the last applied entry.
@@ -40,6 +42,16 @@ struct Clocks: Sendable {
         } else if let step = log?.follow(now.wall, now: now.monotonic) {
             effects.events.append(.clockStepped(step))
         }
+    }
+
+    /// - Parameter logTime: the stamp of the last applied entry, which is all that a follower has.
+    mutating func watchLead(ofLog logTime: WallTime, at now: Instant, _ effects: inout Effects) {
+        guard case .agreed(let offset) = agreement else { return }
+        let lead = max(.zero, (log?.stamp(at: now.monotonic) ?? logTime) - (now.wall + offset))
+        if lead > LogClock.leadMax, logLead <= LogClock.leadMax {
+            effects.events.append(.logClockAhead(lead))
+        }
+        logLead = lead
     }
 
     /// The log's clock starts from what the peers say now, because this node's own clock may have

@@ -8,6 +8,9 @@ package struct LogClock: Sendable {
     private var readAt: MonotonicTime
     private var slewPerMille: Int64 = 0
 
+    /// A log that is further ahead of the wall clock than this has had a wrong time. Slewing takes
+    /// a hundred times as long as the lead.
+    package static let leadMax = Milliseconds.seconds(10)
     private static let slewPerMilleMax: Int64 = 10
     /// Smaller differences are network delays, not drift.
     private static let slewDeadband = Milliseconds(5)
@@ -39,12 +42,13 @@ package struct LogClock: Sendable {
         }
     }
 
-    /// Follows the clock of a cluster's only node. Steps forward immediately.
+    /// Follows the clock of a cluster's only node. Steps forward immediately, and slews back.
     /// - Returns: the size of the step, if it is too large for slewing.
     package mutating func follow(_ wall: WallTime, now: MonotonicTime) -> Milliseconds? {
         let before = stamp(at: now)
         nanoseconds = max(advanced(to: now), wall.rawValue * 1_000_000)
         readAt = max(readAt, now)
+        aim(at: wall, now: now)
         let step = wall - before
         return step > .seconds(1) ? step : nil
     }

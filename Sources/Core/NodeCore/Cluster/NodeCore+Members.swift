@@ -66,7 +66,10 @@ struct PeerReports: Sendable {
     fileprivate subscript(peer: NodeID) -> Gossip? { reports.first { $0.peer == peer }?.gossip }
 
     /// Ample if the peer has sent no report yet.
-    func space(of peer: NodeID) -> DiskSpace { self[peer]?.space ?? .ample }
+    func space(of peer: NodeID) -> Headroom { self[peer]?.space ?? .ample }
+
+    /// Nil also if the peer runs an older version.
+    func memory(of peer: NodeID) -> MemoryReport? { self[peer]?.memory }
 }
 
 /// A membership change that an operator has requested.
@@ -137,7 +140,7 @@ extension NodeCore {
         agreeOnFeatureLevel(inLog: members.levelInLog)
         effects.gossip = Gossip(
             state: StateDigest(index: appliedIndex, digest: inventory.digest), space: space.own,
-            featureLevel: configuration.featureLevel, memberList: memberList)
+            featureLevel: configuration.featureLevel, memberList: memberList, memory: memory.own)
     }
 
     /// - Parameter level: the level of the log's last entry when this node began to lead. That

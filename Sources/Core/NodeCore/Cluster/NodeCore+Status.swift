@@ -62,6 +62,8 @@ extension NodeCore {
         switch impairment {
         case .storageFull:
             return (isLeading ? space.ofCluster : roomOfMajority) != .ample
+        case .memoryFull: return isMemoryFull
+        case .logClockAhead: return clocks.logLead > LogClock.leadMax
         case .writesStalled:
             return isLeading
                 && (space.ofCluster == .exhausted

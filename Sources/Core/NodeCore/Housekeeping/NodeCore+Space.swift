@@ -2,15 +2,13 @@ import Inventory
 import Primitives
 import Raft
 
-/// How much room is left, on disks and in memory.
+/// How much room is left on the disks.
 struct SpaceState: Sendable {
     private let freeBytesMin: Int
     /// The space on this node's disk.
-    private(set) var own = DiskSpace.ample
+    private(set) var own = Headroom.ample
     /// The space that the leader can count on, as of the last tick.
-    fileprivate(set) var ofCluster = DiskSpace.ample
-    /// Whether memory has room to remember more ended holds, as of the last tick.
-    fileprivate(set) var canRememberHolds = true
+    fileprivate(set) var ofCluster = Headroom.ample
     /// The time from which a leader that is short of space may hand over.
     fileprivate var mayHandOverAt = MonotonicTime.zero
 
@@ -75,23 +73,13 @@ extension NodeCore {
 
     /// Whether the cluster has room for a client's command. Commands that give seats back or finish
     /// something are accepted as long as possible. Commands that begin something need ample space.
-    func hasRoom(for command: Command) -> Bool {
+    func hasDiskSpace(for command: Command) -> Bool {
         switch space.ofCluster {
         case .ample: true
         case .scarce: !command.beginsSomething
         case .exhausted: false
         }
     }
-
-    /// Holds that end without an order are remembered for a while, so somebody who keeps holding
-    /// and releasing seats could fill every node's memory. The estimate includes current holds,
-    /// because all of them may end this way.
-    mutating func watchMemory() {
-        let live = inventory.activeHolds * Self.endedHoldBytesMostly
-        space.canRememberHolds = inventory.endedHoldBytes + live < configuration.endedHoldBytesMax
-    }
-
-    private static let endedHoldBytesMostly = 84
 
     /// If a leader's own disk fills up, it hands over to a member with more space.
     mutating func watchSpace(_ effects: inout Effects) {
@@ -114,16 +102,16 @@ extension NodeCore {
     }
 
     /// A majority must be able to store each entry, and so must the leader.
-    @inline(__always) private var roomOfCluster: DiskSpace {
+    @inline(__always) private var roomOfCluster: Headroom {
         space.own == .exhausted ? .exhausted : roomOfMajority
     }
 
-    @inline(__always) var roomOfMajority: DiskSpace {
+    @inline(__always) var roomOfMajority: Headroom {
         let (own, id) = (space.own, raft.id)
         let (voterSets, reports) = (raft.voterSets, members.reports)
         // A node that waits to join knows no members.
         guard !voterSets.voters.isEmpty else { return own }
-        func isThere(atMost worst: DiskSpace) -> Bool {
+        func isThere(atMost worst: Headroom) -> Bool {
             voterSets.hasQuorum { member in
                 let space = member == id ? own : reports.space(of: member)
                 return space.rawValue <= worst.rawValue
@@ -135,7 +123,7 @@ extension NodeCore {
 }
 
 extension Command {
-    fileprivate var beginsSomething: Bool {
+    var beginsSomething: Bool {
         switch self {
         case .system(.importVenuePart), .system(.publishVenue), .shard(_, .createEvent),
             .shard(_, .hold), .system(.keys(.issue)), .system(.drawingPart):

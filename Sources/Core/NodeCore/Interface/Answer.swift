@@ -90,6 +90,7 @@ package enum Unavailability: Hashable, Sendable {
     case stale(Milliseconds?, max: Milliseconds)
     case overloaded
     case storageFull
+    case memoryFull
     /// The node is shutting down and accepts no requests.
     case ending
     /// Not every member of the cluster supports this request yet.

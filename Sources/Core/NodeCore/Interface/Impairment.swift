@@ -6,12 +6,16 @@ package enum Impairment: CaseIterable, Sendable {
 
     /// Too many members are short of disk space, so new business is refused.
     case storageFull
+    /// A member is short of memory, with the same effect.
+    case memoryFull
     /// This leader can't commit anything.
     case writesStalled
     /// This leader's files are too far behind for more writes.
     case overloaded
     /// Members' states differ, so there is no leader.
     case stateDisputed
+    /// The log has stamps from the future, so sales open and close too early.
+    case logClockAhead
 
     // Problems of this node.
 

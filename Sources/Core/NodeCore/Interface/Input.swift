@@ -23,6 +23,7 @@ package enum Input: Sendable {
     case writeBehindBacklog(rows: Int)
     /// The free space on the disk that the node writes to.
     case freeSpace(bytes: Int)
+    case memory(MemoryUse)
     /// The impairments that the host currently detects.
     case impaired([Impairment])
     /// The storage thread has written everything before this request's mark.
@@ -100,13 +101,17 @@ package enum NodeEvent: Hashable, Sendable {
     /// This node's clock differs too much from a quorum's, so it does not lead.
     case clockDisagrees(Milliseconds)
     case clockAgrees
+    /// The log's clock is this far ahead of a quorum's.
+    case logClockAhead(Milliseconds)
     /// This node's log has taken this long to sync a write, so the node does not lead.
     case logStalled(Milliseconds)
     case logRecovered
     /// This leader could not commit anything for this long, and steps down.
     case commitStalled(Milliseconds)
     /// This node's disk is filling up, or has space again.
-    case diskSpace(DiskSpace, freeBytes: Int)
+    case diskSpace(Headroom, freeBytes: Int)
+    /// The same for its memory.
+    case memory(Headroom, neededBytes: Int, MemoryUse)
     /// Members' states differ at this index, and no majority is known to agree, so there is no
     /// leader.
     case stateDisputed(LogIndex)

@@ -142,11 +142,8 @@ extension NodeCore {
             // No entry could ever carry this command, however long the client waits.
             return answer(waiter, .unavailable(.overloaded), &effects)
         }
-        guard waiter == .nobody || hasRoom(for: command) else {
-            return answer(waiter, .unavailable(.storageFull), &effects)
-        }
-        if !space.canRememberHolds, case .shard(_, .hold) = command.unsigned {
-            return answer(waiter, .unavailable(.overloaded), &effects)
+        if waiter != .nobody, let shortage = shortage(for: command) {
+            return answer(waiter, .unavailable(shortage), &effects)
         }
         if let cancellation = cancellation(before: command) { enqueue(cancellation, &effects) }
         if case .shard(_, .feature(let part)) = command, part.traits.user != nil {
@@ -162,13 +159,13 @@ extension NodeCore {
         _ commands: [Command], for request: RequestID, _ effects: inout Effects
     ) {
         guard let last = commands.last else { return }
-        guard hasRoom(for: last) else {
-            return answer(request, .unavailable(.storageFull), &effects)
+        let sizes = commands.map { CommandBatch.encodedBytesMax(of: $0) }
+        if let shortage = shortage(for: last, importedBytes: sizes.reduce(0, +)) {
+            return answer(request, .unavailable(shortage), &effects)
         }
-        for command in commands {
+        for (command, bytes) in zip(commands, sizes) {
             proposals.appendImport(
-                command, command == last ? .client(request) : .nobody,
-                bytes: CommandBatch.encodedBytesMax(of: command))
+                command, command == last ? .client(request) : .nobody, bytes: bytes)
         }
     }
 

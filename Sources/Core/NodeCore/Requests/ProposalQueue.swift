@@ -76,6 +76,9 @@ package struct ProposalQueue: Sendable {
     package var entriesInFlight: Int { proposals.count }
     /// Waiting commands and commands in flight.
     package var count: Int { commands.count + imports.count + background.count + waitersInFlight }
+
+    /// Whether parts of a venue or a drawing are still waiting.
+    var hasImports: Bool { !imports.isEmpty }
     /// Commands that have to let the sale go first.
     package var backgroundCount: Int { background.count }
 

@@ -15,19 +15,36 @@ package enum PeerFrame: Hashable, Sendable {
 /// A node's report about itself. Peers get it a few times a second, besides Raft's messages.
 package struct Gossip: Hashable, Sendable {
     package var state: StateDigest
-    package var space: DiskSpace
+    package var space: Headroom
     /// The newest entries that the node can apply.
     package var featureLevel: FeatureLevel
     /// Nil in protocol 4.
     package var memberList: MemberList?
+    /// Nil before protocol 6.
+    package var memory: MemoryReport?
     package init(
-        state: StateDigest, space: DiskSpace = .ample, featureLevel: FeatureLevel = .current,
-        memberList: MemberList? = nil
+        state: StateDigest, space: Headroom = .ample, featureLevel: FeatureLevel = .current,
+        memberList: MemberList? = nil, memory: MemoryReport? = nil
     ) {
         self.state = state
         self.space = space
         self.featureLevel = featureLevel
         self.memberList = memberList
+        self.memory = memory
+    }
+}
+
+/// How much room a node has in its memory.
+package struct MemoryReport: Hashable, Sendable {
+    package var room: Headroom
+    /// How much more it can take before its memory is scarce.
+    package var spareBytes: Int
+    /// Whether even the reserve for payments is used up.
+    package var isAtLimit: Bool
+    package init(room: Headroom, spareBytes: Int, isAtLimit: Bool = false) {
+        self.room = room
+        self.isAtLimit = isAtLimit
+        self.spareBytes = spareBytes
     }
 }
 

@@ -28,7 +28,12 @@ package struct FrameEncoder: Sendable {
             writer.u64(gossip.state.digest)
             writer.u8(gossip.space.rawValue)
             writer.u16(gossip.featureLevel.rawValue)
-            gossip.memberList?.encode(into: &writer)
+            guard let list = gossip.memberList else { return }
+            list.encode(into: &writer)
+            guard let memory = gossip.memory else { return }
+            writer.u8(memory.room.rawValue)
+            writer.u64(UInt64(memory.spareBytes))
+            writer.u8(memory.isAtLimit ? 1 : 0)
         }
     }
 

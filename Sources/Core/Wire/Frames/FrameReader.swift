@@ -142,13 +142,20 @@ extension Gossip {
     ) throws(ByteReaderError) -> Gossip? {
         let index = LogIndex(encoded: try reader.u64())
         let digest = try reader.u64()
-        let space = DiskSpace(rawValue: try reader.u8())
+        let space = Headroom(rawValue: try reader.u8())
         let featureLevel = FeatureLevel(rawValue: try reader.u16())
         let hasMemberList = reader.remaining > 0
         let memberList = hasMemberList ? try MemberList.decode(from: &reader) : nil
         guard let index, let space, hasMemberList == (memberList != nil) else { return nil }
-        return Gossip(
+        var gossip = Gossip(
             state: StateDigest(index: index, digest: digest), space: space,
             featureLevel: featureLevel, memberList: memberList)
+        guard reader.remaining > 0 else { return gossip }
+        guard let room = Headroom(rawValue: try reader.u8()),
+            let spareBytes = Int(exactly: try reader.u64()),
+            case let isAtLimit = try reader.u8(), isAtLimit <= 1
+        else { return nil }
+        gossip.memory = MemoryReport(room: room, spareBytes: spareBytes, isAtLimit: isAtLimit == 1)
+        return gossip
     }
 }

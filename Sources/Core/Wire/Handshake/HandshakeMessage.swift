@@ -13,7 +13,8 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
     package static let checksummed: UInt8 = 4
     /// Frames have a code that proves their sender and their order.
     package static let authenticated: UInt8 = 5
-    /// Frames are those of protocol 5, and the acceptor sends receipts for them.
+    /// Frames are those of protocol 5, and the acceptor sends receipts for them. Gossip also
+    /// reports memory.
     package static let receipted: UInt8 = 6
 
     /// The versions that the first release speaks.

@@ -1,6 +1,6 @@
 import API
 import HTTPConnections
-import Inventory
+package import Inventory
 import NodeCore
 import Primitives
 import SystemIO
@@ -23,7 +23,7 @@ extension RequestHandler {
         KnownKeys(keys.keyring, at: loop.instant.wall, areCurrent: areCurrent)
     }
 
-    func learn(_ keyring: Keyring) {
+    package func learn(_ keyring: Keyring) {
         keys.keyring = keyring
         keys.checkAt = .zero
         endStreamsOfInvalidKeys()

@@ -240,7 +240,8 @@ extension QueueRow {
     /// How many admissions the rate allows at `now`, in thousandths. At most one second's worth
     /// builds up, for example while there is no leader.
     fileprivate func credit(at now: WallTime) -> UInt32 {
-        let elapsed = UInt64(clamping: min((now - creditAt).rawValue, 1_000))
+        // `creditAt` is in the future after a restore has set the log's clock back.
+        let elapsed = min((now - creditAt).rawValue.magnitude, 1_000)
         return UInt32(
             min(UInt64(credit) + elapsed * UInt64(ratePerSecond), UInt64(ratePerSecond) * 1_000))
     }

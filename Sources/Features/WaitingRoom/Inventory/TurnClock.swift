@@ -10,8 +10,9 @@ extension TurnClock {
         time + min(sale.span(from: at, to: now), Self.runMax)
     }
 
+    /// `at` is in the future after a restore has set the log's clock back.
     func needsWinding(at now: WallTime, _ sale: SaleHours) -> Bool {
-        sale.span(from: at, to: now) >= Self.windingInterval
+        now < at || sale.span(from: at, to: now) >= Self.windingInterval
     }
 }
 

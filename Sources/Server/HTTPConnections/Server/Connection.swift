@@ -23,6 +23,9 @@ final class Connection {
     var pendingHead: RequestHead?
     /// The response to that head, if the service has rejected it.
     var rejection: HTTPResponse?
+    /// Its parts of the server's `inputBytes` and `outputBytes`.
+    var inputBytes = 0
+    var outputBytes = 0
     /// Whether the next `flush` of the server looks at it.
     var isDirty = false
     /// Whether received requests wait for the next turn.

@@ -28,6 +28,7 @@ extension HTTPServer {
         case (.bytes(let count), .open):
             connection.pipeline.parser.feed(receiveBuffer.span.extracting(0..<count))
             readRequests(connection)
+            if inputBytes > limits.inputBytesTotalMax { refuseInput(of: connection) }
         case (.closed, .open):
             // Requests that were sent before the end of the stream are still answered.
             if connection.pipeline.isDrained { return close(connection) }
@@ -36,6 +37,23 @@ extension HTTPServer {
         case (.closed, .ending), (.closed, .lingering):
             close(connection)
         }
+    }
+
+    func countBytes(of connection: Connection) {
+        let (input, output) = connection.pipeline.heldBytes
+        inputBytes += input - connection.inputBytes
+        outputBytes += output - connection.outputBytes
+        (connection.inputBytes, connection.outputBytes) = (input, output)
+    }
+
+    /// Ordinary requests arrive in a few packets, and are served even now.
+    private func refuseInput(of connection: Connection) {
+        guard connection.inputBytes > 2_048 else { return }
+        guard connection.wait == .forRestOfRequest else { return close(connection) }
+        respondAndClose(
+            service.errorResponse(to: .noRoom, head: connection.pendingHead), connection)
+        connection.pipeline.parser = RequestParser(limits: limits.http)
+        update(connection)
     }
 
     /// Reads as many of the received requests as may be worked on now.

@@ -79,6 +79,7 @@ extension HTTPServer {
     /// loop what to report, and sets a deadline for what the connection now waits for.
     func update(_ connection: Connection) {
         if connection.pipeline.isFinished { linger(connection) }
+        countBytes(of: connection)
         setInterest(connection)
         let wait = connection.pipeline.wait
         if wait != connection.wait { begin(wait, connection) }

@@ -42,6 +42,10 @@ package final class HTTPServer<Service: HTTPService> {
     private var postponed: [Connection] = []
     /// When the time for requests in this turn is used up, and when the turn began.
     private var timeSlice: (end: MonotonicTime, turn: MonotonicTime)
+    /// The bytes of unfinished requests in all connections.
+    var inputBytes = 0
+    /// The bytes of responses that clients have yet to read. A shared body counts for each.
+    package internal(set) var outputBytes = 0
     /// Connections with responses whose bodies come from other threads.
     var streaming: [Connection] = []
     /// Its size is what one connection receives in one turn, at most.
@@ -150,6 +154,7 @@ package final class HTTPServer<Service: HTTPService> {
     package func respond(at place: ResponsePlace, with response: HTTPResponse) {
         guard let connection = connection(place.connection) else { return }
         connection.pipeline.respond(to: place.number, with: response, date: date)
+        countBytes(of: connection)
         markDirty(connection)
     }
 
@@ -333,6 +338,7 @@ package final class HTTPServer<Service: HTTPService> {
         guard connection.pipeline.phase != .closed else { return }
         connection.pipeline.phase = .closed
         connection.pipeline.abandonBodies()
+        countBytes(of: connection)
         // Taken out, so that a caller that goes on with the connection finds none.
         if let registration = connection.registration.take() { loop.deregister(registration) }
         connections[connection.id.slot] = nil

@@ -23,6 +23,9 @@ package struct HTTPServerLimits: Hashable, Sendable {
     /// Bytes of responses that may wait in all connections together; above it those with the
     /// slowest clients are closed.
     package var outputBytesTotalMax = 256 << 20
+    /// Bytes of unfinished requests in all connections together. Above it, a request that adds to
+    /// them is refused.
+    package var inputBytesTotalMax = 1 << 30
     package init() {}
 
     /// For a client that reads none of its responses. They take memory, unlike an idle connection,

@@ -41,6 +41,8 @@ package enum RequestError: Hashable, Sendable {
     case malformed(HTTPParseError)
     /// It took too long to arrive: 408.
     case tooSlow
+    /// Too many other requests are still arriving: 503.
+    case noRoom
 }
 
 /// What responds to a server's requests. Called on the loop's thread.

@@ -91,6 +91,13 @@ struct Pipeline {
         mutating get { isExclusive && !responses.isEmpty && !parser.isIdle }
     }
 
+    /// The bytes of requests that have not been read to their end, and of unsent responses.
+    var heldBytes: (input: Int, output: Int) {
+        mutating get {
+            phase == .closed ? (0, 0) : (parser.isIdle ? 0 : parser.heldBytes, output.count)
+        }
+    }
+
     /// Whether every request is answered, and every response sent.
     var isDrained: Bool { responses.isEmpty && output.isEmpty }
 

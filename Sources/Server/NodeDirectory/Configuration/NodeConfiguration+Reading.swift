@@ -139,6 +139,7 @@ extension NodeConfiguration {
         try root.read("log_bytes_max", 1_048_576...1_099_511_627_776, into: &logBytesMax)
         try root.read("log_retention_seconds", 0...604_800, .seconds, into: &core.logRetention)
         try root.read("disk_free_bytes_min", 0...1_099_511_627_776, into: &diskFreeBytesMin)
+        memoryBytesMax = try root.number("memory_bytes_max", 16_777_216...1 << 50).map { Int($0) }
         try root.read(
             "snapshot_bytes_per_second_max", 65_536...10_737_418_240,
             into: &snapshotBytesPerSecondMax)

@@ -34,6 +34,8 @@ package struct NodeConfiguration: Equatable, Sendable {
     package var logBytesMax = 512 << 20
     /// With less free a node begins nothing new; 0: it doesn't look.
     package var diskFreeBytesMin = 128 << 20
+    /// Nil: only the system's limits apply.
+    package var memoryBytesMax: Int?
     /// At which speed a snapshot is made or taken.
     package var snapshotBytesPerSecondMax = 64 << 20
     /// Threads for clients alone; 0: the node's own thread serves them.

@@ -27,14 +27,12 @@ package struct RecoveredNode<D: Disk> {
         try failing(as: StartError.disk) { () throws(DiskError) in
             try Self.syncWALsAgain(in: directory.shardDirectory, &disk)
         }
-        var shards: [Result<RestoredShard, InventoryRestoreError>]
+        var shards: [ShardLoad]
         let files: SeatStore
         do {
             files = try SeatStore(
                 directory: directory.shardDirectory, identity: identity.store, mode: .existing)
-            shards = try files.loadAll { image in
-                Result { () throws(InventoryRestoreError) in try RestoredShard(image) }
-            }
+            shards = try files.loadShards(bytesMax: directory.configuration.memoryLimit)
         } catch {
             throw .store(error)
         }

@@ -1,6 +1,6 @@
 import Inventory
 import NodeCore
-import Primitives
+package import Primitives
 import Raft
 import Storage
 import SystemIO
@@ -24,7 +24,9 @@ package struct PausedEvent: Sendable {
 package struct Restoration: Sendable {
     /// For people: of which cluster, up to where and when, and what that leaves open.
     package var summary: String
-    package var pausedEvents: [PausedEvent]
+    package var pausedEvents: [PausedEvent] = []
+    /// How far the old log's clock was ahead of this machine's, if it was set back.
+    package var clockLead: Milliseconds?
 }
 
 extension DataDirectory {
@@ -48,20 +50,20 @@ extension DataDirectory {
         do throws(BackupError) { try file.check() } catch { throw .backup(error) }
         var disk = PosixDisk()
         let lock = try beginRestoration(&disk)
-        let paused: [PausedEvent]
+        let restoration: Restoration
         do throws(StartError) {
             try unpack(file, &disk)
             try note(source: state, sales, &disk)
-            guard let events = try begin(at: manifest.position, manifest.digest, sales, &disk)
+            guard let made = try begin(with: manifest, sales, &disk)
             else { throw .backup(.damaged(file: file.path, part: "the state's digest")) }
-            paused = events
+            restoration = made
         } catch {
             // The first error says more than one of these.
             try? removeRemains(&disk)
             throw error
         }
         _ = consume lock
-        return Restoration(summary: manifest.summary, pausedEvents: paused)
+        return restoration
     }
 
     /// The same with what the directory of a stopped node comes to, which is only read: its files,
@@ -79,23 +81,21 @@ extension DataDirectory {
         try checkPurpose(source.node.cluster, source.shardCount)
         var disk = PosixDisk()
         let lock = try beginRestoration(&disk)
-        let salvage: Salvage
-        let paused: [PausedEvent]
+        var restoration: Restoration
         do throws(StartError) {
-            salvage = try copyState(from: node.layout, source, &disk)
-            guard let events = try begin(at: salvage.position, salvage.digest, sales, &disk)
-            else { throw .distrusted }
-            paused = events
+            let salvage = try copyState(from: node.layout, source, &disk)
+            let manifest = SnapshotManifest(
+                cluster: source.node.cluster, position: salvage.position, clock: salvage.clock,
+                digest: salvage.digest, files: [])
+            guard let made = try begin(with: manifest, sales, &disk) else { throw .distrusted }
+            restoration = made
+            restoration.summary += "\n\(salvage.reach)"
         } catch {
             try? removeRemains(&disk)
             throw error
         }
         _ = consume lock
-        let manifest = SnapshotManifest(
-            cluster: source.node.cluster, position: salvage.position, clock: salvage.clock,
-            digest: salvage.digest, files: [])
-        return Restoration(
-            summary: "\(manifest.summary)\n\(salvage.reach)", pausedEvents: paused)
+        return restoration
     }
 
     private func checkPurpose(_ cluster: ClusterID, _ shardCount: Int) throws(StartError) {
@@ -263,24 +263,38 @@ extension DataDirectory {
 
     // MARK: the new node
 
-    /// Makes the shards this node's own, begins its log at `position`, and gives it its identity.
-    /// - Returns: the events that it has paused; nil when the state is not that of this digest, and
-    ///   then there is no node.
+    /// Makes the shards this node's own, begins its log where they end, and gives it its identity.
+    /// - Returns: nil if the state doesn't have the manifest's digest. Then there is no node.
     private func begin(
-        at position: LogPosition, _ digest: UInt64, _ sales: SalesAfterRestoration,
-        _ disk: inout PosixDisk
-    ) throws(StartError) -> [PausedEvent]? {
+        with manifest: SnapshotManifest, _ sales: SalesAfterRestoration, _ disk: inout PosixDisk
+    ) throws(StartError) -> Restoration? {
         var identity = newIdentity(.none)
         try failing(as: StartError.store) { () throws(StoreError) in
             try SeatStore.adopt(directory: shardDirectory, by: identity.store)
         }
-        var (digest, paused) = (digest, [PausedEvent]())
-        if sales == .paused {
-            guard let pause = try pauseSales(identity, digest) else { return nil }
-            (digest, paused) = pause
+        let (position, now) = (manifest.position, SystemClock.wallNow())
+        var (digest, restoration) = (manifest.digest, Restoration(summary: manifest.summary))
+        if manifest.clock - now > LogClock.leadMax { restoration.clockLead = manifest.clock - now }
+        if sales == .paused { try checkLevelForPausing() }
+        if sales == .paused || restoration.clockLead != nil {
+            let amended = try amendFiles(identity, digest) { inventory in
+                // First, because every member must pause at the same time.
+                if sales == .paused {
+                    restoration.pausedEvents = inventory.pauseSales().map {
+                        PausedEvent(id: $0.id.text, name: $0.name)
+                    }
+                }
+                // The margin is for a leader whose clock is behind this machine's.
+                guard restoration.clockLead != nil else { return }
+                inventory.setClockBack(to: now + (.zero - LogClock.leadMax))
+            }
+            guard let amended else { return nil }
+            digest = amended
         }
+        // The digest leaves out ended holds. Members that differ in them must refuse each other.
+        let origin = restoration.clockLead == nil ? digest : ~digest
         identity.bootstrap = configuration.bootstrapMembers(
-            with: BootstrapState(index: position.index, digest: digest))
+            with: BootstrapState(index: position.index, digest: origin))
         try writeDraft(identity.text, &disk)
         try failing(as: logError) { () throws(WALError) in
             try WriteAheadLog.replace(
@@ -291,14 +305,10 @@ extension DataDirectory {
         }
         guard try digestAtStart(of: identity) == digest else { return nil }
         try finish(&disk)
-        return paused
+        return restoration
     }
 
-    /// Every member comes to the same: it depends on the files' rows alone.
-    /// - Returns: the state's digest then; nil when it was another before.
-    private func pauseSales(
-        _ identity: DirectoryIdentity, _ digest: UInt64
-    ) throws(StartError) -> (UInt64, [PausedEvent])? {
+    private func checkLevelForPausing() throws(StartError) {
         let level = configuration.core.featureLevel
         guard level >= .eventChanges else {
             throw configuration.unusable(
@@ -306,15 +316,21 @@ extension DataDirectory {
                 "must be at least \(FeatureLevel.eventChanges.rawValue) to pause events. Raise it, "
                     + "or restore with --open")
         }
-        return try failing(as: StartError.store) {
-            () throws(StoreError) -> (UInt64, [PausedEvent])? in
+    }
+
+    /// Changes the state without a log entry. Every member must come to the same digest.
+    /// - Returns: the new digest. Nil if the state had another digest than `digest` before.
+    private func amendFiles(
+        _ identity: DirectoryIdentity, _ digest: UInt64, _ change: (inout Inventory) -> Void
+    ) throws(StartError) -> UInt64? {
+        try failing(as: StartError.store) { () throws(StoreError) -> UInt64? in
             let files = try SeatStore(
                 directory: shardDirectory, identity: identity.store, mode: .existing)
             var inventory = try files.restoredInventory()
             guard inventory.digest == digest else { return nil }
-            let events = inventory.pauseSales()
+            change(&inventory)
             for shard in inventory.shards {
-                if let delta = inventory.takeDelta(of: shard, idle: .skip) {
+                if let delta = inventory.takeDelta(of: shard, idle: .writePosition) {
                     try files[shard].amend(delta)
                 }
             }
@@ -322,9 +338,7 @@ extension DataDirectory {
             for shard in files.shards where try shard.checkpoint().outcome != .complete {
                 throw .interrupted
             }
-            return (
-                inventory.digest, events.map { PausedEvent(id: $0.id.text, name: $0.name) }
-            )
+            return inventory.digest
         }
     }
 

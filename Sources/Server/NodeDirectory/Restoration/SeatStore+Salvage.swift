@@ -3,6 +3,7 @@ import NodeCore
 package import Primitives
 package import Raft
 package import Storage
+import SystemIO
 
 /// What the files of one node and its log come to together, without a leader's word.
 package struct Salvage: Hashable, Sendable {
@@ -61,9 +62,7 @@ extension SeatStore {
 
     /// Each shard at its own entry.
     func restoredInventory() throws(StoreError) -> Inventory {
-        var restored = try loadAll { image in
-            Result { () throws(InventoryRestoreError) in try RestoredShard(image) }
-        }
+        var restored = try loadShards(bytesMax: MemoryLimits(configured: nil).lowest)
         var inventory = Inventory(shardCount: restored.count - 1)
         // The system shard first: events name venues.
         while let shard = restored.popLast() {

@@ -15,6 +15,8 @@ package enum SnapshotError: Error, CustomStringConvertible {
     case otherFormat
     /// `disk_free_bytes_min` would not be free any more.
     case noRoom(needed: Int, free: Int, keeping: Int)
+    /// This node would come too near to its memory limit.
+    case noMemory(needed: Int)
 
     package init(_ error: StoreError) {
         self = error.isDamage ? .damaged(reason: "\(error)") : .store(error)
@@ -28,6 +30,7 @@ package enum SnapshotError: Error, CustomStringConvertible {
         case .otherFormat: "another version of holdfast made it in another format"
         case .noRoom(let needed, let free, let kept):
             "it needs \(needed) bytes, but only \(free) are free, of which \(kept) are reserved"
+        case .noMemory(let needed): "it needs \(needed) bytes of memory, which aren't free"
         }
     }
 
@@ -35,7 +38,7 @@ package enum SnapshotError: Error, CustomStringConvertible {
     package var isFullDisk: Bool {
         switch self {
         case .store(.sqlite(let error)): error.kind == .diskFull
-        case .store, .damaged, .otherFormat: false
+        case .store, .damaged, .otherFormat, .noMemory: false
         case .disk(let error): error.isOutOfSpace
         case .noRoom: true
         }
@@ -168,14 +171,10 @@ package struct SnapshotStore {
     /// node doesn't notice, for it works from memory; others would take it for its state, and a
     /// backup would have it.
     private func check(_ path: String, _ shard: ShardID) throws(SnapshotError) {
-        let image = try failing(as: SnapshotError.init) { () throws(StoreError) in
-            try ShardStore(path: path, shard: shard, identity: owner, mode: .readOnly).load()
+        let damage = try failing(as: SnapshotError.init) { () throws(StoreError) in
+            try ShardStore(path: path, shard: shard, identity: owner, mode: .readOnly).findDamage()
         }
-        do throws(InventoryRestoreError) {
-            _ = try RestoredShard(image)
-        } catch {
-            throw .damaged(reason: "\(shard.name): \(error)")
-        }
+        if let damage { throw .damaged(reason: "\(shard.name): \(damage)") }
     }
 
     /// Removes what nobody takes any more.

@@ -20,7 +20,11 @@ struct WaitingBackups {
         /// There will be no snapshot.
         /// - Returns: the end of the backup.
         func refuse(because error: SnapshotError) -> BackupEnding {
-            order.refuse(error.isFullDisk ? .storageFull : .failed)
+            if case .noMemory = error {
+                order.refuse(.memoryFull)
+            } else {
+                order.refuse(error.isFullDisk ? .storageFull : .failed)
+            }
             return .failed(reason: "\(error)")
         }
     }

@@ -36,14 +36,7 @@ extension Node {
         case .leaderUnknown(let term):
             logger.enter(term)
             logger.warn("no leader")
-        case .membersChanged(let members):
-            logger.info(
-                "members changed",
-                [
-                    "voters": "\(Self.list(members.voters))",
-                    "leaving": "\(Self.list(members.outgoingVoters))",
-                    "learners": "\(Self.list(members.learners))",
-                ])
+        case .membersChanged(let members): note(members)
         case .removed:
             logger.warn("this node was removed from the cluster; stop it, or add it again")
         case .clockDisagrees(let offset):
@@ -52,6 +45,7 @@ extension Node {
                 ["offset_ms": .integer(offset.rawValue)])
         case .clockAgrees:
             logger.info("clock agrees with the quorum's again")
+        case .logClockAhead(let lead): noteLogClock(aheadBy: lead)
         case .logStalled(let span):
             logger.error(
                 "log is stalled, so this node can't be the leader",
@@ -64,6 +58,8 @@ extension Node {
                 ["stalled_ms": .integer(span.rawValue)])
         case .diskSpace(let space, let freeBytes):
             note(space, freeBytes)
+        case .memory(let room, let neededBytes, let use):
+            note(room, neededBytes: neededBytes, use)
         case .stateDisputed(let index):
             logger.error(
                 "members' data differs and no majority agrees, so there is no leader",
@@ -91,13 +87,29 @@ extension Node {
         }
     }
 
+    private func note(_ members: VoterSets) {
+        logger.info(
+            "members changed",
+            [
+                "voters": "\(Self.list(members.voters))",
+                "leaving": "\(Self.list(members.outgoingVoters))",
+                "learners": "\(Self.list(members.learners))",
+            ])
+    }
+
+    private func noteLogClock(aheadBy lead: Milliseconds) {
+        logger.error(
+            "the log's clock is ahead, so sales open and close too early",
+            ["ahead_ms": .integer(lead.rawValue)])
+    }
+
     private func failed(_ refund: RefundID) {
         logger.warn(
             "refund failed; pay it out another way, then confirm it",
             ["refund_id": "\(refund.text)"])
     }
 
-    private func note(_ space: DiskSpace, _ freeBytes: Int) {
+    private func note(_ space: Headroom, _ freeBytes: Int) {
         let fields: LogFields = [
             "free_bytes": .integer(Int64(freeBytes))
         ]

@@ -15,8 +15,10 @@ extension Node {
         metrics.raft.appliedIndex.set(Int64(core.appliedIndex.rawValue))
         metrics.raft.isLeader.set(core.isLeading ? 1 : 0)
         if let offset = core.clockOffset { metrics.clockOffset.set(offset.rawValue) }
+        metrics.logClockLead.set(core.logClockLead.rawValue)
+        metrics.memory.isFull.set(core.isMemoryFull ? 1 : 0)
         metrics.activeHolds.set(Int64(core.inventory.activeHolds))
-        metrics.endedHoldsBytes.set(Int64(core.inventory.endedHoldBytes))
+        metrics.memory.endedHoldsBytes.set(Int64(core.inventory.endedHoldBytes))
         metrics.refundsDue.set(Int64(core.inventory.dueRefundCount))
         updateWaitingRoomGauges(core.inventory)
         updateWishGauges(core.inventory)

@@ -192,7 +192,7 @@ final class OutgoingLink {
             }
             context.loop.cancel(timeout)
             phase = .open(socket, session.peerInstance, since: context.loop.now)
-            queue = SendQueue(session.protection, limits: context.limits)
+            queue = SendQueue(session.protection, version: session.version, limits: context.limits)
             if session.hasReceipts { awaitReceipts() }
             lastAddress = untried[0]
             (untried, failures, reportedFailures) = ([], [], [])

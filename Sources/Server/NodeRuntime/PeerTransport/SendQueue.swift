@@ -27,10 +27,13 @@ struct SendQueue {
     private var forwards: ForwardSender
     /// Bytes of bulk that have gone to the output since the last chunk of a long forward.
     private var bulkSinceChunk = 0
+    /// The protocol that the peer speaks.
+    private let version: UInt8
     /// Bytes that were sent so far.
     private(set) var bytesSent = 0
 
-    init(_ protection: FrameProtection, limits: PeerLimits) {
+    init(_ protection: FrameProtection, version: UInt8, limits: PeerLimits) {
+        self.version = version
         encoder = FrameEncoder(protection)
         codes = FrameCodes(protection)
         forwards = ForwardSender(encoder: encoder)
@@ -57,6 +60,7 @@ struct SendQueue {
             }
         case .gossip(var gossip):
             if !encoder.isAuthenticated { gossip.memberList = nil }
+            if version < ProtocolVersionRange.receipted { gossip.memory = nil }
             return appendUrgent { [encoder] in encoder.encode(gossip, sentAt: sentAt, into: &$0) }
         case .snapshotRequest(let part):
             return appendUrgent { [encoder] in encoder.encode(part, sentAt: sentAt, into: &$0) }

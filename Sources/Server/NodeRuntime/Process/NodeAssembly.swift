@@ -64,7 +64,7 @@ struct NodeAssembly {
         let limiter = CallLimiter(configuration.callRules, metrics)
         let handler = RequestHandler(
             number: 0, loop: loop, configuration: configuration, metrics: metrics,
-            limiter: limiter, node: node)
+            limiter: limiter, memory: mailboxes.memory, node: node)
         handler.serve(node)
         var loops: [HandOver<HTTPLoop>] = []
         do throws(SystemError) {
@@ -84,6 +84,9 @@ struct NodeAssembly {
         } catch {
             throw .system(error)
         }
+        // Last, because a founder's core must get no input while it listens for a cluster.
+        node.watchMemory(
+            MemoryGauge(configured: configuration.memoryBytesMax), for: mailboxes.memory)
         return Product(node: node, loops: loops, http: addresses.http, raft: addresses.raft)
     }
 

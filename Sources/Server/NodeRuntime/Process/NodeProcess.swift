@@ -30,6 +30,7 @@ package final class NodeProcess {
         var configuration = configuration
         configuration.api.program = program
         configuration.server.connectionsMax = Self.connectionsMax(configuration, logger)
+        configuration.fitBuffers(into: configuration.memoryLimit)
         self.configuration = configuration
         let directory = DataDirectory(of: configuration)
         // The identity first: "contains no node data" says more than a lock in a missing directory.
@@ -64,7 +65,7 @@ package final class NodeProcess {
                     recovered.store, in: directory, mailboxes, metrics: metrics.storage),
                 try SnapshotThread.start(
                     directory, recovered.identity, inbox: mailboxes.snapshots,
-                    outbox: mailboxes.node),
+                    outbox: mailboxes.node, memory: mailboxes.memory),
             ]
             for (place, loop) in product.loops.enumerated() {
                 threads.append(try HTTPLoop.start(place + 1, loop))

@@ -75,16 +75,16 @@ final class Followers {
     private static let toldAtOnceMax = 256
     /// The core is asked for so many events at a time, or a sixteenth of them.
     private static let askedAtOnceMax = 256
-    /// Some thirty thousand events of a theatre, or thirty of a million seats.
-    private static let bytesMax = 192 << 20
+    private let bytesMax: Int
 
     /// - Parameter ask: has the core tell the event's seats, for `tell` or `end`.
     init(
-        _ loop: EventLoop, _ server: HTTPServer<RequestHandler>,
+        _ loop: EventLoop, _ server: HTTPServer<RequestHandler>, bytesMax: Int,
         ask: @escaping (EventID, Exchange) -> Void
     ) {
         self.loop = loop
         self.server = server
+        self.bytesMax = bytesMax
         self.ask = ask
     }
 
@@ -93,7 +93,7 @@ final class Followers {
 
     /// Reserves room for one more client and the event. `add` must follow if there is some.
     func reserveRoom(for event: EventID, _ view: SeatMapView) -> Bool {
-        (audiences[event] != nil || bytes + Self.bytes(for: view) <= Self.bytesMax)
+        (audiences[event] != nil || bytes + Self.bytes(for: view) <= bytesMax)
             && server.reserveLive()
     }
 

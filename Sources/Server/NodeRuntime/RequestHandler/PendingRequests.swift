@@ -3,6 +3,7 @@ import HTTPConnections
 import Inventory
 import NodeCore
 import Primitives
+import SystemIO
 
 /// Where an answer goes.
 enum Origin: Sendable {
@@ -28,6 +29,10 @@ struct PendingRequest {
     var waiting = Waiting.forCore
     /// The rows so far of an answer that takes several pages, page by page.
     var table: [[UInt8]] = []
+    /// Set aside for its body and its answer, until it is answered.
+    var memory: [MemoryBudget.Reservation] = []
+    /// Whether it counts as under way in the handler's `turns`.
+    var hasTurn = false
     /// Whether a part of its answer was sent.
     var isStreaming = false
     /// Whether its answer has waited for other nodes to learn a change of keys.

@@ -24,8 +24,14 @@ extension RequestHandler {
         switch answer {
         case .eventOrders(let page) where request.exchange.wantsTable:
             var request = request
-            request.table.append(
-                request.exchange.rows(of: page, isFirst: request.table.isEmpty))
+            let rows = request.exchange.rows(of: page, isFirst: request.table.isEmpty)
+            // The pages are joined in the end.
+            guard let reservation = memory.reserve(2 * rows.count) else {
+                respond(to: request, with: .unavailable(.memoryFull))
+                return true
+            }
+            request.table.append(rows)
+            request.memory.append(reservation)
             guard let next = request.exchange.operation(after: page) else {
                 finish(request.table, for: request)
                 return true

@@ -7,6 +7,12 @@ import SystemIO
 extension RequestHandler {
     /// Smaller bodies are read within a millisecond or two.
     private static let bodyBytesMin = 64 * 1_024
+    /// Larger bodies are refused when memory is exhausted.
+    private static let ordinaryBodyBytesMax = 4_096
+    /// The memory for reading a body, for each of its bytes.
+    private static let bytesPerBodyByte = 24
+    /// The memory for the document of a million seats, and at least for any hall.
+    private static let hallBytes = 4 << 20...48 << 20
 
     /// Has a large body read, and that of a venue, of which a short one may name a million seats.
     /// - Returns: false for a body that is to be read at once.
@@ -14,9 +20,21 @@ extension RequestHandler {
         _ exchange: Exchange, _ body: [UInt8], from origin: Origin, at now: WallTime,
         isRepeated: Bool
     ) -> Bool {
-        guard exchange.endpoint.takesHall || body.count >= Self.bodyBytesMin else {
-            return false
+        let isHall = exchange.endpoint.takesHall
+        guard isHall || body.count > Self.ordinaryBodyBytesMax else { return false }
+        var bytes = body.count * Self.bytesPerBodyByte
+        // If memory is tight, one hall at a time gets all that is spare.
+        if isHall {
+            bytes += max(
+                Self.hallBytes.lowerBound, min(Self.hallBytes.upperBound, memory.spareBytes - bytes)
+            )
         }
+        guard let reservation = memory.reserve(bytes) else {
+            let refusal = exchange.problemResponse(Problem(Unavailability.memoryFull))
+            finish(refusal, exchange, origin, since: loop.now)
+            return true
+        }
+        guard isHall || body.count >= Self.bodyBytesMin else { return false }
         let decoder = decoder
         bodies.start {
             var exchange = exchange
@@ -26,13 +44,22 @@ extension RequestHandler {
             return DecodedBody(decision: decision, exchange: exchange)
         } then: { [weak self] decoded in
             self?.goOn(
-                with: decoded.decision, decoded.exchange, body, origin, isRepeated: isRepeated)
+                with: decoded.decision, decoded.exchange, body, origin, isRepeated: isRepeated,
+                keeping: reservation)
         }
         return true
     }
 
     /// Has the document of a large hall written, once for all who wait for it.
     func sendLargeDocument(_ document: LargeDocument, for request: PendingRequest, _ reply: Reply) {
+        var request = request
+        // A write has reserved its memory before it took effect.
+        if request.memory.isEmpty, awaited[document.key] == nil {
+            guard let reservation = memory.reserve(document.bytesMax) else {
+                return respond(to: request, with: .unavailable(.memoryFull))
+            }
+            request.memory = [reservation]
+        }
         awaited[document.key, default: []].append((request, reply))
         guard awaited[document.key]?.count == 1 else { return }
         documents.start(document.write) { [weak self] bytes in

@@ -1,6 +1,7 @@
 import API
 package import HTTPProtocol
 package import HTTPConnections
+import NodeCore
 import PaymentProtocol
 import Primitives
 import SystemIO
@@ -35,6 +36,9 @@ extension RequestHandler: HTTPService {
             switch error {
             case .malformed(let error):
                 decoder.problemResponse(error, of: head, random: { random.nextUInt128() })
+            case .noRoom:
+                decoder.problemResponse(
+                    Problem(Unavailability.overloaded), of: head, random: { random.nextUInt128() })
             case .tooSlow:
                 decoder.problemResponse(
                     Problem(.requestTimeout, "The request took too long to arrive."), of: head,

@@ -21,17 +21,21 @@ package final class RequestHandler {
     let metrics: NodeMetrics
     /// Nil where nobody is limited.
     let limiter: CallLimiter?
-    private unowned let node: any NodeInterface
+    let memory: MemoryBudget
+    unowned let node: any NodeInterface
     private(set) var server: HTTPServer<RequestHandler>?
     private weak var peers: (any ForwardingPeers)?
     @exclusivity(unchecked) var random = SecureRandom()
     @exclusivity(unchecked) var pending: PendingRequests
+    @exclusivity(unchecked) var turns = ReadTurns<LongRead>.forEndpoints
+    /// Whether a timer will end the loop's wait, for the reads in `turns`.
+    var isWakeupScheduled = false
     var keys = HandlerKeys()
     let bodies: SideThreads<DecodedBody>
     let documents: SideThreads<[UInt8]>
     /// Who waits for a large document that is being written.
     var awaited: [DocumentKey: [(request: PendingRequest, reply: Reply)]] = [:]
-    private var backups: AwaitedBackups
+    var backups: AwaitedBackups
     /// What the heads showed of the requests whose bodies are being read, by connection's slot.
     @exclusivity(unchecked) var admitted: [Exchange?] = []
     /// Those that the gauge of all connections counts.
@@ -78,16 +82,18 @@ package final class RequestHandler {
     ///   - limiter: all of a node's request handlers have the same.
     ///   - node: not kept alive; it must live as long as the request handler.
     init(
-        number: Int, loop: EventLoop, configuration: NodeConfiguration, metrics: NodeMetrics,
-        limiter: CallLimiter?, node: any NodeInterface
+        number: Int, loop: EventLoop, configuration: NodeConfiguration,
+        fixed: FixedDocuments? = nil, metrics: NodeMetrics, limiter: CallLimiter?,
+        memory: MemoryBudget = MemoryBudget(), node: any NodeInterface
     ) {
         self.loop = loop
         decoder = RequestDecoder(configuration.api)
         renderer = ResponseRenderer(configuration.api)
-        description = APIDescription(configuration.api)
-        pages = WebPages(PageFiles.all, configuration.api, configuration.paymentForm)
+        let fixed = fixed ?? FixedDocuments(configuration)
+        (description, pages) = (fixed.description, fixed.pages)
         self.metrics = metrics
         self.limiter = limiter
+        self.memory = memory
         self.node = node
         pending = PendingRequests(handler: number)
         forwardTimeout = max(.seconds(10), configuration.core.purchaseTimeout + .seconds(5))
@@ -98,20 +104,22 @@ package final class RequestHandler {
         scheduleSweep()
     }
 
-    /// The only one of a node, on whose thread it lives. Nobody is limited.
+    /// The only one of a node, on whose thread it lives.
     package convenience init(
-        loop: EventLoop, configuration: NodeConfiguration, metrics: NodeMetrics,
-        node: any NodeInterface
+        loop: EventLoop, configuration: NodeConfiguration, fixed: FixedDocuments,
+        metrics: NodeMetrics, node: any NodeInterface
     ) {
         self.init(
-            number: 0, loop: loop, configuration: configuration, metrics: metrics, limiter: nil,
+            number: 0, loop: loop, configuration: configuration, fixed: fixed, metrics: metrics,
+            limiter: CallLimiter(configuration.callRules, metrics),
             node: node)
     }
 
     /// Begins to serve clients.
     package func serve(_ server: HTTPServer<RequestHandler>) {
         self.server = server
-        followers = Followers(loop, server) { [weak self] event, exchange in
+        followers = Followers(loop, server, bytesMax: decoder.configuration.followedBytesMax) {
+            [weak self] event, exchange in
             guard let self else { return }
             ask(
                 .read(.followedSeats(event), .local),
@@ -147,24 +155,23 @@ package final class RequestHandler {
     /// After a body was read on another thread.
     func goOn(
         with decision: Decision, _ exchange: Exchange, _ body: [UInt8], _ origin: Origin,
-        isRepeated: Bool
+        isRepeated: Bool, keeping memory: MemoryBudget.Reservation
     ) {
         guard isRepeated || isTaken(decision, exchange, origin) else { return }
-        act(on: decision, exchange, body, origin, since: loop.now)
+        act(on: decision, exchange, body, origin, since: loop.now, keeping: [memory])
     }
 
     private func act(
         on decision: Decision, _ exchange: Exchange, _ body: [UInt8], _ origin: Origin,
-        since start: MonotonicTime
+        since start: MonotonicTime, keeping memory: [MemoryBudget.Reservation] = []
     ) {
         switch decision {
         case .respond(let response):
             finish(response, exchange, origin, since: start)
-        case .metrics where exchange.endpoint == .readLastDay:
-            finish(exchange.lastDay(metrics.lastDay.json()), exchange, origin, since: start)
         case .metrics:
-            metrics.process.measure()
-            finish(exchange.metrics(metrics.prometheusText()), exchange, origin, since: loop.now)
+            let request = PendingRequest(
+                exchange: exchange, origin: origin, body: [], startedAt: start)
+            takeTurn(LongRead(operation: nil, request: request))
         case .description:
             finish(description.response(to: exchange), exchange, origin, since: start)
         case .page:
@@ -188,53 +195,25 @@ package final class RequestHandler {
             ask(
                 operation,
                 for: PendingRequest(
-                    exchange: exchange, origin: origin, body: body, startedAt: start))
+                    exchange: exchange, origin: origin, body: body, startedAt: start, memory: memory
+                ))
         }
     }
 
     func ask(_ operation: Operation, for request: PendingRequest) {
+        if case .read = operation, request.exchange.endpoint.waitsForTurn,
+            !request.exchange.hasUnconfirmedKey
+        {
+            return takeTurn(LongRead(operation: operation, request: request))
+        }
+        submit(operation, for: request)
+    }
+
+    func submit(_ operation: Operation, for request: PendingRequest) {
         // The node may end before there is an answer.
         if case .drained = state { return respond(to: request, with: .unavailable(.noLeader)) }
         let id = pending.insert(request)
         node.submit(ClientRequest(id: id, operation: request.attributed(operation)))
-    }
-
-    // MARK: backups
-
-    private func backUp(_ exchange: Exchange, _ origin: Origin) {
-        let request = PendingRequest(
-            exchange: exchange, origin: origin, body: [], startedAt: loop.now)
-        // Peers send on what only a leader can do: from them this is none of ours.
-        if case .client = origin {
-            if exchange.head.method == .head, let pipe = backups.pipe() {
-                return begin(nil, pipe, request)
-            }
-            let id = pending.insert(request)
-            if let order = backups.order(id) { return node.backUp(order) }
-            _ = pending.remove(id)
-        }
-        refuse(request, .unavailable)
-    }
-
-    private func refuse(_ request: PendingRequest, _ refusal: BackupRefusal) {
-        finish(
-            request.exchange.problemResponse(refusal), request.exchange, request.origin,
-            since: request.startedAt)
-    }
-
-    private func take(_ news: BackupNews) {
-        guard let request = pending.remove(news.order.id) else { return news.order.pipe.abandon() }
-        switch news.beginning {
-        case .success(let view): begin(view, news.order.pipe, request)
-        case .failure(let refusal): refuse(request, refusal)
-        }
-    }
-
-    private func begin(_ view: BackupView?, _ pipe: BytePipe, _ request: PendingRequest) {
-        guard case .client(let place) = request.origin, let server else { return pipe.abandon() }
-        let response = request.exchange.backup(view, of: decoder.configuration.clusterID)
-        observe(response, of: .backup, since: request.startedAt)
-        server.respond(at: place, with: response, StreamedBody(from: pipe, bytes: view?.bytes))
     }
 
     // MARK: replies
@@ -270,7 +249,7 @@ package final class RequestHandler {
     ) {
         metrics.httpRequests.observe(
             route: endpoint?.rawValue, status: Int(response.status.rawValue),
-            nanoseconds: SystemClock.monotonicNow().nanoseconds - start.nanoseconds)
+            nanoseconds: loop.exactNow.nanoseconds - start.nanoseconds)
     }
 
     /// The answer to a request that became no operation.
@@ -373,6 +352,14 @@ extension RequestHandler: HandlerInterface {
     /// Nothing happens when nobody waits for it any more.
     package func receiveReply(_ reply: Reply) {
         guard let request = pending.remove(reply.id) else { return }
+        guard request.hasTurn else { return receive(reply, for: request) }
+        endTurn(of: request) {
+            hasRoomForOutput
+                ? receive(reply, for: $0) : respond(to: $0, with: .unavailable(.overloaded))
+        }
+    }
+
+    private func receive(_ reply: Reply, for request: PendingRequest) {
         guard case .notLeader(let hint) = reply.answer else {
             // A peer that has sent a request on waits by itself.
             if reply.answer.lacksLeader, case .client = request.origin,
@@ -439,6 +426,7 @@ extension RequestHandler: HandlerInterface {
 
     func abandon() {
         forwardedCount = 0
+        abandonWaitingReads()
         for request in pending.removeAll(where: { _ in true }) {
             switch request.exchange.endpoint {
             case .backup: refuse(request, .unavailable)
@@ -460,12 +448,15 @@ extension RequestHandler: HandlerInterface {
 
     /// Whether everybody who has asked has the answer.
     private var owesNothing: Bool {
-        pending.isEmpty && bodies.isIdle && documents.isIdle
-            && server?.hasAnsweredAll ?? true
+        pending.isEmpty && !waitsForOtherThreads && server?.hasAnsweredAll ?? true
     }
+
+    /// Whether a body is being read, or a document written, on another thread.
+    package var waitsForOtherThreads: Bool { !bodies.isIdle || !documents.isIdle }
 
     /// Sends the answers of a turn.
     package func flush() {
+        beginWaitingReads()
         bodies.finish()
         documents.finish()
         for news in backups.takeNews() { take(news) }
@@ -478,7 +469,7 @@ extension RequestHandler: HandlerInterface {
             metrics.followers.add(Int64(count - countedFollowers))
             countedFollowers = count
         }
-        if case .draining = state, owesNothing {
+        if case .draining = state, turns.waitingCount == 0, owesNothing {
             state = .drained
             node.handlerDrained()
         }

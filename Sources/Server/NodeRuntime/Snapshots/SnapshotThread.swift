@@ -45,13 +45,13 @@ enum SnapshotReport: Sendable {
 enum SnapshotThread {
     static func start(
         _ directory: DataDirectory, _ identity: DirectoryIdentity,
-        inbox: Mailbox<SnapshotTask>, outbox: Mailbox<NodeMessage>
+        inbox: Mailbox<SnapshotTask>, outbox: Mailbox<NodeMessage>, memory: MemoryBudget
     ) throws(SystemError) -> Thread {
         try Thread.start(name: "holdfast-snap", priority: .low) {
             repeat {
                 do throws(DiskError) {
                     var worker = try SnapshotWorker(
-                        directory, identity, inbox: inbox, outbox: outbox)
+                        directory, identity, inbox: inbox, outbox: outbox, memory: memory)
                     worker.run()
                 } catch {
                     _ = outbox.offer(.snapshot(.failed(.disk(error))))
@@ -97,6 +97,7 @@ private struct SnapshotWorker {
     let freeBytesMin: Int
     let inbox: Mailbox<SnapshotTask>
     let outbox: Mailbox<NodeMessage>
+    let memory: MemoryBudget
 
     /// Who gives this node a snapshot, as far as is known.
     private var source: NodeID?
@@ -115,7 +116,7 @@ private struct SnapshotWorker {
 
     init(
         _ directory: DataDirectory, _ identity: DirectoryIdentity, inbox: Mailbox<SnapshotTask>,
-        outbox: Mailbox<NodeMessage>
+        outbox: Mailbox<NodeMessage>, memory: MemoryBudget
     ) throws(DiskError) {
         store = try SnapshotStore(directory: directory.snapshotDirectory, owner: identity.store)
         download = try SnapshotDownload(
@@ -126,6 +127,7 @@ private struct SnapshotWorker {
         freeBytesMin = directory.configuration.diskFreeBytesMin
         self.inbox = inbox
         self.outbox = outbox
+        self.memory = memory
         backups = WaitingBackups(at: pace) { id, ending in
             _ = outbox.offer(.snapshot(.backupEnded(id, ending)))
         }
@@ -175,6 +177,10 @@ private struct SnapshotWorker {
         throw .noRoom(needed: bytes, free: free, keeping: freeBytesMin)
     }
 
+    private func requireMemory(_ bytes: Int) throws(SnapshotError) {
+        guard memory.hasRoom(for: bytes) else { throw .noMemory(needed: bytes) }
+    }
+
     private var rest: Milliseconds {
         guard source != nil, !due.isEmpty else { return Self.tidyInterval }
         return max(.zero, pace.dueAt.milliseconds(since: SystemClock.monotonicNow()))
@@ -222,6 +228,7 @@ private struct SnapshotWorker {
         var pace = pace
         do throws(SnapshotError) {
             try requireRoom(for: copies.reduce(0) { $0 + $1.bytes })
+            try requireMemory(copies.map(\.checkingBytes).max() ?? 0)
             let made = try store.make(
                 at: position, copies, now: { SystemClock.monotonicNow() }
             ) {
@@ -233,6 +240,8 @@ private struct SnapshotWorker {
             guard let tail = backups.tail(behind: position) else {
                 return backups.begin(made.manifest, in: made.folder)
             }
+            // The entries are applied to a second copy of the state, which is read in pieces.
+            try requireMemory(copies.reduce(0) { $0 + $1.loadingBytes } / 2)
             defer { store.clear(made.folder) }
             if let (manifest, reach) = try store.salvage(tail, from: made.folder) {
                 backups.begin(manifest, in: made.folder, reaching: reach)

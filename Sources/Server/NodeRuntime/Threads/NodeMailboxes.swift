@@ -20,6 +20,8 @@ struct NodeMailboxes {
     let storage: Mailbox<StorageTask>
     let snapshots: Mailbox<SnapshotTask>
     let loops: [Loop]
+    /// The node updates it, and every thread takes from it.
+    let memory = MemoryBudget()
 
     /// Raft's windows and the write-behind limit keep far fewer messages under way.
     private static let capacity = 1 << 20

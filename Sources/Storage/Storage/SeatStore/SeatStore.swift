@@ -38,13 +38,29 @@ package final class SeatStore {
     /// Every shard's rows, in the order of `shards`.
     package func loadAll() throws(StoreError) -> [ShardImage] { try loadAll { $0 } }
 
+    /// Builds every shard, in the order of `shards`. If memory may not suffice for all their rows
+    /// at once, it reads them piece by piece, which takes longer.
+    package func loadShards(bytesMax: Int) throws(StoreError) -> [ShardLoad] {
+        let sizes = try shards.map { shard throws(StoreError) in
+            try shard.connection.loadingBytes(of: shard.shard)
+        }
+        guard sizes.reduce(0, +) <= bytesMax / 2 else {
+            return try shards.map { shard throws(StoreError) in try shard.loadInPieces() }
+        }
+        return try loadAll { image in
+            Result { () throws(InventoryRestoreError) in try RestoredShard(image) }
+        }
+    }
+
     /// Loads every shard's rows and gives them to `make`; returns what it makes, in the order of
     /// `shards`. Loads as many shards at a time as there are processors. The largest come first, so
     /// that none of them is left alone at the end.
-    package func loadAll<Made: Sendable>(
+    private func loadAll<Made: Sendable>(
         _ make: @Sendable (ShardImage) -> Made
     ) throws(StoreError) -> [Made] {
-        let sizes = try shards.map { shard throws(StoreError) in try shard.pageCount() }
+        let sizes = try shards.map { shard throws(StoreError) in
+            try shard.connection.loadingBytes(of: shard.shard)
+        }
         let places = shards.indices.sorted { sizes[$0] > sizes[$1] }
         let results = Mutex([Result<Made, StoreError>?](repeating: nil, count: shards.count))
         // Proof: each place comes once, so no two threads use the same shard's file, and this one

@@ -12,8 +12,8 @@ package final class ShardStore {
     package private(set) var durableIndex = LogIndex.zero
     private var clock: WallTime
 
-    private let mode: StoreMode
-    private let connection: Connection
+    let mode: StoreMode
+    let connection: Connection
     private let meta: MetaTable
     private var tables: Tables
     private let formats: FileFormat
@@ -71,7 +71,7 @@ package final class ShardStore {
     /// Writes what was changed without an entry of the log, before a cluster begins with the rows.
     package func amend(_ delta: ShardDelta) throws(StoreError) {
         invariant(
-            delta.appliedIndex == appliedIndex && delta.clock == clock,
+            delta.appliedIndex == appliedIndex && delta.clock <= clock,
             "\(shard.name) at \(appliedIndex) is amended at \(delta.appliedIndex)")
         try writeRows([delta]) {}
     }
@@ -125,42 +125,6 @@ package final class ShardStore {
             index = delta.appliedIndex
             time = delta.clock
         }
-    }
-
-    /// Reads all rows. Checks that values are in their ranges, and that `booked_seats` agrees with
-    /// seats and orders. The digest, and how else rows belong together, the state machine checks.
-    package func load() throws(StoreError) -> ShardImage {
-        let (image, strays) = try read()
-        if !strays.isEmpty, mode != .readOnly {
-            try OrderTable.deleteBookedSeats(of: strays, connection)
-        }
-        return image
-    }
-
-    /// - Returns: the rows, and past events that still have some in `booked_seats`.
-    private func read() throws(StoreError) -> (image: ShardImage, strays: Set<UInt32>) {
-        try connection.execute("BEGIN")
-        // Nothing is written, so to roll back loses nothing.
-        defer { connection.rollBack() }
-        let progress = try MetaTable.progress(connection)
-        var image = ShardImage(
-            shard: shard, appliedIndex: progress.appliedIndex, clock: progress.clock,
-            digest: progress.digest, checksum: progress.checksum)
-        switch tables {
-        case .events:
-            try EventShardTables.load(into: &image, connection, format: format)
-            return (image, try checkBookedSeats(of: image, connection))
-        case .system:
-            try SystemShardTables.load(into: &image, connection, format: format)
-            return (image, [])
-        }
-    }
-
-    /// The file's size.
-    func pageCount() throws(StoreError) -> Int {
-        let rows = try connection.prepare("PRAGMA page_count")
-        guard try rows.step() else { throw connection.damaged("no page_count") }
-        return try rows.number()
     }
 
     /// SQLite's own check: every page and index of the file and, in a store that is only read,

@@ -117,7 +117,8 @@ enum NodeTraceEvent {
         case .durable(let report): events.append(.durable(report.upTo))
         case .linkOpened: break
         case .gossip, .connected, .disconnected, .request, .fetched, .provider, .writeBehindBacklog,
-            .freeSpace, .impaired, .flushed, .checkpointed, .logCut, .snapshotArrived, .turn:
+            .freeSpace, .impaired, .flushed, .checkpointed, .logCut, .snapshotArrived, .turn,
+            .memory:
             break
         }
         if before.term != after.term || before.vote != after.vote { events.append(.term) }
@@ -149,6 +150,7 @@ extension Input {
         case .logCut: 12
         case .snapshotArrived: 13
         case .freeSpace: 14
+        case .memory: 18
         case .impaired: 15
         case .disconnected: 16
         }

@@ -15,7 +15,8 @@ export function explain(error) {
   if (field === "holder.name") return words.nameInvalid;
   switch (error.code) {
     case "rate_limited": case "overloaded": return words.tooFast;
-    case "no_leader": case "not_ready": case "storage_full": return words.unavailable;
+    case "no_leader": case "not_ready": case "storage_full": case "memory_full":
+      return words.unavailable;
     case "unauthenticated": case "forbidden": return words.notSoldHere;
     case "not_found": return words.notFound;
     case "event_archived": return words.past;

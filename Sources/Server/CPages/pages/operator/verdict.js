@@ -20,6 +20,8 @@ const known = {
   noLeader: ["start", "No leader"],
   writes_stalled: ["room", "Disks that hang on a majority"],
   storage_full: ["room", "A disk that fills up"],
+  memory_full: ["memory", "Memory fills up"],
+  log_clock_ahead: ["read", "The log's clock is ahead"],
   overloaded: ["slow", "Write-behind backlog"],
   nobodyPays: ["provider", "Provider unreachable"],
   unbalanced: ["keep", "Money that does not balance"],

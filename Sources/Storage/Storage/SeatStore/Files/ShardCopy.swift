@@ -20,7 +20,12 @@ package final class ShardCopy {
     package let format: Int
     /// Its size on the disk.
     package let bytes: Int
+    /// At most this much memory is needed to build the shard from it.
+    package let loadingBytes: Int
     private let source: Connection
+
+    /// The memory that `ShardStore.findDamage` needs for it: a piece, and the small tables.
+    package var checkingBytes: Int { shard.isSystem ? loadingBytes : 8 << 20 + bytes / 4 }
 
     /// What one step copies, in bytes.
     package static let bytesAtOnce = 1 << 20
@@ -43,6 +48,7 @@ package final class ShardCopy {
         format = try source.value("PRAGMA user_version").flatMap { Int($0) } ?? 0
         let pages = try source.value("PRAGMA page_count").flatMap { Int($0) } ?? 0
         bytes = pages * ShardFile.pageBytes
+        loadingBytes = try source.loadingBytes(of: shard)
     }
 
     deinit { source.rollBack() }

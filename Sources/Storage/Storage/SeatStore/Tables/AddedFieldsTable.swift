@@ -78,22 +78,18 @@ struct AddedFieldsTable {
 
     // MARK: loading
 
-    /// Adds to the rows what the table says of them.
-    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
-        try load(into: &image.events, connection)
-        try load(into: &image.payments, connection)
-        try load(into: &image.orders, connection)
-        try load(into: &image.terms.holds, connection)
-        try load(into: &image.features, connection)
-    }
-
     /// - Parameter rows: by rising number.
     static func load<Row: ExtensibleRow>(
-        into rows: inout [Row], _ connection: Connection
+        into rows: inout [Row], in range: KeyRange = KeyRange(), _ connection: Connection
     ) throws(StoreError) {
         let found = try connection.prepare(
-            "SELECT row_no, fields FROM added_fields WHERE table_name = ? ORDER BY row_no")
+            """
+            SELECT row_no, fields FROM added_fields
+            WHERE table_name = ? AND row_no BETWEEN ? AND ? ORDER BY row_no
+            """)
         found.bind(word: Row.table)
+        found.bind(range.first)
+        found.bind(range.last)
         while try found.step() {
             let number: UInt64 = try found.number()
             let place = rows.partitionIndex { $0.rowNumber >= number }

@@ -2,74 +2,66 @@ import Inventory
 import Primitives
 
 /// Cross-checks `booked_seats` at a start: it must have the seats that are booked by their own
-/// rows, and the owners that the confirmed orders name. Takes one pass over the image.
-/// - Returns: archived and purged events that have rows there. Released programs gave them seats
-///   back when one of their orders changed, and nobody sells these any more.
-func checkBookedSeats(
-    of image: ShardImage, _ connection: Connection
-) throws(StoreError) -> Set<UInt32> {
-    var booked = try OrderTable.loadBooked(connection)
-    let present = Set(image.events.lazy.filter { $0.archivedAt == nil }.map(\.number))
-    let known = Set(image.events.lazy.map(\.number))
-    let strays = Set(booked.lazy.map(\.address.eventNumber)).filter {
-        !present.contains($0) && (known.contains($0) || $0 <= image.retired.event)
-    }
-    if !strays.isEmpty { booked.removeAll { strays.contains($0.address.eventNumber) } }
-    try checkSeats(image.seats, booked, connection)
-    let owners = image.orders.filter {
-        $0.status == .confirmed && present.contains($0.eventNumber)
-    }
-    try checkOwners(owners, booked, connection)
-    return strays
-}
+/// rows, and the owners that the confirmed orders name. Takes one pass over a shard's pieces.
+struct BookedSeatsCheck {
+    /// Archived and purged events that have rows there. Released programs gave them seats back when
+    /// one of their orders changed, and nobody sells these any more.
+    let strays: Set<UInt32>
+    private let connection: Connection
+    private let present: Set<UInt32>
+    /// In the order of event and seat. The order's number becomes zero once the order is found.
+    private var booked: [BookedSeat]
+    /// The first row whose seat hasn't been seen.
+    private var next = 0
 
-/// Both lists are in the order of event and seat.
-private func checkSeats(
-    _ seats: [(eventNumber: UInt32, images: [SeatImage])], _ booked: [BookedSeat],
-    _ connection: Connection
-) throws(StoreError) {
-    var next = 0
-    for (eventNumber, images) in seats {
-        for (position, image) in images.enumerated() where image.state == .booked {
-            let address = SeatAddress(
-                eventNumber: eventNumber, seat: SeatIndex(UInt32(position)))
-            let row = next < booked.count ? booked[next].address : nil
-            if let row, row.key < address.key { throw connection.notBooked(row) }
-            guard row == address else {
-                throw connection.damaged("\(address) is booked, but not in booked_seats")
+    init(of image: ShardImage, _ connection: Connection) throws(StoreError) {
+        var booked = try OrderTable.loadBooked(connection)
+        let present = Set(image.events.lazy.filter { $0.archivedAt == nil }.map(\.number))
+        let known = Set(image.events.lazy.map(\.number))
+        let strays = Set(booked.lazy.map(\.address.eventNumber)).filter {
+            !present.contains($0) && (known.contains($0) || $0 <= image.retired.event)
+        }
+        if !strays.isEmpty { booked.removeAll { strays.contains($0.address.eventNumber) } }
+        (self.strays, self.present, self.booked) = (strays, present, booked)
+        self.connection = connection
+    }
+
+    /// Seats must come in the order of their events.
+    mutating func check(_ piece: ShardImage) throws(StoreError) {
+        for (eventNumber, images) in piece.seats {
+            for (position, image) in images.enumerated() where image.state == .booked {
+                let address = SeatAddress(
+                    eventNumber: eventNumber, seat: SeatIndex(UInt32(position)))
+                let row = next < booked.count ? booked[next].address : nil
+                if let row, row.key < address.key { throw notBooked(row) }
+                guard row == address else {
+                    throw connection.damaged("\(address) is booked, but not in booked_seats")
+                }
+                next += 1
             }
-            next += 1
+        }
+        for order in piece.orders
+        where order.status == .confirmed && present.contains(order.eventNumber) {
+            for seat in order.seats {
+                let address = SeatAddress(eventNumber: order.eventNumber, seat: seat)
+                let place = booked.partitionIndex { $0.address.key >= address.key }
+                guard place < booked.count,
+                    booked[place] == BookedSeat(address: address, orderNumber: order.number)
+                else { throw connection.damaged("order \(order.number) does not own \(address)") }
+                booked[place].orderNumber = 0
+            }
         }
     }
-    if next < booked.count { throw connection.notBooked(booked[next].address) }
-}
 
-extension Connection {
-    fileprivate func notBooked(_ address: SeatAddress) -> StoreError {
-        damaged("\(address) is in booked_seats, but not booked")
-    }
-}
-
-private func checkOwners(
-    _ orders: [OrderRow], _ booked: [BookedSeat], _ connection: Connection
-) throws(StoreError) {
-    var owned = orders.flatMap { order in
-        order.seats.map { seat in
-            BookedSeat(
-                address: SeatAddress(eventNumber: order.eventNumber, seat: seat),
-                orderNumber: order.number)
-        }
-    }
-    owned.sort { $0.address.key < $1.address.key }
-    for place in 0..<max(owned.count, booked.count) {
-        let own = place < owned.count ? owned[place] : nil
-        let row = place < booked.count ? booked[place] : nil
-        if own == row { continue }
-        if let row, own.map({ row.address.key < $0.address.key }) ?? true {
+    /// Called after the last piece.
+    func finish() throws(StoreError) {
+        if next < booked.count { throw notBooked(booked[next].address) }
+        if let row = booked.first(where: { $0.orderNumber != 0 }) {
             throw connection.damaged("\(row.address) is in booked_seats, but has no order")
         }
-        if let own {
-            throw connection.damaged("order \(own.orderNumber) does not own \(own.address)")
-        }
+    }
+
+    private func notBooked(_ address: SeatAddress) -> StoreError {
+        connection.damaged("\(address) is in booked_seats, but not booked")
     }
 }

@@ -145,41 +145,57 @@ struct CheckoutTables {
 
     // MARK: loading
 
-    /// Adds to the rows what the tables say of them.
+    /// Adds what these tables have about the rows of a growing table.
     static func load(
-        into image: inout ShardImage, _ connection: Connection
+        _ table: GrowingTable, _ range: KeyRange, into image: inout ShardImage,
+        _ connection: Connection
     ) throws(StoreError) {
-        let cancelled = try connection.prepare("SELECT order_no, seats FROM cancelled_seats")
-        while try cancelled.step() {
-            let place = try place(of: try cancelled.number(), in: image.orders, \.number, cancelled)
-            image.orders[place].cancelledSeats = try cancelled.seats()
+        switch table {
+        case .orders:
+            let rows = try connection.rows(
+                "order_no, seats", of: "cancelled_seats", by: "order_no", in: range)
+            while try rows.step() {
+                let place = try place(of: try rows.number(), in: image.orders, \.number, rows)
+                image.orders[place].cancelledSeats = try rows.seats()
+            }
+        case .payments:
+            let rows = try connection.rows(
+                "payment_no, deadline_rule, method", of: "payment_terms", by: "payment_no",
+                in: range)
+            while try rows.step() {
+                let place = try place(of: try rows.number(), in: image.payments, \.number, rows)
+                image.payments[place].deadlineRule = try rows.status()
+                image.payments[place].method = rows.text()
+            }
+        case .refunds:
+            let rows = try connection.rows(
+                "refund_no, failed_at_ms", of: "failed_refunds", by: "refund_no", in: range)
+            while try rows.step() {
+                let place = try place(of: try rows.number(), in: image.refunds, \.number, rows)
+                image.refunds[place].failedAt = rows.time()
+            }
+        case .holdPrices:
+            let rows = try connection.rows(of: "hold_prices", by: "hold_no", in: range)
+            while try rows.step() {
+                image.holdPrices.append(
+                    HoldPricesRow(
+                        holdNumber: try rows.number(), seats: try rows.seats(),
+                        amounts: try rows.amounts()))
+            }
+        case .feed: image.feed = try loadFeed(range, connection)
+        case .seats, .holds, .holdTerms: break
         }
-        let terms = try connection.prepare(
-            "SELECT payment_no, deadline_rule, method FROM payment_terms")
-        while try terms.step() {
-            let place = try place(of: try terms.number(), in: image.payments, \.number, terms)
-            image.payments[place].deadlineRule = try terms.status()
-            image.payments[place].method = terms.text()
-        }
-        let failed = try connection.prepare("SELECT refund_no, failed_at_ms FROM failed_refunds")
-        while try failed.step() {
-            let place = try place(of: try failed.number(), in: image.refunds, \.number, failed)
-            image.refunds[place].failedAt = failed.time()
-        }
-        let prices = try connection.prepare("SELECT * FROM hold_prices ORDER BY hold_no")
-        while try prices.step() {
-            image.holdPrices.append(
-                HoldPricesRow(
-                    holdNumber: try prices.number(), seats: try prices.seats(),
-                    amounts: try prices.amounts()))
-        }
-        let start = try connection.prepare("SELECT log_index FROM feed_start")
-        if try start.step() { image.retired.feed = LogIndex(try start.number()) }
-        image.feed = try loadFeed(connection)
     }
 
-    private static func loadFeed(_ connection: Connection) throws(StoreError) -> [FeedRow] {
-        let rows = try connection.prepare("SELECT * FROM feed ORDER BY log_index, step")
+    static func loadFeedStart(_ connection: Connection) throws(StoreError) -> LogIndex {
+        let start = try connection.prepare("SELECT log_index FROM feed_start")
+        return try start.step() ? LogIndex(try start.number()) : .zero
+    }
+
+    private static func loadFeed(
+        _ range: KeyRange, _ connection: Connection
+    ) throws(StoreError) -> [FeedRow] {
+        let rows = try connection.rows(of: "feed", by: "log_index", ", step", in: range)
         var feed: [FeedRow] = []
         while try rows.step() {
             feed.append(

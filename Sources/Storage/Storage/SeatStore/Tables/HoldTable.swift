@@ -132,9 +132,9 @@ struct HoldTable {
     }
 
     /// All holds by rising number.
-    static func load(_ connection: Connection) throws(StoreError) -> [HoldRow] {
-        let rows = try connection.prepare(
-            "SELECT first_hold_no, holds FROM hold_blocks ORDER BY first_hold_no")
+    static func load(_ range: KeyRange, _ connection: Connection) throws(StoreError) -> [HoldRow] {
+        let rows = try connection.rows(
+            "first_hold_no, holds", of: "hold_blocks", by: "first_hold_no", in: range)
         var holds: [HoldRow] = []
         while try rows.step() {
             let first: UInt64 = try rows.number()

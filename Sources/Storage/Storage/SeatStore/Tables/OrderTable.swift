@@ -157,8 +157,8 @@ struct OrderTable {
     }
 
     /// All orders by rising number.
-    static func load(_ connection: Connection) throws(StoreError) -> [OrderRow] {
-        let rows = try connection.prepare("SELECT * FROM orders ORDER BY order_no")
+    static func load(_ range: KeyRange, _ connection: Connection) throws(StoreError) -> [OrderRow] {
+        let rows = try connection.rows(of: "orders", by: "order_no", in: range)
         var orders: [OrderRow] = []
         while try rows.step() {
             orders.append(
@@ -188,6 +188,8 @@ struct OrderTable {
         let rows = try connection.prepare(
             "SELECT event_no, seat_no, order_no FROM booked_seats ORDER BY event_no, seat_no")
         var booked: [BookedSeat] = []
+        let count = try connection.value("SELECT count(*) FROM booked_seats")
+        booked.reserveCapacity(count.flatMap { Int($0) } ?? 0)
         while try rows.step() {
             let address = SeatAddress(
                 eventNumber: try rows.number(), seat: SeatIndex(try rows.number()))

@@ -70,8 +70,9 @@ struct PaymentTable {
     }
 
     /// All payments by rising number.
-    static func load(_ connection: Connection) throws(StoreError) -> [PaymentRow] {
-        let rows = try connection.prepare("SELECT * FROM payments ORDER BY payment_no")
+    static func load(_ range: KeyRange, _ connection: Connection) throws(StoreError) -> [PaymentRow]
+    {
+        let rows = try connection.rows(of: "payments", by: "payment_no", in: range)
         var payments: [PaymentRow] = []
         while try rows.step() {
             payments.append(

@@ -62,8 +62,9 @@ struct RefundTable {
     }
 
     /// All refunds by rising number.
-    static func load(_ connection: Connection) throws(StoreError) -> [RefundRow] {
-        let rows = try connection.prepare("SELECT * FROM refunds ORDER BY refund_no")
+    static func load(_ range: KeyRange, _ connection: Connection) throws(StoreError) -> [RefundRow]
+    {
+        let rows = try connection.rows(of: "refunds", by: "refund_no", in: range)
         var refunds: [RefundRow] = []
         while try rows.step() {
             refunds.append(

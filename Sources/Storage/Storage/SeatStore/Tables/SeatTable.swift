@@ -132,16 +132,20 @@ struct SeatTable {
 
     /// Every event's seats, with those that have no row. An archived event has no seats.
     static func load(
-        of events: [EventRow], _ connection: Connection
+        of events: [EventRow], in range: KeyRange, _ connection: Connection
     ) throws(StoreError) -> [(eventNumber: UInt32, images: [SeatImage])] {
-        var seats = events.map { event in
+        let start = events.partitionIndex { $0.number >= range.first }
+        var seats = events[start...].prefix { $0.number <= range.last }.map { event in
             let count = event.archivedAt == nil ? Int(event.seatCount) : 0
             return (
                 eventNumber: event.number, images: [SeatImage](repeating: .initial, count: count)
             )
         }
-        let rows = try connection.prepare(
-            "SELECT first_seat_key, images FROM seat_blocks ORDER BY first_seat_key")
+        let keys = KeyRange(
+            first: range.first == .min ? .min : range.first << 32,
+            last: range.last == .max ? .max : range.last << 32 | 0xFFFF_FFFF)
+        let rows = try connection.rows(
+            "first_seat_key, images", of: "seat_blocks", by: "first_seat_key", in: keys)
         var event = 0
         while try rows.step() {
             let first = SeatAddress(key: try rows.number())

@@ -88,6 +88,7 @@ struct EventShardTables {
         if let numbers = changes.retired { try retired.saveRetiredNumbers(numbers) }
     }
 
+    /// Everything but the growing tables.
     static func load(
         into image: inout ShardImage, _ connection: Connection, format: Int
     ) throws(StoreError) {
@@ -97,16 +98,44 @@ struct EventShardTables {
         if format > FileFormat.released + 2 {
             try EventChangeTables.load(into: &image.events, connection)
         }
-        image.seats = try SeatTable.load(of: image.events, connection)
-        image.holds = try HoldTable.load(connection)
-        image.orders = try OrderTable.load(connection)
-        image.payments = try PaymentTable.load(connection)
-        image.refunds = try RefundTable.load(connection)
         image.retired = try RetiredTable.load(connection)
-        if format > FileFormat.released { try CheckoutTables.load(into: &image, connection) }
-        if format > FileFormat.released + 3 { try TermsTables.load(into: &image, connection) }
+        if format > FileFormat.released {
+            image.retired.feed = try CheckoutTables.loadFeedStart(connection)
+        }
         image.features = try FeatureTables.load(connection, format: format)
-        if hasAll { try AddedFieldsTable.load(into: &image, connection) }
+        guard hasAll else { return }
+        try AddedFieldsTable.load(into: &image.events, connection)
+        try AddedFieldsTable.load(into: &image.features, connection)
+    }
+
+    /// Adds a piece of a growing table to an image that has the events.
+    static func load(
+        _ table: GrowingTable, _ range: KeyRange, into image: inout ShardImage,
+        _ connection: Connection, format: Int
+    ) throws(StoreError) {
+        guard format >= table.firstFormat else { return }
+        let hasAll = format > FileFormat.released + 4
+        switch table {
+        case .seats: image.seats = try SeatTable.load(of: image.events, in: range, connection)
+        case .holds: image.holds = try HoldTable.load(range, connection)
+        case .orders:
+            image.orders = try OrderTable.load(range, connection)
+            if format > FileFormat.released + 3 {
+                try TermsTables.loadOrders(range, into: &image.orders, connection)
+            }
+            if hasAll { try AddedFieldsTable.load(into: &image.orders, in: range, connection) }
+        case .payments:
+            image.payments = try PaymentTable.load(range, connection)
+            if hasAll { try AddedFieldsTable.load(into: &image.payments, in: range, connection) }
+        case .refunds: image.refunds = try RefundTable.load(range, connection)
+        case .holdTerms:
+            image.terms.holds = try TermsTables.loadHolds(range, connection)
+            if hasAll { try AddedFieldsTable.load(into: &image.terms.holds, in: range, connection) }
+        case .holdPrices, .feed: break
+        }
+        if format > FileFormat.released {
+            try CheckoutTables.load(table, range, into: &image, connection)
+        }
     }
 }
 

@@ -76,23 +76,24 @@ struct TermsTables {
 
     // MARK: loading
 
-    static func load(
-        into image: inout ShardImage, _ connection: Connection
-    ) throws(StoreError) {
-        let holds = try connection.prepare("SELECT * FROM hold_terms ORDER BY hold_no")
-        while try holds.step() {
-            image.terms.holds.append(
+    static func loadHolds(
+        _ range: KeyRange, _ connection: Connection
+    ) throws(StoreError) -> [HoldTermsRow] {
+        let rows = try connection.rows(of: "hold_terms", by: "hold_no", in: range)
+        var holds: [HoldTermsRow] = []
+        while try rows.step() {
+            holds.append(
                 HoldTermsRow(
-                    holdNumber: try holds.number(), allotment: try holds.number(),
-                    exchangedOrder: try holds.number(), exchangedSeats: try holds.seats()))
+                    holdNumber: try rows.number(), allotment: try rows.number(),
+                    exchangedOrder: try rows.number(), exchangedSeats: try rows.seats()))
         }
-        try loadOrders(into: &image.orders, connection)
+        return holds
     }
 
-    private static func loadOrders(
-        into orders: inout [OrderRow], _ connection: Connection
+    static func loadOrders(
+        _ range: KeyRange, into orders: inout [OrderRow], _ connection: Connection
     ) throws(StoreError) {
-        let rows = try connection.prepare("SELECT * FROM order_terms ORDER BY order_no")
+        let rows = try connection.rows(of: "order_terms", by: "order_no", in: range)
         while try rows.step() {
             let number: UInt64 = try rows.number()
             let place = orders.partitionIndex { $0.number >= number }

@@ -1,0 +1,44 @@
+import API
+import HTTPConnections
+import HTTPProtocol
+import NodeCore
+import SystemIO
+
+/// A backup is made and read on other threads, and reaches its client through a pipe.
+extension RequestHandler {
+    func backUp(_ exchange: Exchange, _ origin: Origin) {
+        let request = PendingRequest(
+            exchange: exchange, origin: origin, body: [], startedAt: loop.now)
+        // Peers send on what only a leader can do: from them this is none of ours.
+        if case .client = origin {
+            if exchange.head.method == .head, let pipe = backups.pipe() {
+                return begin(nil, pipe, request)
+            }
+            let id = pending.insert(request)
+            if let order = backups.order(id) { return node.backUp(order) }
+            _ = pending.remove(id)
+        }
+        refuse(request, .unavailable)
+    }
+
+    func refuse(_ request: PendingRequest, _ refusal: BackupRefusal) {
+        finish(
+            request.exchange.problemResponse(refusal), request.exchange, request.origin,
+            since: request.startedAt)
+    }
+
+    func take(_ news: BackupNews) {
+        guard let request = pending.remove(news.order.id) else { return news.order.pipe.abandon() }
+        switch news.beginning {
+        case .success(let view): begin(view, news.order.pipe, request)
+        case .failure(let refusal): refuse(request, refusal)
+        }
+    }
+
+    private func begin(_ view: BackupView?, _ pipe: BytePipe, _ request: PendingRequest) {
+        guard case .client(let place) = request.origin, let server else { return pipe.abandon() }
+        let response = request.exchange.backup(view, of: decoder.configuration.clusterID)
+        observe(response, of: .backup, since: request.startedAt)
+        server.respond(at: place, with: response, StreamedBody(from: pipe, bytes: view?.bytes))
+    }
+}

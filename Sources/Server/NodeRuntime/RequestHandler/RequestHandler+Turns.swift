@@ -1,0 +1,89 @@
+import API
+import HTTPConnections
+import NodeCore
+import Primitives
+import SystemIO
+import Telemetry
+
+/// A request whose answer may take milliseconds to make.
+struct LongRead {
+    /// Nil for metrics, which need no core.
+    var operation: Operation?
+    var request: PendingRequest
+}
+
+extension ReadTurns {
+    /// Linearizable reads have lanes of their own, because they also wait for a leader.
+    static var forEndpoints: ReadTurns {
+        ReadTurns(limits: Endpoint.allCases.flatMap { [$0.readsAtOnceMax, $0.readsAtOnceMax] })
+    }
+}
+
+extension Exchange {
+    fileprivate var lane: Int { Int(endpoint.rawValue) * 2 + (consistency == .local ? 0 : 1) }
+}
+
+/// Many large reads at once must not keep the sale waiting.
+extension RequestHandler {
+    func takeTurn(_ read: LongRead) {
+        let lane = read.request.exchange.lane
+        if turns.begin(in: lane, at: loop.now) { return begin(read) }
+        if !turns.wait(read, in: lane, at: loop.now) { refuse(read) }
+    }
+
+    /// Answers that slow clients haven't read yet may take a share of the spare memory. Their
+    /// arrays may be twice as large as they are.
+    var hasRoomForOutput: Bool {
+        let bytes = server?.outputBytes ?? 0
+        return bytes < 1 << 20 || memory.hasRoom(for: 4 * bytes)
+    }
+
+    /// Called at the end of each turn of the loop.
+    func beginWaitingReads() {
+        guard turns.waitingCount > 0 else { return }
+        let (begun, refused) = turns.next(at: loop.now)
+        for read in refused { refuse(read) }
+        for read in begun { begin(read) }
+        guard !isWakeupScheduled else { return }
+        isWakeupScheduled = true
+        loop.schedule(after: begun.isEmpty ? Milliseconds(1) : .zero) { [weak self] in
+            self?.isWakeupScheduled = false
+        }
+    }
+
+    /// Refuses the reads that are still waiting.
+    func abandonWaitingReads() {
+        for read in turns.next(at: MonotonicTime(nanoseconds: .max)).refused { refuse(read) }
+    }
+
+    /// Ends a read's turn with `answer`, which makes the response.
+    func endTurn(of request: consuming PendingRequest, _ answer: (PendingRequest) -> Void) {
+        request.hasTurn = false
+        let (lane, start) = (request.exchange.lane, loop.exactNow)
+        answer(request)
+        turns.spend(from: start, to: loop.exactNow, in: lane)
+        turns.end(in: lane)
+    }
+
+    private func begin(_ read: LongRead) {
+        var request = read.request
+        guard let operation = read.operation else { return endTurn(of: request, sendMetrics) }
+        request.hasTurn = true
+        let (lane, start) = (request.exchange.lane, loop.exactNow)
+        submit(operation, for: request)
+        turns.spend(from: start, to: loop.exactNow, in: lane)
+    }
+
+    private func refuse(_ read: LongRead) {
+        respond(to: read.request, with: .unavailable(.overloaded))
+    }
+
+    private func sendMetrics(to request: PendingRequest) {
+        let exchange = request.exchange
+        if exchange.endpoint == .metrics { metrics.process.measure() }
+        let response =
+            exchange.endpoint == .metrics
+            ? exchange.metrics(metrics.prometheusText()) : exchange.lastDay(metrics.lastDay.json())
+        finish(response, exchange, request.origin, since: request.startedAt)
+    }
+}

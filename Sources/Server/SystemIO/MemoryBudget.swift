@@ -1,0 +1,40 @@
+import Synchronization
+
+/// The memory that large pieces of work may still take. For any thread.
+package final class MemoryBudget: Sendable {
+    /// Memory that is set aside for as long as this object lives.
+    package final class Reservation: Sendable {
+        private let budget: MemoryBudget
+        private let bytes: Int
+
+        fileprivate init(_ bytes: Int, of budget: MemoryBudget) {
+            self.budget = budget
+            self.bytes = bytes
+        }
+
+        deinit { budget.reservedBytes.subtract(bytes, ordering: .relaxed) }
+    }
+
+    private let measuredBytes = Atomic(Int.max)
+    private let reservedBytes = Atomic(0)
+
+    /// Without a limit, until `update` is called.
+    package init() {}
+
+    /// Takes the result of a measurement.
+    package func update(spareBytes: Int) { measuredBytes.store(spareBytes, ordering: .relaxed) }
+
+    /// What was spare at the last measurement, less what is reserved. May be negative.
+    package var spareBytes: Int {
+        measuredBytes.load(ordering: .relaxed) - reservedBytes.load(ordering: .relaxed)
+    }
+
+    package func hasRoom(for bytes: Int) -> Bool { bytes <= spareBytes }
+
+    /// Nil if there is no room.
+    package func reserve(_ bytes: Int) -> Reservation? {
+        reservedBytes.add(bytes, ordering: .relaxed)
+        let reservation = Reservation(bytes, of: self)
+        return hasRoom(for: 0) ? reservation : nil
+    }
+}

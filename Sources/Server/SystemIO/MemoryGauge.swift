@@ -1,0 +1,85 @@
+import CLinux
+import Glibc
+package import Primitives
+
+/// Measures this process's memory against the limit that it is nearest to. Limits may change while
+/// it runs.
+///
+/// Memory that malloc has free isn't counted, or a node would never recover. But malloc finds that
+/// out by visiting every free block while other threads wait. So it is asked only near the limit,
+/// and for no more than a hundredth of the time.
+package struct MemoryGauge {
+    private static let interval = Milliseconds.seconds(1)
+
+    private let configured: Int?
+    private var limits: MemoryLimits
+    private var limitsReadAt = MonotonicTime.zero
+    /// What the kernel counted and malloc had free, when malloc was last asked.
+    private var free = (resident: 0, mapped: 0)
+    private var mayAskMallocAt = MonotonicTime.zero
+
+    package init(configured: Int?) {
+        self.configured = configured
+        limits = MemoryLimits(configured: configured)
+    }
+
+    /// - Parameter reservedBytes: how much more will be needed. It brings the limit nearer.
+    /// - Returns: nil if `/proc` can't be read.
+    package mutating func measure(reservedBytes: Int, at now: MonotonicTime) -> MemoryUse? {
+        if now >= limitsReadAt + Self.interval {
+            (limits, limitsReadAt) = (MemoryLimits(configured: configured), now)
+        }
+        guard var taken = Taken() else { return nil }
+        let gross = nearest(taken, free: (0, 0))
+        if gross.usedBytes + reservedBytes < gross.bytesMax / 2 {
+            free = (0, 0)
+        } else if now >= mayAskMallocAt {
+            askMalloc(&taken)
+            let end = SystemClock.monotonicNow()
+            mayAskMallocAt =
+                end + max(Self.interval, Milliseconds(end.milliseconds(since: now).rawValue * 100))
+        }
+        return nearest(taken, free: free)
+    }
+
+    private mutating func askMalloc(_ taken: inout Taken) {
+        let heap = holdfast_heap_now()
+        let used = Int(clamping: heap.uordblks + heap.hblkhd) + taken.shared
+        if taken.resident - used - free.resident > limits.residentBytes / 32 {
+            trimMalloc()
+            taken = Taken() ?? taken
+        }
+        free = (resident: max(0, taken.resident - used), mapped: Int(clamping: heap.fordblks))
+    }
+
+    private func nearest(_ taken: Taken, free: (resident: Int, mapped: Int)) -> MemoryUse {
+        // Only some free memory counts, because it may be in small pieces or another thread's.
+        func use(_ taken: Int, _ free: Int, of limit: Int) -> MemoryUse {
+            MemoryUse(usedBytes: max(0, taken - min(free, limit / 5)), bytesMax: limit)
+        }
+        let others = [
+            use(taken.data, free.mapped, of: limits.dataBytes),
+            use(taken.mapped, free.mapped, of: limits.mappedBytes),
+        ]
+        return others.reduce(use(taken.resident, free.resident, of: limits.residentBytes)) {
+            $1.scarceBytes - $1.usedBytes < $0.scarceBytes - $0.usedBytes ? $1 : $0
+        }
+    }
+}
+
+/// The bytes that the kernel counts, from `/proc/self/statm` (proc_pid_statm(5)).
+private struct Taken {
+    let mapped: Int
+    let resident: Int
+    /// The resident pages of files, such as the program's.
+    let shared: Int
+    let data: Int
+
+    init?() {
+        let text = String(decoding: (try? readFile("/proc/self/statm")) ?? [], as: UTF8.self)
+        let bytes = text.split(separator: " ").compactMap { Int($0) }
+            .map { $0 * sysconf(Int32(_SC_PAGESIZE)) }
+        guard bytes.count > 5 else { return nil }
+        (mapped, resident, shared, data) = (bytes[0], bytes[1], bytes[2], bytes[5])
+    }
+}
