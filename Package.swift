@@ -212,7 +212,7 @@ let forTests = [
         [
             "Primitives", "Raft", "Inventory", "Wire", "HTTPProtocol", "PaymentProtocol",
             "NodeCore", "API", "Storage", "NodeDirectory",
-            "NodeRuntime", "Simulation",
+            "NodeRuntime", "Simulation", "SystemIO", "Telemetry", "HTTPConnections",
         ], without: ["Program"]),
 ]
 
@@ -354,9 +354,7 @@ let suites = [
     tests(
         "CallCostsTests",
         [
-            "Primitives", "Raft", "Inventory", "Wire", "HTTPProtocol", "PaymentProtocol",
-            "NodeCore", "API", "SystemIO", "Telemetry", "HTTPConnections", "NodeDirectory",
-            "NodeRuntime", "Simulation",
+            "Primitives", "Inventory", "HTTPProtocol", "NodeCore", "API", "SystemIO", "Fuzzing",
         ]),
     tests(
         "CrashTests",

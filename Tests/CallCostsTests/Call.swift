@@ -1,8 +1,6 @@
 import API
+import Fuzzing
 import HTTPProtocol
-import PaymentProtocol
-import Primitives
-import SystemIO
 
 /// A request that takes as much as one to its endpoint may.
 struct Call {
@@ -44,7 +42,7 @@ struct Call {
         let body = Array(text.utf8)
         var head = "\(endpoint.method.name) \(target(repetition)) HTTP/1.1\r\nHost: a\r\n"
         for header in headers { head += header + "\r\n" }
-        head += "Authorization: Bearer \(CostStage.key)\r\n"
+        head += "Authorization: Bearer \(NodeStage.key)\r\n"
         if endpoint == .createVenue || endpoint == .createEvent {
             head += "Idempotency-Key: \(name) \(repetition)\r\n"
         }
@@ -56,13 +54,9 @@ struct Call {
 
     /// The provider's, and as many others as a header may have.
     private static func signature(of body: [UInt8]) -> String {
-        let now = SystemClock.wallNow()
-        let secret = SavedSecret(quoted: CostStage.secret, textBytesMin: 1)
-        let signature = WebhookSignature(body, secret: secret, at: now)
-        let own = signature.codes.map { "v1=" + Hex.encode($0) }
-        let others = (0..<200).map { _ in "v1=" + String(repeating: "0", count: 64) }
-        return "Stripe-Signature: t=\(now.rawValue / 1_000),"
-            + (others + own).joined(separator: ",") + "\r\n"
+        let others = String(repeating: ",v1=" + String(repeating: "0", count: 64), count: 200)
+        return
+            "Stripe-Signature: \(NodeStage.signature(of: body, at: NodeStage.start))\(others)\r\n"
     }
 
     /// Text between two others, as often as a body has room for it.

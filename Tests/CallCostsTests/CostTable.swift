@@ -1,4 +1,5 @@
 import API
+import Fuzzing
 import HTTPProtocol
 
 /// What each call takes of the node's thread.
@@ -6,26 +7,30 @@ struct CostTable {
     /// A call, and what it took.
     struct Row {
         let call: Call
-        let cost: CallCost
+        let cost: StagedAnswer
         /// Its longest turn, by all that a hold for two seats takes.
         let ratio: Int
     }
 
     /// Of a hold for two seats.
-    let hold: CallCost
+    let hold: StagedAnswer
     let rows: [Row]
 
     private static let holdCount = 50
 
     /// Each call is made once, because the first may have to build what later ones find.
-    init(_ size: Ground.Size, on stage: CostStage) throws {
+    init(_ size: Ground.Size) throws {
+        let stage = try NodeStage(
+            Ground(size, shardCount: NodeStage.shardCount, at: NodeStage.start).inventory)
         // Their seats are none that the other calls ask for.
-        let holds = try (0..<Self.holdCount).map { try stage.cost(of: WorstCalls.hold, 1_000 + $0) }
+        let holds = try (0..<Self.holdCount).map {
+            try stage.send(WorstCalls.hold.request(1_000 + $0))
+        }
         let hold = holds.sorted { $0.nanoseconds < $1.nanoseconds }[holds.count / 2]
         let calls = WorstCalls(size)
         rows = try Endpoint.allCases.flatMap { endpoint in
             try calls.of(endpoint).enumerated().map { place, call in
-                let cost = try stage.cost(of: call, 1 + place)
+                let cost = try stage.send(call.request(1 + place))
                 return Row(
                     call: call, cost: cost,
                     ratio: Int(cost.longestNanoseconds / max(1, hold.nanoseconds)))

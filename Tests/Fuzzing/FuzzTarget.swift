@@ -20,6 +20,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case configuration
     case seats
     case node
+    case api
 
     /// Reads the input and checks what must hold for any. It may also trap; that is a finding too.
     @discardableResult
@@ -37,6 +38,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .configuration: try ConfigurationProperties.check(input)
         case .seats: try SeatingPlanProperties.check(input)
         case .node: try NodeProperties.check(input)
+        case .api: try APIProperties.check(input)
         }
     }
 }

@@ -42,5 +42,20 @@ struct Finding: Sendable {
             .frames,
             "012800320303000000000000000100000000000000ffffffffffffff7f09000000000000000100000003"
                 + "000000000000000000000000"),
+        // A range of seats in a row without an id was read as standing places.
+        Finding(
+            .commands,
+            "010501000300000000000000000000632d00050001000000002e00000000000000000000000000"
+                + "010900050000000000270101010101010101010101010101010101010101020002000000000000"
+                + "00002e000000000000000000000000000109000500000000002701010101010101010000000000"
+                + "0000000302000000000000000000000000000466616e73000000"),
+        // A record says that the log was synced to the middle of another: the refusal came after a
+        // change to the disk.
+        Finding(
+            .log,
+            "002d0904ff0700000000000000000000000000000000000000000030a5a5a5a5a5a5a5a5a5a5a5"
+                + "a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5"
+                + "a5a5a5a5a5a5a5a5a5a5a5a5a5ffffffffffff01bca5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5"
+                + "a5a5a5a5a5a5a5a5a5a5a5a5a5a50000000000000000000000000000000041000009"),
     ]
 }

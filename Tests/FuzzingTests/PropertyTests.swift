@@ -10,7 +10,8 @@ struct PropertyTests {
         var mutator = Mutator(
             target.seeds + findings, bytesMax: target.inputBytesMax, random: PRNG(seed: 1))
         var verdicts: Set<Verdict> = []
-        for _ in 0..<2_000 {
+        // Each of its inputs has a node of its own.
+        for _ in 0..<(target == .api ? 200 : 2_000) {
             let input = mutator.next()
             do throws(BrokenProperty) {
                 verdicts.insert(try target.check(input))

@@ -32,7 +32,12 @@ enum CommandProperties {
 
     private static func checkLayout(_ bytes: [UInt8]) throws(BrokenProperty) -> Bool {
         guard let layout = try? LayoutCodec.decode(bytes) else { return false }
-        try require(LayoutCodec.encode(layout.sections) == bytes, "a layout has one encoding")
+        let again = LayoutCodec.encode(layout.sections)
+        // Released programs also read the second version where the first would do.
+        try require(
+            again == bytes
+                || bytes[0] == 2 && (try? LayoutCodec.decode(again))?.sections == layout.sections,
+            "a layout has one encoding in its version")
         try require(layout.seatCount <= Layout.seatCountMax, "seats keep to their limit")
         guard (try? Layout.validate(layout.sections)) != nil else { return true }
         for seat in 0..<UInt32(min(layout.seatCount, 300)) {

@@ -14,6 +14,7 @@ extension FuzzTarget {
         case .configuration: FileSeeds.configurations
         case .seats: FileSeeds.seatingPlans
         case .node: NodeSeeds.inputs
+        case .api: APIProperties.seeds
         }
     }
 
@@ -21,7 +22,7 @@ extension FuzzTarget {
     package var inputBytesMax: Int {
         switch self {
         case .signature, .text: 256
-        case .handshake, .log: 512
+        case .handshake, .log, .api: 512
         case .json, .response, .seats: 1_024
         case .request, .frames, .commands, .configuration, .node: 2_048
         }

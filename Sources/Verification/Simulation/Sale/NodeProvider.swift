@@ -164,13 +164,13 @@ extension NodeProvider.Payment {
     fileprivate var nanosecondsToDecide: UInt64 {
         if token == "tok_never" { return .max / 2 }
         guard token.hasPrefix("tok_slow_") else { return 0 }
-        return (UInt64(token.dropFirst(9)) ?? 0) * 1_000_000
+        return UInt64(UInt32(token.dropFirst(9)) ?? 0) * 1_000_000
     }
 
     /// Nil where he need not.
     fileprivate var nanosecondsToAct: UInt64? {
         guard token.hasPrefix("tok_3ds_") else { return nil }
-        return (UInt64(token.dropFirst(8)) ?? .max / 4_000_000) * 1_000_000
+        return (UInt32(token.dropFirst(8)).map { UInt64($0) } ?? .max / 4_000_000) * 1_000_000
     }
 
     fileprivate func shown(_ id: PaymentID) -> ProviderPayment {

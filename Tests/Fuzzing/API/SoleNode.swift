@@ -1,0 +1,92 @@
+import API
+import Inventory
+import NodeCore
+import NodeRuntime
+import Primitives
+import Raft
+import Simulation
+import SystemIO
+import Wire
+
+/// The core of a node that is alone in its cluster, on the thread of its request handler. What it
+/// writes is on its disk by the next turn, and its payment provider answers at once.
+final class SoleNode: NodeInterface {
+    /// Everything that a copy of the node needs to continue from here.
+    struct State: Sendable {
+        var core: NodeCore
+        var provider = NodeProvider()
+        /// The rows that the core has handed over.
+        var deltas: [ShardDelta] = []
+        /// The results of a turn's effects, which the next turn takes.
+        fileprivate var inputs: [Input] = []
+
+        /// As after a restore: the log begins with this inventory.
+        init(_ configuration: NodeCoreConfiguration, _ inventory: Inventory, at now: Instant) {
+            var configuration = configuration
+            let index = inventory.largestAppliedIndex
+            configuration.bootstrapIndex = index
+            let end = LogPosition(term: index > .zero ? Term(1) : .zero, index: index)
+            core = NodeCore(
+                configuration, inventory: inventory,
+                log: RestoredLog(
+                    hardState: HardState(term: end.term, vote: nil), terms: LogTerms(base: end),
+                    tail: [], committed: end.index),
+                random: PRNG(seed: 1), at: now)
+        }
+    }
+
+    private let loop: EventLoop
+    // Unchecked: values that can't call this class back.
+    @exclusivity(unchecked) private(set) var state: State
+    @exclusivity(unchecked) private var effects = Effects()
+    private var replies: [Reply] = []
+
+    init(_ state: consuming State, _ loop: EventLoop) {
+        self.loop = loop
+        self.state = state
+    }
+
+    /// Whether it leads, and has nothing left to do until time passes.
+    var isSettled: Bool {
+        state.inputs.isEmpty && state.core.isLeading && state.core.raft.hasCommittedInTerm
+    }
+
+    /// As `Node.turn`, after the loop's turn.
+    func turn(with handler: RequestHandler) {
+        let arrived = state.inputs
+        state.inputs = []
+        for input in arrived { handle(input) }
+        handle(.turn)
+        if !arrived.isEmpty || !replies.isEmpty { handler.learn(state.core.inventory.keyring) }
+        let answered = replies
+        replies = []
+        for reply in answered { handler.receiveReply(reply) }
+        handler.flush()
+    }
+
+    private func handle(_ input: Input) {
+        state.core.handle(input, at: loop.instant, effects: &effects)
+        invariant(effects.halt == nil, "a call has ended the node: \(effects)")
+        replies += effects.replies
+        state.deltas += effects.deltas
+        state.inputs += effects.writes.map { .durable(DurabilityReport(syncedUpTo: $0.id)) }
+        state.inputs += effects.flushMarks.map { .flushed($0) }
+        for call in effects.providerCalls {
+            let result = state.provider.perform(call, at: loop.now.nanoseconds)
+            state.inputs.append(.provider(call.id, result))
+        }
+        effects.removeAll()
+    }
+
+    // MARK: NodeInterface
+
+    func submit(_ request: ClientRequest) { handle(.request(request)) }
+
+    func forward(_ request: ForwardRequest, to leader: NodeID) {
+        invariantFailure("a node alone sends a request on to \(leader)")
+    }
+
+    func backUp(_ order: BackupOrder) { order.refuse(.unavailable) }
+
+    func handlerDrained() {}
+}
