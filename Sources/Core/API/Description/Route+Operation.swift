@@ -105,7 +105,7 @@ extension Route {
 
     /// Every possible refusal. For each status, a code occurs only once.
     func problems(_ configuration: APIConfiguration) -> [(status: HTTPStatus, code: ProblemCode)] {
-        var codes: [ProblemCode] = [.malformedRequest]
+        var codes: [ProblemCode] = [.malformedRequest, .targetTooLong]
         if takesBody || !parameters.isEmpty { codes.append(.invalidField) }
         if configuration.needsKey(for: access) || access == .buyer {
             codes.append(.unauthenticated)
