@@ -81,7 +81,7 @@ let tests: [Target] = [
     test("HTTPProtocol", "HTTPProtocol"),
     test("PaymentProtocol", "PaymentProtocol"),
     test("NodeCore", "Simulation"),
-    test("SeatingPlans", "SeatingPlans"),
+    test("SeatingPlans", "API"),
     test("API", "API"),
     test("WriteAheadLog", "Simulation"),
     test("SeatStore", "Storage RandomSales", without: ["Golden"]),

@@ -16,7 +16,7 @@ final class ServiceFixture {
     let host: HTTPHost
 
     init(
-        in directory: TemporaryDirectory, webhookURL: WebhookURL? = nil, seed: UInt64? = nil,
+        in directory: TemporaryDirectory, webhookURL: ServerURL? = nil, seed: UInt64? = nil,
         misbehaviour: Misbehaviour = .none, loop: EventLoop? = nil
     ) throws {
         self.loop = try loop ?? makeLoop(.manual(clock))

@@ -57,7 +57,7 @@ struct StandInServiceTests {
             failures -= 1
             return .json(failures < 0 ? .ok : .internalServerError, "{}")
         }
-        let url = try #require(WebhookURL("http://\(receiver.address)/stripe"))
+        let url = try #require(ServerURL("http://\(receiver.address)/stripe"))
         let shop = try ServiceFixture(in: directory, webhookURL: url, loop: loop)
         try shop.pay("pay_1")
         try shop.turn {

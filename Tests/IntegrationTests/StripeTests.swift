@@ -50,7 +50,7 @@ extension ClusterTests {
                         let leader = try cluster.awaitReady()
                         try cluster.kill([leader])
                         try cluster.start(leader)
-                    case _: break
+                    default: break
                     }
                     withExtendedLifetime(deaf) {}
                     let order = try eventually("purchase \(number) is settled") {

@@ -28,7 +28,7 @@ final class GatewayFixture {
         }
         self.nodes = nodes
         let urls = nodes.compactMap {
-            WebhookURL("http://\($0.address)/payments/webhooks/stripe")
+            ServerURL("http://\($0.address)/payments/webhooks/stripe")
         }
         var configuration = GatewayConfiguration(
             listen: [.loopback],

@@ -24,7 +24,7 @@ struct ProviderLinkTests {
         switch kind {
         case .plain:
             PlainLink(
-                loop: loop, base: base, url: try #require(WebhookURL(base)), callsMax: 4,
+                loop: loop, base: base, url: try #require(ServerURL(base)), callsMax: 4,
                 timeout: .seconds(3_600))
         case .secure:
             SecureLink(base: base, callsMax: 4, timeout: .seconds(3_600), wakeup: loop.wakeup)

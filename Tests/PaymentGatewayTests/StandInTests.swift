@@ -1,3 +1,4 @@
+import HTTPConnections
 import HTTPProtocol
 import PaymentPrograms
 import ProviderStandIns
@@ -20,7 +21,7 @@ struct StandInTests {
     }
 
     private func stripe(
-        at address: SocketAddress = .loopback, webhookURL: WebhookURL? = nil,
+        at address: SocketAddress = .loopback, webhookURL: ServerURL? = nil,
         _ misbehaviour: Misbehaviour = .none
     ) throws -> StandInService<StripeAccount> {
         try StandInService(
@@ -39,7 +40,7 @@ struct StandInTests {
         standIn = nil
         let gateway = try #require(fixture.gateway.address)
         let provider = try stripe(
-            at: address, webhookURL: WebhookURL("http://\(gateway)/webhooks"),
+            at: address, webhookURL: ServerURL("http://\(gateway)/webhooks"),
             Misbehaviour(nil, .answerLost))
         func turn(until isDone: () -> Bool) throws {
             try fixture.turn {

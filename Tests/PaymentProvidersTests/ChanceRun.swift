@@ -121,7 +121,7 @@ struct ChanceRun<Account: ProviderAccount> {
                 reference: reference, id: id, token: hasActed ? "" : payment.terms.token,
                 proof: proofs[place])
             begin(.confirm(confirmation), "\(id):confirm:\(serial)", place)
-        case _: break
+        default: break
         }
     }
 
@@ -236,7 +236,7 @@ struct ChanceRun<Account: ProviderAccount> {
                 violations.append("\(payment.terms.id) is said to be \(payment.end, default: "")")
             case nil where !taken.isEmpty:
                 violations.append("nobody heard that \(payment.terms.id) is charged")
-            case _: break
+            default: break
             }
             let givenBack = taken.first?.amountRefunded ?? 0
             let isRefunded = payment.refund == .succeeded || payment.refund == .pending

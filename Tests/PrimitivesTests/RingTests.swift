@@ -4,19 +4,19 @@ import Testing
 @Test func ringIsFirstInFirstOut() {
     var ring = Ring<String>(capacity: 3)
     #expect(ring.isEmpty && !ring.isFull && ring.first == nil && ring.last == nil)
-    for text in ["a", "b", "c"] { #expect(ring.append(text) == true) }
+    for text in ["a", "b", "c"] { #expect(ring.offer(text) == true) }
     #expect(ring.isFull && ring.count == 3)
     #expect(ring.first == "a" && ring.last == "c")
     #expect(ring.popFirst() == "a")
-    #expect(ring.append("d") == true)
+    #expect(ring.offer("d") == true)
     #expect(Array(ring) == ["b", "c", "d"])
     #expect(["b", "c", "d", nil].allSatisfy { ring.popFirst() == $0 })
 }
 
 @Test func aFullRingRefusesAndStaysAsItIs() {
     var ring = Ring<Int>(capacity: 1)
-    #expect(ring.append(1) == true)
-    #expect(ring.append(2) == false)
+    #expect(ring.offer(1) == true)
+    #expect(ring.offer(2) == false)
     #expect(Array(ring) == [1])
 }
 
@@ -34,7 +34,7 @@ import Testing
                 ring[position] = -step
                 model[position] = -step
             default:
-                #expect(ring.append(step) == (model.count < capacity))
+                #expect(ring.offer(step) == (model.count < capacity))
                 if model.count < capacity { model.append(step) }
             }
             #expect(ring.elementsEqual(model))
@@ -51,16 +51,26 @@ import Testing
     do {
         let token = Token()
         left = token
-        #expect(ring.append(token) == true)
+        #expect(ring.offer(token) == true)
     }
     #expect(left != nil)
     _ = ring.popFirst()
     #expect(left == nil)
 }
 
+@Test func ringWithoutCapacityKeepsOrderWhileItGrows() {
+    var ring = Ring<Int>()
+    for number in 0..<1_000 {
+        ring.append(number)
+        if number % 4 == 3 { _ = ring.popFirst() }
+    }
+    #expect(Array(ring.popAll()) == Array(250..<1_000))
+    #expect(ring.isEmpty)
+}
+
 @Test func ringMayHoldOptionals() {
     var ring = Ring<Int?>(capacity: 2)
-    #expect(ring.append(nil) == true)
+    #expect(ring.offer(nil) == true)
     #expect(ring.count == 1)
     #expect(ring[0] == nil)
     #expect(ring.popFirst() == .some(nil))
@@ -70,7 +80,7 @@ import Testing
 @Test func aPositionBehindTheLastIsABadProgram() async {
     await #expect(processExitsWith: .failure) {
         var ring = Ring<Int>(capacity: 4)
-        _ = ring.append(1)
+        _ = ring.offer(1)
         _ = ring[1]
     }
 }

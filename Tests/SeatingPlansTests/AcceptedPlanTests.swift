@@ -1,3 +1,4 @@
+import SeatingPlans
 import Testing
 
 /// `POST /venues` takes an accepted plan, and keeps its names as they are.

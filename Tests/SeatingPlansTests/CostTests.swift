@@ -1,4 +1,5 @@
 import API
+import SeatingPlans
 import Testing
 
 /// A short file may name a million seats, or repeat a long text for each of them. It costs no more

@@ -1,3 +1,4 @@
+import SeatingPlans
 import Testing
 
 @testable import API

@@ -1,5 +1,6 @@
 import API
 import HTTPProtocol
+import SeatingPlans
 import Testing
 
 /// Positions and shapes in files.

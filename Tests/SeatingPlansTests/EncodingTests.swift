@@ -1,4 +1,5 @@
 import API
+import SeatingPlans
 import Testing
 
 /// Files that aren't Unicode. Each text here shows a file's bytes as Latin-1.

@@ -1,4 +1,5 @@
 import API
+import SeatingPlans
 import Testing
 
 /// Columns with unusual names, and columns without one.

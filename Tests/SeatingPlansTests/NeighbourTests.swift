@@ -1,4 +1,5 @@
 import API
+import SeatingPlans
 import Testing
 
 /// Seats that follow each other in a table, but not in the hall.

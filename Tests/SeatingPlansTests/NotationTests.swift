@@ -1,4 +1,5 @@
 import API
+import SeatingPlans
 import Testing
 
 /// Ranges in other notations are read, and words are never taken for seats.

@@ -1,4 +1,5 @@
 import API
+import SeatingPlans
 import Testing
 
 /// Plans as pretix's editor saves them.

@@ -1,5 +1,6 @@
 import HTTPProtocol
 import API
+import SeatingPlans
 
 /// The body of `POST /venues` that a file becomes, for a hall called H.
 func body(_ text: String) throws -> String { try body(Array(text.utf8)) }

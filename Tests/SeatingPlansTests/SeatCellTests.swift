@@ -1,4 +1,5 @@
 import API
+import SeatingPlans
 import Testing
 
 /// What people write into the cell of a row's seats.

@@ -1,3 +1,4 @@
+import SeatingPlans
 import Testing
 
 /// Every line that can't be read is named, with what would be right.

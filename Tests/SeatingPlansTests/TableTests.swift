@@ -1,4 +1,5 @@
 @testable import API
+@testable import SeatingPlans
 import Testing
 
 /// Tables of seats that mean one thing, however they were typed and saved.

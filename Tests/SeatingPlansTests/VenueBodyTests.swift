@@ -1,4 +1,5 @@
 import API
+import SeatingPlans
 import Testing
 
 /// Files that are a request's body already.

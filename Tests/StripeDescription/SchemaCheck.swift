@@ -41,7 +41,7 @@ struct SchemaCheck {
         case "integer": return isInteger(value) ? [] : ["\(place) is no integer"]
         case "boolean": return isBoolean(value) ? [] : ["\(place) is neither true nor false"]
         case "string": return stringFindings(value, schema, at: place)
-        case _: return []
+        default: return []
         }
     }
 

@@ -12,7 +12,7 @@ enum Tree {
     }
     static let pages = files(in: ["."]) { $0.hasSuffix(".md") }
     /// Paths of the pages that nodes serve.
-    static let webPages = paths(in: ["Sources/Server/CPages/pages"])
+    static let webPages = paths(in: [":(glob)Sources/Web/*/*", ":!Sources/Web/CPages"])
 
     private static func files(in folders: [String], _ isWanted: (String) -> Bool) -> [SourceFile] {
         paths(in: folders).filter(isWanted).compactMap(SourceFile.init)
@@ -53,9 +53,10 @@ struct SourceFile {
 
     func has(_ word: String) -> Bool { text.hasBytes(of: word) }
 
-    /// Whether it belongs to one of these targets, or to what a feature adds to them.
+    /// Whether it belongs to one of these targets.
     func isPart(of targets: Set<Substring>) -> Bool {
-        path.hasPrefix("Sources/") && !targets.isDisjoint(with: path.split(separator: "/"))
+        path.hasPrefix("Sources/")
+            && targets.contains(path.split(separator: "/").dropFirst(2).first ?? "")
     }
 
     /// Lines that have one of the words, outside of comments.

@@ -17,32 +17,29 @@ private let impureWords = [
     "Float",
 ]
 
-@Suite struct TheTree {
-    @Test func isFound() {
+@Suite struct TreeTests {
+    @Test func repositoryFilesAreFound() {
         #expect(Tree.swift.contains { $0.path == "Tests/TidyTests/TreeTests.swift" })
         #expect(Tree.scripts.contains { $0.path == "scripts/test" })
         #expect(Tree.pages.contains { $0.path == "README.md" })
     }
 
-    @Test func keepsItsCorePure() {
+    @Test func pureTargetsUseNoEffects() {
         let files = Tree.swift.filter { $0.isPart(of: pureTargets) }
         expectNone(files.flatMap { $0.findings(of: impureWords, "the core has no such thing") })
     }
 
-    /// Where a `switch` must name every case, so that a new state can't be forgotten.
-    @Test func namesEveryCaseInItsCore() {
-        let files = Tree.swift.filter { $0.isPart(of: ["Raft", "Inventory", "NodeCore"]) }
-            .filter { !$0.path.contains("Simulation") }
-        expectNone(
-            files.filter { $0.has("default:") }.flatMap { file in
-                file.lines.enumerated().filter {
-                    $0.element.drop { $0 == " " }.hasPrefix("default:")
-                }
-                .map { "\(file.path):\($0.offset + 1): name every case" }
-            })
+    /// In these targets, the compiler must list every place that a new command or state needs.
+    @Test func kernelSwitchesNameEveryCase() {
+        let files = Tree.swift.filter {
+            $0.isPart(of: ["Raft", "Inventory", "NodeCore", "Storage"])
+        }
+        expectNone(files.filter { $0.has("default:") }.flatMap(defaultsOverEnums))
+        let disguise = "case _" + ":"
+        expectNone(Tree.swift.flatMap { $0.findings(of: [disguise], "name every case") })
     }
 
-    @Test func endsOnlyAloud() {
+    @Test func crashesGoThroughInvariant() {
         let files = Tree.swift.filter {
             $0.path.hasPrefix("Sources/") && !$0.path.hasSuffix("/Invariant.swift")
                 && !$0.isPart(of: ["HoldfastClient"])
@@ -58,12 +55,12 @@ private let impureWords = [
 
     /// Swift 6.3 may read a large value that such an accessor lends after the accessor's frame has
     /// been freed (swiftlang/swift#90550, fixed in 6.4).
-    @Test func lendsNoValueThatMayBeFreed() {
+    @Test func readAccessorsAreNotUsed() {
         let files = Tree.swift.filter { $0.path.hasPrefix("Sources/") }
         expectNone(files.flatMap { $0.findings(of: [" _read {"], "use `get`") })
     }
 
-    @Test func hasShortFilesFunctionsAndLines() {
+    @Test func filesFunctionsAndLinesAreShort() {
         let files = Tree.swift + Tree.scripts
         expectNone(
             files.filter { $0.lines.count > 501 }.map { "\($0.path) has \($0.lines.count) lines" })
@@ -76,7 +73,7 @@ private let impureWords = [
         expectNone(Tree.swift.flatMap(longFunctions))
     }
 
-    @Test func registersItsInvariants() throws {
+    @Test func everyInvariantIsDocumented() throws {
         let register = try #require(SourceFile("Sources/INVARIANTS.md"))
         let known = register.lines.flatMap { $0.matches(of: /^\| (INV-\w+)/).map(\.1) }
         #expect(Set(known).count == known.count, "a number has two rows")
@@ -88,7 +85,7 @@ private let impureWords = [
     }
 
     /// Once a message is reworded, a search for its old words never finds anything.
-    @Test func searchesLogsForWhatIsLogged() {
+    @Test func chaosSearchesOnlyForRealLogMessages() {
         let sought = Tree.scripts.filter { $0.path.hasPrefix("chaos/") }.flatMap(\.lines)
             .flatMap { $0.matches(of: /(?:words\+?=|grep -qE )'\|?([^']+)'/).map(\.1) }
             .flatMap { $0.split(separator: "|") }
@@ -102,15 +99,17 @@ private let impureWords = [
     }
 
     /// The compiler misses a page that is gone, not one that is new.
-    @Test func embedsItsPages() throws {
-        let list = try #require(SourceFile("Sources/Server/CPages/pages.c"))
-        let embedded = list.lines.flatMap { $0.matches(of: /#embed "(.+)"/).map { String($0.1) } }
-        let pages = Tree.webPages.map { String($0.dropFirst("Sources/Server/CPages/".count)) }
-        #expect(pages.count > 20 && Set(embedded) == Set(pages), "call scripts/embed-pages")
+    @Test func everyWebFileIsEmbedded() throws {
+        let list = try #require(SourceFile("Sources/Web/CPages/pages.c"))
+        let embedded = list.lines.flatMap {
+            $0.matches(of: /#embed "\.\.\/(.+)"/).map { String($0.1) }
+        }
+        let pages = Tree.webPages.map { String($0.dropFirst("Sources/Web/".count)) }
+        #expect(pages.count > 20 && Set(embedded) == Set(pages), "run embed-pages")
     }
 
-    /// Whoever keeps a backup has to know what is in it, which is every table of the shards' files.
-    @Test func listsWhatABackupHolds() throws {
+    /// Operators need to know what a backup contains: every table of the shards' files.
+    @Test func manualListsEveryTableOfABackup() throws {
         let page = try #require(SourceFile("cluster-configs/RUNBOOK.md"))
         let rows = page.lines.drop { !$0.hasPrefix("| in a backup |") }.prefix { $0.hasPrefix("|") }
         let named = rows.flatMap { row in
@@ -144,5 +143,18 @@ private func longFunctions(_ file: SourceFile) -> [String] {
         // A requirement of a protocol has no body.
         guard end - number > 70, next > number + 1 || end < next else { return nil }
         return "\(file.path):\(number + 1): a function of \(end - number + 1) lines"
+    }
+}
+
+/// A `default` may follow bytes and strings, but not patterns such as `.held`.
+private func defaultsOverEnums(_ file: SourceFile) -> [String] {
+    file.lines.enumerated().compactMap { number, line in
+        let indentation = line.prefix { $0 == " " }
+        guard line.hasPrefix(indentation + "default:") else { return nil }
+        let cases = file.lines[..<number].reversed().filter { $0.hasPrefix(indentation) }
+            .map { $0.dropFirst(indentation.count) }.filter { $0.first != " " }
+            .prefix { $0.hasPrefix("case ") || $0.hasPrefix("//") }
+        let isOverEnum = cases.contains { $0.prefixMatch(of: /case \(?\.\w/) != nil }
+        return isOverEnum ? "\(file.path):\(number + 1): name every case" : nil
     }
 }

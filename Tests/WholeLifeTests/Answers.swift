@@ -15,7 +15,7 @@ extension Refusal {
         case .limitExceeded(.extensions), .holdReleased: true
         // A revoked key is deleted.
         case .feature(.keys(.notFound)): true
-        case _: false
+        default: false
         }
     }
 }
@@ -42,7 +42,7 @@ extension ShardCommand {
             payment.payment = PaymentID(shard: Sale.shard, bits: sale.bits())
             payment.order = OrderID(shard: Sale.shard, bits: sale.bits())
             return .bookPaid(payment)
-        case _: return self
+        default: return self
         }
     }
 }
@@ -57,7 +57,7 @@ extension Inventory {
             guard let name = sent.name else { return true }
             let stored = event(sent.event)?.content.event.name
             return stored.map { Array($0.utf8) == Array(name.utf8) } ?? false
-        case _: return true
+        default: return true
         }
     }
 }

@@ -23,7 +23,7 @@ enum Role: String, CaseIterable {
     var takesTime: Bool {
         switch self {
         case .expired, .cancelling, .overdue, .unpaid: true
-        case _: false
+        default: false
         }
     }
 
@@ -149,7 +149,7 @@ extension Sale {
         case .disputed where CommandName.observeDispute.isKnown(at: level):
             let dispute = Dispute(reference: "dp", status: .open, amount: payment.amount)
             apply(.observeDispute(ObserveDispute(payment: payment.id, dispute: dispute)))
-        case _: break
+        default: break
         }
         return order
     }
@@ -187,7 +187,7 @@ extension Sale {
             pay(role, &show, hold: hold, .report, key: "move")
             guard role == .movingInVain else { break }
             apply(.cancelOrder(CancelOrder(order: order, refund: refundID(of: order))))
-        case _: break
+        default: break
         }
     }
 }

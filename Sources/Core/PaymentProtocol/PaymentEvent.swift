@@ -86,7 +86,7 @@ package enum PaymentEvent: Hashable, Sendable {
         case "dispute":
             guard let dispute = ProviderDispute(data) else { return nil }
             self = .dispute(dispute)
-        case _:
+        default:
             return nil
         }
     }

@@ -64,7 +64,7 @@ package struct PaymentForm: Hashable, Sendable {
                     UInt8(ascii: "-"), UInt8(ascii: ":"), UInt8(ascii: "/"), UInt8(ascii: "["),
                     UInt8(ascii: "]"):
                     true
-                case _: false
+                default: false
                 }
             }
     }

@@ -1,5 +1,5 @@
-/// A first-in, first-out queue with a fixed limit. Every operation takes constant time. As a
-/// collection, its indices count from the front.
+/// A first-in, first-out queue with an optional limit. Every operation takes constant time on
+/// average. As a collection, its indices count from the front.
 ///
 /// Slots are allocated as needed, doubling each time, because there may be tens of thousands of
 /// rings that never hold more than one element. A slot is emptied as soon as its element leaves.
@@ -11,21 +11,33 @@
     @usableFromInline var used = 0
 
     /// An empty ring for up to `capacity` elements. `capacity` must be at least 1.
-    @inlinable package init(capacity: Int) {
+    @inlinable package init(capacity: Int = .max) {
         invariant(capacity > 0, "a ring of capacity \(capacity) holds nothing")
         self.capacity = capacity
     }
 
-    /// Whether `append(_:)` would refuse an element.
+    /// Whether `offer(_:)` would refuse an element.
     @inlinable package var isFull: Bool { used == capacity }
 
     /// Adds an element at the back. Returns false, and changes nothing, if the ring is full.
-    @inlinable package mutating func append(_ element: Element) -> Bool {
+    @inlinable package mutating func offer(_ element: Element) -> Bool {
         guard used < capacity else { return false }
         if used == slots.count { grow() }
         slots[slot(used)] = element
         used += 1
         return true
+    }
+
+    /// Adds an element at the back. The ring must not be full.
+    @inlinable package mutating func append(_ element: Element) {
+        let hasRoom = offer(element)
+        invariant(hasRoom, "a ring of capacity \(capacity) is full")
+    }
+
+    /// Removes and returns everything.
+    @inlinable package mutating func popAll() -> Self {
+        defer { self = Ring(capacity: capacity) }
+        return self
     }
 
     /// Removes and returns the element at the front; nil if the ring is empty.

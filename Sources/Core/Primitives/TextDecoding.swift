@@ -8,7 +8,7 @@ extension [UInt8] {
         case (0xFF, 0xFE): return utf16 { UInt16($0) | UInt16($1) << 8 }
         case (0xFE, 0xFF), (0, 1...0x7F): return utf16 { UInt16($0) << 8 | UInt16($1) }
         case (1...0x7F, 0): return utf16 { UInt16($0) | UInt16($1) << 8 }
-        case _:
+        default:
             let text = starts(with: [0xEF, 0xBB, 0xBF]) ? Array(dropFirst(3)) : self
             return String(validating: text, as: UTF8.self) == nil ? nil : text
         }

@@ -1,5 +1,5 @@
 /// A decimal number, exactly as written: `-2.84E-14`, `12`, `400.0`.
-struct DecimalNumber {
+package struct DecimalNumber {
     private var isNegative = false
     /// Without sign and decimal point.
     private var digits: [UInt8] = []
@@ -7,7 +7,7 @@ struct DecimalNumber {
     private var pointIndex = 0
 
     /// Nil if the text isn't a number, or has an exponent of more than three digits.
-    init?(_ text: String) {
+    package init?(_ text: String) {
         var rest = Substring(text)
         if let sign = rest.first, "+-".contains(sign) {
             isNegative = sign == "-"
@@ -35,7 +35,7 @@ struct DecimalNumber {
     }
 
     /// The number times a thousand, without the remaining decimals. Nil from a thousand million on.
-    var thousandths: Int64? {
+    package var thousandths: Int64? {
         digits(before: pointIndex + 3).flatMap { value in
             guard value < 1_000_000_000_000 else { return nil }
             return isNegative ? -value : value

@@ -70,15 +70,14 @@ extension PlanDrawing {
             }
         }
         guard faults.isEmpty else { throw PlanFaults(faults) }
-        try check(as: sections)
     }
 
     /// Refuses what the nodes would refuse, because by then the venue would exist.
-    private func check(as sections: [PlanSection]) throws(PlanFaults) {
+    func check(as sections: [PlanSection], fault: ([UInt8]) -> String?) throws(PlanFaults) {
         let place = PlanFault.Place(field: "drawing")
-        var (bytes, fields): ([UInt8], DrawingBody) = ([], DrawingBody())
+        var bytes: [UInt8] = []
         try body(for: sections).appendJSON(to: &bytes)
-        do { try fields.read(bytes) } catch { throw PlanFaults(error.detail, at: place) }
+        if let fault = fault(bytes) { throw PlanFaults(fault, at: place) }
         let named = shapes.compactMap { JSONNode($0)["section"]?.label }
         let ids = Set(sections.map(\.id))
         if let id = named.first(where: { !ids.contains($0) }) {

@@ -19,7 +19,8 @@ package struct PlanFile: Sendable {
     package let notes: [String]
 
     /// Reads a whole file. If anything can't be read, nothing is accepted.
-    package init(_ bytes: [UInt8]) throws(PlanFaults) {
+    /// - Parameter drawingFault: says why the nodes would refuse a drawing's body, if they would.
+    package init(_ bytes: [UInt8], drawingFault: ([UInt8]) -> String?) throws(PlanFaults) {
         let text = try FileText(bytes)
         let encoding = [text.note].compactMap(\.self)
         guard text.isJSON else {
@@ -37,6 +38,7 @@ package struct PlanFile: Sendable {
             (format, self.plan, notes) = (.pretix, read.plan, encoding + read.notes)
         } else if document["sections"] != nil {
             (format, plan, notes) = (.venue, try VenueReader.read(document), encoding)
+            try plan.drawing?.check(as: plan.sections, fault: drawingFault)
         } else {
             throw PlanFaults(
                 "this JSON is not a seating plan; it has neither \"zones\" nor \"sections\""

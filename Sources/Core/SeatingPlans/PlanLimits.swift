@@ -2,7 +2,7 @@ import Primitives
 
 /// The limits of `POST /venues` for one venue, so that files can be checked before anything is
 /// sent.
-enum PlanLimits {
+package enum PlanLimits {
     static let seats = 1_000_000
     /// Seats in rows that aren't a range of plain numbers.
     static let labels = 200_000
@@ -12,9 +12,9 @@ enum PlanLimits {
     static let textBytes = 128
     /// Of a drawing: its width and height, its shapes, and a shape's points and characters.
     static let extent: Int64 = 1_000_000
-    static let shapes = 2_000
-    static let points = 500
-    static let shapeText = 100
+    package static let shapes = 2_000
+    package static let points = 500
+    package static let shapeText = 100
     /// For a file. Far more than a venue with a million seats needs.
     static let fileBytes = 256 * 1_024 * 1_024
     /// Reading stops after this many, because every few bytes of a file may be wrong.

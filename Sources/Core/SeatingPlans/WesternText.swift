@@ -41,7 +41,7 @@ enum WesternText {
         case "©", "®": b.isLowercase  // Š, Ž
         case "„", "”", "‚": a.isLetter && b.isLowercase  // ä, ö and é in DOS
         case "Ÿ": a.isLowercase  // ź
-        case _: false
+        default: false
         }
     }
 }

@@ -53,7 +53,7 @@ struct CallQueue<Element> {
     mutating func add(
         _ element: Element, for operation: OutgoingCall.Operation, ofRefund isOfRefund: Bool = false
     ) {
-        let hasRoom = lines[line(operation, isOfRefund)].waiting.append(element)
+        let hasRoom = lines[line(operation, isOfRefund)].waiting.offer(element)
         invariant(hasRoom, "INV-64: more calls wait than conversations are under way")
         count += 1
     }

@@ -4,19 +4,10 @@ import PaymentProviders
 import Primitives
 import Telemetry
 
-/// Writes down why requests of nodes came to nothing: each reason once a minute, with how often it
-/// came.
+/// Logs why the nodes' requests have failed: each reason once a minute, with a count.
 final class Complaints {
-    private struct Reason {
-        var writtenAt: MonotonicTime
-        var count = 0
-    }
-
     private let logger: Logger
-    private var reasons: [String: Reason] = [:]
-
-    private static let pause = Milliseconds.seconds(60)
-    private static let reasonsMax = 256
+    private var throttle = LogThrottle(intervalMax: .seconds(60))
 
     init(logger: Logger) { self.logger = logger }
 
@@ -29,7 +20,7 @@ final class Complaints {
                 "status": .integer(Int64(problem.status.rawValue)), "times": .integer(times),
             ]
             if problem.status == .badGateway {
-                // A person has to look: the key, the account or a request of ours is wrong.
+                // This needs a person, because the key, the account or our request is wrong.
                 logger.error("the provider rejects this program's calls", fields)
             } else {
                 logger.warn("a request failed", fields)
@@ -59,13 +50,6 @@ final class Complaints {
     }
 
     private func count(_ text: String, at now: MonotonicTime, _ write: (Int64) -> Void) {
-        var reason = reasons[text] ?? Reason(writtenAt: .zero)
-        reason.count += 1
-        if reason.writtenAt == .zero || now.milliseconds(since: reason.writtenAt) >= Self.pause {
-            write(Int64(reason.count))
-            reason = Reason(writtenAt: now)
-        }
-        if reasons.count >= Self.reasonsMax { reasons = [:] }
-        reasons[text] = reason
+        if let times = throttle.admit(text, at: now) { write(Int64(times)) }
     }
 }

@@ -27,7 +27,7 @@ final class ConversationRunner {
 
     private let loop: EventLoop
     private let adapter: any ProviderAdapter
-    private let link: any ProviderLink
+    private let link: ProviderLink
     private let limits: CallLimits
     private let metrics: GatewayMetrics
     private let complaints: Complaints
@@ -47,16 +47,8 @@ final class ConversationRunner {
         self.limits = limits
         self.metrics = metrics
         self.complaints = complaints
-        // A name that nobody knows yet is left to Foundation, which looks again for each call.
-        if let plain = WebhookURL(url) {
-            link = PlainLink(
-                loop: loop, base: url, url: plain, callsMax: limits.connectionsMax,
-                timeout: limits.timeout)
-        } else {
-            link = SecureLink(
-                base: url, callsMax: limits.connectionsMax, timeout: limits.timeout,
-                wakeup: loop.wakeup)
-        }
+        link = ProviderLink(
+            loop: loop, base: url, callsMax: limits.connectionsMax, timeout: limits.timeout)
         queue = CallQueue(limits)
         random = PRNG(seed: seed)
     }

@@ -15,13 +15,13 @@ package struct GatewayConfiguration: Sendable {
     /// Without a slash at its end.
     package var providerURL: String
     /// Where nodes take notices.
-    package var nodes: [WebhookURL]
+    package var nodes: [ServerURL]
     /// Signs the notices.
     package var nodeSecret: SavedSecret
     package var limits: CallLimits
     package init(
         listen: [SocketAddress], adapter: any ProviderAdapter, providerURL: String,
-        nodes: [WebhookURL], nodeSecret: SavedSecret
+        nodes: [ServerURL], nodeSecret: SavedSecret
     ) {
         self.listen = listen
         self.adapter = adapter
@@ -40,7 +40,7 @@ package final class PaymentGateway {
     private let adapter: any ProviderAdapter
     let runner: ConversationRunner
     let metrics = GatewayMetrics()
-    private let notices: WebhookSender
+    private let notices: PaymentNotifier
     private let logger: Logger
     private let complaints: Complaints
     private var server: HTTPServer<PaymentGateway>?
@@ -86,7 +86,7 @@ package final class PaymentGateway {
         var limits = WebhookLimits()
         limits.roundsMax = 1
         limits.timeout = .seconds(2)
-        notices = WebhookSender(
+        notices = PaymentNotifier(
             loop: loop, secret: configuration.nodeSecret, urls: configuration.nodes,
             eventPrefix: "evt_\(Base32.encode(random.nextUInt128()))", limits: limits)
         server = try HTTPServer(
@@ -306,7 +306,7 @@ package final class PaymentGateway {
             switch response?.status {
             case 200?: form = adapter.form(from: providerURL)
             case (201...428)?: form = adapter.form(from: nil)
-            case _: return respond(Self.isSlow.response, at: place)
+            default: return respond(Self.isSlow.response, at: place)
             }
             giveForm(at: place)
         }

@@ -1,22 +1,76 @@
+import HTTPConnections
+import HTTPProtocol
 import PaymentProviders
+import Primitives
+import SystemIO
 
-/// Makes calls to a provider, or to a proxy that does.
-protocol ProviderLink {
-    /// Makes the call. Its answer is among those of a later `takeAnswers`.
-    func send(_ request: WebRequest, as call: UInt64)
+/// Makes calls to a provider, or to a proxy in front of it.
+final class ProviderLink {
+    private let base: String
+    private let host: HTTPHost
+    private let client: HTTPClient
+    private let timeout: Milliseconds
+    private var answers: [ProviderAnswer] = []
 
-    /// What has been answered since the last time. Call it after each turn of the loop.
-    func takeAnswers() -> [ProviderAnswer]
+    /// A list of a hundred payments has a few hundred KiB.
+    private static let answerBytesMax = 16 << 20
+
+    /// - Parameters:
+    ///   - base: the provider's URL, without a slash at its end.
+    ///   - callsMax: the most calls in progress at once.
+    init(loop: EventLoop, base: String, callsMax: Int, timeout: Milliseconds) {
+        guard let url = HTTPURL(base) else { invariantFailure("INV-65: \(base) is not a URL") }
+        self.base = base
+        self.timeout = timeout
+        host = url.authority
+        client = HTTPClient(
+            loop: loop, server: ServerURL(base) ?? ServerURL(tunnellingTo: url),
+            connectionsMax: callsMax, waitingMax: callsMax,
+            limits: HTTPLimits(bodyBytesMax: Self.answerBytesMax))
+    }
+
+    /// Makes the call. A later `takeAnswers` returns its answer.
+    func send(_ request: WebRequest, as call: UInt64) {
+        guard let method = HTTPMethod.allCases.first(where: { "\($0.name)" == request.method }),
+            let target = HTTPURL(base + request.target)?.target
+        else { invariantFailure("INV-65: \(request.target) is not a valid target") }
+        var headers = HeaderBlock()
+        for field in request.headers.fields { _ = headers.add(received: field.name, field.value) }
+        // Web application firewalls commonly reject requests without this header.
+        headers.add("User-Agent", fixed: "holdfast-payments")
+        let sent = HTTPRequest(method, target, host: host, headers: headers, body: request.body)
+        client.send(sent, timeout: timeout) { [weak self] result in
+            self?.answers.append(ProviderAnswer(call, result))
+        }
+    }
+
+    /// Call this after each turn of the loop.
+    func takeAnswers() -> [ProviderAnswer] {
+        defer { answers.removeAll(keepingCapacity: true) }
+        return answers
+    }
 }
 
-/// A list of a hundred payments has a few hundred KiB.
-let answerBytesMax = 16 << 20
-
-/// What has come of a call.
+/// The result of a call.
 struct ProviderAnswer {
     let call: UInt64
-    /// Nil when none came.
     let response: WebResponse?
-    /// Why none came.
+    /// Why there is no response.
     var failure = ""
+
+    fileprivate init(_ call: UInt64, _ result: Result<ClientResponse, HTTPClientError>) {
+        self.call = call
+        switch result {
+        case .success(let answer):
+            var headers = WebHeaders()
+            for (name, value) in answer.head.fields.all {
+                headers[String(decoding: name, as: UTF8.self)] = String(
+                    decoding: value, as: UTF8.self)
+            }
+            response = WebResponse(Int(answer.status), headers: headers, body: answer.body)
+        case .failure(let error):
+            response = nil
+            failure = error.reason
+        }
+    }
 }

@@ -1,3 +1,4 @@
+import HTTPConnections
 import HTTPProtocol
 import PaymentPrograms
 import PaymentGateway
@@ -24,7 +25,7 @@ struct PaymentArguments {
     /// All of one name.
     let listen: [SocketAddress]
     let nodeSecretFile: String
-    let nodes: [WebhookURL]
+    let nodes: [ServerURL]
     let keyFile: String
     let webhookSecretFile: String
     let providerURL: String

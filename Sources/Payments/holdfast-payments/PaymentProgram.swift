@@ -71,8 +71,6 @@ enum PaymentProgram {
             case "simulated":
                 return ProviderCommand.serve(
                     try ProviderArguments(ofPaymentProgram: rest), logger: logger)
-            // Not in the help, because only `holdfast webhooks` starts it.
-            case "relay": return WebhookRelay.run()
             case nil:
                 throw UsageError("missing payment provider; use stripe, razorpay or simulated")
             case let word?:

@@ -19,4 +19,9 @@ struct holdfast_heap {
 extern struct holdfast_heap holdfast_heap_now(void) __asm__("mallinfo2");
 extern char *secure_getenv(const char *);
 extern int pthread_setname_np(unsigned long, const char *);
+// Swift can't call a variadic function, such as curl_easy_setopt(3).
+typedef void (*holdfast_variadic)(void);
+static inline void holdfast_call_variadic(holdfast_variadic call, void *handle, int option, long value) {
+    ((int (*)(void *, int, ...))call)(handle, option, value);
+}
 #endif

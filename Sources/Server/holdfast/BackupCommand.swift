@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPProtocol
 import Primitives
 import SystemIO
@@ -27,8 +28,8 @@ enum BackupCommand {
 
         """
 
-    static var command: Command {
-        Command(
+    static var command: Subcommand {
+        Subcommand(
             "backup", "back up a running cluster to one file", help: help,
             CommandSyntax(
                 words: ["URL"], repeatable: ["--to", "--key-file", "--rate"], flags: ["--replace"])

@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPProtocol
 import NodeDirectory
 import Primitives
@@ -31,7 +32,7 @@ final class BackupDownload {
     /// - Parameter arguments: of `holdfast backup`.
     init(_ arguments: CommandWords) throws {
         url = arguments.words[0].withoutLastSlashes
-        guard HTTPURL(url)?.scheme == .http else {
+        guard HTTPURL(url) != nil else {
             throw CommandFailure.misused("\(url) is not a node's URL such as http://host:port")
         }
         guard let file = arguments.value("--to") else {

@@ -1,3 +1,4 @@
+import CommandSupport
 import NodeDirectory
 import NodeRuntime
 import SystemIO
@@ -15,8 +16,8 @@ enum CheckCommand {
 
         """
 
-    static var command: Command {
-        Command(
+    static var command: Subcommand {
+        Subcommand(
             "check", "check whether a node can start with a configuration", help: help,
             .configuration()
         ) { arguments in

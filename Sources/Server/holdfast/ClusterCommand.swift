@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPProtocol
 import SystemIO
 
@@ -25,8 +26,8 @@ enum ClusterCommand {
 
         """
 
-    static var command: Command {
-        Command(
+    static var command: Subcommand {
+        Subcommand(
             "cluster", "list, add, remove and replace members, and transfer leadership", help: help,
             verbs: [
                 .init(

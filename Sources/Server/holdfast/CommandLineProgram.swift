@@ -1,11 +1,15 @@
+import CommandSupport
+import Followers
+import Inspection
 import NodeDirectory
+import Organizer
 import PaymentPrograms
 import SystemIO
 import Telemetry
 
 /// `holdfast COMMAND …`.
 enum CommandLineProgram {
-    static var commands: [Command] {
+    static var commands: [Subcommand] {
         [
             NewClusterCommand.command, InitCommand.command, CheckCommand.command,
             ServeCommand.command, BackupCommand.command, RestoreCommand.command,
@@ -20,8 +24,8 @@ enum CommandLineProgram {
         ]
     }
 
-    private static var provider: Command {
-        Command(
+    private static var provider: Subcommand {
+        Subcommand(
             "provider", "run the simulated payment provider", help: ProviderCommand.help,
             ProviderCommand.syntax
         ) { ProviderCommand.serve(try ProviderArguments($0), logger: .ofProcess) }

@@ -1,3 +1,4 @@
+import CommandSupport
 import NodeDirectory
 import SystemIO
 
@@ -23,8 +24,8 @@ enum InitCommand {
 
         """
 
-    static var command: Command {
-        Command(
+    static var command: Subcommand {
+        Subcommand(
             "init", "create a new node's data directory", help: help,
             .configuration(flags: ["--join", "--new-cluster"])
         ) { arguments in

@@ -1,3 +1,4 @@
+import CommandSupport
 import NodeDirectory
 import Primitives
 import SystemIO
@@ -33,8 +34,8 @@ enum RestoreCommand {
 
         """
 
-    static var command: Command {
-        Command(
+    static var command: Subcommand {
+        Subcommand(
             "restore", "create a new node's data directory from a backup or an old node",
             help: help, .configuration(words: ["FILE"], flags: ["--open"])
         ) { arguments in

@@ -1,3 +1,4 @@
+import CommandSupport
 import NodeDirectory
 import NodeRuntime
 import SystemIO
@@ -14,8 +15,8 @@ enum ServeCommand {
 
         """
 
-    static var command: Command {
-        Command("serve", "run a node", help: help, .configuration()) { arguments in
+    static var command: Subcommand {
+        Subcommand("serve", "run a node", help: help, .configuration()) { arguments in
             enlargeMallocCache(CommandLine.arguments)
             Thread.nameCurrent("holdfast")
             switch try NodeProcess(try arguments.configuration).run() {

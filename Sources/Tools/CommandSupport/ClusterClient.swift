@@ -1,42 +1,52 @@
 import HTTPConnections
-import HTTPProtocol
-import Primitives
+package import HTTPProtocol
+package import Primitives
 import SystemIO
 
 /// A blocking client of the nodes' HTTP API.
-final class ClusterClient {
-    struct Answer {
-        var status: Int
-        var bytes: [UInt8]
-        var fields: HTTPFields
-        var location: String? { fields.text("location") }
-        var document: JSONValue? { try? JSONValue(parsing: bytes) }
+package final class ClusterClient {
+    package struct Answer {
+        package var status: Int
+        package var bytes: [UInt8]
+        package var fields: HTTPFields
+        package var location: String? { fields.text("location") }
+        package var document: JSONValue? { try? JSONValue(parsing: bytes) }
     }
 
     /// A request, and when it may be sent again.
-    struct Call {
-        enum Repetition {
-            /// When nothing was done, for certain.
+    package struct Call {
+        package enum Repetition {
+            /// Only if it is certain that nothing was done.
             case unlessDone
-            /// Also when nobody knows what became of it: it changes nothing twice.
+            /// Even if the outcome is unknown, because the request is idempotent.
             case always
         }
 
-        var method: HTTPMethod
-        var url: String
-        var body: [UInt8] = []
-        var headers: [(name: StaticString, value: String)] = []
-        var repetition = Repetition.unlessDone
-        /// Of the answer.
-        var bodyBytesMax = 64 * 1_024
+        package var method: HTTPMethod
+        package var url: String
+        package var body: [UInt8]
+        package var headers: [(name: StaticString, value: String)]
+        package var repetition: Repetition
+        /// The largest response body that is accepted.
+        package var bodyBytesMax: Int
         /// Refusals that the caller deals with.
-        var returned: Set<Int> = []
-        /// For one answer.
-        var timeout = Milliseconds.seconds(10)
+        package var returned: Set<Int>
+
+        package init(
+            method: HTTPMethod, url: String, body: [UInt8] = [],
+            headers: [(name: StaticString, value: String)] = [],
+            repetition: Repetition = .unlessDone, bodyBytesMax: Int = 64 * 1_024,
+            returned: Set<Int> = []
+        ) {
+            (self.method, self.url, self.body, self.headers) = (method, url, body, headers)
+            (self.repetition, self.bodyBytesMax, self.returned) = (
+                repetition, bodyBytesMax, returned
+            )
+        }
     }
 
     /// Whether a request has the caller's key.
-    enum Credentials {
+    package enum Credentials {
         case key
         case none
     }
@@ -45,15 +55,21 @@ final class ClusterClient {
     private let authorization: HTTPHeaderValue?
     /// Whose key the nodes want, for messages.
     private let keyHolder: String
-    /// The longest wait for a quota that the user knows of.
+    /// The longest wait for a quota that has been reported to the user.
     private var quotaWaitTold = Milliseconds(0)
 
+    /// The last `https` client. It is used again, because a TLS handshake is slow.
+    private var kept: (origin: String, bodyBytesMax: Int, client: HTTPClient)?
+    /// Whether the key has been sent over TLS. If so, it follows no node's hint to a plain URL.
+    private var hasUsedTLS = false
+
+    private static let answerTimeout = Milliseconds.seconds(10)
     private static let redirectsMax = 5
     /// How long to wait for a leader, or for the end of another change.
     private static let leaderTimeout = Milliseconds.seconds(30)
 
     /// - Parameter keyHolder: such as "an organizer".
-    init(keyFile: String?, of keyHolder: String = "an operator") throws(CommandFailure) {
+    package init(keyFile: String?, of keyHolder: String = "an operator") throws(CommandFailure) {
         self.keyHolder = keyHolder
         do {
             loop = try EventLoop(wakeup: try Wakeup())
@@ -93,13 +109,13 @@ final class ClusterClient {
     }
 
     /// Waits, and keeps connections going.
-    func wait(_ span: Milliseconds) {
+    package func wait(_ span: Milliseconds) {
         let end = loop.now + span
         while loop.now < end { loop.turn(waitingAtMost: Milliseconds(20)) }
     }
 
     /// The status of a node that the user has named.
-    func status(of url: String) throws(CommandFailure) -> ClusterStatus {
+    package func status(of url: String) throws(CommandFailure) -> ClusterStatus {
         try status(of: url, with: .key)
     }
 
@@ -118,30 +134,37 @@ final class ClusterClient {
         return status
     }
 
-    /// The leader's status, which knows most, if this node names one that answers; else its own.
-    func clusterStatus(at url: String) throws(CommandFailure) -> ClusterStatus {
+    /// The leader's status if the node names a leader that responds, and otherwise its own.
+    package func clusterStatus(at url: String) throws(CommandFailure) -> ClusterStatus {
         let status = try status(of: url)
         guard status.role != "leader", let leader = status.leaderURL else { return status }
         return (try? self.status(of: leader, with: .none)) ?? status
     }
 
-    /// What the members that answer say of themselves.
-    func reports(of cluster: ClusterStatus) -> [(node: String, status: ClusterStatus)] {
+    /// The status that each responding member reports.
+    package func reports(of cluster: ClusterStatus) -> [(node: String, status: ClusterStatus)] {
         cluster.members.filter(\.isHealthy).compactMap { member in
-            let status = member.id == cluster.node ? cluster : try? status(of: member.url)
+            let credentials: Credentials = wouldExposeKey(member.url) ? .none : .key
+            let status =
+                member.id == cluster.node
+                ? cluster : try? status(of: member.url, with: credentials)
             return status.map { (member.id, $0) }
         }
     }
 
-    /// The members that answer and know no members: they have no data.
-    func emptyMembers(of cluster: ClusterStatus) -> [String] {
+    /// The responding members that have no data, and so know no members.
+    package func emptyMembers(of cluster: ClusterStatus) -> [String] {
         cluster.members.filter { member in
             member.isHealthy && (try? status(of: member.url, with: .none))?.members.isEmpty == true
         }.map(\.id)
     }
 
+    private func wouldExposeKey(_ url: String) -> Bool {
+        hasUsedTLS && HTTPURL(url)?.scheme != .https
+    }
+
     /// Sends a change to the leader.
-    func change(
+    package func change(
         _ method: HTTPMethod, _ url: String, _ body: [UInt8] = []
     ) throws(CommandFailure) {
         _ = try answer(to: Call(method: method, url: url, body: body))
@@ -149,7 +172,7 @@ final class ClusterClient {
 
     /// The answer of the node, or of the leader if it says so, that the call succeeded. Repeats it
     /// as long as there is no leader, or another change is under way.
-    func answer(to call: Call) throws(CommandFailure) -> Answer {
+    package func answer(to call: Call) throws(CommandFailure) -> Answer {
         var (target, redirects) = (call.url, 0)
         var end = loop.now + Self.leaderTimeout
         var isTold = false
@@ -171,10 +194,10 @@ final class ClusterClient {
             case 307 where redirects < Self.redirectsMax:
                 redirects += 1
                 target = answer.location ?? call.url
-                guard !target.hasPrefix("https:") else {
+                guard !wouldExposeKey(target) else {
                     throw CommandFailure(
-                        "the leader is at \(target), behind a proxy; pass its own address, "
-                            + "http://host:port, with --url")
+                        "the leader is at \(target), which has no TLS. Pass that address with "
+                            + "--url if you trust the network. Nothing was done.")
                 }
                 continue
             case 401, 403: throw refusal(answer, of: call)
@@ -210,7 +233,7 @@ final class ClusterClient {
 
     /// A node that is no member will never know a leader.
     private func requireMember(at url: String) throws(CommandFailure) {
-        guard let node = HTTPURL(url).map({ "http://\($0.authority.text)" }),
+        guard let node = HTTPURL(url)?.origin,
             let status = try? status(of: node), status.members.isEmpty || status.isRemoved
         else { return }
         throw CommandFailure(
@@ -234,14 +257,15 @@ final class ClusterClient {
     }
 
     /// Sends a request once, and returns the answer whatever its status is.
-    func send(_ call: Call, with credentials: Credentials) throws(CommandFailure) -> Answer {
+    package func send(_ call: Call, with credentials: Credentials) throws(CommandFailure) -> Answer
+    {
         switch try exchange(call, at: call.url, with: credentials) {
         case .answer(let answer): return answer
         case .silence(let failure, _): throw failure
         }
     }
 
-    /// What came of a request that was sent once.
+    /// The result of sending a request once.
     private enum Outcome {
         case answer(Answer)
         /// `wasSent`: it may have been done.
@@ -253,7 +277,7 @@ final class ClusterClient {
     ) throws(CommandFailure) -> Outcome {
         let (client, request) = try prepare(call, at: url, with: credentials)
         var result: Result<ClientResponse, HTTPClientError>?
-        client.send(request, timeout: call.timeout) { result = $0 }
+        client.send(request, timeout: Self.answerTimeout) { result = $0 }
         while true {
             if let result { return outcome(result, of: url) }
             loop.turn(waitingAtMost: Milliseconds(20))
@@ -261,14 +285,14 @@ final class ClusterClient {
     }
 
     /// Whether a body's receiver wants more of it.
-    enum Demand {
+    package enum Demand {
         case more
         case enough
     }
 
     /// Gives `take` the body of a 200 as it arrives, until it has enough.
     /// - Parameter silence: how long the node may send nothing.
-    func stream(
+    package func stream(
         _ url: String, silence: Milliseconds, accept: String? = nil,
         _ take: @escaping (ResponseHead, [UInt8]) -> Demand
     ) throws(CommandFailure) {
@@ -300,33 +324,37 @@ final class ClusterClient {
             }
             loop.turn(waitingAtMost: Milliseconds(20))
         }
+        // The rest of the body would block the connection.
+        kept = nil
         return nil
     }
 
     private func prepare(
         _ call: Call, at text: String, with credentials: Credentials = .key
     ) throws(CommandFailure) -> (HTTPClient, HTTPRequest) {
-        guard let url = HTTPURL(text), url.scheme == .http else {
+        guard let url = HTTPURL(text) else {
             throw .misused("\(text) is not a node's URL such as http://host:port")
         }
-        var headers = HeaderBlock()
+        var headers = try HeaderBlock(call.headers)
+        // Web application firewalls commonly reject requests without this header.
+        if url.scheme == .https { headers.add("User-Agent", fixed: "holdfast") }
         if credentials == .key, let authorization { headers.add("Authorization", authorization) }
         // A command must not report success if a node has ignored one of its options.
         if !call.body.isEmpty { headers.add("Prefer", "handling=strict") }
-        for (name, text) in call.headers {
-            guard let value = HTTPHeaderValue(text) else {
-                throw CommandFailure("\(name) can't be \(text)")
-            }
-            headers.add(name, value)
-        }
         let request = HTTPRequest(
             call.method, url.target, host: url.authority, headers: headers, body: call.body)
-        let addresses = try addresses(of: url)
         // Timeouts count from the loop's last turn, which may be long ago.
         loop.turn(waitingAtMost: .zero)
+        if let kept, kept.origin == url.origin, kept.bodyBytesMax == call.bodyBytesMax {
+            return (kept.client, request)
+        }
         let client = HTTPClient(
-            loop: loop, addresses: addresses, connectionsMax: 1, waitingMax: 1,
+            loop: loop, server: ServerURL(url), connectionsMax: 1, waitingMax: 1,
             limits: HTTPLimits(bodyBytesMax: call.bodyBytesMax))
+        if url.scheme == .https {
+            kept = (url.origin, call.bodyBytesMax, client)
+            hasUsedTLS = true
+        }
         return (client, request)
     }
 
@@ -345,25 +373,21 @@ final class ClusterClient {
                 CommandFailure("\(node) doesn't answer: \(error.reason)"), wasSent: error.wasSent)
         }
     }
+}
 
-    private func addresses(of url: HTTPURL) throws(CommandFailure) -> [SocketAddress] {
-        let host = url.host.contains(":") ? "[\(url.host)]" : url.host
-        do {
-            return try SocketAddress.resolve("\(host):\(url.port)")
-        } catch {
-            throw CommandFailure("\(error)")
+extension HeaderBlock {
+    package init(_ fields: [(name: StaticString, value: String)]) throws(CommandFailure) {
+        self.init()
+        for (name, text) in fields {
+            guard let value = HTTPHeaderValue(text) else {
+                throw CommandFailure("\(name) can't be \(text)")
+            }
+            add(name, value)
         }
     }
 }
 
 extension HTTPClientError {
-    fileprivate var reason: String {
-        switch self {
-        case .notSent(let reason), .unanswered(let reason): reason
-        case .timedOut: "no answer in time"
-        }
-    }
-
     /// Whether the server may have acted.
     fileprivate var wasSent: Bool {
         switch self {

@@ -1,45 +1,45 @@
 import HTTPProtocol
 
 /// `GET /cluster/status`, as far as this program reads it.
-struct ClusterStatus {
-    struct Member {
-        var id: String
-        var role: String
-        var url: String
-        var raftAddress: String
-        var match: Int64?
-        var isHealthy: Bool
-        var votes: Bool { role != "learner" }
+package struct ClusterStatus {
+    package struct Member {
+        package var id: String
+        package var role: String
+        package var url: String
+        package var raftAddress: String
+        package var match: Int64?
+        package var isHealthy: Bool
+        package var votes: Bool { role != "learner" }
     }
 
     /// What does not work, although the node answers.
-    struct Impairment: Hashable {
-        var code: String
-        var detail: String
+    package struct Impairment: Hashable {
+        package var code: String
+        package var detail: String
     }
 
-    let bytes: [UInt8]
-    let cluster: String
-    let node: String
-    let role: String
-    let term: Int64
-    let leader: String?
-    let leaderURL: String?
-    let commit: Int64
-    let members: [Member]
-    let impairments: [Impairment]
-    let shards: Int64?
+    package let bytes: [UInt8]
+    package let cluster: String
+    package let node: String
+    package let role: String
+    package let term: Int64
+    package let leader: String?
+    package let leaderURL: String?
+    package let commit: Int64
+    package let members: [Member]
+    package let impairments: [Impairment]
+    package let shards: Int64?
     /// Whether the node was a member and is none any more.
-    let isRemoved: Bool
+    package let isRemoved: Bool
     /// The same on all nodes of one cluster, and on no others; nil before it is bootstrapped.
-    let bootstrapNode: String?
+    package let bootstrapNode: String?
     /// What the node runs, for people; nil of a version that does not say.
-    let program: String?
+    package let program: String?
     /// What the leader needs to add this node.
-    let introduction: (incarnation: String, url: String, raftAddress: String)?
+    package let introduction: (incarnation: String, url: String, raftAddress: String)?
 
     /// Nil when the bytes are something else.
-    init?(_ bytes: [UInt8]) {
+    package init?(_ bytes: [UInt8]) {
         guard let document = try? JSONValue(parsing: bytes),
             let cluster = document["cluster_id"]?.text, let node = document["node_id"]?.text,
             let role = document["role"]?.text, let term = document["term"]?.integer,
@@ -92,12 +92,12 @@ struct ClusterStatus {
 
     /// Whether the node is to bootstrap a cluster, and has not done so. False for a node of an
     /// older version, which does not say.
-    let awaitsBootstrap: Bool
+    package let awaitsBootstrap: Bool
 
-    func member(_ id: String) -> Member? { members.first { $0.id == id } }
+    package func member(_ id: String) -> Member? { members.first { $0.id == id } }
 
     /// For people.
-    var table: String {
+    package var table: String {
         let head = ["NODE", "ROLE", "HEALTHY", "MATCH", "URL", "RAFT"]
         let rows = members.map { member in
             [

@@ -1,7 +1,7 @@
 import Primitives
 
 /// A table for people: columns as wide as their longest cell.
-func textTable(_ head: [String], _ rows: [[String]]) -> String {
+package func textTable(_ head: [String], _ rows: [[String]]) -> String {
     let all = ([head] + rows).map { $0.map(\.lineForTerminal) }
     let widths = head.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
     return all.map { row in
@@ -15,7 +15,7 @@ func textTable(_ head: [String], _ rows: [[String]]) -> String {
 }
 
 /// Facts about one thing for people, a line for each.
-func factList(_ facts: [(name: String, value: String)]) -> String {
+package func factList(_ facts: [(name: String, value: String)]) -> String {
     let width = facts.map(\.name.count).max() ?? 0
     return facts.map { name, value in
         name + String(repeating: " ", count: width - name.count + 2) + value.lineForTerminal + "\n"

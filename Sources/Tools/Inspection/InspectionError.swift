@@ -1,9 +1,10 @@
-package import Inventory
-package import Primitives
-package import Storage
+import Inventory
+import NodeDirectory
+import Primitives
+import Storage
 
 /// Why a node's directory can't be inspected. Each description says what to do.
-package enum InspectionError: Error, Hashable, Sendable {
+enum InspectionError: Error, Hashable, Sendable {
     /// It can't be used, or whose it is can't be told.
     case directory(StoppedNodeError)
     case store(StoreError)
@@ -17,7 +18,7 @@ package enum InspectionError: Error, Hashable, Sendable {
 }
 
 extension InspectionError: CustomStringConvertible {
-    package var description: String {
+    var description: String {
         switch self {
         case .directory(let error): "\(error)"
         case .store(let error): "\(error); \(Self.advice)"

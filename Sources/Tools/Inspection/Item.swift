@@ -1,29 +1,29 @@
-package import HTTPProtocol
+import HTTPProtocol
 import Primitives
 
 /// One item of a report: what it is, and named values in order. People read it as
 /// `hold hold_id=… seat_ids=A-1,A-2`, programs as
 /// `{"what":"hold","hold_id":"…","seat_ids":[…]}`.
-package struct Item: Hashable, Sendable {
+struct Item: Hashable, Sendable {
     /// A value as JSON has it.
-    package enum Value: Hashable, Sendable {
+    enum Value: Hashable, Sendable {
         case text(String)
         case number(Int64)
         case list([String])
     }
 
     /// A value with its name in the HTTP API.
-    package struct Field: Hashable, Sendable {
-        package var name: String
-        package var value: Value
+    struct Field: Hashable, Sendable {
+        var name: String
+        var value: Value
     }
 
     /// A noun or a verb: `hold`, `payment_succeeded`.
-    package let what: String
+    let what: String
     /// In the order of the report.
-    package private(set) var fields: [Field] = []
+    private(set) var fields: [Field] = []
 
-    package init(_ what: String) { self.what = what }
+    init(_ what: String) { self.what = what }
 
     /// Adds a field. Nil and the empty string are left out.
     func with(_ name: String, _ text: String?) -> Item {
@@ -46,10 +46,10 @@ package struct Item: Hashable, Sendable {
     }
 
     /// One line.
-    package var text: String { fields.isEmpty ? what : "\(what) \(values)" }
+    var text: String { fields.isEmpty ? what : "\(what) \(values)" }
 
     /// The line without its first word.
-    package var values: String {
+    var values: String {
         fields.map { "\($0.name)=\($0.value.text)" }.joined(separator: " ")
     }
 
@@ -74,7 +74,7 @@ package struct Item: Hashable, Sendable {
     }
 
     /// The members of a JSON object.
-    package func writeItem(to object: inout JSONObjectWriter) {
+    func writeItem(to object: inout JSONObjectWriter) {
         object.field("what", what)
         writeFields(to: &object)
     }
@@ -114,7 +114,7 @@ extension Item.Value {
 
 extension WallTime {
     /// As the API writes it.
-    package var text: String {
+    var text: String {
         guard Self.rfc3339Range.contains(self) else { return "\(rawValue) ms" }
         var text: [UInt8] = []
         appendRFC3339(to: &text)

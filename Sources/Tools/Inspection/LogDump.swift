@@ -1,18 +1,19 @@
-package import HTTPProtocol
+import HTTPProtocol
 import Inventory
-package import Primitives
-package import Raft
+import NodeDirectory
+import Primitives
+import Raft
 import SystemIO
 import Wire
-package import Storage
+import Storage
 
 /// One entry of a node's log, readable.
-package struct LoggedEntry: Hashable, Sendable {
-    package var position: LogPosition
+struct LoggedEntry: Hashable, Sendable {
+    var position: LogPosition
     /// The log's time; nil for entries without commands.
-    package var time: WallTime?
+    var time: WallTime?
     /// Its commands, in order.
-    package var items: [Item]
+    var items: [Item]
 
     init(_ entry: Entry, _ seats: SeatNames) {
         position = entry.position
@@ -41,13 +42,13 @@ package struct LoggedEntry: Hashable, Sendable {
     }
 
     /// For people: a line for each command.
-    package var text: String {
+    var text: String {
         let head = "\(position.index.rawValue) \(position.term.rawValue) \(time?.text ?? "-") "
         return items.map { "\(head)\($0.text)\n" }.joined()
     }
 
     /// For programs.
-    package func writeEntry(to object: inout JSONObjectWriter) {
+    func writeEntry(to object: inout JSONObjectWriter) {
         object.field("index", position.index.rawValue)
         object.field("term", position.term.rawValue)
         object.field("time", time?.text)
@@ -58,21 +59,21 @@ package struct LoggedEntry: Hashable, Sendable {
 }
 
 /// Where a log begins and ends, as a reader has found it.
-package struct LogEnd: Hashable, Sendable {
+struct LogEnd: Hashable, Sendable {
     /// The oldest entry; greater than `last` when there is none.
-    package var first: LogIndex
+    var first: LogIndex
     /// The last entry that can be read.
-    package var last: LogIndex
+    var last: LogIndex
     /// Left by a write that a crash cut short.
-    package var tornBytes: Int
+    var tornBytes: Int
     /// Where the log is damaged, if it is.
-    package var damage: WALError?
+    var damage: WALError?
 }
 
 extension StoppedNode {
     /// Gives `take` the log's entries with these indexes, in order. Of a damaged log it has those
     /// before the damage.
-    package func readLog(
+    func readLog(
         _ indexes: Range<LogIndex>, _ take: (LoggedEntry) -> Void
     ) throws(InspectionError) -> LogEnd {
         let seats = (try? StoredState.names(in: self)) ?? SeatNames(nil)

@@ -1,32 +1,33 @@
-package import HTTPProtocol
+import HTTPProtocol
 import Inventory
-package import Primitives
+import NodeDirectory
+import Primitives
 import Raft
 
 /// All that a node knows of one seat.
-package struct SeatHistory: Hashable, Sendable {
+struct SeatHistory: Hashable, Sendable {
     /// Something that concerned the seat.
-    package struct Moment: Hashable, Sendable {
+    struct Moment: Hashable, Sendable {
         /// The log's time.
-        package var time: WallTime
+        var time: WallTime
         /// The entry that did it; nil when it was cut from the log, or when several have this time.
-        package var index: LogIndex?
-        package var item: Item
+        var index: LogIndex?
+        var item: Item
     }
 
     /// In order of time.
-    package let moments: [Moment]
+    let moments: [Moment]
     /// The seat as it is now, and the hold, order, payments and refunds that claim it.
-    package let present: [Item]
+    let present: [Item]
     /// The last entry whose changes are in `present`.
-    package let index: LogIndex
+    let index: LogIndex
     /// The log's oldest entry. What is older is known from rows alone.
-    package let firstIndex: LogIndex
+    let firstIndex: LogIndex
 
     /// - Parameters:
     ///   - seat: its id in the API, `S-A-1`.
     ///   - event: its id in the API, `evt_…`.
-    package init(
+    init(
         ofSeat seat: String, event: String, in node: borrowing StoppedNode
     ) throws(InspectionError) {
         var state = try StoredState(of: node)
@@ -49,7 +50,7 @@ package struct SeatHistory: Hashable, Sendable {
     }
 
     /// For people: a line for each moment, then the present.
-    package var text: String {
+    var text: String {
         let past = moments.map { moment in
             "\(moment.time.text)  \(moment.index.map { "entry \($0.rawValue)" } ?? "-")  "
                 + "\(moment.item.text)\n"
@@ -59,7 +60,7 @@ package struct SeatHistory: Hashable, Sendable {
     }
 
     /// For programs.
-    package func writeHistory(to object: inout JSONObjectWriter) {
+    func writeHistory(to object: inout JSONObjectWriter) {
         object.array("moments") { list in
             for moment in moments {
                 list.object { object in

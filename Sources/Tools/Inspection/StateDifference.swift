@@ -1,22 +1,23 @@
-package import HTTPProtocol
+import HTTPProtocol
 import Inventory
-package import Primitives
+import NodeDirectory
+import Primitives
 import Storage
 import Wire
 
 /// Where the states of two nodes differ, shard by shard.
-package struct StateDifference: Hashable, Sendable {
+struct StateDifference: Hashable, Sendable {
     /// A row that is not equal on both nodes, or that one of them lacks.
-    package struct Row: Hashable, Sendable {
+    struct Row: Hashable, Sendable {
         /// What it is, with its id.
-        package var name: Item
+        var name: Item
         /// The fields in which each node differs; nil if it has no such row.
-        package var first: Item?
-        package var second: Item?
+        var first: Item?
+        var second: Item?
     }
 
     /// The result for one shard.
-    package enum Finding: Hashable, Sendable {
+    enum Finding: Hashable, Sendable {
         case equal(at: LogIndex)
         /// The first rows that differ, and how many more do.
         case different(at: LogIndex, [Row], more: Int)
@@ -25,16 +26,16 @@ package struct StateDifference: Hashable, Sendable {
     }
 
     /// One shard, by its file's name.
-    package struct Shard: Hashable, Sendable {
-        package var name: String
-        package var finding: Finding
+    struct Shard: Hashable, Sendable {
+        var name: String
+        var finding: Finding
     }
 
     /// In the order of their numbers, the system shard last.
-    package let shards: [Shard]
+    let shards: [Shard]
 
     /// Whether everything could be compared, and is equal.
-    package var isEmpty: Bool {
+    var isEmpty: Bool {
         shards.allSatisfy {
             switch $0.finding {
             case .equal: true
@@ -46,7 +47,7 @@ package struct StateDifference: Hashable, Sendable {
     /// Brings both states to one entry, in memory, and compares them. If a file's rows are no valid
     /// state, as after edits by hand, the files are compared as they are.
     /// - Parameter rowsMax: how many different rows are kept for each shard.
-    package init(
+    init(
         between one: borrowing StoppedNode, and other: borrowing StoppedNode, rowsMax: Int
     ) throws(InspectionError) {
         let pair = try ComparedFiles(one, other)
@@ -100,7 +101,7 @@ private struct ComparedFiles {
 
 extension StateDifference {
     /// For people: a line for each shard, and three for each row.
-    package var text: String {
+    var text: String {
         shards.map { shard in
             switch shard.finding {
             case .equal(let index):
@@ -117,7 +118,7 @@ extension StateDifference {
     }
 
     /// For programs.
-    package func writeDifference(to object: inout JSONObjectWriter) {
+    func writeDifference(to object: inout JSONObjectWriter) {
         object.field("equal", isEmpty)
         object.array("shards") { list in
             for shard in shards {

@@ -1,4 +1,5 @@
 import Inventory
+import NodeDirectory
 import Primitives
 import Raft
 import Storage

@@ -1,10 +1,10 @@
-package import HTTPProtocol
-package import Primitives
+import HTTPProtocol
+import Primitives
 
 /// The result of checking a node's files.
-package struct Verification: Hashable, Sendable {
+struct Verification: Hashable, Sendable {
     /// The result of one check.
-    package enum Finding: Hashable, Sendable {
+    enum Finding: Hashable, Sendable {
         /// All is well; the text says what is there.
         case sound(String)
         /// What is wrong, and what to do.
@@ -14,26 +14,26 @@ package struct Verification: Hashable, Sendable {
     }
 
     /// One line of the report.
-    package struct Check: Hashable, Sendable {
+    struct Check: Hashable, Sendable {
         /// `identity`, `system`, `00`…, `log` or `state`.
-        package var name: String
-        package var finding: Finding
+        var name: String
+        var finding: Finding
     }
 
     /// In the order of the report.
-    package internal(set) var checks: [Check] = []
+    internal(set) var checks: [Check] = []
     /// The state's digest and the log entry whose state that is, as `state_digest` in
     /// `GET /cluster/status`; nil unless everything before it is sound.
-    package internal(set) var digest: StateDigest?
+    internal(set) var digest: StateDigest?
 
     /// A digest of all shards at one entry.
-    package struct StateDigest: Hashable, Sendable {
-        package var index: LogIndex
-        package var value: UInt64
+    struct StateDigest: Hashable, Sendable {
+        var index: LogIndex
+        var value: UInt64
     }
 
     /// Whether a node can be started with these files.
-    package var isSound: Bool {
+    var isSound: Bool {
         checks.allSatisfy {
             switch $0.finding {
             case .sound: true
@@ -43,7 +43,7 @@ package struct Verification: Hashable, Sendable {
     }
 
     /// For people: a line for each check.
-    package var text: String {
+    var text: String {
         let width = (checks.map(\.name.count).max() ?? 0) + 2
         return checks.map { check in
             let name = check.name + String(repeating: " ", count: width - check.name.count)
@@ -53,7 +53,7 @@ package struct Verification: Hashable, Sendable {
     }
 
     /// For programs.
-    package func writeVerification(to object: inout JSONObjectWriter) {
+    func writeVerification(to object: inout JSONObjectWriter) {
         object.field("sound", isSound)
         object.array("checks") { list in
             for check in checks {

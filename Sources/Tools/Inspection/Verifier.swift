@@ -1,4 +1,5 @@
 import Inventory
+import NodeDirectory
 import Primitives
 import Raft
 import Storage
@@ -10,7 +11,7 @@ extension Verification {
     /// file (SQLite's own check, digest and checksum, seats against holds, orders and
     /// `booked_seats`, and the money); the log; and that all shards come to one state. Throws when
     /// there is nothing to check; all else that is wrong is a finding.
-    package init(of node: borrowing StoppedNode) throws(InspectionError) {
+    init(of node: borrowing StoppedNode) throws(InspectionError) {
         var verifier = Verifier(
             shardDirectory: node.layout.shardDirectory, logDirectory: node.layout.logDirectory)
         do {
@@ -38,7 +39,7 @@ extension Verification {
     /// The same for shard files without a node's directory, as in a backup. The files themselves
     /// say whose they are.
     /// - Parameter log: the directory of the log that goes with them, if there is one.
-    package init(shards: String, log: String?) {
+    init(shards: String, log: String?) {
         var verifier = Verifier(shardDirectory: shards, logDirectory: log)
         verifier.verifyFiles()
         self = verifier.verification

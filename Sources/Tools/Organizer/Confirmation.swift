@@ -1,3 +1,4 @@
+import CommandSupport
 import SystemIO
 
 /// Asks before something that can't be undone. Throws unless the answer is yes.

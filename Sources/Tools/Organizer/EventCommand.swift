@@ -1,8 +1,9 @@
+package import CommandSupport
 import HTTPProtocol
 import SystemIO
 
 /// `holdfast event …`: shows, their prices and seats.
-enum EventCommand {
+package enum EventCommand {
     private static let help = """
         USAGE: holdfast event COMMAND [OPTIONS]
 
@@ -42,14 +43,14 @@ enum EventCommand {
 
         OPTIONS
 
-        """ + Command.clientOptions
+        """ + Subcommand.clientOptions
 
     private static let shared: Set = [
         "--name", "--starts", "--ends", "--on-sale", "--off-sale", "--max-seats", "--hold-seconds",
     ]
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "event", "add, change, end and cancel shows; take seats off sale", help: help,
             verbs: [
                 .init("list", options: ["--from", "--to", "--search"], list),

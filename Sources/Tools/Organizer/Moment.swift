@@ -1,3 +1,4 @@
+import CommandSupport
 import Primitives
 
 /// A time as people type it, `2027-01-16 19:30+01:00`, as the API wants it.

@@ -1,3 +1,5 @@
+import CommandSupport
+
 /// A currency's amounts as people write them. The API counts minor units.
 struct Currency {
     let code: String

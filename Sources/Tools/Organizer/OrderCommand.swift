@@ -1,8 +1,9 @@
+package import CommandSupport
 import HTTPProtocol
 import SystemIO
 
 /// `holdfast order …`: what was sold.
-enum OrderCommand {
+package enum OrderCommand {
     private static let help = """
         USAGE: holdfast order COMMAND [OPTIONS]
 
@@ -28,10 +29,10 @@ enum OrderCommand {
                              so that nobody else gets them, and report seats that are taken
           --event ID         `compare`: include an event that isn't listed
 
-        """ + Command.clientOptions
+        """ + Subcommand.clientOptions
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "order", "list, cancel and transfer orders; find lost orders after a restore",
             help: help,
             verbs: [

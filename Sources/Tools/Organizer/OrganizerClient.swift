@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPProtocol
 import SystemIO
 import Primitives
@@ -116,11 +117,4 @@ struct OrganizerClient {
 /// A path of the API with an id that the user has typed.
 func path(_ start: String, _ id: String, _ end: String = "") -> String {
     "\(start)/\(percentEncoded(id))\(end)"
-}
-
-/// A JSON object as a request's body.
-func jsonBody(_ write: (inout JSONObjectWriter) -> Void) -> [UInt8] {
-    var bytes: [UInt8] = []
-    bytes.appendJSONObject(write)
-    return bytes
 }

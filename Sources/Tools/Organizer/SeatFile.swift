@@ -1,5 +1,7 @@
+import CommandSupport
 import HTTPProtocol
 import API
+import SeatingPlans
 import SystemIO
 
 /// The file that an organizer names, and the venue that it becomes.

@@ -1,9 +1,10 @@
+package import CommandSupport
 import HTTPProtocol
 import API
 import SystemIO
 
 /// `holdfast venue …`: halls and their seats.
-enum VenueCommand {
+package enum VenueCommand {
     private static let help = """
         USAGE: holdfast venue COMMAND [OPTIONS]
 
@@ -25,10 +26,10 @@ enum VenueCommand {
                              this zone. With `edit`, `none` removes it
           --key WORD         `add`: create another venue from the same file
 
-        """ + Command.clientOptions
+        """ + Subcommand.clientOptions
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "venue", "check and add venues from a table of seats or a pretix plan",
             help: help,
             verbs: [

@@ -1,3 +1,4 @@
+import HTTPConnections
 import PaymentPrograms
 import Primitives
 import ProviderStandIns
@@ -14,9 +15,9 @@ extension CommandWords {
             ]))
     }
 
-    func webhookURL() throws(UsageError) -> WebhookURL? {
+    func webhookURL() throws(UsageError) -> ServerURL? {
         guard let text = value("--webhook-url") else { return nil }
-        guard let url = WebhookURL(text) else {
+        guard let url = ServerURL(text) else {
             throw UsageError("--webhook-url: \(text): not an http URL whose host can be resolved")
         }
         return url

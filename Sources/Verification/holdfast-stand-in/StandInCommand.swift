@@ -64,7 +64,7 @@ enum StandInCommand {
                     key: key, webhookSecrets: try read.webhookSecrets())
                 return try serve(provider, read)
             case "sign": return try sign(rest)
-            case _: throw UsageError("missing or unknown command; use stripe, razorpay or sign")
+            default: throw UsageError("missing or unknown command; use stripe, razorpay or sign")
             }
         } catch {
             let text = "holdfast-stand-in: \(error); see `holdfast-stand-in --help`\n"
@@ -125,7 +125,7 @@ enum StandInCommand {
             signature = StripeSignature.header(
                 body, secrets: secrets, at: time ?? SystemClock.wallNow())
         case "razorpay": signature = RazorpaySignature.header(body, secret: secrets.current)
-        case _: throw UsageError("sign: use stripe or razorpay")
+        default: throw UsageError("sign: use stripe or razorpay")
         }
         writeToStandardOutput("\(signature)\n")
         return 0

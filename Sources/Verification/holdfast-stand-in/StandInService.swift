@@ -15,7 +15,7 @@ final class StandInService<Account: ProviderAccount> {
     private var provider: ProviderStandIn<Account>
     private var server: HTTPServer<StandInService>?
     private let webhookClient: HTTPClient?
-    private let webhookURL: WebhookURL?
+    private let webhookURL: ServerURL?
     private var answers: [(place: ResponsePlace, answer: WebResponse)] = []
     /// How many inputs the ledger had at the start.
     let replayedCount: Int
@@ -32,12 +32,12 @@ final class StandInService<Account: ProviderAccount> {
     ///   - seed: of what goes wrong from now on; nil when nothing does.
     init(
         loop: EventLoop, listen: [SocketAddress], directory: String,
-        provider: ProviderStandIn<Account>, seed: UInt64? = nil, webhookURL: WebhookURL? = nil
+        provider: ProviderStandIn<Account>, seed: UInt64? = nil, webhookURL: ServerURL? = nil
     ) throws(ProviderError) {
         self.loop = loop
         self.webhookURL = webhookURL
         webhookClient = webhookURL.map {
-            HTTPClient(loop: loop, addresses: $0.addresses, connectionsMax: 16, waitingMax: 4_096)
+            HTTPClient(loop: loop, server: $0, connectionsMax: 16, waitingMax: 4_096)
         }
         var disk = PosixDisk()
         do throws(DiskError) {

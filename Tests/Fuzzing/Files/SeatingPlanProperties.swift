@@ -1,5 +1,6 @@
 import Inventory
 import API
+import SeatingPlans
 
 /// Files with the seats of a hall, as people have them.
 enum SeatingPlanProperties {

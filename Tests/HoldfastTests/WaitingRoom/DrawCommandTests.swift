@@ -66,7 +66,7 @@ private struct Story {
             switch request.path {
             case "/events/evt_1/queue": .json(.ok, queue(at: .drawn))
             case "/events/evt_1/queue/entries": .json(.ok, Self.list(tickets))
-            case _: .json(.ok, #"{"number":\#(number(of: ticket ?? ""))}"#)
+            default: .json(.ok, #"{"number":\#(number(of: ticket ?? ""))}"#)
             }
         }
         var words = ["draw", "check", "http://\(shell.node.address)", "evt_1"]
@@ -133,7 +133,7 @@ private struct Story {
         case "swap": story.tickets.swapAt(1, 2)
         case "replace": story.tickets[1] = Story.ticket(1, salt: 2)
         case "drop last": story.tickets.removeLast()
-        case _: story.tickets.append(Story.ticket(5, salt: 2))
+        default: story.tickets.append(Story.ticket(5, salt: 2))
         }
         // With a digest to match, the lie holds up against somebody who has kept nothing.
         #expect(try story.check(place: 0) == 0)

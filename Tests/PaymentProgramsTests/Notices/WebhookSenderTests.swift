@@ -20,8 +20,8 @@ struct WebhookSenderTests {
         nodes = try (0..<3).map { _ in try StubServer(loop: loop) { _ in .json(.ok, "") } }
     }
 
-    private func sender(_ limits: WebhookLimits = .quick) throws -> WebhookSender {
-        WebhookSender(
+    private func sender(_ limits: WebhookLimits = .quick) throws -> PaymentNotifier {
+        PaymentNotifier(
             loop: loop, secret: SavedSecret(file: Array("secret".utf8)),
             urls: try nodes.map { try $0.webhookURL() },
             eventPrefix: "evt_x", limits: limits)
@@ -129,7 +129,7 @@ struct WebhookSenderTests {
         var limits = WebhookLimits.quick
         limits.roundsMax = 1
         let sender = try sender(limits)
-        var ends: [WebhookSender.End] = []
+        var ends: [PaymentNotifier.End] = []
         sender.announce(event()) { ends.append($0) }
         try loop.turn { ends.count == 1 }
         for node in nodes { node.answer = { _ in .json(.serviceUnavailable, "") } }
@@ -139,7 +139,7 @@ struct WebhookSenderTests {
     }
 
     @Test func withoutNodesNothingIsRemembered() throws {
-        let sender = WebhookSender(
+        let sender = PaymentNotifier(
             loop: loop, secret: SavedSecret(file: [1]), urls: [], eventPrefix: "evt_x")
         sender.announce(event())
         #expect(sender.outstanding == 0)
@@ -159,7 +159,7 @@ struct WebhookSenderTests {
         ("http://:80/", false), ("http://127.0.0.1:80/a b", false), ("", false),
     ])
     func aURLIsHTTPWithAKnownHost(text: String, isGood: Bool) {
-        #expect((WebhookURL(text) != nil) == isGood)
+        #expect((ServerURL(text) != nil) == isGood)
     }
 }
 

@@ -17,7 +17,7 @@ final class ProviderFixture {
 
     init(
         in directory: TemporaryDirectory, webhookSecret: String = "secret",
-        webhookURLs: [WebhookURL] = []
+        webhookURLs: [ServerURL] = []
     ) throws {
         loop = try makeLoop(.manual(clock))
         service = try ProviderService(
@@ -141,8 +141,8 @@ enum Reply: Hashable {
 
 extension StubServer {
     /// Where a node that the stub stands for takes webhooks.
-    func webhookURL() throws -> WebhookURL {
-        guard let url = WebhookURL("http://\(address)/payments/webhooks/simulated") else {
+    func webhookURL() throws -> ServerURL {
+        guard let url = ServerURL("http://\(address)/payments/webhooks/simulated") else {
             throw NeverHappened()
         }
         return url

@@ -39,14 +39,14 @@ extension RouteGroup {
                 }
             case .feature(.allotments(let allotments)):
                 rendering.list(allotments) { $0.writeAllotment(to: &$1) }
-            case _: nil
+            default: nil
             }
         })
 }
 
 /// `PUT /events/{id}/allotments/{name}`
 extension SetAllotment: RequestBody {
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.settable("code", &code, .id)
         fields.settable("opens_at", &opensAt, .time)
         fields.settable("closes_at", &closesAt, .time)
@@ -66,7 +66,7 @@ extension WishFault {
         case .allotmentWithoutTime: .unprocessable("closes_at", "must be after opens_at")
         case .tooManyAllotments:
             Problem(.limitExceeded, "An event can have at most 250 allotments.")
-        case _: nil
+        default: nil
         }
     }
 }

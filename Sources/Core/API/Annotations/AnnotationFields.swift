@@ -9,7 +9,7 @@ struct AnnotationFields {
     private var metadata: [MetadataEntry]??
     private var holder: HolderBody??
 
-    mutating func visit(_ fields: inout some FieldVisitor) {
+    mutating func visit(_ fields: inout BodyReader) {
         fields.added {
             $0.settable("reference", &reference, ReferenceKind())
             $0.settable("metadata", &metadata, MetadataKind())
@@ -126,7 +126,7 @@ private struct HolderBody: RequestBody {
     /// RFC 5321 §4.5.3.1.3, less the angle brackets.
     private static let emailBytesMax = 254
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("name", &name, HolderNameKind())
         fields.nullable("email", &email, .text(.text(bytesMin: 0, bytesMax: Self.emailBytesMax)))
     }

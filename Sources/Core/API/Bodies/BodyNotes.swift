@@ -41,7 +41,7 @@ extension Exchange {
             return ignoringFares(for: fault.problem)
         case .unknownSeats(let positions, .key(let field)):
             return ignoringFares(for: unknownSeats(positions, .key(field)))
-        case _: return nil
+        default: return nil
         }
     }
 

@@ -1,7 +1,8 @@
 import HTTPProtocol
 
-/// Reads a body's values straight into its variables, without a tree.
-struct BodyReader: FieldVisitor {
+/// Reads a body's values straight into its variables, without a tree. A body names each of its
+/// fields to the reader, which also makes the schema in the API's description from these calls.
+struct BodyReader {
     var json: JSONReader
     /// The first value that has the right type but isn't allowed. It is reported only if the whole
     /// body can be read, because errors of form come first.
@@ -44,6 +45,15 @@ struct BodyReader: FieldVisitor {
 
     private var progress = Progress()
     private var error: JSONError?
+    /// Nil, unless the reader describes a body instead of reading one.
+    private var described: [Schema.Field]?
+
+    static func describe(_ body: some RequestBody) -> [Schema.Field] {
+        var (body, reader) = (body, BodyReader([]))
+        reader.described = []
+        body.visitFields(&reader)
+        return reader.described ?? []
+    }
 
     /// - Parameter ignored: the fields that an earlier reading of this body has ignored.
     init(
@@ -132,28 +142,39 @@ struct BodyReader: FieldVisitor {
             progress.come |= bit
         } else if progress.isIncomplete, progress.come & bit == 0, error == nil {
             error = json.missing(name)
+        } else if described != nil {
+            describe(name, kind(), as: Schema.Field.always)
         }
     }
 
     @inline(__always) mutating func optional<Kind: FieldKind>(
         _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
     ) {
+        if described != nil { return describe(name, kind(), as: Schema.Field.maybe) }
         guard progress.takes(name) else { return }
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
 
+    /// An optional field, which may also be sent as `null` with the same meaning.
     @inline(__always) mutating func nullable<Kind: FieldKind>(
         _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
     ) {
+        if described != nil { return describe(name, kind()) { .maybe($0, $1.orNull) } }
         guard progress.takes(name), !takesNull() else { return }
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
 
+    /// Optional fields that were added after the call was released. A shop may already send a field
+    /// of its own under such a name, so a value that doesn't fit is ignored.
     @inline(__always) mutating func added(_ visit: (inout Self) -> Void) {
         progress.isAdded = true
         visit(&self)
         progress.isAdded = false
     }
+
+    @inline(never) private mutating func describe(
+        _ name: StaticString, _ kind: any FieldKind, as field: (String, Schema) -> Schema.Field
+    ) { described?.append(field("\(name)", kind.describedSchema)) }
 
     /// Nil if the value can't be read.
     private mutating func read<Kind: FieldKind>(_ kind: Kind, isFirst: Bool) -> Kind.Value? {

@@ -137,7 +137,7 @@ extension String {
             switch unit {
             case 0x22, 0x5C: text += "\\\(Unicode.Scalar(UInt8(unit)))"
             case 0x20...0x7E: text.unicodeScalars.append(Unicode.Scalar(UInt8(unit)))
-            case _: text += "\\u" + ("000" + String(unit, radix: 16)).suffix(4)
+            default: text += "\\u" + ("000" + String(unit, radix: 16)).suffix(4)
             }
         }
         return text

@@ -6,7 +6,7 @@ import Primitives
 /// them, naming unknown ones, and the schema in the API's description all use it.
 protocol RequestBody {
     /// Names each field with the variable for its value, required fields first.
-    mutating func visitFields(_ fields: inout some FieldVisitor)
+    mutating func visitFields(_ fields: inout BodyReader)
 
     /// Fields of the call's answer that look like misspellings. Some clients send them back.
     static var answerFields: [StaticString] { get }
@@ -53,9 +53,7 @@ extension RequestBody {
     }
 
     var schema: Schema {
-        var (body, fields) = (self, SchemaFields())
-        body.visitFields(&fields)
-        return .object(fields.fields)
+        .object(BodyReader.describe(self))
     }
 }
 
@@ -70,33 +68,12 @@ struct UserBody: RequestBody {
 
     init() {}
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("user_id", &user, .id)
     }
 }
 
-/// An operation on every field of a body.
-protocol FieldVisitor {
-    /// A field that must be there.
-    mutating func required<Kind: FieldKind>(
-        _ name: StaticString, _ value: inout Kind.Value, _ kind: @autoclosure () -> Kind)
-
-    /// An optional field.
-    mutating func optional<Kind: FieldKind>(
-        _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind)
-
-    /// An optional field, which may also be sent as `null` with the same meaning.
-    mutating func nullable<Kind: FieldKind>(
-        _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind)
-
-    /// Optional fields that were added after the call was released. A shop may already send a field
-    /// of its own under such a name, so a value that doesn't fit is ignored.
-    mutating func added(_ visit: (inout Self) -> Void)
-}
-
-extension FieldVisitor {
-    mutating func added(_ visit: (inout Self) -> Void) { visit(&self) }
-
+extension BodyReader {
     /// A field of something that exists. If it is omitted, its value doesn't change. `null` removes
     /// the value.
     mutating func settable<Kind: FieldKind>(
@@ -115,27 +92,4 @@ private struct OrNull<Kind: FieldKind>: FieldKind {
     }
 
     var schema: Schema { kind.schema.orNull }
-}
-
-/// Collects the fields for the API's description.
-private struct SchemaFields: FieldVisitor {
-    var fields: [Schema.Field] = []
-
-    mutating func required<Kind: FieldKind>(
-        _ name: StaticString, _ value: inout Kind.Value, _ kind: @autoclosure () -> Kind
-    ) {
-        fields.append(.always("\(name)", kind().describedSchema))
-    }
-
-    mutating func optional<Kind: FieldKind>(
-        _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
-    ) {
-        fields.append(.maybe("\(name)", kind().describedSchema))
-    }
-
-    mutating func nullable<Kind: FieldKind>(
-        _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
-    ) {
-        fields.append(.maybe("\(name)", kind().describedSchema.orNull))
-    }
 }

@@ -24,7 +24,7 @@ struct EventBody: RequestBody {
 
     init(bounds: HoldTTL) { self.bounds = bounds }
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("name", &name, .name)
         fields.required("venue_id", &venue, .text(.id(VenueID.self)))
         fields.required("starts_at", &startsAt, .time)
@@ -140,7 +140,7 @@ struct TTLBody: RequestBody {
 
     var value: HoldTTL { HoldTTL(minSeconds: min, defaultSeconds: `default`, maxSeconds: max) }
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         let kind = SecondsKind(bounds: bounds)
         fields.required("min", &min, kind)
         fields.required("default", &`default`, kind)

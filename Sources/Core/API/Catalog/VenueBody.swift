@@ -119,7 +119,7 @@ private struct VenueFields: RequestBody {
     var sections: [SectionFields] = []
     var timeZone: String?
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("name", &name, .name)
         fields.required(
             "sections", &sections,
@@ -137,7 +137,7 @@ private struct SectionFields: RequestBody {
     /// The number of standing places.
     var standing: UInt32?
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("id", &id, .text(.text(bytesMin: 0)))
         fields.required("name", &name, .text(.text()))
         fields.nullable("color", &color, .text(.text()))
@@ -151,7 +151,7 @@ private struct RowFields: RequestBody {
     var id = ""
     var seats = JSONValue.null
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("id", &id, .text(.text()))
         fields.required("seats", &seats, SeatsOfRowKind())
     }

@@ -20,7 +20,7 @@ struct PickBody: RequestBody {
             isAccessible: accessible?.isAny ?? false, accessibleCount: accessible?.count)
     }
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("quantity", &quantity, IntegerKind(1...UInt32(seatsMax)))
         fields.optional("sections", &sections, SectionsKind())
         fields.nullable("price_max", &priceMax, PriceMaxKind())

@@ -12,7 +12,7 @@ struct MemberBody: RequestBody {
 
     init() {}
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("node_id", &id, .nodeID)
         fields.required("incarnation", &incarnation, IncarnationKind())
         fields.required("raft_address", &raftAddress, .text(.word.such(as: "10.0.0.4:9100")))
@@ -45,7 +45,7 @@ struct TransferBody: RequestBody {
 
     init() {}
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("to", &successor, .nodeID)
     }
 }

@@ -61,7 +61,7 @@ extension RouteGroup {
             case .outcome(.feature(.door(let outcome))): rendering.door(outcome)
             case .feature(.attendance(let attendance)): rendering.attendance(attendance)
             case .feature(.tickets(let page)): rendering.tickets(page)
-            case _: nil
+            default: nil
             }
         })
 
@@ -78,7 +78,7 @@ private struct ScanFields {
     var id: String?
     var admittedAt: WallTime?
 
-    mutating func visit(_ fields: inout some FieldVisitor) {
+    mutating func visit(_ fields: inout BodyReader) {
         let short = TextKind.text(.text(bytesMin: 0, bytesMax: Self.bytesMax))
         fields.optional("code", &code, .text(.ticketCode))
         fields.nullable("gate", &gate, short)
@@ -116,7 +116,7 @@ extension String {
 private struct OfflineScan: RequestBody {
     var fields = ScanFields()
 
-    mutating func visitFields(_ visitor: inout some FieldVisitor) { fields.visit(&visitor) }
+    mutating func visitFields(_ visitor: inout BodyReader) { fields.visit(&visitor) }
 }
 
 /// `POST /events/{id}/admissions`
@@ -124,7 +124,7 @@ private struct AdmissionBody: RequestBody {
     var single = ScanFields()
     var batch: [OfflineScan]?
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         single.visit(&fields)
         fields.optional(
             "admissions", &batch, .objects(OfflineScan(), .offlineScan, 0...AdmitGuests.scansMax))

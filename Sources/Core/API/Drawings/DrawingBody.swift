@@ -2,6 +2,7 @@ import HTTPProtocol
 import Inventory
 import NodeCore
 import Primitives
+import SeatingPlans
 
 /// `PUT /venues/{id}/drawing`. Numbers are kept as they were written.
 struct DrawingBody: RequestBody {
@@ -15,7 +16,7 @@ struct DrawingBody: RequestBody {
     private var seats: [SectionPositions]?
     private var shapes: [ShapeFields]?
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("size", &size, PointKind().saying("The width and the height."))
         fields.optional("seats", &seats, PositionsKind())
         fields.optional("shapes", &shapes, .objects(ShapeFields(), .shape, 0...Self.shapesMax))
@@ -89,7 +90,7 @@ private struct ShapeFields: RequestBody {
     var color: String?
     var section: String?
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required(
             "points", &points,
             PointsKind(counts: Self.pointCounts).saying(

@@ -10,7 +10,7 @@ struct BeaconSettings {
     var named: DrawBeacon? { object?.named }
     var value: Digest256? { besideObject ?? object?.value }
 
-    mutating func visit(_ fields: inout some FieldVisitor) {
+    mutating func visit(_ fields: inout BodyReader) {
         fields.optional("beacon", &object, .object(BeaconFields(), .beaconSettings))
         fields.optional(
             "value", &besideObject,
@@ -24,7 +24,7 @@ private struct BeaconFields: RequestBody {
     var round: Int64?
     var value: Digest256?
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("chain", &chain, .id)
         fields.optional("round", &round, IntegerKind(1...Int64.max))
         fields.optional("value", &value, BeaconValueKind())

@@ -11,7 +11,7 @@ extension RouteGroup {
             case .feature(.draw(let fault)): fault.problem
             case .notFound(.draw):
                 Problem(.notFound, "This event has no draw, or its entries can't be read yet.")
-            case _: nil
+            default: nil
             }
         })
 }

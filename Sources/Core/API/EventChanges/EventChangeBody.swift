@@ -16,7 +16,7 @@ struct EventChangeBody: RequestBody {
         change = AmendEvent(event: event)
     }
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("name", &change.name, .name)
         fields.optional("starts_at", &change.startsAt, .time)
         fields.added { $0.settable("ends_at", &change.endsAt, .time) }

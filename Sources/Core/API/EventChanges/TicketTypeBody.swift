@@ -10,7 +10,7 @@ private struct TicketTypeBody: RequestBody {
     var name = ""
     var prices: [SectionPrice]?
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("id", &id, .text(.text(bytesMax: Self.idBytesMax)))
         fields.required("name", &name, .name)
         fields.nullable("prices", &prices, PricesKind(mayBeEmpty: true))

@@ -11,7 +11,7 @@ struct ExchangeBody: RequestBody {
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("order_id", &order, .text(.id(OrderID.self)))
         fields.required("seat_ids", &seats, .seats(max: seatsMax))
     }

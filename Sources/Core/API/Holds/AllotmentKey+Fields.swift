@@ -7,7 +7,7 @@ struct AllotmentFields {
     var name: String?
     var code: String?
 
-    mutating func visit(_ fields: inout some FieldVisitor) {
+    mutating func visit(_ fields: inout BodyReader) {
         fields.nullable("allotment", &name, .label)
         fields.nullable("code", &code, .id)
     }

@@ -23,7 +23,7 @@ struct HoldBody: RequestBody {
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("client_reservation_id", &key, .id.saying("The idempotency key."))
         fields.required("user_id", &user, .id)
         fields.optional("seat_ids", &seats, .seats(max: seatsMax))

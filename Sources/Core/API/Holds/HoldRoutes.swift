@@ -68,7 +68,7 @@ private struct HoldChangeBody: RequestBody {
     var amounts: [String: Int64]?
     var annotations = AnnotationFields()
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("extend_seconds", &extendSeconds, IntegerKind(1...UInt32.max))
         fields.optional("release_seat_ids", &releaseSeats, .seats(max: seatsMax))
         fields.optional("add_seat_ids", &addSeats, .seats(max: seatsMax))

@@ -49,7 +49,7 @@ extension RouteGroup {
                 let last = hasMore ? keys.last?.position : nil
                 return rendering.page(keys, next: last.map { CursorForm.keys.text($0.time, $0.id) })
                 { $0.writeKey(to: &$1) }
-            case _: return nil
+            default: return nil
             }
         })
 }
@@ -71,7 +71,7 @@ private struct KeyBody: RequestBody {
         "until", "scope", "permission", "event", "venue", "readonly", "only",
     ]
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         let roles = KeyRole.allCases.map { (word: $0.rawValue, value: $0) }
         fields.required("name", &name, .label)
         fields.required(

@@ -14,7 +14,7 @@ struct CancellationBody: RequestBody {
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("seat_ids", &seats, .seats(max: seatsMax))
         fields.added { $0.nullable("refund", &refund, RefundKind()) }
     }
@@ -43,7 +43,7 @@ private struct RefundKind: FieldKind {
         case .boolean(true), .string("full"):
             try body.json.skipValue()
             return nil
-        case _: return try body.json.integer(in: 0...Int64.max)
+        default: return try body.json.integer(in: 0...Int64.max)
         }
     }
 }

@@ -70,7 +70,7 @@ enum SeatLimit {
         where isPlain && (name.isPlural || name.has(anyOf: Self.countWords)):
             self = .count(number)
         case .integer where isSure, .object where isPlain: self = .count(1)
-        case _: return nil
+        default: return nil
         }
     }
 

@@ -80,7 +80,7 @@ private struct OrderChangeBody: RequestBody {
     var user: String?
     var annotations = AnnotationFields()
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("user_id", &user, .id)
         annotations.visit(&fields)
     }

@@ -26,7 +26,7 @@ struct JoinedPage {
         case "<script src=": element("script", read(path))
         case #"<script type="module" src="#:
             element("script", JoinedModules.script(of: path, read), attributes: #" type="module""#)
-        case _: nil
+        default: nil
         }
     }
 

@@ -88,7 +88,7 @@ package struct WebPages: Sendable {
         switch path {
         case Self.operatorPath: operatorPolicy
         case Self.buyerPath: Self.policy(calling: openMembers, paymentForm, hashes: buyerHashes)
-        case _: policy
+        default: policy
         }
     }
 
@@ -160,7 +160,7 @@ extension WebPages.Page {
         case "js": "text/javascript; charset=utf-8"
         case "svg": "image/svg+xml"
         case "txt": "text/plain; charset=utf-8"
-        case _: "application/octet-stream"
+        default: "application/octet-stream"
         }
     }
 }
@@ -173,7 +173,7 @@ extension Exchange {
         case .readOperatorPage: WebPages.operatorPath
         case .readOrganizerPage: "organizer/index.html"
         case .readDoorPage: "door/index.html"
-        case _: parameter
+        default: parameter
         }
     }
 }

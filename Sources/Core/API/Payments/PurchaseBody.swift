@@ -15,7 +15,7 @@ struct PurchaseBody: RequestBody {
 
     init() {}
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("payment_token", &token, .id)
         fields.nullable("payment_signature", &signature, .id)
         fields.nullable(
@@ -68,7 +68,7 @@ private struct PaidBody: RequestBody {
     var amount: Int64 = 0
     var currency = ""
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("method", &method, .id)
         fields.required("reference", &reference, .id)
         fields.required("amount", &amount, IntegerKind(0...Int64.max))
@@ -83,7 +83,7 @@ private struct PayingBody: RequestBody {
     /// How long a seller may take to collect the money. At most a week.
     private static let secondsRange: ClosedRange<UInt32> = 1...604_800
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("seconds", &seconds, IntegerKind(Self.secondsRange))
     }
 }

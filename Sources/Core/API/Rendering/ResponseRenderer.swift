@@ -88,7 +88,7 @@ package struct ResponseRenderer: Sendable {
             return rendering.exchange.endpoint == .readVenue
                 ? rendering.staleResponse ?? rendering.venue(venue, document)
                 : rendering.writtenVenue(venue, replay, document)
-        case _: return nil
+        default: return nil
         }
     }
 
@@ -150,7 +150,7 @@ extension ResponseRenderer {
                 LargeDocument(venue.documentKey, of: venue.layout) {
                     venue.document
                 })
-        case _: nil
+        default: nil
         }
     }
 

@@ -20,7 +20,7 @@ extension RequestHead {
         switch fields.text("sec-fetch-site") {
         case "same-origin", "none": return false
         case "same-site", "cross-site": return true
-        case _: break
+        default: break
         }
         guard let origin = fields.text("origin") else { return false }
         // An opaque origin is `null`.

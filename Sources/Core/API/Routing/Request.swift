@@ -70,7 +70,7 @@ extension Endpoint {
             .joinQueue, .hold, .amendHold, .purchase, .settlePayment, .payOutRefund, .amendOrder,
             .cancelOrder, .addMember, .transferLeadership:
             true
-        case _: false
+        default: false
         }
     }
 }

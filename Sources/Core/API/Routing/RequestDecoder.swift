@@ -124,7 +124,7 @@ package final class RequestDecoder: Sendable {
         switch endpoint {
         case .createVenue, .setDrawing, .readSeatingPlan: configuration.venueBodyBytesMax
         case .admitGuests: max(configuration.bodyBytesMax, AdmitGuests.scansMax * 512)
-        case _: configuration.bodyBytesMax
+        default: configuration.bodyBytesMax
         }
     }
 

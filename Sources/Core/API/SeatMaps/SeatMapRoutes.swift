@@ -50,7 +50,7 @@ private struct BlockBody: RequestBody {
     /// A presale may have thousands of seats.
     private static let seatsMax = 1_000
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("seat_ids", &seats, .seats(max: Self.seatsMax))
         fields.optional("blocked", &isBlocked, .flag)
         fields.nullable("allotment", &allotment, .label)

@@ -1,4 +1,5 @@
 import HTTPProtocol
+package import SeatingPlans
 
 extension RouteGroup {
     /// Reads files for pages, as `holdfast venue check` does in a terminal.
@@ -27,7 +28,7 @@ private struct PlanText: RequestBody {
 
     init() {}
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("text", &text, .text(.word.such(as: "Row,Seat\nA,1-20")))
     }
 
@@ -48,6 +49,15 @@ private struct PlanText: RequestBody {
 }
 
 extension PlanFile {
+    /// Reads a file, and checks its drawing by the rules of `PUT /venues/{id}/drawing`.
+    package init(_ bytes: [UInt8]) throws(PlanFaults) {
+        try self.init(bytes) { drawing in
+            var body = DrawingBody()
+            do throws(Problem) { try body.read(drawing) } catch { return error.detail }
+            return nil
+        }
+    }
+
     fileprivate func write(to answer: inout JSONObjectWriter) {
         answer.field("format", format.rawValue)
         answer.field("notes", JSONValue.array(notes.map { .string($0) }))

@@ -42,7 +42,7 @@ private struct PaymentOutcomeBody: RequestBody {
     var isPaid = false
     var reference: String?
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required(
             "status", &isPaid,
             .choice([("succeeded", true), ("failed", false)], "must be succeeded or failed"))
@@ -54,7 +54,7 @@ private struct PaymentOutcomeBody: RequestBody {
 private struct PayoutBody: RequestBody {
     var reference: String?
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("reference", &reference, .idOrEmpty)
     }
 }

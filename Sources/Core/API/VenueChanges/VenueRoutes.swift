@@ -49,7 +49,7 @@ private struct VenueChangeBody: RequestBody {
     var name: String?
     var timeZone: String??
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("name", &name, .name)
         fields.settable("time_zone", &timeZone, TimeZoneKind())
     }

@@ -15,7 +15,7 @@ struct QueueSettings: RequestBody {
 
     init() {}
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("state", &state, .state.saying("Required for a new waiting room."))
         fields.optional("rate_per_second", &ratePerSecond, IntegerKind(SetQueue.ratesPerSecond))
         fields.settable(

@@ -62,7 +62,7 @@ extension RouteGroup {
                     .notFound,
                     "This event has no open waiting room. You can hold seats without a ticket.")
             case .notFound(.ticket): .noTicket
-            case _: nil
+            default: nil
             }
         },
         response: { answer, rendering in

@@ -9,7 +9,7 @@ struct WishSettings: RequestBody {
     private var offerSeconds: UInt32?
     private var beacon = BeaconSettings()
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         let states = WishListState.allCases.map { ($0.rawValue, $0) }
         fields.optional(
             "state", &state,
@@ -44,7 +44,7 @@ struct WishBody: RequestBody {
 
     init(seatsMax: Int) { pick = PickBody(seatsMax: seatsMax) }
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("user_id", &user, .id)
         let blank = PickBody(seatsMax: pick.seatsMax)
         fields.required("pick", &pick, .object(blank, .pick))

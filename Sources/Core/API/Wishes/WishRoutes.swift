@@ -73,7 +73,7 @@ extension RouteGroup {
             case .outcome(.feature(.wishes(.wish(let wish, let replay)))):
                 rendering.wish(wish, replay)
             case .feature(.ballotHall(let hall)): rendering.ballotHall(hall)
-            case _: nil
+            default: nil
             }
         })
 

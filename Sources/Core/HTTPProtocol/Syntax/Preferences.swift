@@ -26,7 +26,7 @@ extension HTTPFields {
                 preferences.append([])
             case UInt8(ascii: ";") where !isQuoted: isParameter = true
             case ASCII.space where !isQuoted, ASCII.tab where !isQuoted: break
-            case _: if !isParameter { preferences[preferences.count - 1].append(byte) }
+            default: if !isParameter { preferences[preferences.count - 1].append(byte) }
             }
         }
         return preferences

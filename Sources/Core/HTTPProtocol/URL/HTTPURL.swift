@@ -15,6 +15,9 @@ package struct HTTPURL: Hashable, Sendable {
     /// Path and query. `/` if the URL has neither.
     package let target: RequestTarget
 
+    /// The URL without its path and query.
+    package var origin: String { "\(scheme == .https ? "https" : "http")://\(authority.text)" }
+
     /// Nil if the text isn't such a URL, or has user information or a fragment.
     package init?(_ text: String) {
         let bytes = Array(text.utf8)[...]

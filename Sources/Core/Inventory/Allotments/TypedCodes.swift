@@ -41,7 +41,7 @@ extension String {
                 case "ς": letters.append("σ")
                 case "ı": letters.append("i")
                 case "\u{307}" where letters.last == "i": break
-                case _: letters.append(letter)
+                default: letters.append(letter)
                 }
             }
         }
@@ -56,7 +56,7 @@ extension Unicode.Scalar {
         case 0x09...0x0D, 0x20, 0x2D, 0xA0, 0xAD, 0x2000...0x2015, 0x2028...0x202F,
             0x205F...0x2069, 0x2212, 0x3000, 0x30FC, 0xFEFF:
             true
-        case _: false
+        default: false
         }
     }
 }

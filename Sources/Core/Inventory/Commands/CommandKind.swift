@@ -96,19 +96,28 @@ package enum CommandKind: UInt8, Sendable {
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 
-    /// The feature level that a program needs to read this kind. Numbers were assigned in the order
-    /// of versions.
+    /// The feature level that a program needs to read this kind.
     package var level: FeatureLevel {
-        switch rawValue {
-        case 5...15: .wholeLives
-        case ...25: .first
-        case ...27: .retirement
-        case 28: .replayWindow
-        case ...36: .checkouts
-        case ...40: .waitingRooms
-        case 41: .eventChanges
-        case ...46: .chosenSeats
-        case _: .wholeLives
+        switch self {
+        case .importVenuePart, .publishVenue, .keepWebhook, .expireSystem, .createEvent,
+            .setBlocked, .hold, .amendHold, .releaseHold, .beginPayment, .observePayment,
+            .cancelOrder, .observeRefund, .expireShard:
+            .first
+        case .archiveEvent, .purgeEvent: .retirement
+        case .expireHolds: .replayWindow
+        case .pricedHold, .beginCheckout, .bookPaid, .trackPayment, .settlePayment, .cancelSeats,
+            .settleRefund, .expireAll:
+            .checkouts
+        case .setQueue, .joinQueue, .admitNext, .admittedHold: .waitingRooms
+        case .amendEvent: .eventChanges
+        case .wishedHold, .growHold, .allotSeats, .setAllotment, .giveOrder: .chosenSeats
+        case .issueKey, .revokeKey, .amendVenue, .publishZonedVenue, .drawingPart, .handoverHold,
+            .bySeller, .setDraw, .declinePayment, .observeDispute, .createEventWithTerms,
+            .amendShow, .detailedHold, .detailHold, .annotatedPayment, .annotatedBooking,
+            .annotateOrder, .erasePersonalData, .cancelOrderFor, .cancelSeatsFor, .signed,
+            .pledgeSeats, .releasePledge, .finishMove, .refundMove, .admitGuests, .letOut,
+            .setWishes, .makeWish, .withdrawWish, .setRejoin, .issueCertificate:
+            .wholeLives
         }
     }
 }

@@ -63,66 +63,55 @@ extension Command {
     }
 }
 
-extension SystemCommand {
-    /// Reads the fields of a command of the system shard.
-    package init<Reader: FieldVisitor>(
-        _ kind: CommandKind, from reader: inout Reader
-    ) throws(Reader.Fault) {
+extension FieldVisitor {
+    /// Reads the fields of a command whose kind is known.
+    mutating func command(_ kind: CommandKind, of shard: ShardID) throws(Fault) -> Command {
         switch kind {
-        case .importVenuePart: self = .importVenuePart(try reader.read(kind))
-        case .publishVenue, .publishZonedVenue: self = .publishVenue(try reader.read(kind))
-        case .amendVenue: self = .amendVenue(try reader.read(kind))
-        case .drawingPart: self = .drawingPart(try reader.read(kind))
-        case .keepWebhook: self = .keepWebhook(try reader.read(kind))
-        case .issueKey: self = .keys(.issue(try reader.read(kind)))
-        case .revokeKey: self = .keys(.revoke(try reader.read(kind)))
-        case _: self = .expireDue(try reader.read(kind, isOwnKind: false))
-        }
-    }
-}
-
-extension ShardCommand {
-    /// Reads the fields of a command of an event shard.
-    package init<Reader: FieldVisitor>(
-        _ kind: CommandKind, from reader: inout Reader
-    ) throws(Reader.Fault) {
-        switch kind {
-        case .createEvent, .createEventWithTerms: self = .createEvent(try reader.read(kind))
-        case .amendEvent, .amendShow: self = .amendEvent(try reader.read(kind))
-        case .setBlocked, .allotSeats: self = .setBlocked(try reader.read(kind))
-        case .setAllotment: self = .feature(.allotments(try reader.read(kind)))
-        case .admitGuests: self = .feature(.door(.admit(try reader.read(kind))))
-        case .letOut: self = .feature(.door(.letOut(try reader.read(kind))))
-        case .issueCertificate: self = .feature(.certificate(try reader.read(kind)))
-        case .setQueue, .setDraw, .setRejoin, .joinQueue, .admitNext:
-            self = .feature(.waitingRoom(try WaitingRoomCommand(kind, from: &reader)))
-        case .setWishes, .makeWish, .withdrawWish:
-            self = .feature(.wishes(try WishCommand(kind, from: &reader)))
+        case .importVenuePart: .system(.importVenuePart(try read(kind)))
+        case .publishVenue, .publishZonedVenue: .system(.publishVenue(try read(kind)))
+        case .amendVenue: .system(.amendVenue(try read(kind)))
+        case .drawingPart: .system(.drawingPart(try read(kind)))
+        case .keepWebhook: .system(.keepWebhook(try read(kind)))
+        case .issueKey: .system(.keys(.issue(try read(kind))))
+        case .revokeKey: .system(.keys(.revoke(try read(kind))))
+        case .expireSystem: .system(.expireDue(try read(kind, isOwnKind: false)))
+        case .createEvent, .createEventWithTerms: .shard(shard, .createEvent(try read(kind)))
+        case .amendEvent, .amendShow: .shard(shard, .amendEvent(try read(kind)))
+        case .setBlocked, .allotSeats: .shard(shard, .setBlocked(try read(kind)))
+        case .setAllotment: .shard(shard, .feature(.allotments(try read(kind))))
+        case .admitGuests: .shard(shard, .feature(.door(.admit(try read(kind)))))
+        case .letOut: .shard(shard, .feature(.door(.letOut(try read(kind)))))
+        case .issueCertificate: .shard(shard, .feature(.certificate(try read(kind))))
+        case .setQueue, .setDraw, .setRejoin:
+            .shard(shard, .feature(.waitingRoom(.set(try read(kind)))))
+        case .joinQueue: .shard(shard, .feature(.waitingRoom(.join(try read(kind)))))
+        case .admitNext: .shard(shard, .feature(.waitingRoom(.admit(try read(kind)))))
+        case .setWishes: .shard(shard, .feature(.wishes(.set(try read(kind)))))
+        case .makeWish: .shard(shard, .feature(.wishes(.make(try read(kind)))))
+        case .withdrawWish: .shard(shard, .feature(.wishes(.withdraw(try read(kind)))))
         case .hold, .pricedHold, .admittedHold, .wishedHold, .handoverHold, .detailedHold:
-            self = .hold(try reader.read(kind))
-        case .amendHold, .growHold, .detailHold: self = .amendHold(try reader.read(kind))
-        case .releaseHold: self = .releaseHold(try reader.read(kind))
+            .shard(shard, .hold(try read(kind)))
+        case .amendHold, .growHold, .detailHold: .shard(shard, .amendHold(try read(kind)))
+        case .releaseHold: .shard(shard, .releaseHold(try read(kind)))
         case .beginPayment, .beginCheckout, .annotatedPayment:
-            self = .beginPayment(try reader.read(kind))
-        case .bookPaid, .annotatedBooking: self = .bookPaid(try reader.read(kind))
-        case .trackPayment: self = .trackPayment(try reader.read(kind))
-        case .observePayment, .declinePayment: self = .observePayment(try reader.read(kind))
-        case .observeDispute: self = .observeDispute(try reader.read(kind))
-        case .settlePayment: self = .settlePayment(try reader.read(kind))
-        case .cancelOrder, .cancelOrderFor: self = .cancelOrder(try reader.read(kind))
-        case .cancelSeats, .cancelSeatsFor: self = .cancelSeats(try reader.read(kind))
-        case .giveOrder, .annotateOrder: self = .giveOrder(try reader.read(kind))
+            .shard(shard, .beginPayment(try read(kind)))
+        case .bookPaid, .annotatedBooking: .shard(shard, .bookPaid(try read(kind)))
+        case .trackPayment: .shard(shard, .trackPayment(try read(kind)))
+        case .observePayment, .declinePayment: .shard(shard, .observePayment(try read(kind)))
+        case .observeDispute: .shard(shard, .observeDispute(try read(kind)))
+        case .settlePayment: .shard(shard, .settlePayment(try read(kind)))
+        case .cancelOrder, .cancelOrderFor: .shard(shard, .cancelOrder(try read(kind)))
+        case .cancelSeats, .cancelSeatsFor: .shard(shard, .cancelSeats(try read(kind)))
+        case .giveOrder, .annotateOrder: .shard(shard, .giveOrder(try read(kind)))
         case .pledgeSeats, .releasePledge, .finishMove, .refundMove:
-            self = .moveStep(try reader.read(kind))
-        case .erasePersonalData: self = .erasePersonalData(try reader.read(kind))
-        case .observeRefund, .settleRefund: self = .observeRefund(try reader.read(kind))
-        case .expireShard: self = .expireDue(try reader.read(kind, isOwnKind: false))
-        case .expireHolds, .expireAll: self = .expireDue(try reader.read(kind))
-        case .archiveEvent: self = .archiveEvent(try reader.read(kind))
-        case .purgeEvent: self = .purgeEvent(try reader.read(kind, isOwnKind: false))
-        case .bySeller, .signed, .importVenuePart, .publishVenue, .keepWebhook, .expireSystem,
-            .issueKey, .revokeKey, .amendVenue, .publishZonedVenue, .drawingPart:
-            invariantFailure("\(kind) is not a command of an event shard")
+            .shard(shard, .moveStep(try read(kind)))
+        case .erasePersonalData: .shard(shard, .erasePersonalData(try read(kind)))
+        case .observeRefund, .settleRefund: .shard(shard, .observeRefund(try read(kind)))
+        case .expireShard: .shard(shard, .expireDue(try read(kind, isOwnKind: false)))
+        case .expireHolds, .expireAll: .shard(shard, .expireDue(try read(kind)))
+        case .archiveEvent: .shard(shard, .archiveEvent(try read(kind)))
+        case .purgeEvent: .shard(shard, .purgeEvent(try read(kind, isOwnKind: false)))
+        case .bySeller, .signed: invariantFailure("\(kind) only precedes a command")
         }
     }
 }

@@ -55,12 +55,7 @@ package struct CommandReader: FieldVisitor {
     /// The rest of a command whose kind has been read.
     private mutating func unsignedCommand() throws(CommandCodecError) -> Command {
         if kind != .bySeller {
-            let command: Command =
-                if kind.isOfSystemShard {
-                    .system(try SystemCommand(kind, from: &self))
-                } else {
-                    .shard(shard, try ShardCommand(kind, from: &self))
-                }
+            let command = try command(kind, of: shard)
             try require(hasID || group == .first)
             return command
         }
@@ -69,14 +64,21 @@ package struct CommandReader: FieldVisitor {
         try require(group == .first)
         try begin()
         try require(shard == place && !kind.isOfSystemShard && kind != .bySeller && kind != .signed)
-        switch try ShardCommand(kind, from: &self) {
+        guard case .shard(_, let command) = try command(kind, of: shard) else {
+            throw .invalidValue(kind: CommandKind.bySeller.rawValue)
+        }
+        switch command {
         case .hold(var hold):
             hold.isBySeller = true
             return .shard(shard, .hold(hold))
         case .amendHold(var amendment):
             amendment.isBySeller = true
             return .shard(shard, .amendHold(amendment))
-        case _: throw .invalidValue(kind: CommandKind.bySeller.rawValue)
+        case .createEvent, .amendEvent, .setBlocked, .feature, .releaseHold, .beginPayment,
+            .bookPaid, .trackPayment, .observePayment, .observeDispute, .settlePayment,
+            .cancelOrder, .cancelSeats, .giveOrder, .moveStep, .erasePersonalData, .observeRefund,
+            .expireDue, .archiveEvent, .purgeEvent:
+            throw .invalidValue(kind: CommandKind.bySeller.rawValue)
         }
     }
 
@@ -120,7 +122,7 @@ package struct CommandReader: FieldVisitor {
                     truncatingIfNeeded: try read { input throws(ByteReaderError) in
                         try input.u64()
                     })
-            case _:
+            default:
                 Number(
                     truncatingIfNeeded: try read { input throws(ByteReaderError) in
                         try input.u128()

@@ -30,7 +30,7 @@ struct CommandWriter: CommandVisitor {
         case 8: output.u8(UInt8(truncatingIfNeeded: value))
         case 32: output.varint(UInt64(value))
         case 64: output.u64(UInt64(truncatingIfNeeded: value))
-        case _: output.u128(UInt128(truncatingIfNeeded: value))
+        default: output.u128(UInt128(truncatingIfNeeded: value))
         }
     }
 

@@ -37,7 +37,7 @@ package struct TicketCode: Hashable, Sendable {
             case " ", "-", "\t", "\r", "\n": nil
             case "o": UInt8(ascii: "0")
             case "i", "l": UInt8(ascii: "1")
-            case _: byte
+            default: byte
             }
         }
         guard digits.count == Self.length, let bits = digits.withUnsafeBufferPointer(Base32.number)

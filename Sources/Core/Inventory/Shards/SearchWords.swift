@@ -52,7 +52,7 @@ extension Unicode.Scalar {
     fileprivate var isAccent: Bool {
         switch value {
         case 0x300...0x36F, 0x591...0x5BD, 0x5BF...0x5C7, 0x64B...0x65F, 0x670: true
-        case _: false
+        default: false
         }
     }
 
@@ -63,7 +63,7 @@ extension Unicode.Scalar {
             ("O", "\u{308}"), ("U", "\u{308}"):
             "e"
         case ("a", "\u{30A}"), ("A", "\u{30A}"): "a"
-        case _: nil
+        default: nil
         }
     }
 
@@ -74,7 +74,7 @@ extension Unicode.Scalar {
             switch value {
             case 0xFF01...0xFF5E: value - 0xFEE0
             case 0xFF66...0xFF9F: Self.wideKatakana[Int(value - 0xFF66)].value
-            case _: value
+            default: value
             }
         return Unicode.Scalar(0x30A1...0x30F6 ~= number ? number - 0x60 : number) ?? self
     }

@@ -33,7 +33,7 @@ struct EndedHolds: Sendable {
     /// - Returns: its position, which never changes.
     mutating func append(_ hold: HoldRow) -> Int {
         if newest.count >= Self.pieceBytes {
-            let hasRoom = full.append(newest.bytes)
+            let hasRoom = full.offer(newest.bytes)
             invariant(hasRoom, "INV-48: more ended holds than places")
             newest = ByteWriter()
         }

@@ -15,16 +15,6 @@ package enum WaitingRoomCommand: Hashable, Sendable {
         }
     }
 
-    init<Reader: FieldVisitor>(
-        _ kind: CommandKind, from reader: inout Reader
-    ) throws(Reader.Fault) {
-        switch kind {
-        case .joinQueue: self = .join(try reader.read(kind))
-        case .admitNext: self = .admit(try reader.read(kind))
-        case _: self = .set(try reader.read(kind))
-        }
-    }
-
     func visit(_ visitor: inout some CommandVisitor, _ shard: ShardID) {
         switch self {
         case .set(let command): visitor.visit(command, shard)

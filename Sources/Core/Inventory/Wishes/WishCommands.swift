@@ -14,16 +14,6 @@ package enum WishCommand: Hashable, Sendable {
         }
     }
 
-    init<Reader: FieldVisitor>(
-        _ kind: CommandKind, from reader: inout Reader
-    ) throws(Reader.Fault) {
-        switch kind {
-        case .makeWish: self = .make(try reader.read(kind))
-        case .withdrawWish: self = .withdraw(try reader.read(kind))
-        case _: self = .set(try reader.read(kind))
-        }
-    }
-
     func visit(_ visitor: inout some CommandVisitor, _ shard: ShardID) {
         switch self {
         case .set(let command): visitor.visit(command, shard)

@@ -75,7 +75,7 @@ package struct ClockSamples: Sendable {
             return
         }
         if peers[slot].samples.isFull { _ = peers[slot].samples.popFirst() }
-        _ = peers[slot].samples.append(Sample(origin: origin, begunAt: now, receivedAt: now))
+        _ = peers[slot].samples.offer(Sample(origin: origin, begunAt: now, receivedAt: now))
     }
 
     /// Starts to time a heartbeat's round trip.

@@ -71,7 +71,7 @@ struct LogWatch: Sendable {
         var issuedAt: MonotonicTime
     }
 
-    private var unsynced = Queue<Write>()
+    private var unsynced = Ring<Write>()
 
     mutating func issued(_ write: WriteID, at now: MonotonicTime) {
         unsynced.append(Write(id: write, issuedAt: now))

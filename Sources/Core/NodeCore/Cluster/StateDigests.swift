@@ -45,7 +45,7 @@ package struct StateDigests: Sendable {
     /// Records the digest after an entry was applied. Indexes must rise.
     package mutating func record(_ index: LogIndex, digest: UInt64) {
         if own.isFull { _ = own.popFirst() }
-        _ = own.append(StateDigest(index: index, digest: digest))
+        _ = own.offer(StateDigest(index: index, digest: digest))
     }
 
     /// Takes a peer's digest of its own state. An older digest that was not compared yet is kept

@@ -26,7 +26,7 @@ package struct LogRetention: Sendable {
         let interval = Milliseconds(span.rawValue / Int64(Self.momentsPerSpan))
         if let last = moments.last, now.milliseconds(since: last.time) < interval { return }
         if moments.isFull { _ = moments.popFirst() }
-        _ = moments.append(Moment(time: now, appliedIndex: appliedIndex))
+        _ = moments.offer(Moment(time: now, appliedIndex: appliedIndex))
     }
 
     /// Called when everything up to `index` is durable in every shard's file.

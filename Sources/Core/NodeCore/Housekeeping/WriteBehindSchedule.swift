@@ -35,7 +35,7 @@ package struct WriteBehindSchedule: Sendable {
     package var rowsBeingWritten = 0
     private var flushes: [RequestID] = []
     private var snapshot = Snapshot.none
-    private var staged = Queue<Batch>()
+    private var staged = Ring<Batch>()
     private var rowsStaged = 0
     /// The index of each shard's last delta, in the order of the inventory's shards.
     private var takenIndexes: [LogIndex]

@@ -14,7 +14,7 @@ package struct PaymentWaiters: Sendable {
 
     /// In order of arrival, which is also the order of their timeouts. Includes requests whose
     /// payments have settled.
-    private var queue = Queue<Waiting>()
+    private var queue = Ring<Waiting>()
     private var requests: [PaymentID: [Purchase]] = [:]
     package private(set) var count = 0
 

@@ -32,7 +32,7 @@ struct RefundRounds: Sendable {
     /// Thousands of refunds may wait for the same balance. Only the first ones are reported.
     private static let refusalsToldMax = 16
     /// Refunds that became due one at a time, because somebody cancelled an order or paid too late.
-    private var urgent = Queue<RefundID>()
+    private var urgent = Ring<RefundID>()
 
     private var round = ShardWalk()
     private var nextRoundAt = MonotonicTime.zero

@@ -152,7 +152,9 @@ extension NodeCore {
         if members.featureLevel < command.featureLevel, let outcome = judge(command) {
             switch outcome {
             case .order(_, .replayed), .event(_, .replayed): return .answer(.outcome(outcome))
-            case _: break
+            case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .payment, .order,
+                .feature, .refused:
+                break
             }
         }
         return ifAllKnow(.propose(command), command.featureLevel)
@@ -404,7 +406,9 @@ extension Outcome {
         case .venue(_, .replayed), .event(_, .replayed), .hold(_, .replayed),
             .payment(_, .replayed), .refused(.paymentDeclined), .refused(.idempotencyKeyReused):
             true
-        case _: false
+        case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .payment, .order,
+            .feature, .refused:
+            false
         }
     }
 

@@ -250,7 +250,10 @@ extension WriteOperation {
         case .remembered: true
         case .by(let requester, let operation):
             requester.issuedKey != nil || operation.needsAllCommitted
-        case _: false
+        case .createVenue, .amendVenue, .setDrawing, .createEvent, .amendEvent, .setBlocked,
+            .feature, .hold, .amendHold, .releaseHold, .purchase, .cancelOrder, .giveOrder,
+            .erasePersonalData, .settlePayment, .payOutRefund, .webhook, .keys:
+            false
         }
     }
 }

@@ -54,14 +54,14 @@ package struct ProposalQueue: Sendable {
     private(set) var bytesGathered = 0
     /// Parts of venues and the commands that publish them, in order. Only a few go into each entry,
     /// so that no request has to wait for a whole venue.
-    private var imports = Queue<(command: Command, waiter: Waiter, bytes: Int)>()
+    private var imports = Ring<(command: Command, waiter: Waiter, bytes: Int)>()
     private var importUnderWay: ImportPlace?
     /// Commands that only use the capacity that the sale leaves, such as those for places in a
     /// waiting room.
-    private var background = Queue<(command: Command, waiter: Waiter, bytes: Int)>()
+    private var background = Ring<(command: Command, waiter: Waiter, bytes: Int)>()
     /// Whether commands from `background` were already moved to the next entry.
     private var hasGatheredBackground = false
-    private var proposals = Queue<Proposal>()
+    private var proposals = Ring<Proposal>()
     /// By the end of their leadership.
     private var orphans: [Orphan] = []
     private var waitersInFlight = 0
@@ -257,7 +257,9 @@ extension Command {
     fileprivate var isPart: Bool {
         switch self {
         case .system(.importVenuePart), .system(.drawingPart): true
-        case _: false
+        case .system(.publishVenue), .system(.amendVenue), .system(.keepWebhook),
+            .system(.expireDue), .system(.keys), .shard, .signed:
+            false
         }
     }
 }

@@ -204,7 +204,7 @@ struct Inflights: Sendable {
 
     /// Must not be called when the window is full.
     mutating func add(last: LogIndex, bytes added: Int) {
-        let fits = appends.append(Append(last: last, bytes: added))
+        let fits = appends.offer(Append(last: last, bytes: added))
         invariant(fits, "INV-11: an append of \(added) bytes beyond a full window")
         bytes += added
     }

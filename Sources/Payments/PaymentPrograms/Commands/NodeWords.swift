@@ -1,3 +1,4 @@
+package import HTTPConnections
 package import Primitives
 package import SystemIO
 
@@ -6,10 +7,10 @@ extension CommandWords {
     /// - Parameter path: is added to each.
     package func webhookURLs(
         _ option: String, path: String = ""
-    ) throws(UsageError) -> [WebhookURL] {
+    ) throws(UsageError) -> [ServerURL] {
         try values(option).map { text throws(UsageError) in
             let base = path.isEmpty ? text : text.withoutLastSlashes
-            guard let url = WebhookURL(base + path) else {
+            guard let url = ServerURL(base + path) else {
                 throw UsageError("\(option): \(text): not an http URL whose host can be resolved")
             }
             return url

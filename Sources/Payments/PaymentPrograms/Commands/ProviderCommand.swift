@@ -1,3 +1,4 @@
+import HTTPConnections
 import Primitives
 package import SystemIO
 package import Telemetry
@@ -79,7 +80,7 @@ package struct ProviderArguments {
     let listen: [SocketAddress]
     let directory: String
     let webhookSecretFile: String
-    let webhookURLs: [WebhookURL]
+    let webhookURLs: [ServerURL]
 
     package init(_ words: CommandWords) throws(UsageError) {
         listen = try words.addresses("--listen")

@@ -14,7 +14,7 @@ enum ChargeReport {
         switch try head.parameter("include") {
         case nil: return everything(book)
         case "totals": return totals(book)
-        case _: throw ProviderProblem(.badRequest, "include must be totals")
+        default: throw ProviderProblem(.badRequest, "include must be totals")
         }
     }
 

@@ -217,7 +217,7 @@ extension ProviderBook.Record: LedgerRecord {
                 let status = value["status"]?.text.flatMap(ProviderRefund.Status.init(rawValue:))
             else { return nil }
             self = .refundMoved(id: id, status)
-        case _:
+        default:
             return nil
         }
     }

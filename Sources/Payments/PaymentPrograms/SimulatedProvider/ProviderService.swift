@@ -11,10 +11,10 @@ package struct ProviderConfiguration: Sendable {
     /// Where the ledger lives.
     package var directory: String
     package var webhookSecret: SavedSecret
-    package var webhookURLs: [WebhookURL]
+    package var webhookURLs: [ServerURL]
     package init(
         listen: [SocketAddress], directory: String, webhookSecret: SavedSecret,
-        webhookURLs: [WebhookURL]
+        webhookURLs: [ServerURL]
     ) {
         self.listen = listen
         self.directory = directory
@@ -29,7 +29,7 @@ package final class ProviderService {
     private let loop: EventLoop
     private let lock: DirectoryLock
     private(set) var provider: SimulatedProvider<PosixDisk>
-    private let webhooks: WebhookSender
+    private let webhooks: PaymentNotifier
     private var server: HTTPServer<ProviderService>?
     private var random = SecureRandom()
     private var answers: [(ResponsePlace, ProviderAnswer)] = []
@@ -55,7 +55,7 @@ package final class ProviderService {
         }
         provider = try SimulatedProvider(
             disk: disk, directory: configuration.directory, at: loop.instant)
-        webhooks = WebhookSender(
+        webhooks = PaymentNotifier(
             loop: loop, secret: configuration.webhookSecret, urls: configuration.webhookURLs,
             eventPrefix: "evt_\(Base32.encode(random.nextUInt128()))")
         do throws(SystemError) {

@@ -163,7 +163,7 @@ struct SimulatedProvider<Store: Disk> {
         switch (book.payment(reference: refund.paymentReference).map { PaymentToken($0.token) }) {
         case .refundsLate(let delay)? where refund.status == .pending: span = delay
         case .refundsInVain? where refund.status == .succeeded: span = .seconds(1)
-        case _: return
+        default: return
         }
         late.insert(Late(dueAt: now.monotonic + span, id: refund.id, subject: .refund))
     }

@@ -71,7 +71,7 @@ extension RazorpayAdapter: ProviderAdapter {
         case nil: call.isRepeatable
         case 409, 429: true
         case 500, 502, 503, 504: call.isRepeatable
-        case _: false
+        default: false
         }
     }
 
@@ -105,7 +105,7 @@ extension RazorpayAdapter: ProviderAdapter {
             return (payload["dispute"]?["entity"]?["id"]?.text).map {
                 .relevant(RazorpayDispute(adapter: self, dispute: $0))
             } ?? .irrelevant
-        case _: return .irrelevant
+        default: return .irrelevant
         }
     }
 

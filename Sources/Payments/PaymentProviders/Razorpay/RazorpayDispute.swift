@@ -66,7 +66,7 @@ struct RazorpayDispute: Conversation {
         switch word {
         case "won", "closed": .won
         case "lost": .lost
-        case _: .open
+        default: .open
         }
     }
 }

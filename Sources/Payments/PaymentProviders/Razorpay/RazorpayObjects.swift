@@ -146,7 +146,7 @@ struct RazorpayRefundObject: Hashable, Sendable {
         switch value["status"]?.text {
         case "processed": status = .succeeded
         case "failed": status = .failed
-        case _: status = .pending
+        default: status = .pending
         }
     }
 
@@ -186,7 +186,7 @@ enum RazorpayReply {
         case 401, 403: self = .misconfigured(reason)
         case 404: self = .absent
         case 429: self = .busy
-        case _: self = .unknown
+        default: self = .unknown
         }
     }
 

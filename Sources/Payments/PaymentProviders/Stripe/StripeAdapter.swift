@@ -91,12 +91,12 @@ extension StripeAdapter: ProviderAdapter {
         switch response.headers["Stripe-Should-Retry"] {
         case "true": return call.isRepeatable
         case "false": return false
-        case _: break
+        default: break
         }
         switch response.status {
         case 409, 429: return true
         case 424, 502, 503, 504: return call.isRepeatable
-        case _: return false
+        default: return false
         }
     }
 

@@ -31,7 +31,7 @@ extension DeclineReason {
             self = .tryAgain
         // Banks say these when they keep the reason to themselves, whatever the advice is.
         case "generic_decline", "do_not_honor": self = .declined
-        case _: self = advice == "try_again_later" ? .tryAgain : .declined
+        default: self = advice == "try_again_later" ? .tryAgain : .declined
         }
     }
 }

@@ -36,7 +36,7 @@ struct StripeDisputeLook: Conversation {
         switch word {
         case "won", "warning_closed", "prevented": .won
         case "lost": .lost
-        case _: .open
+        default: .open
         }
     }
 }

@@ -123,7 +123,7 @@ struct StripeRefundObject: Hashable, Sendable {
         switch value["status"]?.text {
         case "succeeded": status = .succeeded
         case "failed", "canceled": status = .failed
-        case _: status = .pending
+        default: status = .pending
         }
     }
 
@@ -178,7 +178,7 @@ enum StripeReply {
         case 401, 403, 404: self = .misconfigured(name)
         case 429: self = .busy
         case 500: self = .failed(isReplay: isReplay)
-        case _: self = .unknown
+        default: self = .unknown
         }
     }
 }

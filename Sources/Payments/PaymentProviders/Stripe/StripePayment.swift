@@ -281,7 +281,7 @@ struct StripePayment: Conversation {
             return cancel(["cancellation_reason": StripeIntent.refusalMark], "")
         // Earlier versions of this program have made it so that it waits for a second confirm.
         case .fetchingActed where intent.status == .requiresConfirmation: return confirm("")
-        case _: return tell(intent)
+        default: return tell(intent)
         }
     }
 

@@ -14,7 +14,8 @@ final class ClientConnection {
         case closed
     }
 
-    let address: SocketAddress
+    /// Nil for a tunnel.
+    let address: SocketAddress?
     /// The server's addresses that are tried next if this one fails.
     let others: ArraySlice<SocketAddress>
     let socket: StreamSocket
@@ -28,7 +29,7 @@ final class ClientConnection {
     var releasedAt = MonotonicTime.zero
 
     init(
-        to address: SocketAddress, else others: ArraySlice<SocketAddress>,
+        to address: SocketAddress?, else others: ArraySlice<SocketAddress>,
         socket: consuming StreamSocket, limits: HTTPLimits, connectUntil: MonotonicTime
     ) {
         self.address = address
@@ -36,6 +37,22 @@ final class ClientConnection {
         self.socket = socket
         parser = ResponseParser(limits: limits)
         phase = .connecting(until: connectUntil)
+    }
+
+    /// Why connecting has failed, if it has. Call it once, when the socket is first ready.
+    func failure() -> String? {
+        do {
+            try socket.connectionResult()
+            guard address == nil else { return nil }
+            var report = [UInt8](repeating: 0, count: 256)
+            guard case .bytes(let count) = try socket.receiveBytes(into: &report) else {
+                return "the connection could not be made"
+            }
+            return report[0] == Tunnel.established
+                ? nil : String(decoding: report[..<count], as: UTF8.self)
+        } catch {
+            return "\(error)"
+        }
     }
 
     /// Whether another exchange may follow: then nothing of this one is left to send or to read.

@@ -33,6 +33,7 @@ package struct ClientResponse: Sendable {
     package let head: ResponseHead
     package let body: [UInt8]
     package var status: UInt16 { head.statusCode }
+    package var isSuccess: Bool { (200...299).contains(status) }
 }
 
 /// Why there is no response.
@@ -44,52 +45,39 @@ package enum HTTPClientError: Error, Hashable, Sendable {
     case unanswered(reason: String)
     /// No response came in time. Whether the server has acted on the request is unknown.
     case timedOut
+
+    package var reason: String {
+        switch self {
+        case .notSent(let reason), .unanswered(let reason): reason
+        case .timedOut: "no answer in time"
+        }
+    }
 }
 
 /// Exchanges that wait for a connection, oldest first.
 struct WaitingExchanges {
-    private var exchanges: [Exchange?] = []
-    /// The index of the oldest; those before it are nil.
-    private var head = 0
+    private var exchanges = Ring<Exchange>()
     /// No deadline is before this one, which may be that of an exchange that is removed.
     private var firstDeadline: MonotonicTime?
 
-    var count: Int { exchanges.count - head }
+    var count: Int { exchanges.count }
 
     mutating func append(_ exchange: Exchange) {
         exchanges.append(exchange)
         firstDeadline = min(firstDeadline ?? exchange.deadline, exchange.deadline)
     }
 
-    mutating func popFirst() -> Exchange? {
-        guard head < exchanges.count else { return nil }
-        defer {
-            head += 1
-            if head * 2 >= exchanges.count {
-                exchanges.removeFirst(head)
-                head = 0
-            }
-        }
-        return exchanges[head].take()
-    }
+    mutating func popFirst() -> Exchange? { exchanges.popFirst() }
 
     /// Removes the exchanges whose deadline has passed, or all of them when `now` is nil.
     mutating func removeAll(dueAt now: MonotonicTime? = nil) -> [Exchange] {
         guard let firstDeadline else { return [] }
         if let now, firstDeadline > now { return [] }
         var due: [Exchange] = []
-        var next: MonotonicTime?
-        exchanges.removeAll { exchange in
-            guard let exchange else { return true }
-            if let now, exchange.deadline > now {
-                next = min(next ?? exchange.deadline, exchange.deadline)
-                return false
-            }
-            due.append(exchange)
-            return true
+        self.firstDeadline = nil
+        for exchange in exchanges.popAll() {
+            if let now, exchange.deadline > now { append(exchange) } else { due.append(exchange) }
         }
-        head = 0
-        self.firstDeadline = next
         return due
     }
 }

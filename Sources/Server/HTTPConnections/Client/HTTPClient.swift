@@ -12,6 +12,8 @@ package final class HTTPClient {
     package var addresses: [SocketAddress]
     /// The one that accepted the last connection; it is tried first.
     private var lastAddress: SocketAddress?
+    /// Nil if the owner provides `addresses`.
+    private var route: ServerURL.Route?
     private let limits: HTTPLimits
     private let connectionsMax: Int
     private let waitingMax: Int
@@ -28,6 +30,9 @@ package final class HTTPClient {
     /// How often deadlines are checked.
     private static var sweepInterval: Milliseconds { Milliseconds(50) }
 
+    /// A tunnel also has to resolve a name and to make a TLS handshake.
+    private static var tunnelTimeout: Milliseconds { .seconds(15) }
+
     /// - Parameters:
     ///   - connectionsMax: open at the same time.
     ///   - waitingMax: requests that may wait for a connection; one more fails as not sent.
@@ -43,6 +48,16 @@ package final class HTTPClient {
         self.connectTimeout = connectTimeout
         self.limits = limits
         scheduleSweep()
+    }
+
+    package convenience init(
+        loop: EventLoop, server: ServerURL, connectionsMax: Int, waitingMax: Int,
+        limits: HTTPLimits = HTTPLimits()
+    ) {
+        self.init(
+            loop: loop, addresses: [], connectionsMax: connectionsMax, waitingMax: waitingMax,
+            limits: limits)
+        route = server.route
     }
 
     /// Completions of pending requests are not called.
@@ -88,14 +103,26 @@ package final class HTTPClient {
             guard connections.count < connectionsMax, connectingCount < waiting.count else {
                 return
             }
-            guard !addresses.isEmpty else {
-                return failWaiting("the server's address isn't known")
+            if let reason = beginConnection() { return failWaiting(reason) }
+        }
+    }
+
+    /// - Returns: the reason, if that is impossible.
+    private func beginConnection() -> String? {
+        do {
+            switch route {
+            case nil: break
+            case .addresses(let known): addresses = known
+            case .name(let name): addresses = try SocketAddress.resolve(name)
+            case .tunnel(let origin):
+                try openTunnel(to: origin)
+                return nil
             }
-            do {
-                try connect(to: addresses.preferring(lastAddress)[...])
-            } catch {
-                return failWaiting("\(error)")
-            }
+            guard !addresses.isEmpty else { return "the server's address isn't known" }
+            try connect(to: addresses.preferring(lastAddress)[...])
+            return nil
+        } catch {
+            return "\(error)"
         }
     }
 
@@ -138,8 +165,19 @@ package final class HTTPClient {
         let connection = ClientConnection(
             to: address, else: others, socket: try .connect(to: address), limits: limits,
             connectUntil: loop.now + timeout)
+        try watch(connection, for: .write)
+    }
+
+    private func openTunnel(to origin: String) throws(SystemError) {
+        let connection = ClientConnection(
+            to: nil, else: [], socket: try Tunnel.open(to: origin, timeout: Self.tunnelTimeout),
+            limits: limits, connectUntil: loop.now + Self.tunnelTimeout)
+        try watch(connection, for: .read)
+    }
+
+    private func watch(_ connection: ClientConnection, for interest: Interest) throws(SystemError) {
         connection.registration = try loop.register(
-            connection.socket.descriptor, for: .write
+            connection.socket.descriptor, for: interest
         ) { [unowned self, unowned connection] readiness in
             handle(readiness, connection)
         }
@@ -166,11 +204,7 @@ package final class HTTPClient {
     }
 
     private func connected(_ connection: ClientConnection) {
-        do {
-            try connection.socket.connectionResult()
-        } catch {
-            return giveUp(connection, reason: "\(error)")
-        }
+        if let reason = connection.failure() { return giveUp(connection, reason: reason) }
         connectingCount -= 1
         lastAddress = connection.address
         release(connection)

@@ -172,7 +172,7 @@ struct Pipeline {
     }
 
     private mutating func append(_ response: PendingResponse) {
-        let isTaken = responses.append(response)
+        let isTaken = responses.offer(response)
         invariant(isTaken, "INV-50: a request was read beyond the pipeline's limit")
     }
 

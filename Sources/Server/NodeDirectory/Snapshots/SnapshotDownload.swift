@@ -1,5 +1,6 @@
 package import Primitives
 package import Raft
+import SystemIO
 package import Wire
 
 /// A snapshot on its way to this node, in a folder of its own. It takes one part after the other;

@@ -62,13 +62,13 @@ extension Node: PeerReceiver {
         if case .handshake(.otherOrigin(let others)) = error {
             considerBootstrap(against: others)
         }
-        let untold = refusalLines.admit("\(error)", count: suppressed + 1, at: loop.now)
-        guard let untold else { return }
+        let count = refusalLines.admit("\(error)", count: suppressed + 1, at: loop.now)
+        guard let count else { return }
         logger.warn(
             "connection refused",
             [
                 "address": "\(address.map { "\($0)" } ?? "gone")", "reason": "\(error)",
-                "untold": .integer(Int64(untold)),
+                "untold": .integer(Int64(count - 1)),
             ])
     }
 }

@@ -49,7 +49,7 @@ final class Node {
     let metrics: NodeMetrics
     var phase = Phase.running
     /// Of connections that were refused.
-    var refusalLines = RepetitionLimit()
+    var refusalLines = LogThrottle(intervalMax: .seconds(3_600))
 
     let inbox: Mailbox<NodeMessage>
     private let requests: Mailbox<NodeRequest>

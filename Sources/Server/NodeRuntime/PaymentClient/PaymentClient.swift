@@ -67,7 +67,7 @@ package final class PaymentClient {
             case 200:
                 completion((try? JSONValue(parsing: response.body)).flatMap { PaymentForm($0) })
             case 404: completion(PaymentForm(ofProvider: provider))
-            case _: completion(nil)
+            default: completion(nil)
             }
         }
     }
@@ -157,7 +157,7 @@ extension ProviderCall.Request {
         // It stays due, and is asked for again.
         case (.refund, 402), (.refund, 422): return .refused(reason: reason)
         // Of a payment to be created, too: to call it absent would have it created again at once.
-        case _: return .unknown(reason: reason)
+        default: return .unknown(reason: reason)
         }
     }
 

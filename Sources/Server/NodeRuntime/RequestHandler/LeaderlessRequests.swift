@@ -46,7 +46,7 @@ extension Answer {
     var lacksLeader: Bool {
         switch self {
         case .unavailable(.noLeader), .unavailable(.stale(nil, _)): true
-        case _: false
+        default: false
         }
     }
 }

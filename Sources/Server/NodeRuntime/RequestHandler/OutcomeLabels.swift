@@ -10,7 +10,7 @@ extension RequestHandler {
         case .purchase: metrics.purchases[PurchaseOutcome(answer)].add()
         case .joinQueue: metrics.joins[JoinOutcome(answer)].add()
         case .readSeatMap: if case .seatMap = answer { metrics.seatMaps[.state].add() }
-        case _: break
+        default: break
         }
     }
 }
@@ -26,7 +26,10 @@ extension HoldOutcome {
         case .notLeader: self = .redirected
         case .unavailable: self = .unavailable
         case .outcomeUnknown: self = .unknown
-        case _: self = .refused
+        case .outcome, .paymentUnderWay, .paymentAwaits, .tokenMissing, .events, .layout, .seatMap,
+            .orders, .eventOrders, .changes, .unfinished, .changesForgotten, .status, .holds,
+            .feature, .unknownSeats, .transferFailed, .membershipChangeFailed:
+            self = .refused
         }
     }
 }
@@ -45,7 +48,10 @@ extension PurchaseOutcome {
         case .notLeader: self = .redirected
         case .unavailable: self = .unavailable
         case .outcomeUnknown: self = .unknown
-        case _: self = .refused
+        case .outcome, .tokenMissing, .events, .layout, .seatMap, .orders, .eventOrders, .changes,
+            .unfinished, .changesForgotten, .status, .holds, .feature, .unknownSeats,
+            .transferFailed, .membershipChangeFailed:
+            self = .refused
         }
     }
 }

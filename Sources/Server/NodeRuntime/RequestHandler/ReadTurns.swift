@@ -43,7 +43,7 @@ struct ReadTurns<Read> {
 
     /// - Returns: false if too many are waiting.
     mutating func wait(_ read: Read, in lane: Int, at now: MonotonicTime) -> Bool {
-        guard lanes[lane].waiting.append((read, now)) else { return false }
+        guard lanes[lane].waiting.offer((read, now)) else { return false }
         waitingCount += 1
         return true
     }

@@ -53,7 +53,7 @@ extension RequestHandler {
         case .unfinished(let read):
             ask(.read(read, request.exchange.consistency), for: request)
             return true
-        case _: return false
+        default: return false
         }
     }
 

@@ -11,7 +11,10 @@ extension JoinOutcome {
         case .notLeader: self = .redirected
         case .unavailable: self = .unavailable
         case .outcomeUnknown: self = .unknown
-        case _: self = .refused
+        case .outcome, .paymentUnderWay, .paymentAwaits, .tokenMissing, .events, .layout, .seatMap,
+            .orders, .eventOrders, .changes, .unfinished, .changesForgotten, .status, .holds,
+            .feature, .unknownSeats, .transferFailed, .membershipChangeFailed:
+            self = .refused
         }
     }
 }

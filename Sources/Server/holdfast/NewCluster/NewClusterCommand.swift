@@ -1,3 +1,4 @@
+import CommandSupport
 import NodeDirectory
 import Primitives
 import SystemIO
@@ -33,8 +34,8 @@ enum NewClusterCommand {
     static let syntax = CommandSyntax(
         repeatable: ["--node", "--dir", "--payments", "--edge"], flags: ["--kubernetes"])
 
-    static var command: Command {
-        Command(
+    static var command: Subcommand {
+        Subcommand(
             "new-cluster", "write the configurations, secrets and keys of a new cluster",
             help: help, syntax
         ) { arguments in

@@ -1,10 +1,11 @@
+package import CommandSupport
 import Glibc
 import HTTPProtocol
 import Primitives
 import SystemIO
 
 /// `holdfast webhooks --to URL --secret-file FILE --key-file FILE`.
-enum WebhookCommand {
+package enum WebhookCommand {
     private static let help = """
         USAGE: holdfast webhooks --to URL --secret-file FILE --key-file FILE [--url URL]...
                                  [--cursor-file FILE] [--from oldest|latest]
@@ -29,8 +30,8 @@ enum WebhookCommand {
 
         """
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "webhooks", "post each change to your shop as a signed webhook", help: help,
             CommandSyntax(
                 options: ["--to", "--secret-file", "--key-file", "--cursor-file", "--from"],
@@ -38,11 +39,11 @@ enum WebhookCommand {
     }
 
     private static func run(_ arguments: CommandWords) throws -> Int32 {
-        let sender = try WebhookSender(arguments)
-        // The sender blocks these signals from posting a change until it has saved the cursor.
+        let follower = try WebhookFollower(arguments)
+        // The follower blocks these signals from posting a change until it has saved the cursor.
         for stop in StopSignal.allCases where stop != .hangUp {
             signal(stop.number) { _ in exitAtOnce(ExitCode.success) }
         }
-        try sender.run()
+        try follower.run()
     }
 }

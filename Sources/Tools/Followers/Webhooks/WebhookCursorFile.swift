@@ -1,5 +1,5 @@
+import CommandSupport
 import Glibc
-import NodeDirectory
 import Primitives
 import SystemIO
 

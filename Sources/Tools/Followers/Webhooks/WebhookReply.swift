@@ -1,3 +1,5 @@
+import HTTPConnections
+import HTTPProtocol
 import Primitives
 
 /// What the receiver said to one attempt.
@@ -21,6 +23,18 @@ struct WebhookReply {
     /// - Parameter failures: earlier ones in a row.
     static func pause(after failures: Int) -> Milliseconds {
         .seconds(min(1 << min(failures, 6), pauseSecondsMax))
+    }
+
+    static func verdict(
+        on result: Result<ClientResponse, HTTPClientError>, after failures: Int
+    ) -> Verdict {
+        switch result {
+        case .success(let response):
+            let retryAfter = response.head.fields.text("retry-after")
+            return Self(status: Int(response.status), retryAfter: retryAfter)
+                .verdict(after: failures)
+        case .failure(let error): return .retry(error.reason, after: pause(after: failures))
+        }
     }
 
     func verdict(after failures: Int) -> Verdict {

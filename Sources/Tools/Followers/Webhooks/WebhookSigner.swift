@@ -1,3 +1,4 @@
+import CommandSupport
 import Primitives
 
 /// Signs messages as Standard Webhooks describes under "Signature scheme".

@@ -1,9 +1,10 @@
+package import CommandSupport
 import HTTPProtocol
 import NodeDirectory
 import SystemIO
 
 /// `holdfast history DIR EVENT_ID SEAT_ID`.
-enum HistoryCommand {
+package enum HistoryCommand {
     private static let help = """
         USAGE: holdfast history DIR EVENT_ID SEAT_ID [--json]
 
@@ -14,11 +15,11 @@ enum HistoryCommand {
         a rejection, compare its time with the times here.
 
         OPTIONS
-        \(Command.stoppedNodeOptions)
+        \(Subcommand.stoppedNodeOptions)
         """
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "history", "show who had a seat, and when", help: help,
             CommandSyntax(words: ["DIR", "EVENT_ID", "SEAT_ID"], flags: ["--json"])
         ) { arguments in

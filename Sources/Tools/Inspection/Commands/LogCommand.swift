@@ -1,9 +1,10 @@
+package import CommandSupport
 import NodeDirectory
 import Primitives
 import SystemIO
 
 /// `holdfast log dump DIR`.
-enum LogCommand {
+package enum LogCommand {
     private static let help = """
         USAGE: holdfast log dump DIR [--from INDEX] [--to INDEX] [--json]
 
@@ -15,11 +16,11 @@ enum LogCommand {
         OPTIONS
           --from INDEX             first entry to print, by default the oldest
           --to INDEX               last entry to print
-        \(Command.stoppedNodeOptions)
+        \(Subcommand.stoppedNodeOptions)
         """
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "log", "print a node's log", help: help,
             verbs: [
                 .init(

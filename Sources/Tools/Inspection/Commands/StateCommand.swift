@@ -1,8 +1,9 @@
+package import CommandSupport
 import NodeDirectory
 import SystemIO
 
 /// `holdfast state diff DIR DIR`.
-enum StateCommand {
+package enum StateCommand {
     private static let rowsMax = 20
 
     private static let help = """
@@ -16,11 +17,11 @@ enum StateCommand {
 
         OPTIONS
           --rows N    most rows to print for each shard, \(rowsMax) by default
-        \(Command.stoppedNodeOptions)
+        \(Subcommand.stoppedNodeOptions)
         """
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "state", "compare the data of two nodes", help: help,
             verbs: [
                 .init(

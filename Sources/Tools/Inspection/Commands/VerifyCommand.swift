@@ -1,10 +1,11 @@
+package import CommandSupport
 import HTTPProtocol
 import NodeDirectory
 import Primitives
 import SystemIO
 
 /// `holdfast verify DIR|FILE`.
-enum VerifyCommand {
+package enum VerifyCommand {
     private static let help = """
         USAGE: holdfast verify DIR|FILE [--json]
 
@@ -19,11 +20,11 @@ enum VerifyCommand {
         Exits with 0 if a node can start with this data, and with 1 if something is wrong.
 
         OPTIONS
-        \(Command.stoppedNodeOptions)
+        \(Subcommand.stoppedNodeOptions)
         """
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "verify", "check the data directory of a stopped node, or a backup",
             help: help,
             CommandSyntax(words: ["DIR"], flags: ["--json"])

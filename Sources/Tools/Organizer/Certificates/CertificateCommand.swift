@@ -1,9 +1,10 @@
+package import CommandSupport
 import HTTPProtocol
 import Primitives
 import SystemIO
 
 /// `holdfast certificate EVENT` and `holdfast certificate check FILE`.
-enum CertificateCommand {
+package enum CertificateCommand {
     private static let help = """
         USAGE: holdfast certificate EVENT > FILE
                holdfast certificate check FILE [--order ORDER] [--offline]
@@ -24,11 +25,11 @@ enum CertificateCommand {
 
         """
 
-    static var command: Command {
+    package static var command: Subcommand {
         let client: Set = ["--url", "--key-file"]
         let checking = CommandSyntax(
             words: ["FILE"], options: ["--order"], repeatable: client, flags: ["--offline"])
-        return Command(
+        return Subcommand(
             "certificate", "write or check the certificate of a finished sale", help: help,
             verbs: [
                 .init("check", checking, check),

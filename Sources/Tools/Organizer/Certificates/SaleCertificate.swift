@@ -1,3 +1,4 @@
+import CommandSupport
 import Primitives
 
 /// A certificate's public text, and what follows from it. A certificate's file is the same text

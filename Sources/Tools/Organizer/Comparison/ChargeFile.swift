@@ -1,6 +1,8 @@
+import CommandSupport
 import HTTPProtocol
 import Primitives
 import API
+import SeatingPlans
 import SystemIO
 
 /// Money that a payment provider has taken, as its own pages export it.

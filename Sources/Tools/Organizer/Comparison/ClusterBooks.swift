@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPProtocol
 
 /// What a restored cluster knows of payments, and who has which seats there.

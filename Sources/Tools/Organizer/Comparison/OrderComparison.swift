@@ -1,10 +1,11 @@
+import CommandSupport
 import HTTPProtocol
 import SystemIO
 
 /// `holdfast order compare`: after a restoration, finds orders that the cluster has lost, and those
 /// whose seats or money were given back since.
 enum OrderComparison {
-    static var verb: Command.Verb {
+    static var verb: Subcommand.Verb {
         .init(
             "compare", ["CHARGES"], options: ["--changes", "--keep-for"], repeatable: ["--event"],
             run)

@@ -1,15 +1,16 @@
+package import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives
 import SystemIO
 
 /// `holdfast draw check URL EVENT`.
-enum DrawCommand {
+package enum DrawCommand {
     private static let help = """
         USAGE: holdfast draw check URL EVENT [--value HEX] [--saved FILE]... [--ticket TICKET]
 
-        URL is the http:// address of any node, or of the shop. You need no key. The command reads
-        the public data of the draw, recomputes the order, and shows what it is based on.
+        URL is the address of the shop, or of any node. You need no key. The command reads the
+        public data of the draw, recomputes the order, and shows what it is based on.
 
         OPTIONS
           --value HEX       the randomness of the beacon's round, which you got from drand yourself
@@ -26,11 +27,11 @@ enum DrawCommand {
 
         """
 
-    static var command: Command {
+    package static var command: Subcommand {
         let syntax = CommandSyntax(
             words: ["URL", "EVENT"], options: ["--ticket", "--value"],
             repeatable: ["--saved", "--url", "--key-file"])
-        return Command(
+        return Subcommand(
             "draw", "verify the order that a waiting room's draw produced", help: help,
             verbs: [.init("check", syntax, check)])
     }

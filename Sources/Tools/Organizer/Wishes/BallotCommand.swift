@@ -1,11 +1,12 @@
 import API
+package import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives
 import SystemIO
 
 /// `holdfast ballot check URL EVENT`.
-enum BallotCommand {
+package enum BallotCommand {
     private static let help = """
         USAGE: holdfast ballot check URL EVENT [--value HEX] [--saved FILE]... [--wish WISH]
 
@@ -19,11 +20,11 @@ enum BallotCommand {
 
         """
 
-    static var command: Command {
+    package static var command: Subcommand {
         let syntax = CommandSyntax(
             words: ["URL", "EVENT"], options: ["--wish", "--value"],
             repeatable: ["--saved", "--url", "--key-file"])
-        return Command(
+        return Subcommand(
             "ballot", "verify the seats that a ballot gave out", help: help,
             verbs: [.init("check", syntax, check)])
     }

@@ -67,7 +67,7 @@ extension RazorpayAccount {
         switch payment?["capture"]?.text {
         case "manual": return (true, Milliseconds(minutes * minute.rawValue))
         case "automatic", nil: return (false, Milliseconds(minutes * minute.rawValue))
-        case _: throw RazorpayProblem(field: "capture", "capture is manual or automatic.")
+        default: throw RazorpayProblem(field: "capture", "capture is manual or automatic.")
         }
     }
 

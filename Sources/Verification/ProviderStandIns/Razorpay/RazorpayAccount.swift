@@ -41,7 +41,7 @@ package struct RazorpayAccount: ProviderAccount {
         switch (request.method, request.path) {
         case ("GET", "/v1/checkout.js"): .page("text/javascript", PackageResources.checkout_js)
         case ("GET", "/checkout/window"): .page("text/html", PackageResources.checkout_window_html)
-        case _: nil
+        default: nil
         }
     }
 
@@ -219,7 +219,7 @@ extension UInt8 {
         case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "a")...UInt8(ascii: "z"),
             UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "-"), UInt8(ascii: "_"):
             true
-        case _: false
+        default: false
         }
     }
 }

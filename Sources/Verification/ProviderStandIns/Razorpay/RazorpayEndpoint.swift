@@ -32,7 +32,7 @@ enum RazorpayEndpoint: Hashable, Sendable {
         case ("GET", "v1", "payments", "refunds", 4): self = .listRefunds(payment: id)
         case ("GET", "v1", "refunds", _, 3): self = .fetchRefund(id)
         case ("GET", "v1", "disputes", _, 3): self = .fetchDispute(id)
-        case _:
+        default:
             throw RazorpayProblem(404, "There is no \(request.method) \(request.path).")
         }
     }

@@ -56,7 +56,7 @@ package struct StripeAccount: ProviderAccount {
         case let path where path.hasPrefix("/act/") && request.query == nil:
             let isBrowser = request.headers["accept"]?.contains("text/html") ?? false
             return isBrowser ? .page("text/html", PackageResources.bank_html) : nil
-        case _: return nil
+        default: return nil
         }
     }
 

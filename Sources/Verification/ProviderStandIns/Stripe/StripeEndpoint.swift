@@ -43,7 +43,7 @@ enum StripeEndpoint: Hashable, Sendable {
         case ("GET", "v1", "refunds", 3): self = .fetchRefund(id)
         case ("GET", "v1", "events", 2): self = .listEvents
         case ("GET", "v1", "events", 3): self = .fetchEvent(id)
-        case _:
+        default:
             throw StripeProblem(404, "There is no \(request.method) \(request.path).")
         }
     }

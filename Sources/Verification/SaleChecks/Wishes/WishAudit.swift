@@ -22,7 +22,11 @@ struct WishWords {
                 layouts[settings.event] = inventory.event(settings.event)?.content.layout
                 if commands.count > 1 { unsteady.insert(settings.event) }
             case .amendEvent(let change) where commands.count > 1: unsteady.insert(change.event)
-            case _: break
+            case .createEvent, .amendEvent, .setBlocked, .feature, .hold, .amendHold, .releaseHold,
+                .beginPayment, .bookPaid, .trackPayment, .observePayment, .observeDispute,
+                .settlePayment, .cancelOrder, .cancelSeats, .giveOrder, .moveStep,
+                .erasePersonalData, .observeRefund, .expireDue, .archiveEvent, .purgeEvent:
+                break
             }
         }
     }

@@ -287,7 +287,7 @@ package struct AnswerCheck {
             switch inventory.hold(id, at: now) {
             case let view? where [.held, .paymentPending, .booked].contains(view.status):
                 count + view.seats.count
-            case _: count
+            default: count
             }
         }
         let wished = hold.wishes?.pick.map { Int($0.quantity) } ?? hold.seats.count

@@ -41,7 +41,7 @@ struct Organizer: Participant {
             }
         case 13: change.isListed = random.next(below: 2) == 0
         case 14: change.status = random.next(below: 3) == 0 ? .ended : .paused
-        case _: change.status = .cancelled
+        default: change.status = .cancelled
         }
         return change
     }

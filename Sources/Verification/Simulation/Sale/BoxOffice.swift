@@ -46,7 +46,7 @@ struct BoxOffice: Participant {
             submit(.giveOrder(GiveOrder(order: order.id, user: "w\(lastBits % 5)")), &cluster)
         case (11, _, let order?):
             submit(.cancelOrder(order.id, refundBits: bits), &cluster)
-        case _: hold(sale, wishes(), &cluster)
+        default: hold(sale, wishes(), &cluster)
         }
     }
 

@@ -46,7 +46,7 @@ struct Crowd: Participant {
             submit(.setQueue(value), nil, &cluster)
         case 17: grow(&cluster)
         case 1...7: join(sale, &cluster)
-        case _:
+        default:
             guard !places.isEmpty else { return join(sale, &cluster) }
             hold(places.suffix(2 * Self.users).pick(&random), &cluster)
         }

@@ -57,7 +57,7 @@ struct WishOrganizer: Participant {
         case 15: settings.order = [.arrival, .lot].pick(&random)
         // The value of round 0 never arrives.
         case 16...25 where list.draw?.beacon?.round == 1: settings.beaconValue = value()
-        case _: return
+        default: return
         }
         let isChange = change != AmendEvent(event: event)
         cluster.submit(

@@ -73,7 +73,7 @@ struct Wishers: Participant {
             let change = HoldAmendment(
                 hold: offer.hold, extendSeconds: 1, releaseSeats: [seat], key: nil)
             cluster.submit(.amendHold(change), by: &random)
-        case _: break
+        default: break
         }
     }
 

@@ -35,7 +35,7 @@ enum FollowCommand {
             case "--connections": connections = try arguments.integer(in: 1...60_000)
             case "--seconds": seconds = try arguments.integer(in: 1...600)
             case "--json": form = .json
-            case _: throw .usage("unknown option '\(option)'")
+            default: throw .usage("unknown option '\(option)'")
             }
         }
         guard let event else { throw .usage("--event is required") }

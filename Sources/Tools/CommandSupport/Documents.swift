@@ -1,17 +1,19 @@
-import HTTPProtocol
-import Primitives
+package import HTTPProtocol
+package import Primitives
 
 extension ClusterClient.Answer {
     /// What a refusal says, in one sentence.
-    var detail: String { document?["detail"]?.text ?? "the node responded with status \(status)" }
+    package var detail: String {
+        document?["detail"]?.text ?? "the node responded with status \(status)"
+    }
 
     /// When the caller may come again. An edge may say it as a date: then it is asked each second.
-    var retryAfter: Milliseconds {
+    package var retryAfter: Milliseconds {
         .seconds(min(max(fields.text("retry-after").flatMap { Int64($0) } ?? 1, 1), 86_400))
     }
 
     /// The same, and what is wrong with which field or seat of the call.
-    func explanation(of call: ClusterClient.Call) -> String {
+    package func explanation(of call: ClusterClient.Call) -> String {
         guard let document else { return detail }
         let sent = (try? JSONValue(parsing: call.body))?.list("seat_ids") ?? []
         let faults = document.list("errors").map { error in
@@ -31,8 +33,15 @@ extension ClusterClient.Answer {
 
 extension JSONValue {
     /// The elements of a member; none where it is no array.
-    func list(_ key: String) -> [JSONValue] {
+    package func list(_ key: String) -> [JSONValue] {
         guard case .array(let elements)? = self[key] else { return [] }
         return elements
     }
+}
+
+/// A JSON object as a request's body.
+package func jsonBody(_ write: (inout JSONObjectWriter) -> Void) -> [UInt8] {
+    var bytes: [UInt8] = []
+    bytes.appendJSONObject(write)
+    return bytes
 }

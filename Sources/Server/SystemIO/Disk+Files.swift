@@ -2,13 +2,15 @@ package import Primitives
 
 extension DiskError {
     /// ENOENT (errno(3)).
-    static let noSuchFile: Int32 = 2
+    package static let noSuchFile: Int32 = 2
 }
 
 // Whole files.
 extension Disk {
     /// The whole file, in pieces that memory doesn't feel.
-    mutating func checksum(of path: String) throws(DiskError) -> (bytes: Int, checksum: UInt32) {
+    package mutating func checksum(of path: String) throws(DiskError) -> (
+        bytes: Int, checksum: UInt32
+    ) {
         let file = try open(path, mode: .existing)
         defer { close(file) }
         var checksum = CRC32C()
@@ -36,7 +38,7 @@ extension Disk {
     }
 
     /// Copies a file that lies on `source` into a new one, durable without its name.
-    mutating func copy(
+    package mutating func copy(
         _ path: String, on source: inout some Disk, to copy: String
     ) throws(DiskError) {
         let from = try source.open(path, mode: .existing)
@@ -52,14 +54,14 @@ extension Disk {
     }
 
     /// A small file's bytes.
-    mutating func readFile(_ path: String) throws(DiskError) -> [UInt8] {
+    package mutating func readFile(_ path: String) throws(DiskError) -> [UInt8] {
         let file = try open(path, mode: .existing)
         defer { close(file) }
         return try read(file, at: 0, count: try size(file))
     }
 
     /// Removes the files that are in the directory, in the given order first.
-    mutating func empty(
+    package mutating func empty(
         _ directory: String, first: [String] = []
     ) throws(DiskError) {
         let names = try list(directory: directory)

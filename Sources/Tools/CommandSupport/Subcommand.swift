@@ -1,19 +1,18 @@
-import NodeDirectory
-import SystemIO
+package import SystemIO
 
 /// A command of `holdfast`: how it is called, and what it does.
-struct Command {
+package struct Subcommand {
     /// A word behind the command's name, such as `block` in `holdfast event block`. A new one also
     /// needs a line in the command's help.
-    struct Verb {
+    package struct Verb {
         /// Nil for what the command does without a verb.
-        var name: String?
-        var syntax: CommandSyntax
+        package var name: String?
+        package var syntax: CommandSyntax
         /// Returns the exit code.
-        var run: (CommandWords) throws -> Int32
+        package var run: (CommandWords) throws -> Int32
 
         /// A verb that asks a cluster.
-        init(
+        package init(
             _ name: String, _ words: [String] = [], options: Set<String> = [],
             repeatable: Set<String> = [], flags: Set<String> = [],
             _ run: @escaping (CommandWords) throws -> Void
@@ -29,7 +28,7 @@ struct Command {
             }
         }
 
-        init(
+        package init(
             _ name: String?, _ syntax: CommandSyntax,
             _ run: @escaping (CommandWords) throws -> Int32
         ) {
@@ -39,15 +38,15 @@ struct Command {
         }
     }
 
-    let name: String
+    package let name: String
     /// In the list of commands, and in the first line of its own help.
-    let summary: String
+    package let summary: String
     /// The rest of its help.
-    let help: String
-    let verbs: [Verb]
+    package let help: String
+    package let verbs: [Verb]
 
     /// What the help of commands that ask a cluster ends with.
-    static let clientOptions = """
+    package static let clientOptions = """
           --url URL          any node's address, http://127.0.0.1:8101 by default
           --key-file FILE    file with an organizer's or administrator's key
           --json             print the API's response instead of a table
@@ -55,7 +54,7 @@ struct Command {
         """
 
     /// What the help of commands that look into stopped nodes' directories ends with.
-    static let stoppedNodeOptions = """
+    package static let stoppedNodeOptions = """
           --json      print JSON
 
         DIR is the `data_dir` of the node's configuration. Stop the node first. It can't start while
@@ -63,7 +62,7 @@ struct Command {
 
         """
 
-    init(_ name: String, _ summary: String, help: String, verbs: [Verb]) {
+    package init(_ name: String, _ summary: String, help: String, verbs: [Verb]) {
         self.name = name
         self.summary = summary
         self.help = help
@@ -71,7 +70,7 @@ struct Command {
     }
 
     /// A command without verbs.
-    init(
+    package init(
         _ name: String, _ summary: String, help: String, _ syntax: CommandSyntax,
         _ run: @escaping (CommandWords) throws -> Int32
     ) {
@@ -81,7 +80,7 @@ struct Command {
     /// Runs the command; prints help and errors.
     /// - Parameter arguments: behind the command's name.
     /// - Returns: the exit code.
-    func run(_ arguments: [String]) -> Int32 {
+    package func run(_ arguments: [String]) -> Int32 {
         if asksForHelp(arguments) {
             writeToStandardOutput("holdfast \(name): \(summary)\n\n\(help)")
             return ExitCode.success
@@ -118,26 +117,15 @@ struct Command {
     }
 }
 
-extension CommandSyntax {
-    /// Of a command that needs a node's configuration.
-    static func configuration(words: [String] = [], flags: Set<String> = []) -> CommandSyntax {
-        CommandSyntax(words: words, options: ["--config"], flags: flags)
-    }
-}
-
 /// The options that several commands have.
 extension CommandWords {
-    var configuration: NodeConfiguration {
-        get throws { try NodeConfiguration(file: try needed("--config")) }
-    }
-
-    enum Form {
+    package enum Form {
         case text
         case json
     }
 
-    var form: Form { has("--json") ? .json : .text }
-    var keyFile: String? { value("--key-file") }
-    /// Of a node, without a slash at its end.
-    var url: String { (value("--url") ?? "http://127.0.0.1:8101").withoutLastSlashes }
+    package var form: Form { has("--json") ? .json : .text }
+    package var keyFile: String? { value("--key-file") }
+    /// The URL of a node, without a slash at its end.
+    package var url: String { (value("--url") ?? "http://127.0.0.1:8101").withoutLastSlashes }
 }

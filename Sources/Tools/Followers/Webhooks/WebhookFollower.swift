@@ -1,21 +1,20 @@
+import CommandSupport
+import HTTPConnections
 import HTTPProtocol
 import Primitives
 import SystemIO
 
 /// Reads changes, posts them one by one, and saves the cursor after each.
-final class WebhookSender {
-    /// Tests replace this, so that they don't wait.
-    var pause = { (span: Milliseconds) in
-        SystemClock.sleep(until: SystemClock.monotonicNow() + span)
-    }
+final class WebhookFollower {
+    /// Tests replace this, to record pauses and to skip them.
+    var shorten = { (pause: Milliseconds) in pause }
 
     private let client: ClusterClient
     /// The first node is the one in use.
     private var nodes: [String]
-    private let receiver: String
+    private let loop: EventLoop
+    private let sender: WebhookSender
     private let secretFile: String
-    /// Only for a receiver with https.
-    private let relay: WebhookRelayProcess?
     private let file: WebhookCursorFile
 
     private static let answerBytesMax = 64 << 20
@@ -23,7 +22,7 @@ final class WebhookSender {
     private static let pageChangesMax = 100
 
     init(_ arguments: CommandWords) throws {
-        receiver = try arguments.needed("--to")
+        let receiver = try arguments.needed("--to")
         secretFile = try arguments.needed("--secret-file")
         let keyFile = try arguments.needed("--key-file")
         guard let url = HTTPURL(receiver) else {
@@ -35,12 +34,15 @@ final class WebhookSender {
         }
         nodes = arguments.values("--url").map(\.withoutLastSlashes)
         if nodes.isEmpty { nodes = [arguments.url] }
-        if let node = nodes.first(where: { HTTPURL($0)?.scheme != .http }) {
+        if let node = nodes.first(where: { HTTPURL($0) == nil }) {
             throw UsageError("--url: \(node) is not a node's URL such as http://host:port")
         }
         _ = try WebhookSigner(try readFile(secretFile), path: secretFile)
         client = try ClusterClient(keyFile: keyFile, of: "a seller")
-        relay = url.scheme == .https ? try WebhookRelayProcess() : nil
+        loop = try EventLoop(wakeup: try Wakeup())
+        sender = WebhookSender(
+            loop: loop, receivers: [ServerURL(url)], timeout: WebhookReply.timeout,
+            connectionsMax: 1, waitingMax: 1, limits: HTTPLimits(bodyBytesMax: Self.answerBytesMax))
         let path =
             try arguments.value("--cursor-file") ?? WebhookCursorFile.defaultPath(for: receiver)
         file = try WebhookCursorFile(path, else: start)
@@ -105,51 +107,44 @@ final class WebhookSender {
     }
 
     private func deliver(_ message: WebhookPage.Message) throws {
-        var failures = 0
-        while case .retry(let reason, let span) = try attempt(message, after: failures) {
-            failures += 1
-            say(
-                "attempt \(failures) of \(message.id) failed: \(reason); retrying in "
-                    + "\(span.rawValue / 1_000) s")
-            pause(span)
+        var end: Result<Void, any Error>?
+        let delivery = WebhookSender.Message(body: message.body) { [secretFile] in
+            // A stop between the response and the saved cursor would repeat the change.
+            StopSignal.block()
+            // The file is read for each attempt, so that a new secret needs no restart.
+            let signer = try WebhookSigner(try readFile(secretFile), path: secretFile)
+            return try HeaderBlock(
+                signer.headers(id: message.id, body: message.body, at: SystemClock.wallNow()))
+        } judge: { [self] result, failures in
+            defer { StopSignal.unblock() }
+            switch WebhookReply.verdict(on: result, after: failures) {
+            case .accepted:
+                end = Result {
+                    try file.save(.after(message.cursor))
+                    say("delivered \(message.id) \(message.type)")
+                }
+            case .stop:
+                end = .failure(
+                    CommandFailure(
+                        "the receiver answered 410, so it wants no more webhooks. If you start "
+                            + "again, delivery continues with \(message.id)."))
+            case .retry(let reason, let span):
+                say(
+                    "attempt \(failures + 1) of \(message.id) failed: \(reason); retrying in "
+                        + "\(span.rawValue / 1_000) s")
+                return shorten(span)
+            }
+            return nil
         }
+        // Timeouts count from the loop's last turn, which may be long ago.
+        loop.turn(waitingAtMost: .zero)
+        sender.deliver(delivery)
+        loop.run { end != nil }
+        try end?.get()
     }
 
-    private func attempt(
-        _ message: WebhookPage.Message, after failures: Int
-    ) throws -> WebhookReply.Verdict {
-        // A stop between the answer and the saved cursor would repeat the change.
-        StopSignal.block()
-        defer { StopSignal.unblock() }
-        let verdict: WebhookReply.Verdict
-        do {
-            verdict = try post(message).verdict(after: failures)
-        } catch {
-            verdict = .retry("\(error)", after: WebhookReply.pause(after: failures))
-        }
-        switch verdict {
-        case .accepted:
-            try file.save(.after(message.cursor))
-            say("delivered \(message.id) \(message.type)")
-        case .stop:
-            throw CommandFailure(
-                "the receiver answered 410, so it wants no more webhooks. If you start again, "
-                    + "delivery continues with \(message.id).")
-        case .retry: break
-        }
-        return verdict
-    }
-
-    private func post(_ message: WebhookPage.Message) throws -> WebhookReply {
-        // Read for each attempt, so that a new secret needs no restart.
-        let signer = try WebhookSigner(try readFile(secretFile), path: secretFile)
-        let call = ClusterClient.Call(
-            method: .post, url: receiver, body: message.body,
-            headers: signer.headers(id: message.id, body: message.body, at: SystemClock.wallNow()),
-            bodyBytesMax: Self.answerBytesMax, timeout: WebhookReply.timeout)
-        if let relay { return try relay.send(call) }
-        let answer = try client.send(call, with: .none)
-        return WebhookReply(status: answer.status, retryAfter: answer.fields.text("retry-after"))
+    private func pause(_ span: Milliseconds) {
+        SystemClock.sleep(until: SystemClock.monotonicNow() + shorten(span))
     }
 
     private func say(_ text: String) {

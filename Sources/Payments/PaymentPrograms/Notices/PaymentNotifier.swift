@@ -1,0 +1,91 @@
+package import HTTPConnections
+import HTTPProtocol
+package import PaymentProtocol
+package import Primitives
+package import SystemIO
+
+/// Notifies Holdfast's nodes of payments and refunds. An event goes to one node after another until
+/// one accepts it. After a round without success, the pause before the next round doubles.
+///
+/// Events may be dropped, because the nodes also poll for what they are waiting for.
+package final class PaymentNotifier {
+    /// How a delivery ended.
+    package enum End: Hashable, Sendable {
+        case taken
+        /// No node accepted the event in any round, or too many events were outstanding.
+        case dropped
+    }
+
+    private let loop: EventLoop
+    private let secret: SavedSecret
+    private let sender: WebhookSender
+    private let nodeCount: Int
+    private let eventPrefix: String
+    private let limits: WebhookLimits
+    private var lastEvent: UInt64 = 0
+
+    /// Events that no node has accepted yet.
+    package private(set) var outstanding = 0
+    private(set) var dropped = 0
+
+    /// - Parameter eventPrefix: begins the ids of all events. It must be unique to this notifier.
+    package init(
+        loop: EventLoop, secret: SavedSecret, urls: [ServerURL], eventPrefix: String,
+        limits: WebhookLimits = WebhookLimits()
+    ) {
+        self.loop = loop
+        self.secret = secret
+        self.eventPrefix = eventPrefix
+        self.limits = limits
+        nodeCount = urls.count
+        sender = WebhookSender(
+            loop: loop, receivers: urls, timeout: limits.timeout,
+            connectionsMax: limits.connectionsMax, waitingMax: limits.outstandingMax)
+    }
+
+    /// - Parameter completion: called once, perhaps before this returns.
+    package func announce(
+        _ event: PaymentEvent, completion: @escaping (End) -> Void = { _ in }
+    ) {
+        guard nodeCount > 0 else { return completion(.dropped) }
+        guard outstanding < limits.outstandingMax else {
+            dropped += 1
+            return completion(.dropped)
+        }
+        outstanding += 1
+        lastEvent += 1
+        let body = event.body(id: "\(eventPrefix)_\(lastEvent)", at: loop.instant.wall)
+        let message = WebhookSender.Message(body: body) { [unowned self] in
+            WebhookSignature(body, secret: secret, at: loop.instant.wall).headers
+        } judge: { [unowned self] result, failures in
+            let isTaken = (try? result.get())?.isSuccess == true
+            let (rounds, tried) = (failures + 1).quotientAndRemainder(dividingBy: nodeCount)
+            if !isTaken, tried > 0 { return .zero }
+            if !isTaken, rounds < limits.roundsMax { return limits.pause(afterRounds: rounds) }
+            outstanding -= 1
+            if !isTaken { dropped += 1 }
+            completion(isTaken ? .taken : .dropped)
+            return nil
+        }
+        sender.deliver(message)
+    }
+}
+
+/// Limits on the delivery of events to nodes.
+package struct WebhookLimits: Hashable, Sendable {
+    package var connectionsMax = 128
+    /// Beyond this many undelivered events, new ones are dropped.
+    package var outstandingMax = 16_384
+    /// The timeout for one attempt.
+    package var timeout = Milliseconds.seconds(5)
+    /// Some hours, once the pauses have their full length.
+    package var roundsMax = 200
+    package var pauseMin = Milliseconds(500)
+    package var pauseDoublingsMax = 7
+    package init() {}
+
+    /// 500 ms, 1 s, 2 s, up to 64 s.
+    func pause(afterRounds rounds: Int) -> Milliseconds {
+        Milliseconds(pauseMin.rawValue << Int64(min(rounds - 1, pauseDoublingsMax)))
+    }
+}

@@ -1,0 +1,80 @@
+package import HTTPProtocol
+package import Primitives
+package import SystemIO
+
+/// Posts a message until its author is satisfied. Each attempt is signed anew, because signatures
+/// expire, and each retry goes to the next receiver. A message may arrive twice.
+package final class WebhookSender {
+    package struct Message {
+        let body: [UInt8]
+        let sign: () throws -> HeaderBlock
+        let judge: (Result<ClientResponse, HTTPClientError>, Int) -> Milliseconds?
+
+        /// - Parameters:
+        ///   - sign: returns the headers of an attempt. An error counts as a failed attempt.
+        ///   - judge: gets an attempt's result and the number of earlier attempts. It returns the
+        ///     pause before the next attempt, or nil to end the delivery.
+        package init(
+            body: [UInt8], sign: @escaping () throws -> HeaderBlock,
+            judge: @escaping (Result<ClientResponse, HTTPClientError>, Int) -> Milliseconds?
+        ) {
+            (self.body, self.sign, self.judge) = (body, sign, judge)
+        }
+    }
+
+    private let loop: EventLoop
+    private let receivers: [(url: ServerURL, client: HTTPClient)]
+    private let timeout: Milliseconds
+    /// New messages go to this receiver first. It changes when an attempt fails.
+    private var preferred = 0
+
+    package init(
+        loop: EventLoop, receivers: [ServerURL], timeout: Milliseconds, connectionsMax: Int,
+        waitingMax: Int, limits: HTTPLimits = HTTPLimits()
+    ) {
+        self.loop = loop
+        self.timeout = timeout
+        self.receivers = receivers.map { url in
+            let client = HTTPClient(
+                loop: loop, server: url, connectionsMax: connectionsMax, waitingMax: waitingMax,
+                limits: limits)
+            return (url, client)
+        }
+    }
+
+    /// There must be at least one receiver.
+    package func deliver(_ message: Message) { attempt(message, at: preferred, after: 0) }
+
+    private func attempt(_ message: Message, at place: Int, after failures: Int) {
+        let (url, client) = receivers[place]
+        do {
+            let request = HTTPRequest(
+                .post, url.target, host: url.host, headers: try message.sign(), body: message.body)
+            client.send(request, timeout: timeout) { [weak self] result in
+                self?.finish(message, result, at: place, after: failures)
+            }
+        } catch {
+            loop.schedule(after: .zero) { [weak self] in
+                let failure = HTTPClientError.notSent(reason: "\(error)")
+                self?.finish(message, .failure(failure), at: place, after: failures)
+            }
+        }
+    }
+
+    private func finish(
+        _ message: Message, _ result: Result<ClientResponse, HTTPClientError>, at place: Int,
+        after failures: Int
+    ) {
+        let next = (place + 1) % receivers.count
+        if case .success(let response) = result, response.isSuccess {
+            preferred = place
+        } else if preferred == place {
+            preferred = next
+        }
+        guard let pause = message.judge(result, failures) else { return }
+        guard pause > .zero else { return attempt(message, at: next, after: failures + 1) }
+        loop.schedule(after: pause) { [weak self] in
+            self?.attempt(message, at: next, after: failures + 1)
+        }
+    }
+}

@@ -1,0 +1,115 @@
+import CLinux
+import Glibc
+package import Primitives
+
+/// A connection that libcurl makes, with TLS for an `https://` origin. A thread copies bytes
+/// between it and an ordinary socket, so the HTTP client above is the same with and without TLS.
+///
+/// libcurl verifies the server's certificate against the system's authorities, or against those in
+/// the file that `SSL_CERT_FILE` names. It also follows `https_proxy`.
+package enum Tunnel {
+    /// The first byte from the socket if the connection was made. Otherwise the socket delivers the
+    /// reason as text.
+    package static let established: UInt8 = 0
+
+    /// Begins to connect. Closing the socket ends the connection and its thread.
+    /// - Parameter origin: such as `https://shop.example:443`.
+    package static func open(
+        to origin: String, timeout: Milliseconds
+    ) throws(SystemError) -> StreamSocket {
+        guard let curl = Curl.shared else {
+            throw SystemError(
+                operation: "https needs libcurl (the package libcurl4)", errno: ENOENT)
+        }
+        var ends: [Int32] = [0, 0]
+        let type = streamType | Int32(SOCK_CLOEXEC.rawValue)
+        try checked("socketpair") { socketpair(AF_UNIX, type, 0, &ends) }
+        let socket = StreamSocket(Descriptor(owning: ends[0]))
+        let local = ends[1]
+        _ = fcntl(ends[0], F_SETFL, O_NONBLOCK)
+        do {
+            _ = try Thread.start(name: "tunnel") { run(curl, origin, timeout, local) }
+        } catch {
+            close(local)
+            throw error
+        }
+        return socket
+    }
+
+    private static func run(
+        _ curl: Curl, _ origin: String, _ timeout: Milliseconds, _ local: Int32
+    ) {
+        defer { close(local) }
+        // Signals are for the program's own threads, and OpenSSL's writes may raise SIGPIPE.
+        var signals = sigset_t()
+        sigfillset(&signals)
+        pthread_sigmask(SIG_BLOCK, &signals, nil)
+        guard let handle = curl.open() else { return }
+        let reason = UnsafeMutablePointer<CChar>.allocate(capacity: Curl.errorBytes)
+        reason.initialize(repeating: 0, count: Curl.errorBytes)
+        defer {
+            curl.close(handle)
+            reason.deallocate()
+        }
+        curl.set(.errorBuffer, of: handle, toText: reason)
+        curl.set(.url, of: handle, toText: origin)
+        curl.set(.httpVersion, of: handle, to: Curl.http11)
+        curl.set(.connectTimeoutMilliseconds, of: handle, to: Int(timeout.rawValue))
+        for flag in [Curl.Option.connectOnly, .proxyTunnel, .noSignal] {
+            curl.set(flag, of: handle, to: 1)
+        }
+        if let file = secure_getenv("SSL_CERT_FILE"), file.pointee != 0 {
+            curl.set(.certificateFile, of: handle, toText: file)
+        }
+        guard curl.perform(handle) == 0 else {
+            _ = write(reason, strlen(reason), to: local)
+            return
+        }
+        if write([established], 1, to: local) { copy(curl, handle, local) }
+    }
+
+    /// Copies in both directions until either side closes.
+    private static func copy(_ curl: Curl, _ handle: Curl.Handle, _ local: Int32) {
+        let size = 64 * 1_024
+        let incoming = UnsafeMutableRawPointer.allocate(byteCount: 2 * size, alignment: 1)
+        defer { incoming.deallocate() }
+        let (outgoing, remote) = (incoming + size, curl.socket(of: handle))
+        var unsent = 0..<0
+        while true {
+            var count = 0
+            // TLS may hold decrypted bytes that `poll` knows nothing of, so read until none remain.
+            while case let code = curl.receive(handle, incoming, size, &count), code != Curl.again {
+                guard code == 0, count > 0, write(incoming, count, to: local) else { return }
+            }
+            if !unsent.isEmpty {
+                let code = curl.send(handle, outgoing + unsent.lowerBound, unsent.count, &count)
+                // After an error, the server's response may still be readable.
+                if code != Curl.again { unsent = unsent.dropFirst(code == 0 ? count : size) }
+            }
+            var sockets = [
+                pollfd(fd: local, events: Int16(unsent.isEmpty ? POLLIN : 0), revents: 0),
+                pollfd(
+                    fd: remote, events: Int16(unsent.isEmpty ? POLLIN : POLLIN | POLLOUT),
+                    revents: 0),
+            ]
+            guard uninterrupted({ poll(&sockets, 2, -1) }) > 0 else { return }
+            guard sockets[0].revents != 0 else { continue }
+            count = unsent.isEmpty ? uninterrupted { recv(local, outgoing, size, 0) } : 0
+            guard count > 0 else { return }
+            unsent = 0..<count
+        }
+    }
+
+    /// Blocks while the reader is behind, which slows the server down.
+    private static func write(_ bytes: UnsafeRawPointer, _ count: Int, to socket: Int32) -> Bool {
+        var done = 0
+        while done < count {
+            let sent = uninterrupted {
+                send(socket, bytes + done, count - done, Int32(MSG_NOSIGNAL))
+            }
+            guard sent > 0 else { return false }
+            done += sent
+        }
+        return true
+    }
+}
