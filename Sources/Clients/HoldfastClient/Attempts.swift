@@ -1,17 +1,17 @@
 import Foundation
 
-/// Says whom to ask next about one request, and when: the rules of Sources/Core/API/README.md, "Any
-/// node may be asked". It has no clock and no connection.
+/// Decides which node to try next for one request, and when, by the rules of
+/// Sources/Core/API/README.md, "Any node may be asked". It has no clock and no connection.
 struct Attempts {
-    /// What came back.
+    /// The result of an attempt.
     enum Outcome: Hashable {
-        /// 2xx or 4xx: this is the answer.
+        /// 2xx or 4xx: the final answer.
         case answered
         /// 307 to this node.
         case redirected(URL)
         /// 503: nothing was done.
         case unavailable(retryAfter: Duration?)
-        /// 504, or no answer: it may have been done.
+        /// 504, or no answer: the request may have taken effect.
         case unknown
     }
 
@@ -21,7 +21,7 @@ struct Attempts {
         var pause: Duration
     }
 
-    /// Nodes that have just changed their leader may send a client to and fro.
+    /// Just after a change of leader, nodes may redirect a client back and forth.
     private static let redirectsMax = 5
     private static let pauseMin = Duration.milliseconds(100)
     private static let pauseMax = Duration.seconds(2)
@@ -30,15 +30,15 @@ struct Attempts {
     private var place = 0
     private var pause = pauseMin
     private var redirects = 0
-    /// Nodes that have said 503 since somebody last waited.
+    /// The number of nodes that have answered 503 since the last pause.
     private var unavailable = 0
 
     init(nodes: [URL]) { self.nodes = nodes }
 
-    /// Whom to ask first.
+    /// The node to try first.
     var first: URL { nodes[0] }
 
-    /// What to do after this outcome; nil: nothing more.
+    /// The next step after this outcome, or nil if the request is finished.
     mutating func next(after outcome: Outcome) -> Step? {
         switch outcome {
         case .answered: return nil
@@ -56,7 +56,7 @@ struct Attempts {
         }
     }
 
-    /// Another node after a moment, each time a longer one.
+    /// Tries another node after a pause, which grows each time.
     private mutating func later() -> Step {
         defer { pause = min(pause * 2, Self.pauseMax) }
         (redirects, unavailable) = (0, 0)

@@ -10,7 +10,7 @@ struct Call {
     private let target: String
     private let body: Data?
 
-    /// - Parameter path: its segments, as they are.
+    /// - Parameter path: the path's segments, unescaped.
     init(_ method: String, _ path: [String], query: [URLQueryItem] = []) {
         self.init(method, path, query, body: nil)
     }
@@ -37,7 +37,7 @@ struct Call {
         let base = node.absoluteString
         let origin = base.hasSuffix("/") ? String(base.dropLast()) : base
         guard let url = URL(string: origin + target) else { throw URLError(.badURL) }
-        // A node gives a forwarded request up after 10 s.
+        // A node gives up on a forwarded request after 10 s.
         var request = URLRequest(url: url, timeoutInterval: 10)
         request.httpMethod = method
         request.httpBody = body
@@ -59,7 +59,7 @@ extension HoldfastClient {
         return try decoder.decode(Document.self, from: try await answer(to: call))
     }
 
-    /// The body of what the cluster answers in the end.
+    /// The body of the cluster's final answer.
     func answer(to call: Call) async throws -> Data {
         let end = time.now() + timeLimit
         var attempts = Attempts(nodes: nodes)
@@ -69,7 +69,7 @@ extension HoldfastClient {
             let answer = try await transport(
                 try call.request(to: node, key: key, isStrict: isStrict))
             var outcome = answer?.outcome ?? .unknown
-            // "Not now" says nothing about an earlier attempt, so it can't be the last word.
+            // "Not now" says nothing about an earlier attempt, so it can't be the final answer.
             if mayBeDone, let answer, answer.asksToWait {
                 outcome = .unavailable(retryAfter: answer.retryAfter)
             }

@@ -6,13 +6,13 @@ public struct Event: Decodable, Hashable, Sendable {
     public let id: String
     public let name: String
     public let startsAt: Date
-    /// Nil: at once.
+    /// Nil means that the event goes on sale at once.
     public let onSaleAt: Date?
     /// ISO 4217.
     public let currency: String
-    /// By section, in minor units; `*` is every other section.
+    /// By section, in minor units. `*` covers every other section.
     public let prices: [String: Int64]
-    /// The venue's, such as `Europe/Berlin`.
+    /// The venue's time zone, such as `Europe/Berlin`.
     public let timeZone: String?
 
     private enum CodingKeys: String, CodingKey {
@@ -24,10 +24,10 @@ public struct Event: Decodable, Hashable, Sendable {
     }
 }
 
-/// Some events of a list.
+/// One page of a list of events.
 public struct EventPage: Decodable, Hashable, Sendable {
     public let events: [Event]
-    /// Where the next page begins; nil after the last one.
+    /// Where the next page begins, or nil after the last one.
     public let next: String?
 
     private enum CodingKeys: String, CodingKey {
@@ -36,9 +36,9 @@ public struct EventPage: Decodable, Hashable, Sendable {
     }
 }
 
-/// Seats that are kept for a user for some time.
+/// Seats that are reserved for a user for a limited time.
 public struct Hold: Decodable, Hashable, Sendable {
-    /// `hold_…`. Whoever knows it may pay for the hold or release it.
+    /// `hold_…`. Anyone who knows it may pay for the hold or release it.
     public let id: String
     public let seats: [String]
     /// `held`, `payment_pending`, `booked`, `released` or `expired`.
@@ -48,7 +48,7 @@ public struct Hold: Decodable, Hashable, Sendable {
     /// In minor units of `currency`.
     public let amount: Int64
     public let currency: String
-    /// Nil from a node of a release without ticket types.
+    /// Nil if the node's release has no ticket types.
     public let pricedSeats: [PricedSeat]?
     public let reference: String?
     /// Only for the keys of sellers and above.
@@ -75,9 +75,9 @@ public struct Order: Decodable, Hashable, Sendable {
     public let amount: Int64
     public let refunded: Int64
     public let currency: String
-    /// What the buyer has to do before he has paid.
+    /// The action that the buyer must take to complete the payment.
     public let action: PaymentAction?
-    /// Nil from a node of a release without ticket types.
+    /// Nil if the node's release has no ticket types.
     public let pricedSeats: [PricedSeat]?
     public let reference: String?
     /// Only for the keys of sellers and above.
@@ -85,7 +85,7 @@ public struct Order: Decodable, Hashable, Sendable {
     public let holder: Holder?
     /// The id of the order that has replaced seats of this one.
     public let movedTo: String?
-    /// Empty unless the order is confirmed. Nil from a node of a release without codes.
+    /// Empty unless the order is confirmed. Nil if the node's release has no codes.
     public let tickets: [SeatTicket]?
 
     private enum CodingKeys: String, CodingKey {
@@ -134,9 +134,9 @@ public struct Holder: Codable, Hashable, Sendable {
     }
 }
 
-/// A step of the buyer's, such as 3-D Secure. Afterwards pay again with the same key.
+/// A step that the buyer must take, such as 3-D Secure. Afterwards, pay again with the same key.
 public struct PaymentAction: Decodable, Hashable, Sendable {
-    /// `redirect`: send him to `url`. Others are on the API's page.
+    /// With `redirect`, send the buyer to `url`. The API's page lists the other types.
     public let type: String
     public let url: String?
 }
@@ -148,10 +148,10 @@ public struct Problem: Error, Decodable, Hashable, Sendable {
     public let status: Int
     /// For people.
     public let detail: String
-    /// The seats that others have.
+    /// The seats that are already taken.
     public let conflicts: [Conflict]?
 
-    /// A seat that can't be had.
+    /// A seat that isn't available.
     public struct Conflict: Decodable, Hashable, Sendable {
         public let seat: String
         /// `held`, `booked` or `blocked`.
@@ -164,10 +164,10 @@ public struct Problem: Error, Decodable, Hashable, Sendable {
     }
 }
 
-/// The time was up before a node had said what became of the request. It may have been done.
+/// The time limit passed before any node reported the request's outcome. It may have taken effect.
 public struct NoAnswer: Error, Hashable, Sendable {}
 
-// MARK: what is sent
+// MARK: request bodies
 
 struct HoldRequest: Encodable {
     let clientReservationID: String

@@ -1,7 +1,7 @@
 public import Foundation
 
-/// Sells seats of a Holdfast cluster. It asks the nodes in their order, follows the leader, and
-/// repeats what had no answer, under the same key: so nothing is done twice.
+/// A client for a Holdfast cluster. It tries the nodes in order, follows the leader, and retries
+/// unanswered requests with the same key, so nothing is done twice.
 ///
 /// ```swift
 /// let seats = HoldfastClient(node: URL(string: "http://127.0.0.1:8101")!)
@@ -9,8 +9,8 @@ public import Foundation
 /// let order = try await seats.pay(for: hold.id, token: "tok_visa", key: UUID().uuidString)
 /// ```
 ///
-/// Every call throws a ``Problem`` for a refusal, and ``NoAnswer`` when the time is up. After that
-/// make the same call again with the same key: it may have been done.
+/// Every call throws a ``Problem`` for a refusal, and ``NoAnswer`` on a timeout. After a timeout,
+/// repeat the call with the same key, because it may have taken effect.
 public struct HoldfastClient: Sendable {
     let nodes: [URL]
     let key: String?
@@ -20,10 +20,10 @@ public struct HoldfastClient: Sendable {
     let transport: Transport
 
     /// - Parameters:
-    ///   - node: scheme, host and port of a node, or of what stands before them.
-    ///   - others: further nodes, for when that one is down.
-    ///   - key: an API key, where calls need one.
-    ///   - timeLimit: how long a call may take with all its repetitions.
+    ///   - node: the scheme, host and port of a node, or of a proxy in front of the nodes.
+    ///   - others: further nodes, in case that one is down.
+    ///   - key: an API key, for calls that need one.
+    ///   - timeLimit: how long a call may take, including retries.
     ///   - strict: makes the cluster refuse the fields that it would otherwise ignore, such as a
     ///     holder whose email address is malformed.
     public init(
@@ -49,10 +49,10 @@ public struct HoldfastClient: Sendable {
 }
 
 extension HoldfastClient {
-    /// Events by their start, 50 at a time.
+    /// Lists events by their start time, 50 at a time.
     /// - Parameters:
-    ///   - text: beginnings of words of their names; empty for all.
-    ///   - cursor: the page before has it as its `next`.
+    ///   - text: prefixes of words in the events' names. Empty matches all.
+    ///   - cursor: the previous page's `next`.
     public func events(named text: String = "", after cursor: String? = nil) async throws
         -> EventPage
     {
@@ -65,14 +65,14 @@ extension HoldfastClient {
     /// - Parameters:
     ///   - seats: their ids, such as `STALLS-A-1`.
     ///   - event: its id.
-    ///   - user: whom the hold is for, as you call him.
-    ///   - key: made once for this hold, such as a UUID. The same call again finds the same hold.
-    ///   - seconds: how long; nil for what the event says.
-    ///   - queueTicket: an admitted one, where the event has a waiting room.
+    ///   - user: your id for the user that the hold is for.
+    ///   - key: unique to this hold, such as a UUID. Repeating the call returns the same hold.
+    ///   - seconds: how long the hold lasts. Nil uses the event's default.
+    ///   - queueTicket: an admitted ticket, if the event has a waiting room.
     ///   - tickets: the ticket type of each seat that isn't of the event's first type.
     ///   - reference: your own id for the hold and its order.
-    ///   - metadata: up to 20 texts of your own.
-    ///   - holder: whom the tickets are for.
+    ///   - metadata: up to 20 strings of your own.
+    ///   - holder: the person that the tickets are for.
     public func hold(
         _ seats: [String], of event: String, for user: String, key: String, seconds: Int? = nil,
         queueTicket: String? = nil, tickets: [String: String]? = nil, reference: String? = nil,
@@ -85,18 +85,18 @@ extension HoldfastClient {
         return try await document(Call("POST", ["events", event, "reservations"], body))
     }
 
-    /// Gives a hold's seats back.
+    /// Releases a hold's seats.
     public func release(_ hold: String) async throws {
         _ = try await answer(to: Call("DELETE", ["reservations", hold]))
     }
 
     /// Pays for a hold.
     /// - Parameters:
-    ///   - token: what the payment provider's page gave the buyer.
-    ///   - key: made once for this payment. After a declined one take another.
-    ///   - holder: whom the tickets are for; nil keeps the hold's.
-    /// - Returns: the order. While its status is `pending`, the provider has yet to answer or the
-    ///   buyer to act: then make the same call again, or read the order.
+    ///   - token: the token from the payment provider's page.
+    ///   - key: unique to this payment. After a decline, use a new key.
+    ///   - holder: the person that the tickets are for. Nil keeps the hold's holder.
+    /// - Returns: the order. If its status is `pending`, the provider has yet to answer or the
+    ///   buyer has yet to act. In that case, repeat the call or read the order.
     public func pay(
         for hold: String, token: String, key: String, holder: Holder? = nil
     ) async throws -> Order {
@@ -109,10 +109,10 @@ extension HoldfastClient {
         try await document(Call("GET", ["orders", id]))
     }
 
-    /// Cancels an order, for which an organizer's key is needed. The money goes back.
+    /// Cancels an order, and refunds its money. Needs an organizer's key.
     /// - Parameters:
-    ///   - seats: only these; nil for all.
-    ///   - refund: how much goes back, in minor units; nil for the seats' price.
+    ///   - seats: the seats to cancel, or nil for all.
+    ///   - refund: the amount to refund, in minor units. Nil refunds the seats' price.
     public func cancel(
         _ order: String, seats: [String]? = nil, refund: Int64? = nil
     ) async throws -> Order {

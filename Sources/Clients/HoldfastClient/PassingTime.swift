@@ -1,4 +1,4 @@
-/// What a client knows of the time. Tests have one that passes only when somebody waits.
+/// A client's clock. Tests use one that advances only when the client waits.
 struct PassingTime: Sendable {
     var now: @Sendable () -> ContinuousClock.Instant
     var wait: @Sendable (Duration) async throws -> Void

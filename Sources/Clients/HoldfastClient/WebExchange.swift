@@ -5,13 +5,13 @@ import Synchronization
     import FoundationNetworking
 #endif
 
-/// Sends a request once. Nil: there was no answer.
+/// Sends a request once. Returns nil if there was no answer.
 typealias Transport = @Sendable (URLRequest) async throws -> WebAnswer?
 
-/// What a node has said.
+/// A node's response.
 struct WebAnswer: Sendable {
     var status: Int
-    /// Of a redirect.
+    /// The target of a redirect.
     var location: URL?
     var retryAfter: Duration?
     var body = Data()
@@ -32,7 +32,7 @@ struct WebAnswer: Sendable {
         return problem?.code == "idempotency_in_progress"
     }
 
-    /// The body, or the problem that it is.
+    /// The body. Throws if the body is a problem document.
     var content: Data {
         get throws {
             if 200..<300 ~= status { return body }
@@ -53,7 +53,7 @@ extension WebAnswer {
 }
 
 extension URL {
-    /// Scheme, host and port: a redirect leads to the same path at another node.
+    /// The scheme, host and port. A redirect leads to the same path at another node.
     fileprivate var origin: URL? {
         var parts = URLComponents(url: self, resolvingAgainstBaseURL: false)
         parts?.path = ""
@@ -68,8 +68,8 @@ extension Problem {
     }
 }
 
-/// One request over a connection of its own: Foundation hangs when a server closes a kept one
-/// instead of answering (Swift 6.3), as a node does that is killed.
+/// One request over its own connection. Foundation hangs if a server closes a reused connection
+/// instead of answering (Swift 6.3), as a killed node does.
 final class WebExchange: NSObject, URLSessionDataDelegate {
     private let state: Mutex<(body: Data, waiter: CheckedContinuation<WebAnswer?, Never>?)>
 
@@ -77,7 +77,7 @@ final class WebExchange: NSObject, URLSessionDataDelegate {
         state = Mutex((Data(), waiter))
     }
 
-    /// Sends it, and does not follow redirects.
+    /// Sends the request, without following redirects.
     static func send(_ request: URLRequest) async throws -> WebAnswer? {
         try Task.checkCancellation()
         return await withCheckedContinuation { waiter in
@@ -92,7 +92,7 @@ final class WebExchange: NSObject, URLSessionDataDelegate {
         state.withLock { $0.body.append(data) }
     }
 
-    /// Foundation would leave the key behind.
+    /// Foundation would drop the key when it follows a redirect.
     func urlSession(
         _: URLSession, task _: URLSessionTask, willPerformHTTPRedirection _: HTTPURLResponse,
         newRequest _: URLRequest, completionHandler: @escaping (URLRequest?) -> Void

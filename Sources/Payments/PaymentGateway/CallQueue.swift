@@ -1,10 +1,10 @@
 package import PaymentProviders
 package import Primitives
 
-/// Calls that wait for their turn. Each operation has a pace, and so have all together: above the
-/// provider's limits it would answer 429, and count these too. Payments go before looks, and both
-/// before refunds, of which only a few are under way at a time; within an operation first come,
-/// first served.
+/// Calls that wait for their turn. Each operation is paced, and so is the total, because above its
+/// limits the provider answers 429 and counts those calls too. Payments go before lookups, and both
+/// go before refunds, of which only a few run at a time. Each operation is first come, first
+/// served.
 struct CallQueue<Element> {
     private struct Line {
         let operation: OutgoingCall.Operation
@@ -41,15 +41,15 @@ struct CallQueue<Element> {
         operation.rawValue + (isOfRefund ? paces.count : 0)
     }
 
-    /// Whether a new conversation should not begin with this call: it would wait for more than a
-    /// second, and its node for no more than three. Those that have begun may go on.
+    /// Whether a new conversation should be refused, because this call would wait for more than a
+    /// second, and its node waits only three. Conversations that have begun may continue.
     func isFull(for operation: OutgoingCall.Operation, ofRefund isOfRefund: Bool = false) -> Bool {
         let own = lines[line(operation, isOfRefund)]
         let ahead = lines.reduce(0) { $1.urgency > own.urgency ? $0 : $0 + $1.waiting.count }
         return own.waiting.count >= limits.operationsPerSecond || ahead >= limits.callsPerSecond
     }
 
-    /// - Parameter isOfRefund: whether it is part of a refund, whatever it does.
+    /// - Parameter isOfRefund: whether the call is part of a refund, regardless of its operation.
     mutating func add(
         _ element: Element, for operation: OutgoingCall.Operation, ofRefund isOfRefund: Bool = false
     ) {
@@ -68,10 +68,10 @@ struct CallQueue<Element> {
         return lines[line].waiting.popFirst()
     }
 
-    /// A refund's call has had its answer, or will have none.
+    /// Records that a refund's call was answered, or has failed.
     mutating func endRefundCall() { refundsUnderWay -= 1 }
 
-    /// When `next` will have one; nil when nothing waits but refunds for one another.
+    /// When `next` will return a call. Nil if only refunds are queued, behind other refunds.
     var opensAt: MonotonicTime? {
         lines.indices.filter(mayGoOn).map(opensAt(line:)).min().map { max($0, pace.opensAt) }
     }
@@ -85,7 +85,7 @@ struct CallQueue<Element> {
             && !(lines[line].isOfRefunds && refundsUnderWay >= limits.refundCallsMax)
     }
 
-    /// Of operations that are equally urgent the one whose pace has been open for longest.
+    /// Among equally urgent operations, picks the one whose pace has been open for longest.
     private func firstOpen(at now: MonotonicTime) -> Int? {
         lines.indices.filter { mayGoOn(line: $0) && opensAt(line: $0) <= now }.min { a, b in
             (lines[a].urgency, opensAt(line: a)) < (lines[b].urgency, opensAt(line: b))
@@ -93,29 +93,29 @@ struct CallQueue<Element> {
     }
 }
 
-/// What the provider allows us, and how long we wait for it.
+/// The provider's rate limits, and our timeouts.
 package struct CallLimits: Hashable, Sendable {
-    /// Of one operation, and of all.
+    /// The limits for one operation, and for all together.
     package var operationsPerSecond: Int
     package var callsPerSecond: Int
-    /// Conversations. Further ones are refused.
+    /// The limit on concurrent conversations. Further ones are refused.
     package var underWayMax = 4_096
-    /// Calls without an answer, and those of refunds among them.
+    /// The limits on calls in flight, and on refunds' calls among them.
     package var connectionsMax: Int
     package var refundCallsMax: Int
-    /// A bank may be slow, and Stripe's own programs wait for 80 s (stripe-python,
-    /// `_http_client.py`). Whoever gives up earlier and repeats the call finds the first one.
+    /// A bank may be slow, and Stripe's own libraries wait for 80 s (stripe-python,
+    /// `_http_client.py`). Giving up earlier is safe, because a retry finds the first call.
     package var timeout = Milliseconds.seconds(30)
-    /// How often a call is made, and the pauses between: they double, and are cut short by chance.
+    /// The number of attempts, and the pauses between them, which double and have random jitter.
     package var triesMax = 3
     package var pauseMin = Milliseconds(500)
     package var pauseMax = Milliseconds.seconds(5)
 
-    /// An account may be allowed more than others, and several programs share it.
+    /// An account may have raised limits, and several programs may share it.
     /// - Parameters:
-    ///   - operationsPerSecond: nil for what the provider allows everybody.
-    ///   - callsAtOnce: nil for Stripe's limit (docs.stripe.com/rate-limits), or as many times more
-    ///     as the account has more calls a second.
+    ///   - operationsPerSecond: nil for the provider's default limit.
+    ///   - callsAtOnce: nil for Stripe's limit (docs.stripe.com/rate-limits), scaled up in
+    ///     proportion to the account's calls per second.
     package init(
         _ adapter: any ProviderAdapter, operationsPerSecond: Int? = nil, callsAtOnce: Int? = nil
     ) {
@@ -126,10 +126,10 @@ package struct CallLimits: Hashable, Sendable {
         refundCallsMax = max(1, connectionsMax / 8)
     }
 
-    /// What `operationsPerSecond` and `callsAtOnce` may be.
+    /// The valid range of `operationsPerSecond` and `callsAtOnce`.
     package static let range = 5...10_000
 
-    /// - Parameter share: any number; it decides how much of the pause is left out.
+    /// - Parameter share: any number. It determines the jitter.
     func pause(afterTries tries: Int, share: UInt64) -> Milliseconds {
         let full = min(pauseMax.rawValue, pauseMin.rawValue << Int64(min(tries - 1, 10)))
         return Milliseconds(full - Int64(share % UInt64(max(1, full / 2))))

@@ -6,10 +6,10 @@ import Primitives
 import SystemIO
 import Telemetry
 
-/// Takes conversations to the provider: makes their calls when the provider's limits allow, repeats
-/// what may be repeated, and gives answers back. All on one loop.
+/// Runs conversations with the provider. It makes their calls when the provider's limits allow,
+/// retries those that are safe to retry, and returns the answers. Everything runs on one loop.
 final class ConversationRunner {
-    /// Who wants the answer.
+    /// The recipient of the answer.
     private enum Purpose {
         case conversation(any Conversation, completion: (Finding) -> Void)
         case single(completion: (WebResponse?) -> Void)
@@ -17,10 +17,10 @@ final class ConversationRunner {
 
     private struct Running {
         var purpose: Purpose
-        /// Whether a refund is asked for: nobody waits for one.
+        /// Whether this is a refund, which nobody waits for.
         let isRefund: Bool
         var call: OutgoingCall
-        /// How often the call was made.
+        /// The number of attempts so far.
         var tries = 0
         var sentAt = MonotonicTime.zero
     }
@@ -47,7 +47,7 @@ final class ConversationRunner {
         self.limits = limits
         self.metrics = metrics
         self.complaints = complaints
-        // A name that nobody knows yet is left to Foundation, which looks again for each call.
+        // A name that doesn't resolve yet is left to Foundation, which retries it for each call.
         if let plain = WebhookURL(url) {
             link = PlainLink(
                 loop: loop, base: url, url: plain, callsMax: limits.connectionsMax,
@@ -65,12 +65,12 @@ final class ConversationRunner {
         if let timer { loop.cancel(timer) }
     }
 
-    /// Conversations without an end so far.
+    /// The number of unfinished conversations.
     var count: Int { running.count }
 
-    /// Holds a conversation. Its finding may come before this returns, if no call is needed or too
-    /// many wait: then nothing was done.
-    /// - Parameter isRefund: whether it is to give money back.
+    /// Runs a conversation. `completion` may be called before this returns, if no call is needed or
+    /// too many are waiting. In that case, nothing was done.
+    /// - Parameter isRefund: whether the conversation is a refund.
     func begin(
         _ conversation: any Conversation, isRefund: Bool = false,
         completion: @escaping (Finding) -> Void
@@ -89,7 +89,7 @@ final class ConversationRunner {
         }
     }
 
-    /// Makes a single call for one who reads the answer himself. Nil is no answer.
+    /// Makes a single call, and passes on the raw response. Nil means no response.
     func make(_ call: OutgoingCall, completion: @escaping (WebResponse?) -> Void) {
         if !begin(.single(completion: completion), isRefund: false, with: call) { completion(nil) }
     }
@@ -108,7 +108,7 @@ final class ConversationRunner {
         return true
     }
 
-    /// Takes in what has been answered. Call it after each turn of the loop.
+    /// Processes the answers that have arrived. Call it after each turn of the loop.
     func takeAnswers() {
         for answer in link.takeAnswers() {
             connections -= 1
@@ -167,7 +167,7 @@ final class ConversationRunner {
         scheduleNext()
     }
 
-    /// With all connections taken the next answer makes room.
+    /// If all connections are in use, the next answer makes room.
     private func scheduleNext() {
         if let timer { loop.cancel(timer) }
         timer = nil

@@ -3,7 +3,7 @@ import PaymentProviders
 import Primitives
 import Telemetry
 
-/// What `GET /metrics` shows.
+/// The metrics of `GET /metrics`.
 struct GatewayMetrics {
     let refusedConversations: Counter
     let waitingCalls: Gauge
@@ -66,7 +66,7 @@ extension OutgoingCall.Operation: MetricLabel {
 /// How a provider answered a call.
 private enum CallOutcome: Int, MetricLabel {
     case success
-    /// 4xx: most of these are the buyer's bank saying no.
+    /// 4xx. Most of these are declines by the buyer's bank.
     case refused
     case tooManyRequests
     case failed
@@ -85,16 +85,16 @@ private enum CallOutcome: Int, MetricLabel {
     }
 }
 
-/// What came of a notice.
+/// The result of sending a notice.
 enum NoticeEnd: Int, MetricLabel {
     case taken
-    /// No node took it: they learn it by asking.
+    /// No node accepted it, so nodes will find out by polling.
     case untaken
 
     static var name: String { "outcome" }
 }
 
-/// What came of a provider's webhook.
+/// The result of handling a provider's webhook.
 enum WebhookEnd: Int, MetricLabel {
     case told
     case irrelevant

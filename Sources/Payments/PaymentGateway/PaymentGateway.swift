@@ -7,14 +7,13 @@ package import Primitives
 package import SystemIO
 package import Telemetry
 
-/// What the gateway is told.
 package struct GatewayConfiguration: Sendable {
-    /// All of one name.
+    /// All addresses of one name.
     package var listen: [SocketAddress]
     package var adapter: any ProviderAdapter
-    /// Without a slash at its end.
+    /// Without a trailing slash.
     package var providerURL: String
-    /// Where nodes take notices.
+    /// The nodes' endpoints for notices.
     package var nodes: [WebhookURL]
     /// Signs the notices.
     package var nodeSecret: SavedSecret
@@ -32,9 +31,9 @@ package struct GatewayConfiguration: Sendable {
     }
 }
 
-/// Stands between nodes and a payment provider: serves the payment protocol on one side, and speaks
-/// the provider's on the other. What it remembers makes it faster, never right: it may be killed at
-/// any time, and several may run at once.
+/// Connects nodes to a payment provider. It serves the payment protocol on one side, and speaks the
+/// provider's on the other. Its state is only a cache, so it may be killed at any time, and several
+/// may run at once.
 package final class PaymentGateway {
     private let loop: EventLoop
     private let adapter: any ProviderAdapter
@@ -55,19 +54,19 @@ package final class PaymentGateway {
     private var refundPauses = RefundPauses()
     private var receipts = ReceiptAddresses()
     private let providerURL: String
-    /// Nil until it is known whether the provider's address is a stand-in's.
+    /// Nil until it is known whether the provider is a stand-in.
     private var form: PaymentForm?
 
     /// A node waits for three seconds.
     private static let answerTimeout = Milliseconds(2_500)
-    /// Razorpay waits for five seconds, and gives an endpoint up that fails for a day
+    /// Razorpay waits for five seconds, and disables an endpoint that fails for a day
     /// (razorpay.com/docs/webhooks/best-practices).
     private static let webhookTimeout = Milliseconds(4_000)
     private static let requestBytesMax = 16 * 1_024
-    /// A provider's event has a whole object of its own in it.
+    /// A provider's event embeds a whole object.
     private static let webhookBytesMax = 512 * 1_024
 
-    /// Listens, and asks the provider for what nobody may have been told.
+    /// Listens, and asks the provider for events that may have been missed.
     package init(
         loop: EventLoop, configuration: GatewayConfiguration, logger: Logger
     ) throws(SystemError) {
@@ -82,7 +81,7 @@ package final class PaymentGateway {
             loop: loop, adapter: configuration.adapter, url: configuration.providerURL,
             limits: configuration.limits, metrics: metrics, complaints: complaints,
             seed: UInt64(truncatingIfNeeded: random.nextUInt128()))
-        // The provider repeats its webhooks for days, and nodes ask: one round is enough.
+        // One round is enough, because the provider retries for days, and nodes poll.
         var limits = WebhookLimits()
         limits.roundsMax = 1
         limits.timeout = .seconds(2)
@@ -97,12 +96,11 @@ package final class PaymentGateway {
         }
     }
 
-    /// Where it listens.
     package var address: SocketAddress? { server?.address }
-    /// Whether nobody is connected any more; of use after `stop`.
+    /// Whether all connections have closed. Use it after `stop`.
     package var isDeserted: Bool { server?.connectionCount == 0 }
 
-    /// One turn of the loop, and what follows from it.
+    /// Runs one turn of the loop, and handles its results.
     package func turn() { turn(waitingAtMost: .seconds(1)) }
 
     func turn(waitingAtMost timeout: Milliseconds) {
@@ -111,8 +109,8 @@ package final class PaymentGateway {
         server?.flush()
     }
 
-    /// Takes no more connections, and closes those there are after their answers. Keep turning
-    /// until `isDeserted`. Nothing that is under way at the provider has to be awaited.
+    /// Stops accepting connections, and closes the open ones after their answers. Keep turning
+    /// until `isDeserted`. There is no need to wait for calls to the provider.
     package func stop() {
         reviewer = nil
         server?.drain()
@@ -136,7 +134,7 @@ package final class PaymentGateway {
                 .problem(
                     ProviderProblem(.serviceUnavailable, "the payment is already being confirmed")),
                 at: place)
-        // What the bank is at can't be cancelled.
+        // A payment that the bank is processing can't be cancelled.
         case .cancel(_, let reference) where recent[reference]?.status == .processing:
             look(at: reference, request, key, place)
         case .refund(let terms): refund(terms, request, key, place)
@@ -144,7 +142,7 @@ package final class PaymentGateway {
         }
     }
 
-    /// Answers from memory what the provider need not be asked again yet.
+    /// Answers from the cache if it is too soon to ask the provider again.
     /// - Parameter reference: the provider's id of the payment, if it is known.
     private func look(
         at reference: String?, _ request: PaymentRequest, _ key: String, _ place: ResponsePlace
@@ -155,7 +153,7 @@ package final class PaymentGateway {
         hold(request, key, place)
     }
 
-    /// Goes out beside the payment's creation, so that nobody waits for it. If it is late, there is
+    /// Runs in parallel with the payment's creation, so it adds no delay. If it is late, there is
     /// no receipt.
     private func readReceiptAddress(for terms: PaymentTerms) {
         guard receipts[terms.token] == nil, let call = adapter.receiptCall(for: terms) else {
@@ -167,7 +165,7 @@ package final class PaymentGateway {
         }
     }
 
-    /// Holds a conversation for one who waits.
+    /// Runs a conversation for a waiting node.
     private func hold(_ request: PaymentRequest, _ key: String, _ place: ResponsePlace) {
         let reply = Reply(loop, timeout: Self.answerTimeout) { [weak self] in
             self?.respond(.problem(Self.isSlow), at: place)
@@ -197,7 +195,7 @@ package final class PaymentGateway {
             refundPauses.note(finding, of: terms, at: loop.now)
             let waiting = refunds.end(id)
             for place in waiting { respond(finding, at: place) }
-            // The node asks for a refund again only after a while.
+            // The node won't ask about the refund again for a while, so notify it.
             if waiting.isEmpty, let event = finding.event { tell(event) { _ in } }
         }
     }
@@ -233,7 +231,7 @@ package final class PaymentGateway {
     private static let isSlow = ProviderProblem(
         .serviceUnavailable, "the provider has not responded yet")
 
-    /// A payment that is just being confirmed must not be confirmed again for what it was before.
+    /// A payment that is being confirmed must not be confirmed again because of a stale status.
     private func awaitingConfirm(_ finding: Finding) -> Finding {
         guard case .payment(var payment) = finding, payment.status == .requiresConfirmation,
             confirms.isUnderWay(payment.reference)
@@ -264,7 +262,7 @@ package final class PaymentGateway {
             if case .payment = finding { receipts.remove(token) }
             let waiting = confirms.end(reference)
             for place in waiting { respond(finding, at: place) }
-            // The node was told that it takes longer: now it need not ask.
+            // The node was told that this takes longer. A notice saves it from polling.
             if waiting.isEmpty, let event = finding.event { tell(event) { _ in } }
         }
     }
@@ -298,7 +296,7 @@ package final class PaymentGateway {
         server?.respond(at: place, with: response)
     }
 
-    /// A stand-in has the form's script, and a proxy before the provider has not.
+    /// A stand-in serves the form's script, but a proxy in front of the provider doesn't.
     private func giveForm(at place: ResponsePlace) {
         if let form { return respond(.json { form.writeForm(to: &$0) }, at: place) }
         runner.make(adapter.formCall) { [weak self] response in
@@ -314,7 +312,7 @@ package final class PaymentGateway {
 
     // MARK: the provider's webhooks, and notices
 
-    /// A webhook is taken once a node has taken what it tells.
+    /// A webhook is acknowledged only after a node has accepted its notice.
     private func take(_ webhook: IncomingRequest, at place: ResponsePlace) {
         var headers = WebHeaders()
         for (name, value) in webhook.head.fields.all {
@@ -408,7 +406,7 @@ extension PaymentGateway: HTTPService {
     }
 }
 
-/// An answer that is owed to a node: the finding or the timeout gives it, whichever is first.
+/// An answer that is owed to a node. The finding or the timeout sends it, whichever comes first.
 private final class Reply {
     private let loop: EventLoop
     private var timer: TimerID?
@@ -421,7 +419,7 @@ private final class Reply {
         }
     }
 
-    /// Whether the answer is still owed. It is not from now on.
+    /// Claims the answer. Returns false if it was already claimed.
     func end() -> Bool {
         guard let timer = timer.take() else { return false }
         loop.cancel(timer)

@@ -5,8 +5,8 @@ import PaymentProviders
 import Primitives
 import SystemIO
 
-/// Calls without TLS: to a proxy beside this program, which adds it, or to a stand-in. They take a
-/// tenth of the time that those over TLS take here.
+/// Calls without TLS, to a local proxy that adds it, or to a stand-in. They take a tenth of the
+/// time of calls over TLS here.
 final class PlainLink: ProviderLink {
     private let base: String
     private let host: HTTPHost
@@ -15,8 +15,8 @@ final class PlainLink: ProviderLink {
     private var answers: [ProviderAnswer] = []
 
     /// - Parameters:
-    ///   - url: the provider's, read from `base`, which has no slash at its end.
-    ///   - callsMax: under way at once.
+    ///   - url: the provider's URL, parsed from `base`, which has no trailing slash.
+    ///   - callsMax: the limit on concurrent calls.
     init(
         loop: EventLoop, base: String, url: WebhookURL, callsMax: Int, timeout: Milliseconds
     ) {

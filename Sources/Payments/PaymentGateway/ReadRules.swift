@@ -4,13 +4,13 @@ import PaymentProviders
 import Primitives
 
 // Stripe allows 500 reads for each payment on average, and 10,000 a month in any case
-// (docs.stripe.com/rate-limits). Nodes ask as often as they like, so some of their questions are
+// (docs.stripe.com/rate-limits). Nodes ask as often as they like, so some of their reads are
 // answered here.
 
 extension ProviderPayment {
-    /// How long to believe what the provider has said of a payment that is under way. Webhooks tell
-    /// when it ends, so looks become rare: a payment that takes days costs some hundred.
-    /// - Parameter age: since it has had this status.
+    /// How long to cache the provider's status of an open payment. Webhooks report its end, so
+    /// lookups become rare. A payment that takes days costs a few hundred.
+    /// - Parameter age: how long the payment has had this status.
     func restSpan(age: Milliseconds) -> Milliseconds {
         switch status {
         case .processing: Milliseconds(age.rawValue / 20)
@@ -21,17 +21,18 @@ extension ProviderPayment {
     }
 }
 
-/// Refunds that the provider has refused. It is asked again after five minutes, then after longer
+/// Refunds that the provider has refused. Each is retried after five minutes, then after longer
 /// pauses, up to an hour.
 ///
-/// Providers keep a balance for each currency. If one is too low for a refund, it is for larger
-/// ones, too. Smaller ones are tried, and what they find out says nothing of the larger ones.
+/// Providers keep a balance for each currency. If it is too low for one refund, it is too low for
+/// larger ones. Smaller ones are still tried, but their results imply nothing about the larger
+/// ones.
 struct RefundPauses {
     private struct Pause {
         var endsAt: MonotonicTime
         let span: Milliseconds
         let problem: ProviderProblem
-        /// Whether one refund finds out just now.
+        /// Whether a refund is probing the balance right now.
         var isTried = false
         /// The smallest refund that was refused.
         var amount: Int64 = 0
@@ -46,14 +47,14 @@ struct RefundPauses {
     private static let spanMax = Milliseconds.seconds(3_600)
     private static let countMax = 10_000
 
-    /// What the provider has said, if it need not be asked again yet.
+    /// The provider's last refusal, if it is too soon to ask again.
     mutating func problem(of refund: RefundTerms, at now: MonotonicTime) -> ProviderProblem? {
         if let pause = pauses[refund.id], now < pause.endsAt { return pause.problem }
         guard let low = lowBalances[refund.currency], refund.amount >= low.amount else {
             return nil
         }
         if now < low.endsAt { return low.problem }
-        // This refund finds out for all of them.
+        // This refund probes the balance for all of them.
         lowBalances[refund.currency]?.isTried = true
         lowBalances[refund.currency]?.endsAt = now + Self.spanMin
         return nil
@@ -67,7 +68,7 @@ struct RefundPauses {
             return
         }
         if problem.status == .paymentRequired {
-            // Others that were under way when the first one was refused are no new try.
+            // Refunds that were in flight at the first refusal don't count as new attempts.
             if let low, !low.isTried, now < low.endsAt {
                 lowBalances[refund.currency]?.amount = min(low.amount, refund.amount)
                 return
@@ -88,7 +89,7 @@ struct RefundPauses {
     }
 }
 
-/// What buyers have typed into the provider's form, by the form's token, until they have paid.
+/// The addresses that buyers typed into the provider's form, by the form's token, until they pay.
 struct ReceiptAddresses {
     private var addresses: [String: String] = [:]
     private static let countMax = 8_192

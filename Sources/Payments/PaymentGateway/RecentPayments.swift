@@ -1,11 +1,11 @@
 import PaymentProtocol
 import Primitives
 
-/// The payments that this instance has seen lately. What is forgotten is looked up.
+/// A cache of the payments that this instance has seen recently. Others are looked up.
 struct RecentPayments {
     private struct Entry {
         let payment: ProviderPayment
-        /// When it was first seen with this status, and when last.
+        /// When it was first and last seen with this status.
         var since: MonotonicTime
         var seenAt: MonotonicTime
     }
@@ -20,18 +20,18 @@ struct RecentPayments {
     private var current = Generation()
     private var former = Generation()
 
-    /// Of each of the two generations.
+    /// The limit for each of the two generations.
     private static let countMax = 8_192
 
-    /// What a payment is for. Only `processing` needs it: a node believes that of its own amount
-    /// alone.
+    /// Only `processing` needs the cached terms, because a node accepts that status only with the
+    /// right amount.
     subscript(reference: String) -> ProviderPayment? { entry(reference)?.payment }
 
     private func entry(_ reference: String) -> Entry? {
         current.payments[reference] ?? former.payments[reference]
     }
 
-    /// A payment that need not be looked at again yet.
+    /// The cached payment, if it is too soon to look it up again.
     func resting(_ reference: String, at now: MonotonicTime) -> ProviderPayment? {
         guard let entry = entry(reference) else { return nil }
         let age = entry.seenAt.milliseconds(since: entry.since)
@@ -39,7 +39,7 @@ struct RecentPayments {
         return isResting ? entry.payment : nil
     }
 
-    /// The provider's id of a payment. A provider that has to look for ours reads long lists.
+    /// The provider's id of a payment. Searching by our id makes a provider read long lists.
     func reference(of id: String) -> String? {
         current.references[id] ?? former.references[id]
     }

@@ -4,9 +4,9 @@ import PaymentProviders
 import Primitives
 import SystemIO
 
-/// Asks the provider each minute for what no webhook may have told, and tells the nodes. While
-/// nobody pays, it asks more and more rarely. What a node has taken is not told again, as long as
-/// this remembers it.
+/// Polls the provider each minute for events that webhooks may have missed, and notifies the nodes.
+/// While nobody pays, it polls less and less often. It doesn't repeat a notice that a node has
+/// accepted, as long as it remembers it.
 final class Reviewer {
     typealias Tell = (PaymentEvent, _ completion: @escaping (Bool) -> Void) -> Void
 
@@ -24,7 +24,7 @@ final class Reviewer {
     private static let firstPause = Milliseconds.seconds(5)
     private static let pauseMin = Milliseconds.seconds(60)
     private static let toldMax = 50_000
-    /// With something to tell, of a hundred each; the rest follows a minute later.
+    /// Counts pages with news, of a hundred items each. The rest follow a minute later.
     private static let pagesMax = 20
 
     init(
@@ -50,7 +50,7 @@ final class Reviewer {
         }
     }
 
-    /// Somebody pays.
+    /// Records payment activity.
     func noteTraffic() {
         hasTraffic = true
         guard pause > Self.pauseMin, let timer else { return }
@@ -87,8 +87,8 @@ final class Reviewer {
         }
     }
 
-    /// One after the other: this must not keep payments waiting.
-    /// - Parameter completion: is given false once no node takes a notice.
+    /// Sends the notices one at a time, so that payments don't have to wait.
+    /// - Parameter completion: gets false if no node accepts a notice.
     private func tell(
         _ items: ArraySlice<ReviewPage.Item>, completion: @escaping (Bool) -> Void
     ) {
@@ -101,7 +101,7 @@ final class Reviewer {
                 tell(items.dropFirst(), completion: completion)
             }
             if case .problem(let problem) = finding {
-                // A person has to see to this one, and the others must not wait for that.
+                // A person has to resolve this item, and the others must not wait for that.
                 guard problem.status == .badGateway else { return completion(false) }
                 return tell(items.dropFirst(), completion: completion)
             }

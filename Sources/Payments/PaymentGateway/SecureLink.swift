@@ -15,17 +15,17 @@ final class SecureLink: ProviderLink {
     private var arrived: [ProviderAnswer] = []
 
     /// - Parameters:
-    ///   - base: the provider's URL without a slash at its end.
-    ///   - callsMax: under way at once.
+    ///   - base: the provider's URL without a trailing slash.
+    ///   - callsMax: the limit on concurrent calls.
     init(base: String, callsMax: Int, timeout: Milliseconds, wakeup: Wakeup) {
         self.base = base
         answers = Mailbox(capacity: callsMax, wakeup: wakeup)
         delegate = AnswerCollector(answers: answers)
         let configuration = URLSessionConfiguration.ephemeral
         configuration.timeoutIntervalForRequest = Double(timeout.rawValue) / 1_000
-        // Connections are kept, as a handshake takes 50 ms of a core. When a server closes one
-        // instead of answering a request with a body, Foundation hangs until the time is up (Swift
-        // 6.3): then the call is made again.
+        // Connections are reused, because a handshake takes 50 ms of a core. If a server closes one
+        // instead of answering a request with a body, Foundation hangs until the timeout (Swift
+        // 6.3). The call is then retried.
         configuration.httpMaximumConnectionsPerHost = callsMax
         configuration.httpCookieAcceptPolicy = .never
         configuration.httpShouldSetCookies = false
@@ -58,7 +58,7 @@ final class SecureLink: ProviderLink {
     }
 }
 
-/// Puts answers together on Foundation's threads.
+/// Assembles answers on Foundation's threads.
 private final class AnswerCollector: NSObject, URLSessionDataDelegate {
     private struct Part {
         let call: UInt64
@@ -83,7 +83,7 @@ private final class AnswerCollector: NSObject, URLSessionDataDelegate {
         if isTooLong == true { dataTask.cancel() }
     }
 
-    /// No provider redirects its API's callers: whoever does is not to get our key.
+    /// No provider's API redirects, and the target of a redirect must not get our key.
     func urlSession(
         _: URLSession, task _: URLSessionTask, willPerformHTTPRedirection _: HTTPURLResponse,
         newRequest _: URLRequest, completionHandler: @escaping (URLRequest?) -> Void
@@ -111,7 +111,7 @@ private final class AnswerCollector: NSObject, URLSessionDataDelegate {
         var response: WebResponse?
         var failure = ""
         if let error {
-            // The error itself has the URL, and perhaps more.
+            // The error itself contains the URL, and perhaps more.
             let cause = (error as NSError).userInfo[NSUnderlyingErrorKey] as? NSError
             failure = (cause ?? error as NSError).localizedDescription
         } else if let head = task.response as? HTTPURLResponse {

@@ -2,17 +2,18 @@ import HTTPProtocol
 package import PaymentProtocol
 package import Primitives
 
-/// What an adapter does for one request or webhook: it asks for one call to the provider after the
-/// other, takes each answer, and ends with what is true. It keeps nothing for the next
-/// conversation, so any instance of the program can go on where another one ended.
+/// An adapter's handling of one request or webhook. It requests calls to the provider one at a
+/// time, takes each answer, and ends with a finding. It keeps no state for the next conversation,
+/// so any instance of the program can continue where another stopped.
 package protocol Conversation: Sendable {
     /// The first step. Called once, before anything else.
     mutating func begin() -> ConversationStep
-    /// What follows from the answer to the last call.
-    /// - Parameter response: nil when none came: then nobody knows whether the provider has acted.
+    /// The step that follows the answer to the last call.
+    /// - Parameter response: nil if none arrived, in which case the provider may or may not have
+    ///   acted.
     mutating func takeResponse(_ response: WebResponse?) -> ConversationStep
-    /// Why the provider has rejected our request, not the buyer's card: a person has to correct
-    /// something. Read it at the end.
+    /// Why the provider rejected our request (as opposed to the buyer's card). A person has to
+    /// correct something. Read it at the end.
     var rejection: ProviderRejection? { get }
 }
 
@@ -20,11 +21,11 @@ extension Conversation {
     package var rejection: ProviderRejection? { nil }
 }
 
-/// What the provider calls a mistake of ours: its code, and the parameter. Never its message, which
-/// may have a part of the key.
+/// The provider's error code for a mistake of ours, and the parameter. It omits the message, which
+/// may contain part of the key.
 package struct ProviderRejection: Hashable, Sendable {
     package var code: String
-    /// Empty when the provider names none.
+    /// Empty if the provider names none.
     package var parameter: String
     package init(code: String, parameter: String = "") {
         self.code = code
@@ -32,20 +33,20 @@ package struct ProviderRejection: Hashable, Sendable {
     }
 }
 
-/// How a conversation goes on.
+/// A conversation's next step.
 package enum ConversationStep: Hashable, Sendable {
     case call(OutgoingCall)
     case end(Finding)
 }
 
-/// What a conversation has found out.
+/// A conversation's result.
 package enum Finding: Hashable, Sendable {
     case payment(ProviderPayment)
     case refund(ProviderRefund)
     case dispute(ProviderDispute)
     case problem(ProviderProblem)
 
-    /// What nodes can be told of it unasked; nil for a problem, and for what is not ours.
+    /// The notice for nodes. Nil for a problem, and for objects that aren't ours.
     package var event: PaymentEvent? {
         switch self {
         case .payment(let payment): payment.id.isEmpty ? nil : .payment(payment)
@@ -62,8 +63,8 @@ package enum Finding: Hashable, Sendable {
 package struct OutgoingCall: Hashable, Sendable {
     package var operation: Operation
     package var request: WebRequest
-    /// Whether repeating it after a lost answer does no harm: it only reads, or has a key that the
-    /// provider knows again.
+    /// Whether it is safe to retry after a lost answer, because it only reads or has an idempotency
+    /// key.
     package var isRepeatable: Bool
 
     package init(_ operation: Operation, _ request: WebRequest, isRepeatable: Bool) {
@@ -72,7 +73,7 @@ package struct OutgoingCall: Hashable, Sendable {
         self.isRepeatable = isRepeatable
     }
 
-    /// What a call does. Providers limit each of these by itself (docs.stripe.com/rate-limits).
+    /// What a call does. Providers limit each operation separately (docs.stripe.com/rate-limits).
     package enum Operation: Int, CaseIterable, Hashable, Sendable {
         case createPayment
         case fetchPayment
@@ -92,8 +93,8 @@ package struct OutgoingCall: Hashable, Sendable {
         /// For the script of a stand-in.
         case fetchForm
 
-        /// Who goes first where calls wait: payments before refunds, money before looks, and what
-        /// has begun before what is new.
+        /// The priority among waiting calls: payments before refunds, money before lookups, and
+        /// begun work before new work.
         package var urgency: CallUrgency {
             switch self {
             case .createMethod, .confirmPayment, .cancelPayment: .begunPayment
@@ -114,47 +115,48 @@ package enum CallUrgency: Int, Comparable, Sendable {
     case lookup
     case refund
 
-    /// The more urgent one is the smaller one.
+    /// The more urgent value is the smaller one.
     package static func < (a: CallUrgency, b: CallUrgency) -> Bool { a.rawValue < b.rawValue }
 }
 
-/// What a webhook says.
+/// The interpretation of a webhook.
 package enum WebhookReading: Sendable {
-    /// It is not the provider's, or too old.
+    /// It isn't from the provider, or is too old.
     case forged
-    /// It is the provider's, and tells of nothing that nodes want to know.
+    /// It is genuine, but of no interest to nodes.
     case irrelevant
-    /// It tells of something whose present state this conversation finds out. A webhook shows the
-    /// past: it may be late, and overtaken by others.
+    /// It concerns an object whose current state this conversation fetches. The webhook itself may
+    /// be late, or overtaken by others.
     case relevant(any Conversation)
 }
 
-/// A provider's ways, as values.
+/// A provider's protocol, as values.
 package protocol ProviderAdapter: Sendable {
     /// - Parameters:
-    ///   - key: the request's `Idempotency-Key`; empty when it has none.
+    ///   - key: the request's `Idempotency-Key`, or empty if it has none.
     ///   - now: decides whether the provider still knows the payment's first key.
     func conversation(
         for request: PaymentRequest, key: String, at now: WallTime
     ) -> any Conversation
     /// Checks the signature and reads the webhook.
     func read(webhook body: [UInt8], _ headers: WebHeaders, at now: WallTime) -> WebhookReading
-    /// Whether the call should be made again, after a pause, as it is.
+    /// Whether the call should be retried unchanged, after a pause.
     func shouldRepeat(_ call: OutgoingCall, after response: WebResponse?) -> Bool
-    /// What the provider allows in a second: of one operation, and of all together.
+    /// The provider's limits per second: for one operation, and for all together.
     var operationsPerSecond: Int { get }
     var callsPerSecond: Int { get }
-    /// Whether a cancel may go out while a confirm is under way: the provider lets one of them win.
+    /// Whether a cancel may be sent during a confirm, because the provider lets only one of them
+    /// win.
     var canCancelDuringConfirm: Bool { get }
-    /// The provider's own address, without a slash at its end.
+    /// The provider's own address, without a trailing slash.
     var url: String { get }
-    /// What a page needs for the provider's own form.
+    /// The details that a page needs to show the provider's own form.
     /// - Parameter standIn: the address of a stand-in, which serves the form's script itself.
     func form(from standIn: String?) -> PaymentForm
-    /// Asks an address for that script: a stand-in alone has it beside the API.
+    /// Requests that script, which only a stand-in serves beside its API.
     var formCall: OutgoingCall { get }
-    /// Asks what the buyer has typed into the form, so that a receipt can go there; nil when there
-    /// is nothing to ask for.
+    /// Fetches what the buyer typed into the form, to get the address for a receipt. Nil if there
+    /// is nothing to fetch.
     func receiptCall(for terms: PaymentTerms) -> OutgoingCall?
     /// Reads the answer to `receiptCall`.
     func receiptAddress(in response: WebResponse) -> String?
@@ -162,16 +164,16 @@ package protocol ProviderAdapter: Sendable {
     var reviewSpan: Milliseconds { get }
     /// The longest pause between two reviews while nobody pays.
     var reviewPauseMax: Milliseconds { get }
-    /// Asks what has happened lately that no webhook may have told.
-    /// - Parameter page: the cursor of `ReviewPage`; nil for the first one.
+    /// Asks for recent events that webhooks may have missed.
+    /// - Parameter page: the cursor of `ReviewPage`, or nil for the first page.
     func reviewCall(since: WallTime, at now: WallTime, page: String?) -> OutgoingCall
-    /// Reads the answer to `reviewCall`; nil when it is none.
+    /// Reads the answer to `reviewCall`. Returns nil if it isn't a valid page.
     func reviewPage(_ response: WebResponse, page: String?, at now: WallTime) -> ReviewPage?
 }
 
-/// A part of what has happened lately.
+/// One page of recent events.
 package struct ReviewPage: Sendable {
-    /// Something that happened. Its id is the provider's, and the same each time.
+    /// An event, with the provider's stable id for it.
     package struct Item: Sendable {
         package let id: String
         package let conversation: any Conversation
@@ -179,7 +181,7 @@ package struct ReviewPage: Sendable {
 
     /// In the provider's order.
     package var items: [Item]
-    /// Where the next page begins; nil after the last one.
+    /// Where the next page begins, or nil after the last one.
     package var next: String?
 }
 
@@ -189,7 +191,7 @@ extension ProviderAdapter {
 }
 
 extension PaymentForm {
-    /// One whose script and frames all come from the same address.
+    /// A form whose script and frames all come from one address.
     init(members: [JSONValue.Member], script: String, at standIn: String) {
         let origin = standIn.split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false)
             .prefix(3).joined(separator: "/")

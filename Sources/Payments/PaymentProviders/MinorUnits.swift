@@ -1,16 +1,17 @@
-/// Amounts as a provider writes them. Nodes use the minor units of ISO 4217; providers mostly do.
+/// Converts amounts to a provider's units. Nodes use the minor units of ISO 4217, and providers
+/// mostly do.
 struct MinorUnits: Sendable {
     /// How a currency differs.
     enum Exception: Hashable, Sendable {
         /// The provider's number is this many times ours.
         case times(Int64)
-        /// Ours is this many times the provider's, which has no word for the rest.
+        /// Our number is this many times the provider's, which can't express the remainder.
         case dividedBy(Int64)
-        /// The same number, of which this must be a divisor.
+        /// The same number, which must be a multiple of this.
         case multipleOf(Int64)
     }
 
-    /// By currency, in capitals.
+    /// By uppercase currency code.
     let exceptions: [String: Exception]
 
     /// docs.stripe.com/currencies. The króna and the shilling have no decimals and are sent as if
@@ -26,7 +27,7 @@ struct MinorUnits: Sendable {
         "BHD": .multipleOf(10), "KWD": .multipleOf(10), "OMR": .multipleOf(10),
     ])
 
-    /// The provider's number; nil when it has none for this amount.
+    /// The provider's number, or nil if it can't express this amount.
     func sent(_ amount: Int64, _ currency: String) -> Int64? {
         switch exceptions[currency.uppercased()] {
         case nil: return amount
@@ -36,7 +37,7 @@ struct MinorUnits: Sendable {
         }
     }
 
-    /// What the provider's number is in ISO 4217's minor units; the largest one if there is none.
+    /// Converts the provider's number to ISO 4217's minor units, saturating on overflow.
     func received(_ amount: Int64, _ currency: String) -> Int64 {
         switch exceptions[currency.uppercased()] {
         case nil, .multipleOf: return amount

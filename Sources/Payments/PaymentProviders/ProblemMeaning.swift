@@ -3,17 +3,17 @@ import PaymentProtocol
 
 /// What the payment protocol's answers other than 200 mean to a node.
 enum ProblemMeaning {
-    /// The provider will never make this payment: the request is wrong.
+    /// The provider will never make this payment, because the request is wrong.
     case refused
-    /// It has not made this payment and never will, but may make another one just like it.
+    /// The provider hasn't made this payment and never will, but may make an identical new one.
     case notMade
     /// The provider has no such payment.
     case absent
-    /// Nothing was done; ask again soon.
+    /// Nothing was done. Retry soon.
     case busy
-    /// Nobody knows yet what became of it: look.
+    /// The outcome isn't known yet. Look it up.
     case unknown
-    /// The provider does not take our key or our request: a person has to look.
+    /// The provider rejects our key or our request, so a person has to investigate.
     case misconfigured
     /// The shop's balance at the provider is less than the refund.
     case balanceTooLow

@@ -1,8 +1,8 @@
-/// A request to a payment provider: the same value goes over TLS to the real one, or into the
-/// stand-in of a test.
+/// A request to a payment provider. The same value goes over TLS to the real provider, or to a
+/// test's stand-in.
 package struct WebRequest: Hashable, Sendable {
     package var method: String
-    /// From its first slash on, query included, percent-encoded.
+    /// The percent-encoded path and query.
     package var target: String
     package var headers: WebHeaders
     package var body: [UInt8]
@@ -28,9 +28,9 @@ package struct WebResponse: Hashable, Sendable {
     }
 }
 
-/// Header fields, by names in any case (RFC 9110 §5.1); each once.
+/// Header fields with unique, case-insensitive names (RFC 9110 §5.1).
 package struct WebHeaders: Hashable, Sendable, ExpressibleByDictionaryLiteral {
-    /// By lower-case name, rising.
+    /// Sorted by lowercase name.
     package private(set) var fields: [Field] = []
 
     /// A name in lower case, and its value.

@@ -5,9 +5,9 @@ import PaymentProviders
 import Primitives
 import SystemIO
 
-/// The words after `holdfast-payments stripe` or `holdfast-payments razorpay`.
+/// The arguments of `holdfast-payments stripe` or `holdfast-payments razorpay`.
 struct PaymentArguments {
-    /// As nodes name it in their configuration, and in the path that takes its notices.
+    /// The provider's name in the nodes' configuration, and in the path for its notices.
     enum Kind: String {
         case stripe
         case razorpay
@@ -21,7 +21,7 @@ struct PaymentArguments {
     }
 
     let kind: Kind
-    /// All of one name.
+    /// All addresses of one name.
     let listen: [SocketAddress]
     let nodeSecretFile: String
     let nodes: [WebhookURL]
@@ -29,7 +29,7 @@ struct PaymentArguments {
     let webhookSecretFile: String
     let providerURL: String
     let returnURL: String
-    /// Nil for what the provider allows everybody.
+    /// Nil for the provider's default limit.
     let callsPerSecond: Int?
     let callsAtOnce: Int?
     let methods: StripeAdapter.Methods
@@ -70,7 +70,7 @@ struct PaymentArguments {
         }
         self.methods = methods
         publishableKey = words.value("--publishable-key")
-        // A secret one must not be shown here either.
+        // The error omits the value, which may be a secret key.
         guard publishableKey?.hasPrefix("pk_") ?? true else {
             throw UsageError("--publishable-key: must begin with pk_")
         }
@@ -99,7 +99,7 @@ struct PaymentArguments {
         return text
     }
 
-    /// Reads the files. What is wrong with one is said without what it holds.
+    /// Reads the files. Errors never show their contents.
     func configuration() throws -> GatewayConfiguration {
         let key = try line(keyFile, "the API key")
         let secrets = try lines(webhookSecretFile)
@@ -142,7 +142,7 @@ struct PaymentArguments {
         return text
     }
 
-    /// The file's lines without the blanks around them, and without empty ones.
+    /// The file's non-empty lines, trimmed.
     private func lines(_ path: String) throws -> [[UInt8]] {
         let text = try readFile(path).decodedText ?? []
         return text.split { $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r") }.compactMap {

@@ -3,13 +3,12 @@ package import SystemIO
 import Wire
 import Storage
 
-/// The directory of the node that a configuration describes. What a start does there, and what
-/// `holdfast init` and `holdfast restore` do, are its extensions.
+/// The data directory of a configured node. Extensions implement its start-up, `holdfast init` and
+/// `holdfast restore`.
 package struct DataDirectory {
     package let configuration: NodeConfiguration
     private let layout: DirectoryLayout
 
-    /// The directory that the configuration names.
     package init(of configuration: NodeConfiguration) {
         self.configuration = configuration
         layout = DirectoryLayout(configuration.dataDirectory)
@@ -32,7 +31,7 @@ package struct DataDirectory {
         }
     }
 
-    /// Who this directory's node is: the node of the configuration.
+    /// Reads the directory's identity, which must match the configuration.
     package func identity() throws(StartError) -> DirectoryIdentity {
         let bytes: [UInt8]
         do throws(SystemError) {
@@ -73,7 +72,7 @@ package struct DataDirectory {
         }
     }
 
-    /// Until the log says who the members are, the configuration does: it must be what `init` saw.
+    /// Until the log names the members, the configuration does, so it must match what `init` saw.
     func checkBootstrap(_ identity: DirectoryIdentity) throws(StartError) {
         let bootstrap = configuration.bootstrapMembers()
         guard identity.bootstrap != .none, identity.bootstrap.ids != bootstrap.ids else { return }
@@ -84,19 +83,19 @@ package struct DataDirectory {
                 + "directory and initialise the node again")
     }
 
-    /// The error that the log can't be used, and why.
+    /// Wraps an error of the log.
     func logError(_ error: WALError) -> StartError { .log(directory: logDirectory, error) }
 
-    /// The error that `data_dir` can't be used, and why.
+    /// An error that says why `data_dir` can't be used.
     func unusable(_ reason: String) -> StartError {
         configuration.unusable("data_dir", path, reason)
     }
 
-    // MARK: what a node leaves for its next start
+    // MARK: markers for the next start
 
-    /// The cluster has another log than this directory. What was sold here nobody else knows, so
-    /// the files stay for a person to look at, but no node starts with them.
-    /// - Returns: what a start says from now on, or why it can't.
+    /// Marks the directory as having a different log than the cluster. No other node knows what was
+    /// sold here, so the files are kept for inspection, but no node starts with them.
+    /// - Returns: the error that starts report from now on, or the error in writing the marker.
     package func disown() -> StartError {
         do throws(StartError) {
             try mark(DirectoryLayout.disownedName)
@@ -116,7 +115,7 @@ package struct DataDirectory {
                 + "and run `holdfast init --join`. If the others are wrong, delete \(disownedFile)")
     }
 
-    /// Has the next start treat the node's files as damaged.
+    /// Makes the next start treat the node's files as damaged.
     package func distrust() throws(StartError) { try mark(DirectoryLayout.distrustedName) }
 
     func mark(_ name: String) throws(StartError) {
@@ -126,14 +125,14 @@ package struct DataDirectory {
         }
     }
 
-    /// Who votes now, by the log.
+    /// Records the current voters, according to the log.
     package func note(voters: [NodeID]) throws(DiskError) {
         var disk = PosixDisk()
         let ids = voters.map { "\($0)" }.joined(separator: " ")
         try disk.writeFile(DirectoryLayout.votersName, in: path, Array("\(ids)\n".utf8))
     }
 
-    /// Whether anybody but `node` voted when it last ran; nil: it never learned who does.
+    /// Whether there were other voters when `node` last ran. Nil if it never learned the voters.
     func hadOtherVoters(than node: NodeID) -> Bool? {
         var disk = PosixDisk()
         guard let bytes = try? disk.readFile("\(path)/\(DirectoryLayout.votersName)") else {

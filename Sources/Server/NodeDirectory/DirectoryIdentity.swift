@@ -3,8 +3,8 @@ package import Primitives
 package import Storage
 package import Wire
 
-/// What the identity file says: which node a directory belongs to and with which members its log
-/// began, for good. A node that joined a cluster has none of the latter.
+/// The identity file, which permanently records the directory's node and its log's initial members.
+/// A node that joined a cluster has no initial members.
 package struct DirectoryIdentity: Hashable {
     package var node: NodeIdentity
     package var bootstrap: BootstrapMembers
@@ -20,7 +20,7 @@ package struct DirectoryIdentity: Hashable {
         self.shardCount = shardCount
     }
 
-    /// Nil when the bytes are not what `text` wrote.
+    /// Returns nil unless the bytes were written by `text`.
     package init?(_ bytes: [UInt8]) {
         guard let value = try? JSONValue(parsing: bytes),
             value["format"]?.integer == Self.format,
@@ -78,11 +78,11 @@ package struct DirectoryIdentity: Hashable {
         return bytes + [UInt8(ascii: "\n")]
     }
 
-    /// What rows say of the members as of this entry or an earlier one was said in the cluster that
-    /// a backup was taken from. The first entry after it founds this one.
+    /// Membership rows up to this index come from the cluster that a backup was taken from. The
+    /// next entry founds this cluster.
     package var bootstrapIndex: LogIndex { bootstrap.state?.index ?? .zero }
 
-    /// The same for the shards' files.
+    /// The identity that the shards' files carry.
     package var store: StoreIdentity {
         StoreIdentity(
             cluster: node.cluster, group: node.group, node: node.node,

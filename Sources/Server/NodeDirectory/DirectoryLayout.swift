@@ -1,27 +1,27 @@
-/// A node's data directory: where its parts lie.
+/// The layout of a node's data directory.
 ///
 /// | | |
 /// |---|---|
-/// | `identity` | whose directory it is; written last: where it is, the rest is there |
+/// | `identity` | the directory's node; written last, so it implies the rest |
 /// | `wal/`, `shards/` | the log's segments, and a SQLite file for each shard |
-/// | `snapshots/`, `incoming/` | what this node gives to others, and what it takes from another |
-/// | `lock` | held by whoever uses the directory |
-/// | `voters` | who voted when the node last ran |
-/// | `distrusted`, `disowned` | marks: see below |
+/// | `snapshots/`, `incoming/` | snapshots for other nodes, and from another node |
+/// | `lock` | held by the process that uses the directory |
+/// | `voters` | the voters when the node last ran |
+/// | `distrusted`, `disowned` | markers: see below |
 /// | `new-cluster` | a node that waits for a cluster was told to found one |
 /// | `restored` | which backup the node began with, and whether its events were paused |
 /// | `damaged/` | what `Repair` has set aside |
-/// | `identity.initialising`, `identity.restoring` | the node is being made, or restored |
+/// | `identity.initialising`, `identity.restoring` | the node is being created, or restored |
 /// | `identity.after.…` | it is being repaired |
 package struct DirectoryLayout: Hashable, Sendable {
     package let path: String
 
     package init(_ path: String) { self.path = path }
 
-    /// There when the node has found out that its files can't be trusted: the next start treats
-    /// them as damaged.
+    /// Present if the node has found that its files can't be trusted. The next start treats them as
+    /// damaged.
     package static let distrustedName = "distrusted"
-    /// There when the cluster has another log: no start uses the files.
+    /// Present if the cluster has a different log. No start uses the files.
     package static let disownedName = "disowned"
     static let newClusterName = "new-cluster"
     static let identityName = NodeConfiguration.identityFileName
@@ -30,7 +30,6 @@ package struct DirectoryLayout: Hashable, Sendable {
     /// While this file is in `incomingDirectory`, log and shards are being replaced.
     static let installationPlanName = "plan"
 
-    /// The parts' paths.
     package var identityFile: String { "\(path)/\(Self.identityName)" }
     package var logDirectory: String { "\(path)/wal" }
     package var shardDirectory: String { "\(path)/shards" }

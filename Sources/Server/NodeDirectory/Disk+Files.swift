@@ -5,9 +5,9 @@ extension DiskError {
     static let noSuchFile: Int32 = 2
 }
 
-// Whole files.
+// Operations on whole files.
 extension Disk {
-    /// The whole file, in pieces that memory doesn't feel.
+    /// Reads the whole file in small pieces.
     mutating func checksum(of path: String) throws(DiskError) -> (bytes: Int, checksum: UInt32) {
         let file = try open(path, mode: .existing)
         defer { close(file) }
@@ -21,7 +21,7 @@ extension Disk {
         }
     }
 
-    /// Makes a file with these bytes, durable together with its name, or none.
+    /// Creates a file atomically, and makes its contents and name durable.
     package mutating func writeFile(
         _ name: String, in directory: String, _ bytes: [UInt8]
     ) throws(DiskError) {
@@ -35,7 +35,7 @@ extension Disk {
         try sync(directory: directory)
     }
 
-    /// Copies a file that lies on `source` into a new one, durable without its name.
+    /// Copies a file from `source` to a new file. Syncs its contents, but not its name.
     mutating func copy(
         _ path: String, on source: inout some Disk, to copy: String
     ) throws(DiskError) {
@@ -58,7 +58,7 @@ extension Disk {
         return try read(file, at: 0, count: try size(file))
     }
 
-    /// Removes the files that are in the directory, in the given order first.
+    /// Removes all files in the directory, starting with `first` in the given order.
     mutating func empty(
         _ directory: String, first: [String] = []
     ) throws(DiskError) {

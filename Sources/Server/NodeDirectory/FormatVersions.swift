@@ -2,7 +2,7 @@ import Inventory
 import Storage
 import Wire
 
-/// What two builds must have in common for nodes to change from one to the other one by one.
+/// The format versions that must be compatible for a rolling upgrade between two builds.
 package enum FormatVersions {
     /// Such as `4 to 5`.
     package static let peerProtocol = ProtocolVersionRange.supported.description
@@ -14,6 +14,6 @@ package enum FormatVersions {
     package static let summary =
         "peer protocol \(peerProtocol), commands \(commands), files \(files)"
 
-    /// What this machine lacks to read and write the files; nil: nothing.
+    /// Why this machine's SQLite can't handle the files, or nil if it can.
     package static var libraryFault: String? { SQLiteVersion.running.fault }
 }

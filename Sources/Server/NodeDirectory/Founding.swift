@@ -2,23 +2,24 @@ import Primitives
 import SystemIO
 import Wire
 
-// A cluster begins once, because somebody has said so. A node that starts in an empty folder can't
-// tell whether it is new or whether its disk isn't mounted. What is known of that lies elsewhere:
-// beside the node's configuration.
+// A cluster is founded once, on explicit request. A node that starts in an empty folder can't tell
+// whether it is new or its disk isn't mounted, so the record of the founding is kept beside the
+// node's configuration.
 extension DataDirectory {
-    /// There once the configuration's cluster has begun with this node: `init` founds it no more.
+    /// Exists once the configured cluster has begun with this node, and stops `init` from founding
+    /// it again.
     package var beginningRecord: String { "\(configuration.file).began" }
 
-    /// Whether this machine knows that the cluster has begun. Another cluster has another id.
+    /// Whether this machine has a record that the cluster with this id has begun.
     var hasClusterBegun: Bool {
         guard FileSystem.exists(beginningRecord) else { return false }
         guard let bytes = try? readFile(beginningRecord) else { return true }
         return String(decoding: bytes, as: UTF8.self).contains(configuration.clusterID.hex)
     }
 
-    /// Notes that the cluster has begun, if this user may write there. A service may write into the
-    /// file that its package has made, and into no other. So what runs at its every start founds
-    /// nothing anyway.
+    /// Records that the cluster has begun, if this user may write the file. A service may write
+    /// only the file that its package created, so the command that runs at each of its starts never
+    /// founds a cluster anyway.
     package func noteBeginning() {
         guard !hasClusterBegun else { return }
         var disk = PosixDisk()
@@ -32,7 +33,7 @@ extension DataDirectory {
         do throws(DiskError) {
             try disk.writeFile(name, in: Self.parent(of: beginningRecord), Array(text.utf8))
         } catch {
-            // Cut short, it names no cluster, and is written again.
+            // A truncated record names no cluster, so it is written again.
             guard let file = try? disk.open(beginningRecord, mode: .existing) else { return }
             defer { disk.close(file) }
             try? disk.write(file, at: 0, Array(text.utf8))
@@ -44,7 +45,7 @@ extension DataDirectory {
 
     private var newClusterMark: String { "\(path)/\(DirectoryLayout.newClusterName)" }
 
-    /// Whether somebody has told this node, which waits for a cluster, to found one.
+    /// Whether this node, which waits for a cluster, has been told to found one.
     package var isToldToFound: Bool { FileSystem.exists(newClusterMark) }
 
     /// Refuses to found a cluster that has begun before.
@@ -57,8 +58,8 @@ extension DataDirectory {
                 + "cluster needs a new cluster_id")
     }
 
-    /// Does what a node was told while it waited for a cluster. If one has taken it in meanwhile,
-    /// that one counts.
+    /// Founds a cluster if the node was told to while it waited. If a cluster has added the node
+    /// meanwhile, that takes precedence.
     func foundClusterIfTold(
         _ waiting: RecoveredNode<PosixDisk>
     ) throws(StartError) -> RecoveredNode<PosixDisk> {

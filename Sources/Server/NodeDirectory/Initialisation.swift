@@ -3,39 +3,39 @@ import Storage
 import SystemIO
 import Wire
 
-/// How a node comes to be in its cluster.
+/// How a node enters its cluster.
 package enum NodeOrigin: Sendable {
-    /// With the others that the configuration names. Where it is known that their cluster has begun
-    /// before, the node has lost its data, and joins.
+    /// Founds the cluster with the other configured members. If the cluster is known to have begun
+    /// already, the node has lost its data, and joins instead.
     case bootstrapNode
-    /// The same by an explicit word, which also counts for a node that waits for a cluster.
+    /// Founds the cluster on explicit request, even if the node is waiting for a cluster.
     case newCluster
-    /// Into one that exists: when an operator adds it, or by itself if it is a member that has lost
-    /// its data.
+    /// Joins an existing cluster, when an operator adds it. A member that has lost its data rejoins
+    /// by itself.
     case joiner
 }
 
-/// What came of making a node's directory.
+/// The result of initialising a node's directory.
 package enum Initialisation: Sendable {
     case made
-    /// The cluster has begun before: the node is made to take its data from the other members.
+    /// The cluster has already begun, so the node will get its data from the other members.
     case madeToReturn
-    /// The node was there and waited for a cluster. It founds one at its next start, or at once if
-    /// it runs.
+    /// The node already existed, and was waiting for a cluster. It founds one at its next start, or
+    /// at once if it is running.
     case wasTold
-    /// The node was there, so nothing was done: whoever starts it need not know whether it is the
-    /// first time. In words, how it came to be.
+    /// The node already existed, so nothing was done. A start script needn't know whether this is
+    /// the first time. The text describes the node's origin.
     case wasThere(String)
 }
 
 extension DataDirectory {
-    /// The identity until the rest is there. While it has this name, everything here is the remains
-    /// of an initialisation.
+    /// The identity's name until the rest is complete. While this file exists, everything here is
+    /// left over from an initialisation.
     private static let initialisationDraftName = "\(DirectoryLayout.identityName).initialising"
 
-    /// Makes a new node's directory: an empty log, empty shards, and last the identity, whose
-    /// presence says that the rest is there. Never over data. If it fails or is cut short, it can
-    /// be called again.
+    /// Creates a new node's directory: an empty log, empty shards, and finally the identity, which
+    /// marks it as complete. Never overwrites data. If it fails or is interrupted, you can call it
+    /// again.
     @discardableResult
     package func initialise(as origin: NodeOrigin) throws(StartError) -> Initialisation {
         if let identity = try presentIdentity() {
@@ -59,7 +59,7 @@ extension DataDirectory {
         do throws(StartError) {
             try make(identity, &disk)
         } catch {
-            // The first error says more than one of these.
+            // The first error is more useful than any from the cleanup.
             try? removeInitialisation(&disk)
             throw error
         }
@@ -67,7 +67,7 @@ extension DataDirectory {
         return returns ? .madeToReturn : .made
     }
 
-    /// Of the configuration's node, in a new incarnation.
+    /// An identity for the configured node, with a new incarnation.
     func newIdentity(_ bootstrap: BootstrapMembers) -> DirectoryIdentity {
         var random = SecureRandom()
         return DirectoryIdentity(
@@ -77,13 +77,13 @@ extension DataDirectory {
             bootstrap: bootstrap, shardCount: configuration.shardCount)
     }
 
-    /// Who the configuration's node is, if it is here; another one is an error.
+    /// The configured node's identity, if it is here. Another node's identity is an error.
     package func presentIdentity() throws(StartError) -> DirectoryIdentity? {
         FileSystem.exists(identityFile) ? try identity() : nil
     }
 
-    /// The directory, what is missing above it, and the two in it. The log and the identity make
-    /// durable what is in the directory; that it is there itself, the folder above it has to keep.
+    /// Creates the directory, its missing parents and its two subfolders. Writing the log and the
+    /// identity syncs the directory's contents, but its own entry needs a sync of the parent.
     func makeFolders(_ disk: inout some Disk) throws(StartError) {
         do throws(DiskError) {
             var above = [Self.parent(of: path)]
@@ -108,8 +108,7 @@ extension DataDirectory {
         return (isAbsolute ? "/" : "") + names.joined(separator: "/")
     }
 
-    /// A directory with data but no identity is not taken either, because the file may have been
-    /// lost.
+    /// A directory with data but no identity is refused too, because the file may have been lost.
     func requireNoData(_ disk: inout PosixDisk) throws(StartError) {
         let hasIdentity: Bool
         var hasData = false
@@ -131,10 +130,10 @@ extension DataDirectory {
         }
     }
 
-    /// The error that there is no room for a new node.
+    /// The error for a directory that already has a node.
     var holdsNode: StartError { unusable("already holds a node, and data is never overwritten") }
 
-    /// Makes the node: files first, and the identity last.
+    /// Creates the files first, and the identity last.
     func make(_ identity: DirectoryIdentity, _ disk: inout some Disk) throws(StartError) {
         try failing(as: StartError.disk) { () throws(DiskError) in
             try disk.writeFile(Self.initialisationDraftName, in: path, identity.text)
@@ -146,12 +145,12 @@ extension DataDirectory {
         }
     }
 
-    /// Removes what an initialisation has left that was cut short.
+    /// Removes the remains of an interrupted initialisation.
     func removeInitialisation(_ disk: inout PosixDisk) throws(StartError) {
         try removeRemains(of: Self.initialisationDraftName, &disk)
     }
 
-    /// The draft goes last: without it what is left would pass for somebody's data.
+    /// Removes the draft last, because without it the remains would look like real data.
     func removeRemains(
         of draft: String, _ disk: inout PosixDisk
     ) throws(StartError) {
@@ -167,7 +166,7 @@ extension DataDirectory {
         }
     }
 
-    /// An empty log and empty shards.
+    /// Creates an empty log and empty shards.
     func makeFiles(
         _ identity: DirectoryIdentity, _ disk: inout some Disk
     ) throws(StartError) {
@@ -185,7 +184,7 @@ extension DataDirectory {
 }
 
 extension DirectoryIdentity {
-    /// In words that follow "made".
+    /// Completes the phrase "made …".
     fileprivate var beginning: String {
         bootstrap == .none ? "to join a cluster" : "to found a cluster of the members \(bootstrap)"
     }

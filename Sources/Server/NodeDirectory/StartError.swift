@@ -3,14 +3,14 @@ package import Primitives
 package import Storage
 package import SystemIO
 
-/// Why a node can't be initialised, restored or started. Each says what to look at.
+/// Why a node can't be initialised, restored or started. Each message says what to check.
 package enum StartError: Error, Sendable, CustomStringConvertible {
-    /// A setting that is wrong by itself, or that this machine or this directory is at odds with.
+    /// A setting that is invalid, or that conflicts with this machine or directory.
     case configuration(ConfigurationError)
     case damagedIdentity(file: String)
-    /// A snapshot that had arrived whole can't be read any more.
+    /// A fully downloaded snapshot can no longer be read.
     case damagedSnapshot(file: String)
-    /// The file to restore from, or the restored state, is not what was backed up.
+    /// The backup file, or the restored state, doesn't match what was backed up.
     case backup(BackupError)
     /// The directory to restore from can't be used.
     case source(StoppedNodeError)
@@ -18,12 +18,12 @@ package enum StartError: Error, Sendable, CustomStringConvertible {
     case log(directory: String, WALError)
     case store(StoreError)
     case inventory(file: String, InventoryRestoreError)
-    /// The node ended because its files, sound as they are, are not what they should be.
+    /// The node stopped because its files, although intact, have the wrong contents.
     case distrusted
     /// A committed entry that this version can't read.
     case unreadableEntry(LogIndex, reason: String)
     case system(SystemError)
-    /// What is damaged was on this node alone.
+    /// The damaged data existed only on this node.
     indirect case lost(StartError)
 
     package var description: String {
@@ -48,7 +48,7 @@ package enum StartError: Error, Sendable, CustomStringConvertible {
     }
 }
 
-/// Runs `work`; its error becomes one of whoever calls.
+/// Runs `work`, and converts its error to the caller's error type.
 func failing<Cause: Error, Failure: Error, Result>(
     as named: (Cause) -> Failure, _ work: () throws(Cause) -> Result
 ) throws(Failure) -> Result {
@@ -60,7 +60,7 @@ func failing<Cause: Error, Failure: Error, Result>(
 }
 
 extension NodeConfiguration {
-    /// The same as an error of the start.
+    /// Like `error`, but wrapped in a `StartError`.
     package func unusable(_ key: String, _ value: String, _ reason: String) -> StartError {
         .configuration(error(key, value, reason))
     }

@@ -2,14 +2,13 @@ package import Primitives
 import Storage
 package import SystemIO
 
-/// The directory of a node that does not run, and can't be started while this value lives. Nothing
-/// that is done with it changes a byte in there.
+/// The directory of a stopped node, which can't be started while this value lives. All access is
+/// read-only.
 package struct StoppedNode: ~Copyable, Sendable {
-    /// Where its files are.
     package let layout: DirectoryLayout
     private let lock: DirectoryLock?
 
-    /// Throws when a node runs there, or when there is none.
+    /// Throws if a node is running there, or if the directory has no node.
     package init(directory: String) throws(StoppedNodeError) {
         let layout = DirectoryLayout(directory)
         var disk = PosixDisk(for: .reading)
@@ -41,7 +40,7 @@ package struct StoppedNode: ~Copyable, Sendable {
         }
     }
 
-    /// Files by which the node has said that its directory is not to be used as it is.
+    /// The marker files with which the node has declared its directory unusable.
     package var marks: [String] {
         var disk = PosixDisk(for: .reading)
         let names = (try? disk.list(directory: layout.path)) ?? []
@@ -54,7 +53,6 @@ package struct StoppedNode: ~Copyable, Sendable {
         if let mark = marks.first { throw .marked(file: "\(layout.path)/\(mark)") }
     }
 
-    /// Whose directory it is.
     package func identity() throws(StoppedNodeError) -> DirectoryIdentity {
         let file = layout.identityFile
         let bytes: [UInt8]
@@ -70,12 +68,12 @@ package struct StoppedNode: ~Copyable, Sendable {
     }
 }
 
-/// Why the directory of a node that does not run can't be looked into. Each says what to do.
+/// Why a stopped node's directory can't be read. Each message says what to do.
 package enum StoppedNodeError: Error, Hashable, Sendable {
     case lock(DirectoryLockError)
     case disk(DiskError)
     case noNode(directory: String)
-    /// The node's last start was interrupted while it put a snapshot in place.
+    /// The node's last start was interrupted while it installed a snapshot.
     case halfInstalled(directory: String)
     /// The node has found that others have a different log, or that its files can't be trusted.
     case marked(file: String)

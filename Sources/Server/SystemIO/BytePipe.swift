@@ -1,17 +1,17 @@
 import Primitives
 import Synchronization
 
-/// Takes bytes from a worker thread to an event loop, such as a body too large for memory. The
-/// sender blocks while the pipe is full. Either end may give up, and the other is told.
+/// Carries bytes, such as a body too large for memory, from a worker thread to an event loop. The
+/// sender blocks while the pipe is full. Either end may give up, and the other is notified.
 package final class BytePipe: Sendable {
-    /// What the receiver finds in the pipe.
+    /// The result of reading from the pipe.
     package enum Arrival: Hashable, Sendable {
         case bytes([UInt8])
         /// The loop is woken when there is more.
         case nothing
         /// Everything was received.
         case end
-        /// The sender has failed: the rest never comes.
+        /// The sender has failed, so the rest will never arrive.
         case failed
     }
 
@@ -19,7 +19,7 @@ package final class BytePipe: Sendable {
         var chunks: [[UInt8]] = []
         var bytes = 0
         var bytesTaken = 0
-        /// What the receiver finds behind the chunks.
+        /// The result that follows the last chunk.
         var ending = Arrival.nothing
         var isAbandoned = false
     }
@@ -36,8 +36,8 @@ package final class BytePipe: Sendable {
     private let bytesMax: Int
 
     /// - Parameters:
-    ///   - bytesMax: from this many waiting bytes on the sender blocks.
-    ///   - receiver: the wakeup of the loop that looks into the pipe after each of its turns.
+    ///   - bytesMax: the sender blocks once this many bytes are waiting.
+    ///   - receiver: the wakeup of the loop that checks the pipe after each turn.
     package init(bytesMax: Int, receiver: Wakeup) throws(SystemError) {
         invariant(bytesMax > 0, "a pipe of \(bytesMax) bytes takes nothing")
         self.bytesMax = bytesMax
@@ -50,7 +50,7 @@ package final class BytePipe: Sendable {
         contents.withLock { ($0.bytes, $0.bytesTaken) }
     }
 
-    /// Sender: adds a chunk, after waiting for room. False: the receiver has given up.
+    /// Sender: waits for room, and adds a chunk. Returns false if the receiver has given up.
     package func send(_ chunk: [UInt8]) -> Bool {
         while true {
             let result = contents.withLock { contents -> SendResult in
@@ -71,7 +71,7 @@ package final class BytePipe: Sendable {
         }
     }
 
-    /// Sender: ends the bytes, and waits until all are received. False: the receiver has given up.
+    /// Sender: ends the stream, and waits until it is received. False if the receiver has given up.
     package func finish() -> Bool {
         end(with: .end)
         while true {
@@ -81,7 +81,7 @@ package final class BytePipe: Sendable {
         }
     }
 
-    /// Sender: gives up; the rest never comes.
+    /// Sender: gives up without sending the rest.
     package func fail() { end(with: .failed) }
 
     private func end(with ending: Arrival) {
@@ -89,7 +89,7 @@ package final class BytePipe: Sendable {
         receiver.signal()
     }
 
-    /// Receiver: takes the next chunk. To be called after each wakeup until there is nothing.
+    /// Receiver: takes the next chunk. After each wakeup, call this until nothing is left.
     package func next() -> Arrival {
         let arrival = contents.withLock { contents -> Arrival in
             guard !contents.chunks.isEmpty else { return contents.ending }
@@ -102,7 +102,7 @@ package final class BytePipe: Sendable {
         return arrival
     }
 
-    /// Receiver: gives up; what waits is dropped.
+    /// Receiver: gives up, and drops the waiting bytes.
     package func abandon() {
         contents.withLock { contents in
             contents.isAbandoned = true

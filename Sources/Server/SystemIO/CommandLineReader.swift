@@ -1,9 +1,9 @@
-/// An error that can say what of a command line was not understood.
+/// An error type that can describe an invalid command line.
 package protocol CommandLineFailure: Error {
     static func usage(_ reason: String) -> Self
 }
 
-/// What of a command line was not understood, or is wrong with a file that it names.
+/// An error in a command line, or in a file that it names.
 package struct UsageError: CommandLineFailure, Hashable, CustomStringConvertible {
     package let description: String
     package init(_ description: String) { self.description = description }
@@ -14,37 +14,37 @@ package struct UsageError: CommandLineFailure, Hashable, CustomStringConvertible
 /// The process's exit codes.
 package enum ExitCode {
     package static let success: Int32 = 0
-    /// The command was understood and failed.
+    /// The command line was valid, but the command failed.
     package static let failure: Int32 = 1
-    /// The command line was not understood.
+    /// The command line was invalid.
     package static let usage: Int32 = 2
 }
 
-/// Whether the words behind a command ask for help, whatever else they say.
+/// Whether a command's arguments ask for help, regardless of what else they contain.
 package func asksForHelp(_ arguments: some Sequence<String>) -> Bool {
-    // Everything behind `--` is a plain word, such as a seat's id.
+    // Everything after `--` is a plain word, such as a seat's id.
     arguments.prefix { $0 != "--" }.contains { ["--help", "-h"].contains($0) }
 }
 
-/// Walks over the words behind a command, option by option. Every program reads its command line
-/// with it, so all of them take `--name value`, `--name=value`, `--name`, and plain words anywhere
-/// between these. A single `-` is a plain word, and so is all that follows `--`.
+/// Reads a command's arguments, option by option. Every program uses it, so they all accept
+/// `--name value`, `--name=value`, `--name`, and plain words anywhere in between. A single `-` is a
+/// plain word, and so is everything after `--`.
 package struct CommandLineReader<Failure: CommandLineFailure> {
     private var rest: ArraySlice<String>
-    /// An option that stands where a value should be: the value was forgotten.
+    /// If one of these appears in place of a value, the value is missing.
     private let options: Set<String>
     private let names: [String]
     /// The option that `next` has returned.
     package private(set) var option = ""
     private var attached: String?
 
-    /// The plain words so far; complete once `next` has returned nil.
+    /// The plain words so far. Complete once `next` has returned nil.
     package private(set) var words: [String] = []
 
     /// - Parameters:
-    ///   - names: of the plain words, in order. A name in brackets may be left out, and the last
+    ///   - names: the plain words' names, in order. A name in brackets is optional, and the last
     ///     one may be repeated if it has a `…`.
-    ///   - options: that can't be the value of another one, unless an equals sign says so.
+    ///   - options: names that can't be another option's value, except after an equals sign.
     package init(
         _ arguments: some Sequence<String>, words names: [String] = [], options: Set<String> = []
     ) {
@@ -53,7 +53,7 @@ package struct CommandLineReader<Failure: CommandLineFailure> {
         self.options = options
     }
 
-    /// The next option's name; nil at the end.
+    /// The next option's name, or nil at the end.
     package mutating func next() throws(Failure) -> String? {
         if attached != nil { throw .usage("\(option): doesn't take a value") }
         while let argument = rest.popFirst() {
@@ -93,7 +93,7 @@ package struct CommandLineReader<Failure: CommandLineFailure> {
         try Failure.wholeNumber(try value(), of: option, in: range)
     }
 
-    /// What to throw for the option that `next` has returned.
+    /// The error for an option that `next` has returned, but that the command doesn't know.
     package var unknownOption: Failure { .usage("\(option): unknown argument") }
 
     private func checkWords() throws(Failure) {

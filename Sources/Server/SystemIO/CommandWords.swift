@@ -1,4 +1,4 @@
-/// What a command takes behind its name.
+/// The arguments that a command accepts.
 package struct CommandSyntax {
     /// Names of its plain words, in order, as `CommandLineReader` takes them.
     package var words: [String]
@@ -20,7 +20,7 @@ package struct CommandSyntax {
     }
 }
 
-/// The words behind a command, found by their names.
+/// A command's parsed arguments, by name.
 package struct CommandWords {
     package let words: [String]
     private let values: [String: [String]]
@@ -51,10 +51,10 @@ package struct CommandWords {
         self.flags = flags
     }
 
-    /// The option's value, or the last one of several; nil if it isn't given.
+    /// The option's last value, or nil if it isn't given.
     package func value(_ option: String) -> String? { values[option]?.last }
 
-    /// The value of an option that has to be there.
+    /// The value of a required option.
     package func needed(_ option: String) throws(UsageError) -> String {
         guard let value = value(option) else { throw UsageError("\(option): missing") }
         return value
@@ -71,7 +71,7 @@ package struct CommandWords {
         return try UsageError.wholeNumber(text, of: option, in: range)
     }
 
-    /// The value as all addresses of a `HOST:PORT` to listen at.
+    /// All addresses that the option's `HOST:PORT` resolves to, for listening.
     package func addresses(_ option: String) throws(UsageError) -> [SocketAddress] {
         let address = try needed(option)
         do throws(AddressError) {
@@ -81,7 +81,6 @@ package struct CommandWords {
         }
     }
 
-    /// Whether the flag is given.
     package func has(_ flag: String) -> Bool { flags.contains(flag) }
 
     /// Whether one of these options is given.
@@ -89,7 +88,7 @@ package struct CommandWords {
 }
 
 extension String {
-    /// A URL to which a path can be added.
+    /// The URL without trailing slashes, so that a path can be appended.
     package var withoutLastSlashes: String {
         var text = self
         while text.hasSuffix("/") { text.removeLast() }

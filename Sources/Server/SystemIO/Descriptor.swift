@@ -1,9 +1,8 @@
 import Primitives
 import Glibc
 
-/// An open file descriptor with one owner, closed when the owner lets go of it. The type can't be
-/// copied, so a descriptor is never closed twice and never used after its number was given to
-/// another file.
+/// An open file descriptor with one owner, closed when the owner releases it. The type can't be
+/// copied, so a descriptor is never closed twice, or used after its number has been reassigned.
 package struct Descriptor: ~Copyable, Sendable {
     /// The number, for system calls while this value exists.
     package let rawValue: Int32
@@ -22,7 +21,7 @@ package struct Descriptor: ~Copyable, Sendable {
     }
 
     deinit {
-        // Linux frees the number even when close(2) is interrupted, so it is never repeated.
+        // Linux frees the number even when close(2) is interrupted, so it is never retried.
         let result = Glibc.close(rawValue)
         invariant(result == 0 || errno != EBADF, "descriptor \(rawValue) was closed elsewhere")
     }

@@ -4,7 +4,7 @@ package import Primitives
 /// Why a data directory was not locked.
 package enum DirectoryLockError: Error, Hashable, Sendable, CustomStringConvertible {
     /// Another process, or another part of this one, holds the lock file at this path. The process
-    /// id is nil when the file does not say which.
+    /// id is nil if the file doesn't contain one.
     case held(path: String, by: Int32?)
     case disk(DiskError)
 
@@ -18,18 +18,18 @@ package enum DirectoryLockError: Error, Hashable, Sendable, CustomStringConverti
     }
 }
 
-/// Keeps a data directory to this process for as long as the value exists: two processes that wrote
-/// one log would destroy it. The kernel drops the lock when the process ends in any way (flock(2));
-/// the file `lock` stays, with the id of its last holder.
+/// Locks a data directory for as long as the value exists, because two processes that wrote one log
+/// would destroy it. The kernel drops the lock however the process ends (flock(2)). The file `lock`
+/// stays, with the id of its last holder.
 package struct DirectoryLock: ~Copyable, Sendable {
     private let descriptor: Descriptor
 
-    /// Locks the directory, which must exist; does not wait.
+    /// Locks the directory, which must exist. Doesn't wait.
     package init(directory: String) throws(DirectoryLockError) {
         try self.init(file: "\(directory)/lock")
     }
 
-    /// The same with a lock file of any name, for files that share their directory with others.
+    /// Locks a file of any name, for data that shares its directory with other files.
     package init(file path: String) throws(DirectoryLockError) {
         let number = uninterrupted { open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644) }
         guard number >= 0 else {
@@ -40,7 +40,8 @@ package struct DirectoryLock: ~Copyable, Sendable {
     }
 
     /// Keeps nodes from starting in a directory while any number of processes read its files.
-    /// Writes nothing. Nil where there is no lock file, as in a copy: no node has ever run there.
+    /// Writes nothing. Returns nil if there is no lock file, as in a copy where no node has ever
+    /// run.
     package static func shared(directory: String) throws(DirectoryLockError) -> DirectoryLock? {
         let path = "\(directory)/lock"
         let number = uninterrupted { open(path, O_RDONLY | O_CLOEXEC) }
@@ -66,7 +67,7 @@ package struct DirectoryLock: ~Copyable, Sendable {
         return descriptor
     }
 
-    /// Writes this process's id, for people only, so a full disk is no reason to fail.
+    /// Writes this process's id. It is only for people, so a full disk isn't an error.
     private static func writeHolder(_ file: Int32) {
         let text = Array("\(getpid())\n".utf8)
         if ftruncate(file, 0) == 0 { _ = pwrite(file, text, text.count, 0) }
@@ -78,7 +79,7 @@ package struct DirectoryLock: ~Copyable, Sendable {
         guard count > 0 else { return nil }
         let line = text[..<count].prefix { $0 != 0x0A }
         guard let process = Int32(String(decoding: line, as: UTF8.self)) else { return nil }
-        // Readers leave no id: the file may name a process that has ended.
+        // Readers write no id, so the file may name a process that has ended.
         return kill(process, 0) == 0 || errno == EPERM ? process : nil
     }
 }

@@ -2,7 +2,7 @@ import CLinux
 import Glibc
 package import Primitives
 
-/// What a handler wants to be told of its descriptor. Errors and hang-ups are always reported.
+/// The events that a handler wants for its descriptor. Errors and hang-ups are always reported.
 package struct Interest: OptionSet, Hashable, Sendable {
     package let rawValue: UInt32
     package init(rawValue: UInt32) { self.rawValue = rawValue }
@@ -10,8 +10,8 @@ package struct Interest: OptionSet, Hashable, Sendable {
     package static let write = Interest(rawValue: EPOLLOUT.rawValue)
 }
 
-/// What a descriptor is ready for. It is reported in each turn for as long as it is true
-/// (level-triggered): a handler that leaves bytes unread is called again in the next turn.
+/// The operations that a descriptor is ready for. Readiness is level-triggered, so a handler that
+/// leaves bytes unread is called again in the next turn.
 package struct Readiness: OptionSet, Hashable, Sendable {
     package let rawValue: UInt32
     package init(rawValue: UInt32) { self.rawValue = rawValue }
@@ -19,23 +19,23 @@ package struct Readiness: OptionSet, Hashable, Sendable {
     package static let read = Readiness(rawValue: EPOLLIN.rawValue)
     /// There is room to send, or a `connect` has ended.
     package static let write = Readiness(rawValue: EPOLLOUT.rawValue)
-    /// The descriptor failed or both directions are shut. Reported again each turn until the
-    /// handler deregisters; receiving says what happened.
+    /// The descriptor failed, or both directions are shut down. Reported in each turn until the
+    /// handler deregisters. A read reveals the cause.
     package static let failed = Readiness(rawValue: EPOLLERR.rawValue | EPOLLHUP.rawValue)
 
-    /// Whether any of `other` is set: `.failed` is two bits, of which one may stand alone.
+    /// Whether any bit of `other` is set. `.failed` has two bits, and either may be set alone.
     package func intersects(_ other: Readiness) -> Bool { rawValue & other.rawValue != 0 }
 }
 
-/// Names one registration of a descriptor, to change or end it.
+/// Identifies one registration of a descriptor, to change or end it.
 package struct Registration: Hashable {
     let descriptor: Int32
     let generation: UInt32
 }
 
-/// A thread's reactor: waits for descriptors and timers with epoll(7), and calls their handlers.
-/// Create it on the thread that owns it; nothing of it may leave that thread. The owner calls
-/// `turn` again and again and does its own work in between:
+/// A thread's reactor. It waits for descriptors and timers with epoll(7), and calls their handlers.
+/// Create and use it only on the thread that owns it. The owner calls `turn` repeatedly, and does
+/// its own work in between:
 ///
 ///     let loop = try EventLoop(wakeup: wakeup)
 ///     while !stopping {
@@ -59,15 +59,15 @@ package final class EventLoop {
         case inTurn
     }
 
-    /// Enough to make the wait's own cost small. Whatever else is ready is served in the next turn.
+    /// Enough to amortize the wait's cost. Other ready descriptors are served in the next turn.
     private static let eventsPerTurnMax = 256
-    /// The wakeup's epoll data: no descriptor is -1.
+    /// The wakeup's epoll data. It can't collide, because no descriptor is -1.
     private static let wakeupData = UInt64.max
 
     private let epoll: Descriptor
     /// Ends this loop's wait when signalled.
     package let wakeup: Wakeup
-    /// By descriptor number: the kernel hands out the lowest free one, so the array stays dense.
+    /// By descriptor number. The kernel assigns the lowest free one, so the array stays dense.
     private var slots: [Slot] = []
     private var lastGeneration: UInt32 = 0
     private var events = [epoll_event](repeating: epoll_event(), count: eventsPerTurnMax)
@@ -77,14 +77,15 @@ package final class EventLoop {
     private let clock: LoopClock
     // Private, so that Swift sees all its uses and needs no exclusivity check for each.
     private var turnStart: Instant
-    /// Both clocks at the end of the last wait: read once a turn, the same for all handlers. Read
-    /// apart they would disagree after a pause of the process, and its own clock would look wrong.
+    /// Both clocks at the end of the last wait, shared by all of a turn's handlers. If read
+    /// separately, they would disagree after a pause of the process, and its clock would look
+    /// wrong.
     package var instant: Instant { turnStart }
     /// The monotonic clock of `instant`.
     package var now: MonotonicTime { turnStart.monotonic }
 
-    /// How long one kind of work may go on in a turn while other work of the same thread waits:
-    /// peers' heartbeats are late after a few hundred milliseconds.
+    /// How long one kind of work may run in a turn while the thread's other work waits. Heartbeats
+    /// to peers are late after a few hundred milliseconds.
     private static let timeSlice = Milliseconds(20)
 
     /// When a time slice that begins now ends.
@@ -99,11 +100,11 @@ package final class EventLoop {
     /// The time since the last wait ended.
     package var nanosecondsInTurn: UInt64 { clock.monotonicNow.nanoseconds - now.nanoseconds }
 
-    /// How many descriptors are registered, the wakeup not counted.
+    /// The number of registered descriptors, excluding the wakeup.
     package private(set) var registrationCount = 0
 
     /// - Parameters:
-    ///   - wakeup: made by the caller, so that other threads can have it before this one starts.
+    ///   - wakeup: created by the caller, so that other threads can have it before this one starts.
     ///   - clock: for timers and waits.
     package init(wakeup: Wakeup, clock: LoopClock = .system) throws(SystemError) {
         epoll = Descriptor(
@@ -111,7 +112,7 @@ package final class EventLoop {
         self.wakeup = wakeup
         self.clock = clock
         turnStart = clock.now
-        // Edge-triggered, so the eventfd need not be read: each write is a new edge.
+        // Edge-triggered, so the eventfd needn't be read. Each write is a new edge.
         try control(
             EPOLL_CTL_ADD, wakeup.descriptor.rawValue,
             events: EPOLLIN.rawValue | EPOLLET.rawValue, data: Self.wakeupData)
@@ -139,7 +140,7 @@ package final class EventLoop {
         return registration
     }
 
-    /// Changes what the handler is told of. No system call is made when nothing changes.
+    /// Changes the events that the handler gets. Makes no system call if nothing changes.
     package func modify(_ registration: Registration, for interest: Interest) {
         let index = liveIndex(of: registration)
         guard slots[index].interest != interest else { return }
@@ -166,7 +167,7 @@ package final class EventLoop {
         return timers.insert(at: now + delay, action)
     }
 
-    /// Cancels a timer; nothing happens when it has fired.
+    /// Cancels a timer. Does nothing if it has already fired.
     package func cancel(_ timer: TimerID) {
         timers.remove(timer)
     }
@@ -174,7 +175,7 @@ package final class EventLoop {
     /// Waits once, until a descriptor is ready, a timer is due, the wakeup is signalled or
     /// `timeout` has passed. Calls the handlers of all ready descriptors, then the actions of all
     /// due timers, and returns. It may return early, with nothing done. At most 256 descriptors are
-    /// served in a turn; in the next one the kernel reports the others first.
+    /// served in a turn. In the next turn, the kernel reports the others first.
     package func turn(waitingAtMost timeout: Milliseconds) {
         invariant(phase == .between, "turn was called from a handler")
         phase = .inTurn
@@ -185,7 +186,7 @@ package final class EventLoop {
             guard event.data.u64 != Self.wakeupData else { continue }
             let slot = slots[Int(truncatingIfNeeded: event.data.u64 & 0xFFFF_FFFF)]
             // An earlier handler of this turn may have closed the descriptor, and its number may
-            // already belong to another: then the generations differ.
+            // already belong to another. In that case, the generations differ.
             guard slot.generation == UInt32(truncatingIfNeeded: event.data.u64 >> 32),
                 let handler = slot.handler
             else { continue }
@@ -201,11 +202,11 @@ package final class EventLoop {
         repeat { turn(waitingAtMost: .seconds(3_600)) } while !isDone()
     }
 
-    /// One epoll_wait(2); returns how many events arrived.
+    /// Calls epoll_wait(2) once, and returns the number of events.
     private func wait(atMost timeout: Milliseconds) -> Int {
         var limit = timeout
         if let earliest = timers.earliest {
-            // Rounded up: a wait that ends before the deadline would be a turn for nothing.
+            // Rounded up, because waking before the deadline would waste a turn.
             let time = clock.monotonicNow
             let left =
                 time < earliest ? earliest.milliseconds(since: time) + Milliseconds(1) : .zero
@@ -244,7 +245,7 @@ package final class EventLoop {
         try checked("epoll_ctl") { epoll_ctl(epoll.rawValue, operation, descriptor, &event) }
     }
 
-    /// For changes to what is registered, which fail only when the program is wrong.
+    /// For changes to a registration, which fail only if the program has a bug.
     private func mustControl(
         _ operation: Int32, _ descriptor: Int32, events: UInt32, data: UInt64
     ) {

@@ -1,12 +1,11 @@
 import Glibc
 
-/// What the program asks of the file system besides the files of a `Disk`.
+/// File system operations that `Disk` doesn't cover.
 package enum FileSystem {
-    /// From now on only the owner and the group can read the files that this process makes
-    /// (umask(2)).
+    /// Makes this process's new files readable only by the owner and the group (umask(2)).
     package static func restrictNewFiles() { _ = umask(0o027) }
 
-    /// From now on only the owner can: for keys.
+    /// Makes new files readable only by the owner. Use it for keys.
     package static func hideNewFiles() { _ = umask(0o077) }
 
     /// Whether there is a file or directory of this name.
@@ -18,7 +17,7 @@ package enum FileSystem {
     /// Whether it is a directory, or a link to one.
     package static func isDirectory(_ path: String) -> Bool { kind(of: path) == S_IFDIR }
 
-    /// Nil when there is nothing.
+    /// Nil if the path doesn't exist.
     private static func kind(of path: String) -> mode_t? {
         var status = stat()
         return stat(path, &status) == 0 ? status.st_mode & S_IFMT : nil
@@ -36,8 +35,8 @@ package enum FileSystem {
         return status.st_mode & S_IROTH != 0
     }
 
-    /// Bytes that this process may still write on the file system of `path`, which must exist; what
-    /// is reserved for root is not counted. It may block for as long as the disk does.
+    /// The bytes that this process may still write on the file system of `path`, which must exist.
+    /// Space reserved for root doesn't count. It may block for as long as the disk does.
     package static func freeBytes(at path: String) throws(SystemError) -> Int {
         let status = try usage(at: path)
         return Int(clamping: status.f_bavail) * Int(clamping: status.f_frsize)
@@ -56,7 +55,7 @@ package enum FileSystem {
     }
 }
 
-/// A whole file's bytes, opened for reading only: for files that this program must not write.
+/// Reads a whole file, opening it read-only. Use it for files that this program must not write.
 package func readFile(_ path: String) throws(SystemError) -> [UInt8] {
     let descriptor = Descriptor(
         owning: try checked("open \(path)") { open(path, O_RDONLY | O_CLOEXEC) })

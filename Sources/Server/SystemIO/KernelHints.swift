@@ -1,7 +1,7 @@
 import Glibc
 
-/// A socket option without which connections or restarts are only slower. Callers ignore whether it
-/// was set: `KernelHints` reports once which ones a machine refuses.
+/// A socket option that only speeds up connections or restarts. Callers ignore whether it was set,
+/// because `KernelHints` reports once which options a machine refuses.
 enum SocketOption: String, CaseIterable {
     case noDelay = "TCP_NODELAY"
     case reuseAddress = "SO_REUSEADDR"
@@ -36,7 +36,7 @@ enum SocketOption: String, CaseIterable {
 }
 
 /// System calls that only make the program faster. Seccomp filters and hardened systemd units may
-/// refuse them, and the program goes on without them.
+/// refuse them, and the program continues without them.
 package enum KernelHints {
     /// Tries each one in a way that changes nothing, and names those that the system refuses.
     package static func refused() -> [String] {

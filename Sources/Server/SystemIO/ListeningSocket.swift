@@ -8,7 +8,7 @@ package struct ListeningSocket: ~Copyable, Sendable {
     package let descriptor: Descriptor
     private let sockets: [BoundSocket]
 
-    /// The first address at which it listens. Where port 0 was asked for it has the one that the
+    /// The first address at which it listens. If port 0 was requested, this has the port that the
     /// kernel chose.
     package var address: SocketAddress { sockets[0].address }
     /// Every address at which it listens, all with one port.
@@ -21,19 +21,19 @@ package struct ListeningSocket: ~Copyable, Sendable {
         try self.init(at: [address], backlog: backlog)
     }
 
-    /// Listens at all of a name's addresses that this machine has: clients may try any of them
-    /// first. Throws when it has none.
+    /// Listens at all of a name's addresses that this machine has, because clients may try any of
+    /// them first. Throws if it has none.
     package init(at addresses: [SocketAddress], backlog: Int32 = 1_024) throws(SystemError) {
         var sockets: [BoundSocket] = []
         var unavailable: SystemError?
         for address in addresses {
-            // The port that the kernel chose for the first is the others', too.
+            // All addresses use the port that the kernel chose for the first.
             let port = address.port == 0 ? sockets.first?.address.port ?? 0 : address.port
             do throws(SystemError) {
                 sockets.append(
                     try BoundSocket(at: address.with(port: port), backlog: backlog, .alone))
             } catch {
-                // It is another machine's, or IPv6 is off.
+                // The address belongs to another machine, or IPv6 is off.
                 guard [EADDRNOTAVAIL, EAFNOSUPPORT].contains(error.errno) else { throw error }
                 unavailable = unavailable ?? error
             }
@@ -57,13 +57,13 @@ package struct ListeningSocket: ~Copyable, Sendable {
         self.sockets = sockets
     }
 
-    /// Another socket that listens at the same addresses: the kernel gives each new connection to
-    /// one of them, evenly by a hash of its addresses (`SO_REUSEPORT`, socket(7)). Of one socket
-    /// that all loops watched the first idle loop would take every connection of a burst.
+    /// Opens another socket at the same addresses. The kernel spreads new connections evenly over
+    /// the sockets, by a hash of their addresses (`SO_REUSEPORT`, socket(7)). If all loops watched
+    /// one socket, the first idle loop would take every connection of a burst.
     ///
     /// The first socket is bound without the option, so that a port in use is still an error. The
-    /// option is set afterwards, which Linux allows: inet_csk_get_port looks at it when the next
-    /// socket binds. Where the system refuses the option both accept from one queue.
+    /// option is set afterwards, which works because Linux's inet_csk_get_port checks it when the
+    /// next socket binds. If the system refuses the option, both accept from one queue.
     package func sibling(backlog: Int32 = 1_024) throws(SystemError) -> ListeningSocket {
         var siblings: [BoundSocket] = []
         for socket in sockets {
@@ -74,16 +74,15 @@ package struct ListeningSocket: ~Copyable, Sendable {
         return try ListeningSocket(siblings)
     }
 
-    /// From now on the kernel refuses connections, and resets those that are not accepted yet: that
-    /// is what shutdown(2) does to a listening socket on Linux.
+    /// Calls shutdown(2). On Linux, the kernel then refuses new connections, and resets those that
+    /// haven't been accepted yet.
     package func stopListening() {
         for socket in sockets { _ = shutdown(socket.descriptor.rawValue, Int32(SHUT_RD)) }
     }
 
-    /// Accepts the next connection, as a non-blocking socket with `TCP_NODELAY`; nil when there is
-    /// none. Call it until it returns nil. Throws when the process or machine is out of descriptors
-    /// or memory: the connection then waits and this socket stays ready, so deregister it for a
-    /// while.
+    /// Accepts the next connection, as a non-blocking socket with `TCP_NODELAY`. Call it until it
+    /// returns nil. Throws if the process or machine is out of descriptors or memory. The
+    /// connection then waits and this socket stays ready, so deregister it for a while.
     package func accept() throws(SystemError) -> StreamSocket? {
         for socket in sockets {
             if let accepted = try socket.accept() { return accepted }
@@ -92,7 +91,7 @@ package struct ListeningSocket: ~Copyable, Sendable {
     }
 }
 
-/// One socket that listens.
+/// One listening socket.
 private final class BoundSocket: Sendable {
     enum Sharing {
         case alone
@@ -112,7 +111,7 @@ private final class BoundSocket: Sendable {
         if case .withSiblings = sharing { SocketOption.sharePort.set(on: descriptor) }
         Self.prepareConnections(descriptor)
         guard address.withSystemAddress({ bind(number, $0, $1) }) == 0 else {
-            // Even EINVAL is the address's fault: a link-local one without its scope.
+            // Even EINVAL is an address error here: a link-local address without its scope.
             throw SystemError(operation: "bind \(address)", errno: errno)
         }
         try checked("listen \(address)") { listen(number, backlog) }
@@ -120,9 +119,9 @@ private final class BoundSocket: Sendable {
         self.descriptor = descriptor
     }
 
-    /// Accepted connections inherit these options (tcp(7)). A phone that loses its network says no
-    /// word, and would keep its place for hours: after a minute without an answer it is gone. What
-    /// a client doesn't read waits in the server, which counts it, and not in the kernel.
+    /// Accepted connections inherit these options (tcp(7)). A phone that loses its network would
+    /// silently keep its connection for hours, so it is dropped after a minute without an answer.
+    /// Unread data waits in the server, which counts it, instead of in the kernel.
     private static func prepareConnections(_ descriptor: borrowing Descriptor) {
         SocketOption.noDelay.set(on: descriptor)
         SocketOption.keepAlive.set(on: descriptor)
@@ -144,7 +143,7 @@ private final class BoundSocket: Sendable {
             switch errno {
             // EINVAL: a sibling that shares this socket has stopped listening.
             case EAGAIN, EINVAL: return nil
-            // The connection failed before it was accepted; accept(2) says to go on with the next.
+            // The connection failed before it was accepted. accept(2) says to try the next one.
             case ECONNABORTED, EPROTO, ENETDOWN, ENOPROTOOPT, EHOSTDOWN, ENONET, EHOSTUNREACH,
                 EOPNOTSUPP, ENETUNREACH:
                 continue

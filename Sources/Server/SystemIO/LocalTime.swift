@@ -1,7 +1,7 @@
 import Glibc
 package import Primitives
 
-/// What clocks show in a time zone, such as `2027-01-15 19:00 EST`. Nil if the machine's time zone
+/// The local time in a time zone, such as `2027-01-15 19:00 EST`. Nil if the machine's time zone
 /// database lacks the zone, because glibc would silently use UTC instead.
 ///
 /// glibc converts times only for the zone in `TZ`, so this function changes the environment. Call

@@ -1,11 +1,11 @@
 import Glibc
 
-/// The descriptor that a process's log lines go to. Writing never waits for the reader: one log
-/// collector that hangs would stop every node whose log it reads. A line that can't be written at
-/// once is dropped.
+/// The descriptor that a process's log lines go to. Writing never blocks, because one hanging log
+/// collector would otherwise stop every node that it reads. A line that can't be written at once is
+/// dropped.
 package struct LogOutput: Sendable {
     private enum Kind {
-        /// A pipe that this value has opened for itself, or something that is never full for long.
+        /// A pipe that this value has reopened, or a target that is never full for long.
         case file
         case socket
     }
@@ -22,8 +22,8 @@ package struct LogOutput: Sendable {
             self.descriptor = descriptor
             return
         }
-        // Other processes may share this end of the pipe, and O_NONBLOCK would be set for them too:
-        // so it is opened again.
+        // Other processes may share this end of the pipe, and O_NONBLOCK would affect them too, so
+        // it is reopened.
         let own = open("/proc/self/fd/\(descriptor)", O_WRONLY | O_NONBLOCK | O_CLOEXEC)
         self.descriptor = own < 0 ? descriptor : own
     }

@@ -1,10 +1,10 @@
 package import Primitives
 
-/// Where an event loop's time comes from.
+/// An event loop's source of time.
 package enum LoopClock {
     /// The machine's clocks.
     case system
-    /// For tests: time moves when the test moves it.
+    /// For tests. Time moves only when the test moves it.
     case manual(ManualClock)
 
     var now: Instant {
@@ -22,8 +22,8 @@ package enum LoopClock {
         }
     }
 
-    /// How long epoll_wait(2) may sleep when nothing is due before `limit`. With a manual clock no
-    /// time passes in a wait, so it only looks at what is ready.
+    /// How long epoll_wait(2) may sleep when nothing is due before `limit`. With a manual clock, no
+    /// time passes in a wait, so it only polls.
     func wait(atMost limit: Milliseconds) -> Milliseconds {
         switch self {
         case .system: return limit
@@ -34,8 +34,8 @@ package enum LoopClock {
     }
 }
 
-/// Time that stands still until it is moved. A loop with this clock never sleeps: its owner moves
-/// the time between turns, and what is due by then happens in the next one. Descriptors are real.
+/// A clock that stands still until it is advanced. A loop with this clock never sleeps. Its owner
+/// advances the time between turns, and due timers fire in the next turn. Descriptors are real.
 package final class ManualClock {
     package private(set) var now: Instant
     /// How long the loop could have slept in its last wait, by its timers and the turn's limit.

@@ -1,11 +1,11 @@
 package import Primitives
 public import Synchronization
 
-/// A bounded queue from any number of threads to one. The receiver takes everything with one
-/// swap, so a batch costs one lock however large it is; the sender wakes the receiver only when
-/// the mailbox was empty. The receiver is either a loop, which drains every mailbox of its
-/// `Wakeup` after each turn, or a worker thread, which blocks in `wait`. The hot functions are
-/// inlinable so that other targets specialise them for their message.
+/// A bounded queue from any number of threads to one. The receiver takes everything with one swap,
+/// so a batch of any size costs one lock. A sender wakes the receiver only if the mailbox was
+/// empty. The receiver is either a loop, which drains every mailbox of its `Wakeup` after each
+/// turn, or a worker thread, which blocks in `wait`. The hot functions are inlinable so that other
+/// targets specialise them for their message.
 @usableFromInline package final class Mailbox<Message: Sendable>: Sendable {
     @usableFromInline
     struct Contents {
@@ -20,13 +20,13 @@ public import Synchronization
     package enum WaitResult: Hashable, Sendable {
         /// The batch has at least one message.
         case messages
-        /// No message came in time; the batch is empty.
+        /// No message arrived in time. The batch is empty.
         case timedOut
-        /// Closed, and all messages were received; the batch is empty.
+        /// The mailbox is closed and drained. The batch is empty.
         case closed
     }
 
-    /// Whether more messages may come.
+    /// Whether more messages may arrive.
     @usableFromInline
     package enum State: Hashable, Sendable {
         case open
@@ -38,15 +38,14 @@ public import Synchronization
     /// How many messages may wait.
     @usableFromInline package let capacity: Int
 
-    /// - Parameter wakeup: the receiver's; all its mailboxes share it.
+    /// - Parameter wakeup: the receiver's wakeup, which all its mailboxes share.
     package init(capacity: Int, wakeup: Wakeup) {
         invariant(capacity > 0, "a mailbox of capacity \(capacity) takes nothing")
         self.capacity = capacity
         self.wakeup = wakeup
     }
 
-    /// Adds a message, without blocking. False: the mailbox is full or closed, and nothing is
-    /// added.
+    /// Adds a message without blocking. Returns false if the mailbox is full or closed.
     /// - Parameter reserve: room that must be left, for messages that matter more.
     @inlinable
     package func offer(_ message: Message, leaving reserve: Int = 0) -> Bool {
@@ -60,7 +59,7 @@ public import Synchronization
         return before != nil
     }
 
-    /// Adds all of the messages, in order, or (false) none of them.
+    /// Adds all of the messages in order, or returns false and adds none.
     /// - Parameter reserve: as with one message.
     @inlinable
     package func offer(contentsOf messages: [Message], leaving reserve: Int = 0) -> Bool {
@@ -77,8 +76,8 @@ public import Synchronization
         return before != nil
     }
 
-    /// Replaces the batch by what has arrived, in order. The two arrays' storage goes back and
-    /// forth, so in steady state nothing is allocated.
+    /// Replaces the batch with the waiting messages, in order. The two arrays swap their storage,
+    /// so nothing is allocated in steady state.
     @inlinable @discardableResult
     package func drain(into batch: inout [Message]) -> State {
         batch.removeAll(keepingCapacity: true)
@@ -114,13 +113,13 @@ public import Synchronization
         }
     }
 
-    /// Refuses further messages and wakes the receiver, which can still take those that wait.
+    /// Refuses further messages and wakes the receiver, which can still take the waiting ones.
     package func close() {
         contents.withLock { $0.isClosed = true }
         wakeup.signal()
     }
 
-    /// Whether `close` was called: the receiver should end.
+    /// Whether `close` was called, which tells the receiver to end.
     package var isClosed: Bool { contents.withLock { $0.isClosed } }
 
     /// How many messages wait, for metrics.

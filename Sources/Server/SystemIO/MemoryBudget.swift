@@ -1,6 +1,6 @@
 import Synchronization
 
-/// The memory that large pieces of work may still take. For any thread.
+/// The memory that large pieces of work may still take. Thread-safe.
 package final class MemoryBudget: Sendable {
     /// Memory that is set aside for as long as this object lives.
     package final class Reservation: Sendable {
@@ -21,10 +21,10 @@ package final class MemoryBudget: Sendable {
     /// Without a limit, until `update` is called.
     package init() {}
 
-    /// Takes the result of a measurement.
+    /// Records a new measurement.
     package func update(spareBytes: Int) { measuredBytes.store(spareBytes, ordering: .relaxed) }
 
-    /// What was spare at the last measurement, less what is reserved. May be negative.
+    /// The spare memory at the last measurement, minus reservations. May be negative.
     package var spareBytes: Int {
         measuredBytes.load(ordering: .relaxed) - reservedBytes.load(ordering: .relaxed)
     }

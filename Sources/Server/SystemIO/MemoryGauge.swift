@@ -2,19 +2,18 @@ import CLinux
 import Glibc
 package import Primitives
 
-/// Measures this process's memory against the limit that it is nearest to. Limits may change while
-/// it runs.
+/// Measures this process's memory against its nearest limit. Limits may change while it runs.
 ///
-/// Memory that malloc has free isn't counted, or a node would never recover. But malloc finds that
-/// out by visiting every free block while other threads wait. So it is asked only near the limit,
-/// and for no more than a hundredth of the time.
+/// Malloc's free memory isn't counted, or a node would never recover. But malloc measures it by
+/// visiting every free block while other threads wait. So it is asked only near the limit, and for
+/// at most 1% of the time.
 package struct MemoryGauge {
     private static let interval = Milliseconds.seconds(1)
 
     private let configured: Int?
     private var limits: MemoryLimits
     private var limitsReadAt = MonotonicTime.zero
-    /// What the kernel counted and malloc had free, when malloc was last asked.
+    /// The memory that the kernel counted but malloc had free, at the last check.
     private var free = (resident: 0, mapped: 0)
     private var mayAskMallocAt = MonotonicTime.zero
 
@@ -23,7 +22,7 @@ package struct MemoryGauge {
         limits = MemoryLimits(configured: configured)
     }
 
-    /// - Parameter reservedBytes: how much more will be needed. It brings the limit nearer.
+    /// - Parameter reservedBytes: memory that will be needed soon. It counts towards the limit.
     /// - Returns: nil if `/proc` can't be read.
     package mutating func measure(reservedBytes: Int, at now: MonotonicTime) -> MemoryUse? {
         if now >= limitsReadAt + Self.interval {
@@ -53,7 +52,7 @@ package struct MemoryGauge {
     }
 
     private func nearest(_ taken: Taken, free: (resident: Int, mapped: Int)) -> MemoryUse {
-        // Only some free memory counts, because it may be in small pieces or another thread's.
+        // Only some free memory counts, because it may be fragmented or belong to another thread.
         func use(_ taken: Int, _ free: Int, of limit: Int) -> MemoryUse {
             MemoryUse(usedBytes: max(0, taken - min(free, limit / 5)), bytesMax: limit)
         }

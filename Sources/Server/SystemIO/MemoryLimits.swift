@@ -29,7 +29,7 @@ package struct MemoryLimits: Hashable, Sendable {
     }
 
     /// For both versions of cgroups(7). A container sees its own group at the root.
-    /// - Parameter contents: gives a file's text, or nil if there is no such file.
+    /// - Parameter contents: returns a file's text, or nil if there is no such file.
     package static func ofCgroup(_ contents: (String) -> String?) -> Int {
         var lowest = Int.max
         for line in contents("/proc/self/cgroup")?.split(separator: "\n") ?? [] {

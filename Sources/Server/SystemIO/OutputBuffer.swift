@@ -5,28 +5,27 @@ import Glibc
 package enum Flushed: Hashable, Sendable {
     /// Nothing is left to send.
     case everything
-    /// The socket is full: flush again when the loop reports `.write`.
+    /// The socket is full. Flush again when the loop reports `.write`.
     case blocked
 }
 
-/// Bytes that wait to be sent: a queue of chunks, several of which go out with one system call. A
-/// large chunk is kept as it is, so that one array can wait in the buffers of several connections
-/// without a copy; small ones are joined.
+/// A queue of chunks to send, several of which go out in one system call. Large chunks aren't
+/// copied, so one array can wait in the buffers of several connections. Small chunks are joined.
 @usableFromInline package struct OutputBuffer: Sendable {
     /// Chunks up to this size are copied to the end of the last one while that stays small.
     private static let gatherBytesMax = 4_096
-    /// The response to a hold fits. With an array's header it is the largest block that malloc's
+    /// Fits the response to a hold. With an array's header, it is the largest block that malloc's
     /// thread cache keeps.
     private static let messageBytesUsual = 992
     private static let vectorsMax = 16
 
     private var chunks: [[UInt8]] = []
-    /// The first chunk not sent whole, and how many bytes of it are sent.
+    /// The first chunk that isn't fully sent, and how many of its bytes are.
     private var head = 0
     private var headSent = 0
     /// How many bytes wait.
     @usableFromInline package private(set) var count = 0
-    /// From this many waiting bytes on, nothing more is taken.
+    /// Once this many bytes are waiting, no more are accepted.
     @usableFromInline package let byteLimit: Int
 
     package init(byteLimit: Int) {
@@ -34,27 +33,26 @@ package enum Flushed: Hashable, Sendable {
         self.byteLimit = byteLimit
     }
 
-    /// Whether nothing waits.
     @inlinable package var isEmpty: Bool { count == 0 }
-    /// Whether further chunks are refused: the limit is passed by less than one chunk.
+    /// Whether further chunks are refused. The limit is exceeded by less than one chunk.
     @inlinable package var isFull: Bool { count >= byteLimit }
 
-    /// Queues a chunk. False: full, and the chunk is not taken.
+    /// Queues a chunk. Returns false if the buffer is full.
     package mutating func offer(_ chunk: [UInt8]) -> Bool {
         guard !isFull else { return false }
         append(chunk)
         return true
     }
 
-    /// Lets `write` append a message in place. False: full, and `write` is not called.
+    /// Lets `write` append a message in place. If the buffer is full, returns false instead.
     package mutating func offer(writing write: (inout [UInt8]) -> Void) -> Bool {
         guard !isFull else { return false }
         append(writing: write)
         return true
     }
 
-    /// Queues a chunk regardless of the limit: for what must not be dropped and is bounded
-    /// elsewhere.
+    /// Queues a chunk regardless of the limit. Use it for data that must not be dropped, and is
+    /// bounded elsewhere.
     package mutating func append(_ chunk: [UInt8]) {
         guard !chunk.isEmpty else { return }
         count += chunk.count
@@ -69,7 +67,7 @@ package enum Flushed: Hashable, Sendable {
     package mutating func append(writing write: (inout [UInt8]) -> Void) {
         if !tailTakesMore {
             chunks.append([])
-            // A response is written in parts: with room for all of them it costs one allocation.
+            // A response is written in parts, so reserving room for all of them saves allocations.
             chunks[chunks.count - 1].reserveCapacity(Self.messageBytesUsual)
         }
         let before = chunks[chunks.count - 1].count
@@ -90,7 +88,7 @@ package enum Flushed: Hashable, Sendable {
             switch attempt.result {
             case .sent(let bytes):
                 advance(by: bytes)
-                // Sent in part: the next call would only return EAGAIN.
+                // After a partial send, the next call would only return EAGAIN.
                 if bytes < attempt.offered { return .blocked }
             case .failed(EAGAIN):
                 return .blocked
@@ -157,7 +155,7 @@ package enum Flushed: Hashable, Sendable {
             headSent = 0
         }
         headSent += left
-        // Sent chunks are removed once they are half of the queue: each removal moves the others.
+        // Sent chunks are removed once they are half of the queue, because removal shifts the rest.
         if head >= Self.vectorsMax, head * 2 >= chunks.count {
             chunks.removeFirst(head)
             head = 0
@@ -166,7 +164,7 @@ package enum Flushed: Hashable, Sendable {
 
     private mutating func reset() {
         if chunks.capacity > Self.vectorsMax { chunks = [] }
-        // There is mostly one: `removeAll` would cost ten times as much.
+        // There is usually just one, and `removeAll` would cost ten times as much.
         while chunks.popLast() != nil {}
         head = 0
         headSent = 0

@@ -8,7 +8,6 @@ package struct PosixDisk: Disk, Sendable {
     private var paths: [Int32: String] = [:]
     private let access: Access
 
-    /// What files are opened for.
     package enum Access: Sendable {
         case readingAndWriting
         /// For files that this program must not change, and perhaps has no right to.
@@ -22,7 +21,7 @@ package struct PosixDisk: Disk, Sendable {
         defer { closedir(stream) }
         var names: [String] = []
         while true {
-            // readdir(3) tells its end from an error by errno alone.
+            // With readdir(3), only errno distinguishes the end from an error.
             errno = 0
             guard let entry = readdir(stream) else {
                 if errno != 0 { throw failure("readdir", directory) }
@@ -76,8 +75,8 @@ package struct PosixDisk: Disk, Sendable {
     package mutating func close(_ file: FileHandle) {
         let path = path(of: file)
         paths[file.rawValue] = nil
-        // Not repeated after EINTR: Linux has freed the number (close(2)). Other errors are about
-        // writes that were not synced.
+        // Not retried after EINTR, because Linux has freed the number (close(2)). Other errors
+        // concern writes that weren't synced.
         let result = Glibc.close(file.rawValue)
         invariant(result == 0 || errno != EBADF, "\(path) was closed elsewhere")
     }
@@ -170,7 +169,7 @@ package struct PosixDisk: Disk, Sendable {
         return path
     }
 
-    /// The error to throw for the call just made, unless it says that the program is wrong.
+    /// The error to throw for the last call. Crashes if the error indicates a bug.
     private func failure(_ operation: String, _ path: String) -> DiskError {
         let code = errno
         invariant(

@@ -1,6 +1,6 @@
 import Glibc
 
-/// Ends the process at once: no buffer is flushed, no exit handler runs.
+/// Ends the process at once, without flushing buffers or running exit handlers.
 package func exitAtOnce(_ code: Int32) -> Never { Glibc._exit(code) }
 
 /// Ends the process as `kill -9` does.
@@ -9,9 +9,9 @@ package func killProcess() -> Never {
     Glibc._exit(137)
 }
 
-/// Starts the program again in this process, with the same id and arguments, closed files and fresh
-/// memory (execve(2)). Returns only when that fails. It is the program that runs now, even if its
-/// file has been replaced. Signals that arrive meanwhile wait for its `StopSignal.endProcess`.
+/// Restarts the program in this process, with the same id and arguments, closed files and fresh
+/// memory (execve(2)). Returns only on failure. It runs the current program, even if its file has
+/// been replaced. Signals that arrive meanwhile wait for its `StopSignal.endProcess`.
 package func restartProcess(_ arguments: [String]) -> SystemError {
     var pointers: [UnsafeMutablePointer<CChar>?] = arguments.map { strdup($0) }
     defer { for pointer in pointers { free(pointer) } }

@@ -1,22 +1,22 @@
 import Glibc
 
-/// What `/proc/PID/stat` (proc(5)) says of a process.
+/// A process's figures from `/proc/PID/stat` (proc(5)).
 package struct ProcessStat: Hashable, Sendable {
-    /// Of all its threads, user and system.
+    /// The user and system time of all its threads.
     package let processorNanoseconds: UInt64
-    /// From the machine's start to the process's.
+    /// The time from the machine's boot to the process's start.
     package let startNanoseconds: UInt64
     package let virtualBytes: Int
     package let residentBytes: Int
 
-    /// - Parameter process: a number, or `self`. Nil when there is none.
+    /// - Parameter process: a process id, or `self`. Returns nil if there is no such process.
     package init?(of process: String) {
         guard let text = try? readFile("/proc/\(process)/stat") else { return nil }
         self.init(text)
     }
 
-    /// Fields are counted from 1. The command, field 2, stands in brackets and may hold blanks and
-    /// brackets itself.
+    /// Fields are counted from 1. Field 2, the command, is in parentheses, and may itself contain
+    /// spaces and parentheses.
     package init?(_ text: [UInt8]) {
         guard let bracket = text.lastIndex(of: UInt8(ascii: ")")) else { return nil }
         let fields = text[(bracket + 1)...].split(separator: UInt8(ascii: " "))

@@ -1,7 +1,7 @@
 import Glibc
 package import Primitives
 
-/// What this process uses of the machine.
+/// This process's use of the machine's resources.
 package enum ProcessUsage {
     /// Processor time of the whole process, user and system, in nanoseconds.
     package static func processCPUNanoseconds() -> UInt64 {
@@ -13,16 +13,15 @@ package enum ProcessUsage {
         nanoseconds(of: CLOCK_THREAD_CPUTIME_ID)
     }
 
-    /// When this process began, by the wall clock as it is now. It stays the same when the program
-    /// begins again in it.
+    /// When this process began, by the current wall clock. `restartProcess` doesn't change it.
     /// - Parameter stat: this process's own.
     package static func startedAt(_ stat: ProcessStat) -> WallTime {
         let age = Int64(nanoseconds(of: CLOCK_BOOTTIME)) - Int64(stat.startNanoseconds)
         return WallTime(SystemClock.wallNow().rawValue - age / 1_000_000)
     }
 
-    /// How many descriptors are open. Since Linux 6.2 the folder's size says it; before, its
-    /// entries are counted, without the one by which they are.
+    /// The number of open descriptors. Since Linux 6.2, it is the folder's size. On older kernels,
+    /// the entries are counted, minus the descriptor used for counting.
     package static func openDescriptors() -> Int? {
         let path = "/proc/self/fd"
         var status = stat()
@@ -31,7 +30,7 @@ package enum ProcessUsage {
         defer { closedir(folder) }
         var count = 0
         while readdir(folder) != nil { count += 1 }
-        // Besides the folder itself it lists `.` and `..`.
+        // Subtracts the folder's own descriptor, `.` and `..`.
         return count - 3
     }
 
@@ -48,7 +47,7 @@ package enum ProcessUsage {
 
     /// Raises the limit of open descriptors to the most that this process may have, if the system
     /// allows it.
-    /// - Returns: the limit that holds now.
+    /// - Returns: the limit now in effect.
     package static func raiseDescriptorLimit() throws(SystemError) -> Int {
         let limit = try descriptorLimit()
         var raised = limit

@@ -3,15 +3,14 @@ import CLinux
 import Glibc
 
 /// Unpredictable numbers from the kernel (getrandom(2)), for ids, nonces and keys. A value draws a
-/// few hundred bytes in advance, so that most ids cost no system call. It can't be copied: two
-/// copies would give the same numbers. Each thread makes its own.
+/// few hundred bytes in advance, so that most ids cost no system call. It can't be copied, because
+/// two copies would return the same numbers. Each thread creates its own.
 package struct SecureRandom: ~Copyable {
     private static let reserveBytes = 256
     private var reserve: [UInt64] = []
 
     package init() {}
 
-    /// 64 random bits.
     package mutating func nextUInt64() -> UInt64 {
         if let word = reserve.popLast() { return word }
         reserve = [UInt64](repeating: 0, count: Self.reserveBytes / MemoryLayout<UInt64>.size)
@@ -19,7 +18,6 @@ package struct SecureRandom: ~Copyable {
         return reserve.removeLast()
     }
 
-    /// 128 random bits.
     package mutating func nextUInt128() -> UInt128 {
         UInt128(nextUInt64()) << 64 | UInt128(nextUInt64())
     }
@@ -32,7 +30,7 @@ package struct SecureRandom: ~Copyable {
         }
     }
 
-    /// Fills the whole buffer; getrandom(2) may return fewer bytes than asked for above 256.
+    /// Fills the whole buffer. Above 256 bytes, getrandom(2) may return fewer than requested.
     private static func fill(_ buffer: UnsafeMutableRawBufferPointer) {
         var filled = 0
         while filled < buffer.count {

@@ -2,7 +2,7 @@ import Primitives
 import CLinux
 import Glibc
 
-/// The signals that ask a process to stop. It reads them on its loop and stops in good order.
+/// The signals that ask a process to stop. It reads them on its loop, and stops gracefully.
 package enum StopSignal: Hashable, Sendable, CaseIterable {
     case terminate
     case interrupt
@@ -17,9 +17,9 @@ package enum StopSignal: Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// Keeps these signals from ending the process: they wait until a `SignalReader` reads them.
-    /// Also ignores SIGPIPE, so that a broken connection is an error of the call. Call it on the
-    /// main thread before any other starts: a thread inherits the mask of the one that starts it.
+    /// Keeps these signals pending until a `SignalReader` reads them. Also ignores SIGPIPE, so that
+    /// a broken connection becomes a call's error. Call it on the main thread before any other
+    /// thread starts, because a thread inherits its creator's mask.
     package static func block() {
         signal(SIGPIPE, SIG_IGN)
         var set = mask
@@ -27,17 +27,16 @@ package enum StopSignal: Hashable, Sendable, CaseIterable {
         invariant(code == 0, "pthread_sigmask failed: errno \(code)")
     }
 
-    /// From now on these signals end the process at once, as do those that wait unread.
+    /// From now on, these signals end the process at once, including any that are pending.
     package static func unblock() {
         var set = mask
         let code = pthread_sigmask(SIG_UNBLOCK, &set, nil)
         invariant(code == 0, "pthread_sigmask failed: errno \(code)")
     }
 
-    /// Has these signals end the process until they are blocked. That is their default, but the
-    /// first process of a container gets only signals that it has a handler for
-    /// (pid_namespaces(7)). Call it first of all: signals that arrive during `restartProcess` wait
-    /// for it.
+    /// Makes these signals end the process until they are blocked. That is their default, but a
+    /// container's first process gets only signals that it has a handler for (pid_namespaces(7)).
+    /// Call it first of all, because signals that arrive during `restartProcess` wait for it.
     package static func endProcess() {
         if getpid() == 1 {
             for signal in [terminate, interrupt] {
@@ -67,7 +66,7 @@ package struct SignalReader: ~Copyable, Sendable {
         descriptor = Descriptor(owning: try checked("signalfd") { signalfd(-1, &set, flags) })
     }
 
-    /// The next signal that has arrived; nil when there is none.
+    /// The next pending signal, if any.
     package func next() throws(SystemError) -> StopSignal? {
         let number = descriptor.rawValue
         var info = signalfd_siginfo()

@@ -1,10 +1,10 @@
 import Glibc
 
-/// Why a text names no address.
+/// An error in parsing or resolving an address.
 package enum AddressError: Error, Hashable, Sendable, CustomStringConvertible {
     /// Not `host:port`, with an IPv6 host in brackets and a port of 0…65,535.
     case malformed(String)
-    /// The resolver does not know the name; `reason` is its message.
+    /// The resolver doesn't know the name. `reason` is its message.
     case unresolved(String, reason: String)
 
     package var description: String {
@@ -19,9 +19,9 @@ package enum AddressError: Error, Hashable, Sendable, CustomStringConvertible {
 package enum SocketAddress: Hashable, Sendable, CustomStringConvertible {
     /// The address's 32 bits, the first octet highest.
     case ipv4(UInt32, port: UInt16)
-    /// The address's 128 bits in halves, the first octet highest; no scope. Not one `UInt128`:
-    /// Swift 6.3 gives an enum's 128-bit payload, passed by value, a stack slot aligned for 64
-    /// bits, and debug builds fault on it.
+    /// The address's 128 bits in halves, the first octet highest, without a scope. It avoids
+    /// `UInt128` because Swift 6.3 gives an enum's 128-bit payload, passed by value, a stack slot
+    /// aligned for 64 bits, and debug builds fault on it.
     case ipv6(high: UInt64, low: UInt64, port: UInt16)
 
     /// Reads a numeric address and a port, without asking a resolver. Nil for any other text.
@@ -33,9 +33,9 @@ package enum SocketAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Reads `host:port`, where the host may be a name.
-    /// - Returns: all addresses of the host, at least one, in the order in which the resolver wants
-    ///   them tried (getaddrinfo(3); RFC 6724). Blocks for seconds when a name server does not
-    ///   answer: call it on a thread that nobody waits for.
+    /// - Returns: all of the host's addresses (at least one), in the resolver's order of preference
+    ///   (getaddrinfo(3); RFC 6724). It blocks for seconds if a name server doesn't answer, so call
+    ///   it on a thread that nothing waits for.
     package static func resolve(_ text: String) throws(AddressError) -> [SocketAddress] {
         guard let (host, port) = split(text) else { throw .malformed(text) }
         if let address = numeric(host: host, port: port) { return [address] }
@@ -63,14 +63,14 @@ package enum SocketAddress: Hashable, Sendable, CustomStringConvertible {
         return addresses
     }
 
-    /// The TCP port; 0 lets the kernel choose one when it is bound.
+    /// The TCP port. 0 lets the kernel choose one when it is bound.
     package var port: UInt16 {
         switch self {
         case .ipv4(_, let port), .ipv6(_, _, let port): port
         }
     }
 
-    /// Whether nobody but this machine can reach it (RFC 1122 §3.2.1.3, RFC 4291 §2.5.3).
+    /// Whether only this machine can reach it (RFC 1122 §3.2.1.3, RFC 4291 §2.5.3).
     package var isLoopback: Bool {
         switch self {
         case .ipv4(let bits, _): bits >> 24 == 127
@@ -105,7 +105,7 @@ package enum SocketAddress: Hashable, Sendable, CustomStringConvertible {
         String(decoding: text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
     }
 
-    /// Cuts at the last colon; takes the brackets from an IPv6 host.
+    /// Splits at the last colon, and removes the brackets from an IPv6 host.
     private static func split(_ text: String) -> (host: Substring, port: UInt16)? {
         guard let colon = text.lastIndex(of: ":") else { return nil }
         let digits = text[text.index(after: colon)...]
@@ -133,8 +133,8 @@ package enum SocketAddress: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension [SocketAddress] {
-    /// The same addresses with `first`, if it is one of them, before the others: for the one that
-    /// answered last time.
+    /// Moves `first` to the front, if it is present. Use it for the address that answered last
+    /// time.
     package func preferring(_ first: SocketAddress?) -> [SocketAddress] {
         guard let first, contains(first) else { return self }
         return [first] + filter { $0 != first }
@@ -185,7 +185,7 @@ extension SocketAddress {
         }
     }
 
-    /// Reads what the kernel or the resolver filled in; nil for other families.
+    /// Reads an address that the kernel or the resolver filled in. Nil for other families.
     init?(reading address: UnsafeMutablePointer<sockaddr>) {
         let raw = UnsafeRawPointer(address)
         switch Int32(address.pointee.sa_family) {

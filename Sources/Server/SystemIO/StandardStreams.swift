@@ -1,30 +1,30 @@
 import Glibc
 import Primitives
 
-// Whatever a program prints goes through one of these. What comes from outside may hold what a
-// terminal obeys: none of that gets through.
+// All of a program's output goes through these functions. They filter out terminal control
+// sequences, which external input may contain.
 
-/// Writes to standard error, whole lines in one piece, and waits for a reader that is slow.
+/// Writes whole lines to standard error in one piece. Blocks for a slow reader.
 package func writeToStandardError(_ text: String) {
     let bytes = Array(text.forTerminal.utf8)
     _ = uninterrupted { bytes.withUnsafeBytes { write(STDERR_FILENO, $0.baseAddress, $0.count) } }
 }
 
-/// Whether a person is there to answer: standard input is a terminal.
+/// Whether standard input is a terminal, so that a person can answer.
 package var isStandardInputTerminal: Bool { isatty(STDIN_FILENO) == 1 }
 
-/// Writes to standard output. Where it can't all be written the process ends with status 1: what
-/// was asked for may be the only copy.
+/// Writes to standard output. If the write is incomplete, the process exits with status 1, because
+/// the output may be the only copy.
 package func writeToStandardOutput(_ text: String) {
     writeAll(Array(text.forTerminal.utf8))
 }
 
-/// The same for JSON, and ends the line.
+/// Writes JSON and a line feed to standard output.
 package func writeToStandardOutput(json: [UInt8]) {
     writeAll(json.jsonForTerminal + [UInt8(ascii: "\n")])
 }
 
-/// The same for a piece of a file. It is as it came, unless it goes to a terminal.
+/// Writes a piece of a file to standard output. It is unchanged, unless it goes to a terminal.
 package func writeToStandardOutput(file piece: [UInt8]) {
     guard isatty(STDOUT_FILENO) == 1 else { return writeAll(piece) }
     let text = piece.filter { $0 != UInt8(ascii: "\r") }

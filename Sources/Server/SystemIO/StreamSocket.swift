@@ -3,16 +3,16 @@ package import Primitives
 
 /// The result of receiving.
 package enum Received: Hashable, Sendable {
-    /// How many bytes, at least one. If there was room for more, no more have arrived yet.
+    /// At least one byte. If the buffer isn't full, no more have arrived yet.
     case bytes(Int)
-    /// Nothing has arrived yet; the loop reports when something does.
+    /// Nothing has arrived yet. The loop reports when something does.
     case wouldBlock
     /// The peer has ended its stream.
     case closed
 }
 
-/// A TCP connection that never blocks, with `TCP_NODELAY`: every write is a whole message or
-/// more, so waiting for a fuller segment would only add delay.
+/// A non-blocking TCP connection. It uses `TCP_NODELAY` because every write is at least a whole
+/// message, so waiting for a fuller segment would only add delay.
 package struct StreamSocket: ~Copyable, Sendable {
     package let descriptor: Descriptor
 
@@ -30,9 +30,9 @@ package struct StreamSocket: ~Copyable, Sendable {
         SocketOption.noDelay.set(on: descriptor)
         let number = descriptor.rawValue
         let result = address.withSystemAddress { Glibc.connect(number, $0, $1) }
-        // EINTR too: the attempt goes on by itself (connect(2)).
+        // After EINTR, too, the attempt continues by itself (connect(2)).
         guard result == 0 || errno == EINPROGRESS || errno == EINTR else {
-            // Even EINVAL is the address's fault: a link-local one without its scope.
+            // Even EINVAL is an address error here: a link-local address without its scope.
             throw SystemError(operation: "connect \(address)", errno: errno)
         }
         return StreamSocket(descriptor)
@@ -75,7 +75,7 @@ package struct StreamSocket: ~Copyable, Sendable {
         SocketOption.userTimeout.set(on: descriptor, to: Int32(clamping: span.rawValue))
     }
 
-    /// Ends our stream: the peer sees the end after all sent bytes. Bytes can still be received.
+    /// Ends our stream, after all sent bytes. Bytes can still be received.
     package func shutdownSending() throws(SystemError) {
         let number = descriptor.rawValue
         try checked("shutdown") { shutdown(number, Int32(SHUT_WR)) }

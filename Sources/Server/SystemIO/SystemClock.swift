@@ -9,8 +9,8 @@ package enum SystemClock {
         MonotonicTime(nanoseconds: nanoseconds(of: CLOCK_MONOTONIC))
     }
 
-    /// Both clocks at one moment, within a millisecond. If the thread was held up between the two
-    /// readings its wall clock would seem wrong by that time, so it reads again.
+    /// Reads both clocks within a millisecond of each other. If the thread is delayed between the
+    /// two readings, it reads again, because its wall clock would seem wrong by that delay.
     package static func now() -> Instant {
         while true {
             let before = monotonicNow()
@@ -22,7 +22,7 @@ package enum SystemClock {
         }
     }
 
-    /// This machine's wall clock (`CLOCK_REALTIME`); it may jump.
+    /// This machine's wall clock (`CLOCK_REALTIME`), which may jump.
     package static func wallNow() -> WallTime {
         WallTime(Int64(nanoseconds(of: CLOCK_REALTIME) / 1_000_000))
     }

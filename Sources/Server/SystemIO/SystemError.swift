@@ -1,9 +1,9 @@
 import Primitives
 import Glibc
 
-/// A system call that failed for a reason outside the program: the call, with its address or path,
-/// and the error number. A call that fails because the program is wrong (a closed descriptor, a bad
-/// pointer) throws nothing: it ends the process.
+/// A system call that failed for an external reason, with its address or path and the error number.
+/// A call that fails because of a bug (a closed descriptor, a bad pointer) ends the process instead
+/// of throwing.
 package struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The call and its subject, such as `bind 127.0.0.1:8101`.
     package var operation: String
@@ -25,8 +25,8 @@ package struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// Repeats a call for as long as a signal interrupts it (signal(7), "Interruption of system
-/// calls"). Every blocking call goes through here, except close(2), which must not be repeated, and
+/// Retries a call for as long as a signal interrupts it (signal(7), "Interruption of system
+/// calls"). Every blocking call goes through here, except close(2), which must not be retried, and
 /// epoll_wait(2), where an interruption is an empty turn.
 @inline(__always)
 func uninterrupted<Result: FixedWidthInteger & SignedInteger>(_ call: () -> Result) -> Result {
@@ -48,7 +48,7 @@ func checked<Result: FixedWidthInteger & SignedInteger>(
     throw systemError(operation(), code)
 }
 
-/// The error to throw for `errno`, unless it says that the program itself is wrong.
+/// The error to throw for `errno`. Crashes if the error indicates a bug.
 func systemError(_ operation: String, _ errno: Int32) -> SystemError {
     invariant(
         errno != EBADF && errno != EFAULT && errno != EINVAL && errno != ENOTSOCK,

@@ -3,8 +3,8 @@ import CLinux
 import Glibc
 import Synchronization
 
-/// A thread of the operating system. Start threads from a nonisolated function: a closure written
-/// in `main.swift` is inferred `@MainActor` and dies on another thread.
+/// A thread of the operating system. Start threads from a nonisolated function, because a closure
+/// written in `main.swift` is inferred `@MainActor` and dies on another thread.
 package final class Thread: Sendable {
     /// How the scheduler should treat a thread.
     package enum Priority: Int32, Sendable {
@@ -13,7 +13,7 @@ package final class Thread: Sendable {
         case low = 10
     }
 
-    /// What the new thread finds: passed through pthread_create(3) as a pointer.
+    /// The new thread's arguments, passed through pthread_create(3) as a pointer.
     private final class Start: Sendable {
         let name: String
         let priority: Priority
@@ -69,7 +69,7 @@ package final class Thread: Sendable {
     }
 
     deinit {
-        // Nobody will join it: its stack is freed when it ends.
+        // The thread will never be joined, so its stack is freed when it ends.
         if !isJoined.withLock({ $0 }) { pthread_detach(id) }
     }
 

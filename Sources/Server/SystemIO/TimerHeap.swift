@@ -1,6 +1,6 @@
 import Primitives
 
-/// Names a scheduled timer, to cancel it. Never reused for another timer of the same loop.
+/// Identifies a scheduled timer, to cancel it. A loop never reuses an id.
 package struct TimerID: Hashable, Sendable {
     var slot: Int
     var sequence: UInt64
@@ -29,7 +29,7 @@ struct TimerHeap {
     private var heap: [Entry] = []
     private var timers: [Timer?] = []
     private var freeSlots: [Int] = []
-    /// The sequence number of the next timer: every timer so far has a smaller one.
+    /// The sequence number of the next timer. All earlier timers have smaller ones.
     private(set) var nextSequence: UInt64 = 0
 
     var count: Int { heap.count }
@@ -53,7 +53,7 @@ struct TimerHeap {
         return TimerID(slot: slot, sequence: sequence)
     }
 
-    /// Removes a timer. Nothing happens when it has fired or was cancelled.
+    /// Removes a timer. Does nothing if it has fired or was cancelled.
     mutating func remove(_ id: TimerID) {
         guard let timer = timers[id.slot], timer.sequence == id.sequence else { return }
         removeEntry(at: timer.place)

@@ -4,20 +4,20 @@ import Primitives
 import Synchronization
 
 /// Wakes one receiving thread, which is in `EventLoop.turn` or `Mailbox.wait`, from any other
-/// thread. The receiver states when it goes to sleep, so a signal to a busy receiver costs one
+/// thread. The receiver announces when it goes to sleep, so a signal to a busy receiver costs one
 /// atomic exchange, and any number of signals to a sleeping one cost one write.
 @usableFromInline package final class Wakeup: Sendable {
     private enum Receiver: UInt8, AtomicRepresentable {
-        /// It looks at its mailboxes before it sleeps. → asleep, signalled
+        /// It checks its mailboxes before it sleeps. → asleep, signalled
         case awake
-        /// Blocked, or about to be: the next signal must write. → awake, signalled
+        /// Blocked or about to be, so the next signal must write. → awake, signalled
         case asleep
-        /// It must look at its mailboxes again; further signals add nothing. → awake, asleep
+        /// It must check its mailboxes again. Further signals add nothing. → awake, asleep
         case signalled
     }
 
     private let receiver = Atomic(Receiver.awake)
-    /// An eventfd(2), not blocking.
+    /// A non-blocking eventfd(2).
     let descriptor: Descriptor
 
     package init() throws(SystemError) {
@@ -25,23 +25,23 @@ import Synchronization
         descriptor = Descriptor(owning: try checked("eventfd") { eventfd(0, flags) })
     }
 
-    /// Makes the receiver look at its mailboxes. It sees all that the sender wrote before.
+    /// Makes the receiver check its mailboxes. It sees all of the sender's earlier writes.
     @usableFromInline package func signal() {
         guard receiver.exchange(.signalled, ordering: .acquiringAndReleasing) == .asleep else {
             return
         }
         let result = uninterrupted { eventfd_write(descriptor.rawValue, 1) }
-        // EAGAIN: the counter is at its maximum, which wakes as well.
+        // EAGAIN means that the counter is at its maximum, which also wakes the receiver.
         invariant(result == 0 || errno == EAGAIN, "eventfd write failed: errno \(errno)")
     }
 
-    /// Receiver: announces a sleep. After `.signalled` it must look at its mailboxes instead.
+    /// Receiver: announces a sleep. After `.signalled`, it must check its mailboxes instead.
     func prepareToSleep() -> SleepPermission {
         receiver.exchange(.asleep, ordering: .acquiringAndReleasing) == .signalled
             ? .signalled : .granted
     }
 
-    /// Receiver: ends a sleep. Must precede the look at the mailboxes.
+    /// Receiver: ends a sleep. Call this before checking the mailboxes.
     func finishSleep() {
         _ = receiver.exchange(.awake, ordering: .acquiringAndReleasing)
     }
@@ -53,7 +53,7 @@ import Synchronization
         guard prepareToSleep() == .granted else { return }
         var request = pollfd(fd: descriptor.rawValue, events: Int16(POLLIN), revents: 0)
         let limit = timeout.map { Int32(clamping: $0.rawValue) } ?? -1
-        // An interruption counts as an early return: the caller knows its deadline.
+        // An interruption counts as an early return, because the caller knows its deadline.
         guard poll(&request, 1, limit) == 1 else { return }
         var count: eventfd_t = 0
         _ = eventfd_read(descriptor.rawValue, &count)

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// A number that only rises, for any thread to add to.
+/// A thread-safe number that only increases.
 package final class Counter: Sendable {
     private let count = Atomic<UInt64>(0)
 
@@ -11,22 +11,20 @@ package final class Counter: Sendable {
         count.add(amount, ordering: .relaxed)
     }
 
-    /// Shows a total that its owner counts elsewhere. It must only rise.
+    /// Publishes a total that is counted elsewhere. It must never decrease.
     package func show(_ total: UInt64) {
         count.store(total, ordering: .relaxed)
     }
 
-    /// The count so far.
     package var value: UInt64 { count.load(ordering: .relaxed) }
 }
 
-/// A number that rises and falls, for any thread to set or change.
+/// A thread-safe number that can go up and down.
 package final class Gauge: Sendable {
     private let level = Atomic<Int64>(0)
 
     package init() {}
 
-    /// Sets the level.
     package func set(_ value: Int64) {
         level.store(value, ordering: .relaxed)
     }
@@ -36,6 +34,5 @@ package final class Gauge: Sendable {
         level.add(amount, ordering: .relaxed)
     }
 
-    /// The level now.
     package var value: Int64 { level.load(ordering: .relaxed) }
 }

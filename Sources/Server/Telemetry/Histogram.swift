@@ -1,8 +1,8 @@
 import Synchronization
 
-/// Durations, counted in fixed buckets; for any thread to add to.
+/// Counts durations in fixed buckets. Thread-safe.
 package final class Histogram: Sendable {
-    /// The buckets' upper bounds (inclusive) in nanoseconds; one more bucket is for the rest.
+    /// The buckets' inclusive upper bounds, in nanoseconds. One more bucket takes the rest.
     package static let bounds: [UInt64] = [
         1_000_000, 2_500_000, 5_000_000, 10_000_000, 25_000_000, 50_000_000, 100_000_000,
         250_000_000, 500_000_000, 1_000_000_000, 2_000_000_000, 5_000_000_000,
@@ -21,8 +21,8 @@ package final class Histogram: Sendable {
         sum.add(nanoseconds, ordering: .relaxed)
     }
 
-    /// The durations counted so far. One that is added at the same time may be in the counts and
-    /// not in the sum: there is no lock.
+    /// The durations counted so far. There is no lock, so a concurrent observation may be in the
+    /// counts but not in the sum.
     package func snapshot() -> HistogramSnapshot {
         var cumulative: [UInt64] = []
         var total: UInt64 = 0
@@ -37,10 +37,8 @@ package final class Histogram: Sendable {
 
 /// A histogram at one moment.
 package struct HistogramSnapshot: Hashable, Sendable {
-    /// For each bound the number of durations up to it, then the number of all.
+    /// The number of durations up to each bound, followed by the total.
     package let cumulativeCounts: [UInt64]
-    /// The sum of all durations.
     package let sumNanoseconds: UInt64
-    /// How many durations there were.
     package var count: UInt64 { cumulativeCounts.last ?? 0 }
 }

@@ -2,14 +2,14 @@ import HTTPProtocol
 package import Primitives
 import Synchronization
 
-/// What a node saw in each minute of the last day, for operators who have no Prometheus. It is only
-/// in memory, so it begins when the process does.
+/// A node's activity in each minute of the last day, for operators without Prometheus. It is kept
+/// only in memory, so it begins when the process does.
 package final class LastDay: Sendable {
     package static let minuteCountMax = 24 * 60
 
     struct Minute {
         var start: WallTime
-        /// For how long each node led, as far as this node knew. Nil stands for nobody.
+        /// How long each node led, as far as this node knew. Nil stands for no leader.
         var leaders: [NodeID?: Int64] = [:]
         var holds: UInt64 = 0
         var refusals: UInt64 = 0
@@ -63,7 +63,7 @@ extension LastDay.Minute {
 /// Fills `LastDay` from the node's metrics. It belongs to the node's thread.
 package struct DayRecorder {
     private static let interval = Milliseconds.seconds(1)
-    /// After a longer pause the process was suspended, and knows nothing about that time.
+    /// A longer pause means that the process was suspended, and knows nothing about that time.
     private static let pauseMax = Milliseconds.seconds(5)
 
     private let metrics: NodeMetrics
@@ -98,7 +98,8 @@ package struct DayRecorder {
             if elapsed <= Self.pauseMax {
                 minute.leaders[self.leader, default: 0] += elapsed.rawValue
             }
-            // A node notices late that its leader is gone, so the silence before counts, too.
+            // A node is late to notice that its leader is gone, so the preceding silence counts
+            // too.
             if leader != self.leader, let last = self.leader, let confirmedAt,
                 elapsed <= Self.pauseMax, let led = minute.leaders[last]
             {

@@ -1,8 +1,8 @@
 import HTTPProtocol
 
-/// The fields of a log line besides its message, in order: `["peer": "2", "bytes": .integer(n)]`.
-/// Names are in `snake_case` and end in their unit. `ts`, `level`, `node`, `term` and `message` are
-/// taken. A field whose value is nil is left out.
+/// The fields of a log line besides its message, in order: `["peer": "2", "bytes":
+/// .integer(n)]`. Names are in `snake_case` and end in their unit. `ts`, `level`, `node`, `term` and `message`
+/// are reserved. A field whose value is nil is left out.
 package struct LogFields: ExpressibleByDictionaryLiteral, Sendable {
     let fields: [(name: StaticString, value: LogValue)]
 
@@ -13,7 +13,7 @@ package struct LogFields: ExpressibleByDictionaryLiteral, Sendable {
 
 /// A field's value.
 package enum LogValue: Hashable, Sendable {
-    /// The line has at most its first 1,024 bytes.
+    /// Only the first 1,024 bytes are logged.
     case string(String)
     case integer(Int64)
     case boolean(Bool)
@@ -42,7 +42,7 @@ extension LogValue: JSONEncodable {
         }
     }
 
-    /// The text, or its whole characters within the limit and an ellipsis.
+    /// Truncates the text to whole characters within the limit, and marks the cut with an ellipsis.
     private static func shortened(_ text: String) -> String {
         guard text.utf8.count > stringBytesMax else { return text }
         var end = text.utf8.index(text.startIndex, offsetBy: stringBytesMax)

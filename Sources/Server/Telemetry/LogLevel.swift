@@ -5,9 +5,9 @@ package enum LogLevel: String, Comparable, CaseIterable, Sendable {
     case error
     /// Something failed that recovers by itself, unless it keeps happening.
     case warn
-    /// What the node does: a few lines a minute in quiet times.
+    /// Normal activity: a few lines a minute in quiet times.
     case info
-    /// For finding a defect; may be one line for each request.
+    /// For debugging. May be one line per request.
     case debug
 
     package static func < (a: LogLevel, b: LogLevel) -> Bool { a.rank < b.rank }

@@ -2,14 +2,14 @@ import HTTPProtocol
 package import Primitives
 import Synchronization
 
-/// Writes a process's log, one JSON object a line. For any thread.
+/// Writes a process's log, one JSON object per line. Thread-safe.
 ///
 ///     {"ts":"2026-11-22T10:15:30.123Z","level":"info","node":"1","term":7,"message":"leads"}
 ///
-/// Messages are fixed strings that can be searched for; what varies goes into fields. A line that
-/// the logger's level leaves out costs one comparison: no field is computed.
+/// Messages are fixed, searchable strings, and variable data goes in fields. A line that the
+/// logger's level excludes costs one comparison, because its fields aren't computed.
 package final class Logger: Sendable {
-    /// Given one whole line with its line feed, which it must write in one piece.
+    /// Receives one whole line with its line feed, and must write it in one piece.
     package typealias Sink = @Sendable (_ line: [UInt8]) -> Void
 
     /// Lines beyond this level are not written.
@@ -19,8 +19,7 @@ package final class Logger: Sendable {
     private let now: @Sendable () -> WallTime
     private let sink: Sink
 
-    /// - Parameter node: nil for a process that is no node of a cluster: its lines have no `node`
-    ///   and no `term`.
+    /// - Parameter node: nil if the process isn't a node. Its lines then have no `node` or `term`.
     package init(
         level: LogLevel, node: NodeID?, now: @escaping @Sendable () -> WallTime,
         sink: @escaping Sink
@@ -31,27 +30,23 @@ package final class Logger: Sendable {
         self.sink = sink
     }
 
-    /// From now on lines have this term.
+    /// Sets the term for later lines.
     package func enter(_ term: Term) {
         self.term.store(term.rawValue, ordering: .relaxed)
     }
 
-    /// Writes a line of level `error`.
     package func error(_ message: StaticString, _ fields: @autoclosure () -> LogFields = [:]) {
         if level >= .error { writeLogLine(.error, message, fields()) }
     }
 
-    /// Writes a line of level `warn`.
     package func warn(_ message: StaticString, _ fields: @autoclosure () -> LogFields = [:]) {
         if level >= .warn { writeLogLine(.warn, message, fields()) }
     }
 
-    /// Writes a line of level `info`.
     package func info(_ message: StaticString, _ fields: @autoclosure () -> LogFields = [:]) {
         if level >= .info { writeLogLine(.info, message, fields()) }
     }
 
-    /// Writes a line of level `debug`.
     package func debug(_ message: StaticString, _ fields: @autoclosure () -> LogFields = [:]) {
         if level >= .debug { writeLogLine(.debug, message, fields()) }
     }
@@ -70,7 +65,7 @@ package final class Logger: Sendable {
             for field in fields.fields { object.field(field.name, field.value) }
         }
         line.append(UInt8(ascii: "\n"))
-        // People read logs in terminals, and a reason may quote anybody.
+        // People read logs in terminals, and a reason may quote untrusted input.
         sink(line.jsonForTerminal)
     }
 }

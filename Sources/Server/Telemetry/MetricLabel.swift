@@ -1,8 +1,8 @@
 import Primitives
 
 /// A label whose values are known when the program is built, such as outcomes and queues. A value
-/// is shown by its case's name, which dashboards and alerts depend on: `seatsUnavailable` is shown
-/// as `seats_unavailable`.
+/// is shown by its case's name, which dashboards and alerts depend on. For example,
+/// `seatsUnavailable` is shown as `seats_unavailable`.
 package protocol MetricLabel: CaseIterable, RawRepresentable<Int>, Sendable {
     /// The label's name, such as `outcome`.
     static var name: String { get }
@@ -29,6 +29,5 @@ package struct Labeled<Label: MetricLabel, Instrument: Sendable>: Sendable {
         instruments = labels.map(make)
     }
 
-    /// The instrument of one value.
     package subscript(label: Label) -> Instrument { instruments[label.rawValue] }
 }

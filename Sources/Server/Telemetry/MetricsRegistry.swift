@@ -1,20 +1,20 @@
 import Primitives
 
-/// Every metric of a process, in the order of declaration. All are declared at start-up; after that
+/// Every metric of a process, in order of declaration. All are declared at start-up. After that,
 /// only the instruments' values change.
 package struct MetricsRegistry: Sendable {
     private(set) var families: [MetricFamily] = []
 
     package init() {}
 
-    /// Declares a counter; its name must end in `_total`.
+    /// Declares a counter. Its name must end in `_total`.
     package mutating func counter(_ name: String, _ help: String) -> Counter {
         let counter = Counter()
         declare(name, help, [MetricSeries(labels: [], instrument: .counter(counter))])
         return counter
     }
 
-    /// Declares a counter for each value of a label; its name must end in `_total`.
+    /// Declares a counter for each value of a label. Its name must end in `_total`.
     package mutating func counters<Label: MetricLabel>(
         _ name: String, _ help: String, by label: Label.Type
     ) -> Labeled<Label, Counter> {
@@ -23,7 +23,7 @@ package struct MetricsRegistry: Sendable {
         return counters
     }
 
-    /// Declares a counter for each set of labels; its name must end in `_total`.
+    /// Declares a counter for each set of labels. Its name must end in `_total`.
     package mutating func counters(
         _ name: String, _ help: String, labels: [[MetricLabelPair]]
     ) -> [Counter] {
@@ -34,7 +34,6 @@ package struct MetricsRegistry: Sendable {
         return counters
     }
 
-    /// Declares a gauge.
     package mutating func gauge(
         _ name: String, _ help: String, in namespace: MetricNamespace = .holdfast
     ) -> Gauge {
@@ -44,7 +43,7 @@ package struct MetricsRegistry: Sendable {
         return gauge
     }
 
-    /// Declares a gauge that is set in milliseconds and shown in seconds; its name must end in
+    /// Declares a gauge that is set in milliseconds and shown in seconds. Its name must end in
     /// `_seconds`.
     package mutating func milliseconds(
         _ name: String, _ help: String, in namespace: MetricNamespace = .holdfast
@@ -56,7 +55,7 @@ package struct MetricsRegistry: Sendable {
         return gauge
     }
 
-    /// Declares a counter of nanoseconds that is shown in seconds; its name must end in
+    /// Declares a counter of nanoseconds that is shown in seconds. Its name must end in
     /// `_seconds_total`.
     package mutating func nanoseconds(
         _ name: String, _ help: String, in namespace: MetricNamespace = .holdfast
@@ -88,20 +87,20 @@ package struct MetricsRegistry: Sendable {
         return gauges
     }
 
-    /// Declares a gauge that is always 1: the information is in its labels.
+    /// Declares a gauge that is always 1, and carries its information in its labels.
     package mutating func info(_ name: String, _ help: String, labels: [MetricLabelPair]) {
         let gauge = Gauge()
         gauge.set(1)
         declare(name, help, [MetricSeries(labels: labels, instrument: .gauge(gauge))])
     }
 
-    /// Declares a histogram of durations; its name must end in `_seconds`.
+    /// Declares a histogram of durations. Its name must end in `_seconds`.
     package mutating func histogram(_ name: String, _ help: String) -> Histogram {
         histograms(name, help, labels: [[]])[0]
     }
 
-    /// Declares a histogram of durations for each set of labels; those that have counted nothing
-    /// yet are not shown when there are several.
+    /// Declares a histogram of durations for each set of labels. If there are several, empty ones
+    /// aren't shown.
     package mutating func histograms(
         _ name: String, _ help: String, labels: [[MetricLabelPair]]
     ) -> [Histogram] {
@@ -136,14 +135,13 @@ package struct MetricsRegistry: Sendable {
     }
 }
 
-/// What a metric's name begins with.
+/// The prefix of a metric's name.
 package enum MetricNamespace: Sendable {
     case holdfast
-    /// What any program has: these are named as Prometheus's client libraries do.
+    /// Standard process metrics, named as in Prometheus's client libraries.
     case process
 }
 
-/// A label and its value.
 package struct MetricLabelPair: Hashable, Sendable {
     package let name: String
     package let value: String
@@ -188,7 +186,7 @@ enum MetricInstrument: Sendable {
     case nanoseconds(Counter)
     case histogram(Histogram)
 
-    /// The end of such a metric's name (prometheus.io, "Metric and label naming").
+    /// The suffix of such a metric's name (prometheus.io, "Metric and label naming").
     var suffix: String {
         switch self {
         case .counter: "_total"
@@ -198,7 +196,7 @@ enum MetricInstrument: Sendable {
         }
     }
 
-    /// The word of the `TYPE` line.
+    /// The type in the `TYPE` line.
     var type: String {
         switch self {
         case .counter, .nanoseconds: "counter"

@@ -36,7 +36,7 @@ package struct NodeMetrics: Sendable {
     package let storage: StorageMetrics
     package let peers: PeerMetrics
     package let process: ProcessMetrics
-    /// Not a series: a summary of some of them, for the operator's page.
+    /// A summary of some series, for the operator's page. It isn't a series itself.
     package let lastDay = LastDay()
 
     private let registry: MetricsRegistry
@@ -44,7 +44,7 @@ package struct NodeMetrics: Sendable {
     /// - Parameters:
     ///   - routes: the operations of the HTTP API, in the order of their numbers.
     ///   - shards: the shards' names, in the seat store's order.
-    ///   - build: the labels of the series that tells which program runs.
+    ///   - build: the labels of the series that identifies the running program.
     package init(routes: [RouteLabels], shards: [String], build: [MetricLabelPair]) {
         var registry = MetricsRegistry()
         registry.info("build_info", "Version of the running program.", labels: build)
@@ -118,8 +118,8 @@ package struct NodeMetrics: Sendable {
     package func prometheusText() -> [UInt8] { registry.prometheusText() }
 }
 
-/// How a request for a hold was answered. `seatsUnavailable` is no failure of the service: when an
-/// event sells out it is the usual answer, so alerts on failures leave it out.
+/// How a request for a hold was answered. `seatsUnavailable` is the usual answer when an event
+/// sells out, so it isn't a failure, and alerts on failures exclude it.
 package enum HoldOutcome: Int, MetricLabel {
     case accepted, replayed, seatsUnavailable, refused, redirected, unavailable, unknown
 
@@ -133,7 +133,7 @@ package enum JoinOutcome: Int, MetricLabel {
     package static var name: String { "outcome" }
 }
 
-/// Whether somebody's turn is still to come.
+/// Whether a buyer's turn is still to come.
 package enum WaitingRoomStage: Int, MetricLabel {
     case waiting, admitted
 
@@ -154,7 +154,7 @@ package enum LimitedCalls: Int, MetricLabel {
     package static var name: String { "calls" }
 }
 
-/// Whether a seat map was found in the cache of rendered ones or made from the node's state.
+/// Whether a seat map came from the cache, or was rendered from the node's state.
 package enum SeatMapSource: Int, MetricLabel {
     case cache, state
 
@@ -168,14 +168,14 @@ package enum PaymentOutcome: Int, MetricLabel {
     package static var name: String { "outcome" }
 }
 
-/// Whether the payment program has answered a call. While nobody pays, only its silence counts.
+/// Whether the payment program answered a call. While nobody pays, only unanswered calls count.
 package enum PaymentCallOutcome: Int, MetricLabel {
     case answered, unanswered
 
     package static var name: String { "outcome" }
 }
 
-/// `captured` less `refunded` and `refundDue` is `sold`.
+/// `sold` is `captured` minus `refunded` and `refundDue`.
 package enum MoneyKind: Int, MetricLabel {
     case captured, refunded, refundDue, sold
 
@@ -203,7 +203,7 @@ package enum QueueName: Int, MetricLabel {
     package static var name: String { "queue" }
 }
 
-/// A node's place in the consensus.
+/// A node's Raft state.
 package struct RaftMetrics: Sendable {
     package let term: Gauge
     package let commitIndex: Gauge

@@ -1,4 +1,4 @@
-/// What the process takes of the machine, under the names of Prometheus's client libraries.
+/// The process's resource use, under the names of Prometheus's client libraries.
 package struct ProcessMetrics: Sendable {
     package let residentBytes: Gauge
     package let virtualBytes: Gauge

@@ -4,7 +4,7 @@ import CBuildCommit
 package enum ProgramBuild {
     /// The release.
     package static let version = "0.2.0"
-    /// The commit, in hexadecimal digits. `unknown` when nobody has set `HOLDFAST_COMMIT` for the
-    /// build, as in a plain `swift build`.
+    /// The commit, in hexadecimal. It is `unknown` if the build didn't set `HOLDFAST_COMMIT`, as in
+    /// a plain `swift build`.
     package static let commit = String(cString: holdfast_build_commit())
 }

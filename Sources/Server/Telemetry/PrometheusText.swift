@@ -1,5 +1,5 @@
 extension MetricsRegistry {
-    /// What `prometheusText()` must be served as.
+    /// The content type of `prometheusText()`.
     package static let contentType = "text/plain; version=0.0.4; charset=utf-8"
 
     /// Every metric in Prometheus's text format 0.0.4 (prometheus.io, "Exposition formats").

@@ -19,7 +19,7 @@ package struct RequestDurations: Sendable {
         415, 422, 428, 429, 431, 500, 501, 503, 504,
     ]
     private static let statusTexts = statuses.map(String.init) + ["other"]
-    /// For each status below 600 its index in `statusTexts`.
+    /// The index in `statusTexts` of each status below 600.
     private static let indices = (0..<600).map { statuses.firstIndex(of: $0) ?? statuses.count }
 
     private let otherRoute: Int
@@ -43,7 +43,7 @@ package struct RequestDurations: Sendable {
     }
 
     /// Counts one response.
-    /// - Parameter route: the operation's index in the list given at creation; nil: it is unknown.
+    /// - Parameter route: the operation's index in the list given at creation, or nil if unknown.
     package func observe(route: Int?, status: Int, nanoseconds: UInt64) {
         histogram(route: route, status: status).observe(nanoseconds: nanoseconds)
     }

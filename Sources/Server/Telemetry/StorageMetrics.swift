@@ -12,11 +12,11 @@ package struct StorageMetrics: Sendable {
     /// 1 once a copy of the node's own files was found damaged.
     package let filesDamaged: Gauge
     package let backups: Labeled<BackupOutcome, Counter>
-    /// By shard, in the order given at creation, as are those below.
+    /// By shard, in the order given at creation. So are the arrays below.
     package let shardRowsWritten: [Counter]
     /// At the shard's last checkpoint.
     package let sqliteWALBytes: [Gauge]
-    /// 1 while another process's reading keeps a shard's WAL from being emptied.
+    /// 1 while a reader in another process keeps a shard's WAL from being emptied.
     package let sqliteWALHeld: [Gauge]
 
     init(shards: [String], in registry: inout MetricsRegistry) {
@@ -63,7 +63,7 @@ package struct StorageMetrics: Sendable {
 /// Which of a node's files is written.
 package enum StoredFile: Int, MetricLabel {
     case log
-    /// The next segment, made ahead of time: the log can do without it for a while.
+    /// The preallocated next segment, which the log can do without for a while.
     case nextLogFile
     case shards
 

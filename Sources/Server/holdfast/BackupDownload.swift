@@ -9,7 +9,7 @@ final class BackupDownload {
     private let file: String
     private let mayReplace: Bool
     private let folder: String
-    /// The file's name until the backup is whole.
+    /// The file's name until the backup is complete.
     private let draft: String
     private var disk = PosixDisk()
     private var target: FileHandle?
@@ -17,10 +17,10 @@ final class BackupDownload {
     private var received = 0
     private var lastProgressAt = SystemClock.monotonicNow()
     private var failure: DiskError?
-    /// Up to here the node knows entries to be committed; set when it has no leader.
+    /// The last entry that the node knows to be committed. Set only if it has no leader.
     private var committed: LogIndex?
 
-    /// How long the node may send nothing: it copies its files before the first byte.
+    /// How long the node may stay silent. It copies its files before it sends the first byte.
     private static let silence = Milliseconds.seconds(1_800)
     private static let progressInterval = Milliseconds.seconds(2)
     private static let stalenessMax = 5_000
@@ -28,7 +28,7 @@ final class BackupDownload {
     /// A node closes the connection of a client that reads more slowly.
     private static let bytesPerSecondMin = 65_536
 
-    /// - Parameter arguments: of `holdfast backup`.
+    /// - Parameter arguments: the arguments of `holdfast backup`.
     init(_ arguments: CommandWords) throws {
         url = arguments.words[0].withoutLastSlashes
         guard HTTPURL(url)?.scheme == .http else {
@@ -45,12 +45,12 @@ final class BackupDownload {
         let names = file.split(separator: "/", omittingEmptySubsequences: false)
         folder = names.count == 1 ? "." : names.dropLast().joined(separator: "/") + "/"
         var random = SecureRandom()
-        // Two commands with the same FILE must not write into one.
+        // Two commands with the same FILE must not share a draft.
         draft = "\(file).\(Hex.encode(random.nextUInt64())).part"
         try checkExistingFile()
     }
 
-    /// - Returns: a line that says what the backup is.
+    /// - Returns: a line that describes the backup.
     func run(_ client: ClusterClient) throws(CommandFailure) -> String {
         do throws(DiskError) {
             target = try disk.open(draft, mode: .create)
@@ -85,7 +85,7 @@ final class BackupDownload {
         return .more
     }
 
-    /// Checks the archive, and gives the file its name last.
+    /// Checks the archive, and only then gives the file its final name.
     private func finish() throws(CommandFailure) -> String {
         do {
             if let failure { throw failure }

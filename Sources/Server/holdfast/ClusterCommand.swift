@@ -79,7 +79,7 @@ extension ClusterCommand {
 }
 
 extension [(node: String, status: ClusterStatus)] {
-    /// Each thing that nodes report, once, with all who do: `node 1, node 3`.
+    /// Each distinct report, with the nodes that made it: `node 1, node 3`.
     fileprivate func groups<Thing: Equatable>(
         by things: (ClusterStatus) -> [Thing]
     ) -> [(thing: Thing, nodes: String)] {

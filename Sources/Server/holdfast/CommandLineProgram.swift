@@ -59,8 +59,8 @@ enum CommandLineProgram {
         StopSignal.endProcess()
         FileSystem.restrictNewFiles()
         let rest = Array(arguments.dropFirst())
-        // Checked first: with an old library these commands would fail later, and call files
-        // damaged.
+        // Checked first, because with an old library these commands would later report damaged
+        // files.
         if ["init", "check", "serve", "restore", "verify", "history", "state"].contains(
             arguments.first),
             let fault = FormatVersions.libraryFault

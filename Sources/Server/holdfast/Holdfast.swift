@@ -1,7 +1,6 @@
 import SystemIO
 
-/// The program's entry. Closures written here would belong to the main actor, and crash on other
-/// threads: so there are none.
+/// Contains no closures, because they would belong to the main actor and crash on other threads.
 @main
 struct Holdfast {
     static func main() {

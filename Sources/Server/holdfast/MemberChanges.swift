@@ -5,7 +5,7 @@ import SystemIO
 /// Changes the cluster's members, and waits until each change is complete.
 struct MemberChanges {
     private let client: ClusterClient
-    /// Of any member.
+    /// The URL of any member.
     private let url: String
 
     /// How long a new member may make no progress.
@@ -51,7 +51,7 @@ struct MemberChanges {
             object.field("raft_address", introduction.raftAddress)
             object.field("replaces", replaced)
         }
-        // A leader that has moved must be asked itself: the others redirect to its old address.
+        // Ask a leader that has moved directly, because the others redirect to its old address.
         let leads = node.role == "leader" && cluster.member(node.node) != nil
         try client.change(.post, "\(leads ? newURL : url)/cluster/members", body)
         try awaitVoter(node.node, at: newURL, replacing: replaced)
@@ -63,8 +63,8 @@ struct MemberChanges {
         if let replaced { say("node \(replaced) was removed; stop its process") }
     }
 
-    /// Whether an earlier call has done it already. Throws when the node votes beside the one that
-    /// it is to replace: the last step of that call takes a moment at most.
+    /// Whether an earlier call has already made the replacement. Throws if the node votes alongside
+    /// the one that it should replace, because that call's last step takes only a moment.
     private func hasReplaced(
         _ replaced: String, by node: ClusterStatus, in cluster: ClusterStatus
     ) throws(CommandFailure) -> Bool {
@@ -77,8 +77,8 @@ struct MemberChanges {
             "node \(node.node) already votes; run only `holdfast cluster remove \(replaced)`")
     }
 
-    /// Throws for a node that has bootstrapped a cluster of its own, or is about to: it has another
-    /// log under the same cluster id, and would never take an entry of this one.
+    /// Throws if the node has bootstrapped its own cluster, or is about to. It has a different log
+    /// under the same cluster id, so it would never accept this cluster's entries.
     private func checkIsFree(
         _ node: ClusterStatus, _ newURL: String, _ cluster: ClusterStatus,
         replacing replaced: String?
@@ -110,7 +110,7 @@ struct MemberChanges {
             if let status = try? client.clusterStatus(at: url), let member = status.member(id) {
                 let isGone = replaced.map { status.member($0) == nil } ?? true
                 if member.votes, isGone { return }
-                // Only the leader knows it, and its status may need a key.
+                // Only the leader knows the match index, and its status may need a key.
                 let match = member.match ?? (try? client.status(of: newURL))?.commit ?? 0
                 if match != told {
                     say("node \(id) has \(match) of \(status.commit) entries")
@@ -132,12 +132,12 @@ struct MemberChanges {
             let call = ClusterClient.Call(
                 method: .delete, url: "\(url)/cluster/members/\(id)", returned: [404])
             let answer = try client.answer(to: call)
-            // Removed before, or mistyped.
+            // The node was already removed, or its id was mistyped.
             if answer.status == 404, !wasMember {
                 return writeToStandardError("holdfast cluster: \(answer.detail)\n")
             }
         } catch {
-            // A leader that has died in the meantime may have begun it.
+            // A leader that has since died may have begun the removal.
             guard wasMember, let status = try? client.clusterStatus(at: url),
                 status.leader != nil, status.member(id) == nil
             else { throw error }

@@ -54,7 +54,7 @@ enum RestoreCommand {
         }
     }
 
-    /// - Returns: nil if it was there already.
+    /// - Returns: nil if the node already existed.
     private static func restore(
         _ directory: DataDirectory, from path: String, _ sales: SalesAfterRestoration
     ) throws -> Restoration? {
@@ -69,7 +69,7 @@ enum RestoreCommand {
             + "cluster begins at this machine's time.\n"
     }
 
-    /// What opens the sale again, to be kept and pasted.
+    /// The commands that reopen the sale, for the operator to keep and paste.
     private static func advice(on paused: [PausedEvent], at url: String) -> String {
         guard !paused.isEmpty else { return "" }
         let options = "--url \(url) --key-file admin-key"

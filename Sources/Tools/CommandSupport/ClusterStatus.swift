@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-/// `GET /cluster/status`, as far as this program reads it.
+/// The parts of `GET /cluster/status` that this program reads.
 struct ClusterStatus {
     struct Member {
         var id: String
@@ -12,7 +12,7 @@ struct ClusterStatus {
         var votes: Bool { role != "learner" }
     }
 
-    /// What does not work, although the node answers.
+    /// Something that doesn't work, although the node answers.
     struct Impairment: Hashable {
         var code: String
         var detail: String
@@ -29,16 +29,16 @@ struct ClusterStatus {
     let members: [Member]
     let impairments: [Impairment]
     let shards: Int64?
-    /// Whether the node was a member and is none any more.
+    /// Whether the node has been removed from the cluster.
     let isRemoved: Bool
-    /// The same on all nodes of one cluster, and on no others; nil before it is bootstrapped.
+    /// Equal on all nodes of one cluster, and on no others. Nil before the bootstrap.
     let bootstrapNode: String?
-    /// What the node runs, for people; nil of a version that does not say.
+    /// The node's program version, for people. Nil if an older version doesn't report it.
     let program: String?
-    /// What the leader needs to add this node.
+    /// The details that the leader needs to add this node.
     let introduction: (incarnation: String, url: String, raftAddress: String)?
 
-    /// Nil when the bytes are something else.
+    /// Returns nil if the bytes aren't a status document.
     init?(_ bytes: [UInt8]) {
         guard let document = try? JSONValue(parsing: bytes),
             let cluster = document["cluster_id"]?.text, let node = document["node_id"]?.text,
@@ -80,7 +80,7 @@ struct ClusterStatus {
         }
     }
 
-    /// In the order and the words of `holdfast version`.
+    /// Uses the order and wording of `holdfast version`.
     private static func words(_ program: JSONValue) -> String? {
         guard let version = program["version"]?.text, let commit = program["commit"]?.text,
             let peers = program["peer_protocol"]?.text,
@@ -90,8 +90,8 @@ struct ClusterStatus {
             + "files \(files), commit \(commit)"
     }
 
-    /// Whether the node is to bootstrap a cluster, and has not done so. False for a node of an
-    /// older version, which does not say.
+    /// Whether the node has yet to bootstrap its cluster. False for an older version, which doesn't
+    /// report it.
     let awaitsBootstrap: Bool
 
     func member(_ id: String) -> Member? { members.first { $0.id == id } }

@@ -1,9 +1,9 @@
 /// Why a command failed, and what to do next.
 struct CommandFailure: Error, CustomStringConvertible {
     var reason: String
-    /// Whether the command line was not understood.
+    /// Whether the command line was invalid.
     var isMisuse = false
-    /// The `code` of the problem document by which a node has refused.
+    /// The `code` in the problem document of a node's refusal.
     var problem: String?
 
     init(_ reason: String) { self.reason = reason }

@@ -2,35 +2,35 @@ import HTTPProtocol
 import Primitives
 
 extension ClusterClient.Answer {
-    /// What a refusal says, in one sentence.
+    /// The refusal's explanation, in one sentence.
     var detail: String { document?["detail"]?.text ?? "the node responded with status \(status)" }
 
-    /// When the caller may come again. An edge may say it as a date: then it is asked each second.
+    /// The delay before a retry. If an edge gives a date instead, the delay is one second.
     var retryAfter: Milliseconds {
         .seconds(min(max(fields.text("retry-after").flatMap { Int64($0) } ?? 1, 1), 86_400))
     }
 
-    /// The same, and what is wrong with which field or seat of the call.
+    /// The detail, plus the problems with individual fields or seats of the call.
     func explanation(of call: ClusterClient.Call) -> String {
         guard let document else { return detail }
         let sent = (try? JSONValue(parsing: call.body))?.list("seat_ids") ?? []
         let faults = document.list("errors").map { error in
             let field = error["field"]?.text ?? ""
-            // `seat_ids[2]` says little to whoever has typed the seats.
+            // `seat_ids[2]` means little to a user who typed the seats' names.
             let seat = sent.indices.first { field == "seat_ids[\($0)]" }.flatMap { sent[$0].text }
             return "\(seat ?? field) \(error["message"]?.text ?? "")"
         }
         let seats = document.list("conflicts").map { conflict in
             "\(conflict["seat_id"]?.text ?? "") is \(conflict["state"]?.text ?? "")"
         }
-        // The sentence may say it already.
+        // Skips anything that the detail already says.
         let more = (faults + seats).filter { !detail.contains($0) }
         return ([detail] + more.map { "  \($0)" }).joined(separator: "\n")
     }
 }
 
 extension JSONValue {
-    /// The elements of a member; none where it is no array.
+    /// A member's elements. Empty if it isn't an array.
     func list(_ key: String) -> [JSONValue] {
         guard case .array(let elements)? = self[key] else { return [] }
         return elements

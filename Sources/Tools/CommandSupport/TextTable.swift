@@ -14,7 +14,7 @@ func textTable(_ head: [String], _ rows: [[String]]) -> String {
     }.joined()
 }
 
-/// Facts about one thing for people, a line for each.
+/// Facts about one thing, one per line, for people.
 func factList(_ facts: [(name: String, value: String)]) -> String {
     let width = facts.map(\.name.count).max() ?? 0
     return facts.map { name, value in

@@ -3,7 +3,7 @@ import Primitives
 
 extension Command {
     /// The command as an item of the log, with the HTTP API's names. The first field names what the
-    /// command makes or changes.
+    /// command creates or changes.
     func item(_ names: SeatNames) -> Item {
         if case .signed(let owner, _, _) = self { return unsigned.item(names).with("key", owner) }
         var visitor = ItemVisitor(what, names)
@@ -18,7 +18,7 @@ extension Command {
         }
     }
 
-    /// People call an import's first part the first.
+    /// People count an import's parts from 1.
     private var countedFromOne: Command {
         guard case .system(.importVenuePart(var part)) = self else { return self }
         part.part += 1

@@ -4,7 +4,7 @@ package import Storage
 
 /// Why a node's directory can't be inspected. Each description says what to do.
 package enum InspectionError: Error, Hashable, Sendable {
-    /// It can't be used, or whose it is can't be told.
+    /// The directory can't be used, or its owner can't be determined.
     case directory(StoppedNodeError)
     case store(StoreError)
     case rows(file: String, InventoryRestoreError)
@@ -38,7 +38,7 @@ extension InspectionError: CustomStringConvertible {
 }
 
 extension StoppedNode {
-    /// Whose directory it is.
+    /// The directory's identity.
     func owner() throws(InspectionError) -> DirectoryIdentity {
         do {
             return try identity()

@@ -1,11 +1,10 @@
 package import HTTPProtocol
 import Primitives
 
-/// One item of a report: what it is, and named values in order. People read it as
-/// `hold hold_id=… seat_ids=A-1,A-2`, programs as
-/// `{"what":"hold","hold_id":"…","seat_ids":[…]}`.
+/// One item of a report: its kind, and its named values in order. The text form is `hold hold_id=…
+/// seat_ids=A-1,A-2`, and the JSON form is `{"what":"hold","hold_id":"…","seat_ids":[…]}`.
 package struct Item: Hashable, Sendable {
-    /// A value as JSON has it.
+    /// A JSON value.
     package enum Value: Hashable, Sendable {
         case text(String)
         case number(Int64)
@@ -53,7 +52,7 @@ package struct Item: Hashable, Sendable {
         fields.map { "\($0.name)=\($0.value.text)" }.joined(separator: " ")
     }
 
-    /// Keeps the first fields alone, which name the item.
+    /// Keeps only the first fields, which identify the item.
     func name(fields count: Int) -> Item {
         var name = self
         name.fields.removeSubrange(count...)
@@ -66,7 +65,7 @@ package struct Item: Hashable, Sendable {
         return item
     }
 
-    /// Without the fields that the other one has as well.
+    /// Drops the fields that `other` has too.
     func differing(from other: Item?) -> Item {
         var rest = self
         rest.fields.removeAll { other?.fields.contains($0) ?? false }
@@ -102,7 +101,7 @@ extension Item.Value {
         }
     }
 
-    /// As a JSON string if there are blanks or quotes, else as it is.
+    /// Quotes the text as a JSON string if it has spaces or quotes.
     private static func quoted(_ text: String) -> String {
         let isPlain = text.utf8.allSatisfy { $0 > 0x20 && $0 != UInt8(ascii: "\"") }
         guard !isPlain else { return text }

@@ -2,15 +2,15 @@ import Inventory
 import Primitives
 import Storage
 
-/// Makes an item of a record's fields, with the HTTP API's names. Fields without a name are left
-/// out, as they would let a reader pay or take seats.
+/// Turns a record's fields into an item, with the HTTP API's names. Fields without a name are left
+/// out, because they would let a reader pay or take seats.
 struct ItemVisitor: CommandVisitor, AddedFieldVisitor {
     typealias Fault = Never
 
     private(set) var item: Item
     private let names: SeatNames
-    /// Names seats by the first event, hold or order that the record mentions. Later ids may be of
-    /// things that the files don't have, such as a new hold.
+    /// Names seats by the first event, hold or order that the record mentions. Later ids may refer
+    /// to things that the files don't have, such as a new hold.
     private var name: (([SeatIndex]) -> [String])?
 
     init(_ what: String, _ names: SeatNames) {
@@ -22,7 +22,7 @@ struct ItemVisitor: CommandVisitor, AddedFieldVisitor {
 
     mutating func number<Number: FixedWidthInteger>(_ name: StaticString, _ value: inout Number) {
         guard name.utf8CodeUnitCount > 0 else { return }
-        // Only a hash has more bits than a number of JSON.
+        // Only a hash has more bits than a JSON number.
         if let hash = value as? UInt128 { return text(name, Layout.text(ofHash: hash)) }
         item = item.with("\(name)", value)
     }

@@ -6,10 +6,10 @@ import SystemIO
 import Wire
 package import Storage
 
-/// One entry of a node's log, readable.
+/// One entry of a node's log, in readable form.
 package struct LoggedEntry: Hashable, Sendable {
     package var position: LogPosition
-    /// The log's time; nil for entries without commands.
+    /// The log's time. Nil for entries without commands.
     package var time: WallTime?
     /// Its commands, in order.
     package var items: [Item]
@@ -57,9 +57,9 @@ package struct LoggedEntry: Hashable, Sendable {
     }
 }
 
-/// Where a log begins and ends, as a reader has found it.
+/// The range of a log, as a reader found it.
 package struct LogEnd: Hashable, Sendable {
-    /// The oldest entry; greater than `last` when there is none.
+    /// The oldest entry. Greater than `last` if the log is empty.
     package var first: LogIndex
     /// The last entry that can be read.
     package var last: LogIndex
@@ -70,8 +70,7 @@ package struct LogEnd: Hashable, Sendable {
 }
 
 extension StoppedNode {
-    /// Gives `take` the log's entries with these indexes, in order. Of a damaged log it has those
-    /// before the damage.
+    /// Passes the log's entries with these indexes to `take`, in order. Stops at any damage.
     package func readLog(
         _ indexes: Range<LogIndex>, _ take: (LoggedEntry) -> Void
     ) throws(InspectionError) -> LogEnd {

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Storage
 
-/// Makes items of one shard's rows, with the ids that clients see instead of numbers.
+/// Turns one shard's rows into items, with the ids that clients see instead of numbers.
 struct RowFormatter {
     private let seats: SeatNames
     let events: [UInt32: EventID]
@@ -126,6 +126,5 @@ struct RowFormatter {
 }
 
 extension EventStatus {
-    /// Its word, as text.
     var text: String { "\(word)" }
 }

@@ -2,8 +2,8 @@ import Inventory
 import Primitives
 import Storage
 
-/// The rows about one seat: every hold that asked for it and is not forgotten, with its order,
-/// payments and refunds.
+/// The rows about one seat: every remembered hold that requested it, with its order, payments and
+/// refunds.
 struct SeatClaims {
     let event: EventID
     let seat: SeatIndex
@@ -11,7 +11,7 @@ struct SeatClaims {
     let orders: [OrderRow]
     let payments: [PaymentRow]
     let refunds: [RefundRow]
-    /// When others have replaced the seat of an order.
+    /// The times at which an order's seat was exchanged for others.
     private let exchanges: [(time: WallTime, order: OrderRow)]
     /// Holds with an order, and payments, for any seat of the event. A seat that was dropped before
     /// the payment is not in the order.
@@ -24,7 +24,7 @@ struct SeatClaims {
     static let expired = "expired"
     private let image: SeatImage
 
-    /// The seat must be one of the event's, and the image that of the event's shard.
+    /// The seat must belong to the event, and the image to the event's shard.
     init(of seat: SeatIndex, _ event: EventID, in image: ShardImage) {
         let row = image.events.first { $0.content.event == event && !$0.isForgotten }
         let number = row?.number ?? 0
@@ -45,7 +45,7 @@ struct SeatClaims {
                 row.terms?.moves.first { $0.seats.contains(seat) }?.movedAt.map { ($0, row) }
             }
         let exchanged = exchanges.map(\.order.number)
-        // Not by the hold: if the seat was dropped before the payment, the order lacks it.
+        // Not matched by hold, because the order lacks a seat that was dropped before the payment.
         let orders = all.filter {
             $0.seats.contains(seat) || $0.cancelledSeats.contains(seat)
                 || exchanged.contains($0.number)
@@ -69,7 +69,7 @@ struct SeatClaims {
         self.image = images.isEmpty ? .initial : images[Int(seat.rawValue)]
     }
 
-    /// The seat as it is now, and what claims it.
+    /// The seat's current state, and the rows that claim it.
     func present(_ formatter: RowFormatter) -> [Item] {
         if let archivedAt {
             return [Item("archived").with("since", archivedAt)] + orders.map { formatter.item($0) }
@@ -86,7 +86,7 @@ struct SeatClaims {
             + payments.map { formatter.item($0) } + refunds.map { formatter.item($0) }
     }
 
-    /// The past as the rows have it, under the names of the log's commands.
+    /// The past according to the rows, under the names of the log's commands.
     func moments(_ formatter: RowFormatter) -> [(time: WallTime, item: Item)] {
         var moments: [(time: WallTime, item: Item)] = []
         func note(_ time: WallTime?, _ item: Item) {

@@ -3,24 +3,24 @@ import Inventory
 package import Primitives
 import Raft
 
-/// All that a node knows of one seat.
+/// Everything that a node knows about one seat.
 package struct SeatHistory: Hashable, Sendable {
     /// Something that concerned the seat.
     package struct Moment: Hashable, Sendable {
         /// The log's time.
         package var time: WallTime
-        /// The entry that did it; nil when it was cut from the log, or when several have this time.
+        /// The entry that caused it. Nil if it was cut from the log, or if several have this time.
         package var index: LogIndex?
         package var item: Item
     }
 
-    /// In order of time.
+    /// In chronological order.
     package let moments: [Moment]
     /// The seat as it is now, and the hold, order, payments and refunds that claim it.
     package let present: [Item]
     /// The last entry whose changes are in `present`.
     package let index: LogIndex
-    /// The log's oldest entry. What is older is known from rows alone.
+    /// The log's oldest entry. Anything older is known only from rows.
     package let firstIndex: LogIndex
 
     /// - Parameters:

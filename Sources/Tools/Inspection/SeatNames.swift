@@ -1,8 +1,8 @@
 import Inventory
 import Primitives
 
-/// Names seats as the API does, `S-A-1`. Where the node's state lacks the event, its venue or the
-/// hold, a seat is `#` and its place in the layout.
+/// Names seats as the API does, such as `S-A-1`. If the node's state lacks the event, its venue or
+/// the hold, a seat is shown as `#` and its place in the layout.
 struct SeatNames {
     private let inventory: Inventory?
 

@@ -3,17 +3,17 @@ import Primitives
 import Raft
 import Wire
 
-/// The audit trail of one seat: finds, entry by entry, the log's commands that concern it. A
-/// command that names a hold, a payment or an order concerns the seat while the hold has it or asks
-/// for it.
+/// The audit trail of one seat. It finds the log's commands that concern the seat, entry by entry.
+/// A command that names a hold, a payment or an order concerns the seat while the hold has or
+/// requests it.
 struct SeatTrail {
     private let claims: SeatClaims
     private let seats: SeatNames
     /// The last entry that is known to be committed.
     private let committed: LogIndex
-    /// Holds that ended until then may be forgotten.
+    /// Holds that ended by this time may be forgotten.
     private var forgottenUpTo = WallTime.zero
-    /// Places in `moments` of holds that have no row.
+    /// The indexes in `moments` of holds that have no row.
     private var lostHolds: [Int] = []
     private var holds: Set<HoldID>
     private var payments: Set<PaymentID>
@@ -22,7 +22,7 @@ struct SeatTrail {
     private var moments: [SeatHistory.Moment] = []
     /// The names of all items in `moments`.
     private var seen: Set<Item> = []
-    /// The entry of each stamp; nil for a stamp that several have.
+    /// The entry of each stamp, or nil if several entries share it.
     private var entries: [WallTime: LogIndex?] = [:]
 
     init(_ claims: SeatClaims, _ seats: SeatNames, committed: LogIndex) {
@@ -35,7 +35,7 @@ struct SeatTrail {
         refunds = Set(claims.refunds.map(\.id))
     }
 
-    /// The next entry of the log.
+    /// Processes the next entry of the log.
     mutating func follow(_ entry: Entry) {
         guard entry.kind == .commands, let batch = try? CommandBatch(decoding: entry.data) else {
             return
@@ -72,7 +72,7 @@ struct SeatTrail {
         case .setBlocked(let command):
             return command.event == claims.event && command.seats.contains(claims.seat)
         case .hold(let hold):
-            // Chosen seats are in the hold's row alone.
+            // Picked seats appear only in the hold's row.
             guard hold.event == claims.event,
                 hold.seats.contains(claims.seat)
                     || hold.wishes?.pick != nil && wasChosen(for: hold.hold)
@@ -84,7 +84,7 @@ struct SeatTrail {
                 holds.insert(command.hold)
             }
             guard holds.contains(command.hold) else { return false }
-            // The hold goes on without the seat.
+            // The hold continues without the seat.
             if command.releaseSeats.contains(claims.seat), !isKept(by: command.hold) {
                 holds.remove(command.hold)
             }
@@ -114,7 +114,7 @@ struct SeatTrail {
         }
     }
 
-    /// Whether an earlier command says the same, as a provider's answer and its webhook do.
+    /// Whether the command repeats an earlier one, as a webhook repeats a provider's answer.
     private enum Occurrence {
         case first
         case repeated
@@ -129,7 +129,7 @@ struct SeatTrail {
         claims.holds.contains { $0.id == hold && $0.seats.contains(claims.seat) }
     }
 
-    /// The outcome of a command, as far as the rows tell: it may have changed nothing.
+    /// A command's outcome, as far as the rows show. It may have changed nothing.
     private func outcome(
         of command: ShardCommand, at time: WallTime, _ occurrence: Occurrence
     ) -> String? {
@@ -167,8 +167,8 @@ struct SeatTrail {
         }
     }
 
-    /// All moments in order: those of the log, and those that only the rows know, which are
-    /// expiries and whatever is older than the log.
+    /// All moments in order. They come from the log, except for expiries and anything older than
+    /// the log, which come from the rows.
     func timeline(_ formatter: RowFormatter) -> [SeatHistory.Moment] {
         let others = claims.moments(formatter).filter { !seen.contains($0.item.name(fields: 1)) }
             .map { time, item in
@@ -182,8 +182,7 @@ struct SeatTrail {
             moments[place].item = moments[place].item.with(
                 "outcome", isRemembered ? "refused" : "refused, or ended and forgotten since")
         }
-        // A hold's expiry comes before the command that takes its seat; all else follows its
-        // command.
+        // An expiry precedes the command that takes its seat. Everything else follows its command.
         let ends = others.filter { $0.item.what == SeatClaims.expired }
         let all = ends + moments + others.filter { $0.item.what != SeatClaims.expired }
         return all.enumerated().sorted { one, other in
@@ -194,8 +193,8 @@ struct SeatTrail {
         .map(\.element)
     }
 
-    /// The entry that caused what only the rows tell: of those with its time the one whose command
-    /// usually does, else the first.
+    /// The entry that caused a moment that only the rows show. Among the entries with its time,
+    /// prefers the one whose command usually causes it, and otherwise takes the first.
     private func cause(of item: Item, at time: WallTime) -> LogIndex? {
         let causes = moments.filter { $0.time == time }
         let usual = ["booked": "payment_succeeded", "refund_due": "cancel"][item.what]

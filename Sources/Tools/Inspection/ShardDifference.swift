@@ -88,7 +88,7 @@ struct ShardDifference {
         }
     }
 
-    /// - Parameter idCount: how many of the first fields name the row.
+    /// - Parameter idCount: how many of the first fields identify the row.
     private mutating func note(_ one: Item?, _ other: Item?, idCount: Int = 1) {
         guard let name = (one ?? other)?.name(fields: idCount) else { return }
         rows.append(

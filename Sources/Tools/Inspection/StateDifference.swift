@@ -8,9 +8,9 @@ import Wire
 package struct StateDifference: Hashable, Sendable {
     /// A row that is not equal on both nodes, or that one of them lacks.
     package struct Row: Hashable, Sendable {
-        /// What it is, with its id.
+        /// The row's kind and id.
         package var name: Item
-        /// The fields in which each node differs; nil if it has no such row.
+        /// The differing fields on each node, or nil if that node lacks the row.
         package var first: Item?
         package var second: Item?
     }
@@ -43,8 +43,8 @@ package struct StateDifference: Hashable, Sendable {
         }
     }
 
-    /// Brings both states to one entry, in memory, and compares them. If a file's rows are no valid
-    /// state, as after edits by hand, the files are compared as they are.
+    /// Brings both states to one entry, in memory, and compares them. If a file's rows aren't a
+    /// valid state, as after edits by hand, the files are compared as they are.
     /// - Parameter rowsMax: how many different rows are kept for each shard.
     package init(
         between one: borrowing StoppedNode, and other: borrowing StoppedNode, rowsMax: Int

@@ -4,8 +4,7 @@ import Raft
 import Storage
 import SystemIO
 
-/// A stopped node's state, as its next start would find it: in memory, with all shards at one
-/// entry.
+/// A stopped node's state as its next start would find it: in memory, with all shards at one entry.
 struct StoredState {
     let layout: DirectoryLayout
     private(set) var inventory: Inventory
@@ -13,7 +12,7 @@ struct StoredState {
     /// In the order of the inventory's shards.
     private var tables: [RowTables]
 
-    /// The last entry whose changes it has, which is known to be committed.
+    /// The last applied entry, which is known to be committed.
     var index: LogIndex { inventory.largestAppliedIndex }
 
     /// The log's oldest entry.
@@ -44,8 +43,7 @@ struct StoredState {
         takeChanges()
     }
 
-    /// Whether the node is the only voter at its log's end: then every entry of the log is
-    /// committed.
+    /// Whether the node is the only voter at its log's end, in which case every entry is committed.
     private mutating func isAlone(_ node: NodeID) throws(InspectionError) -> Bool {
         var membership = inventory.members.flatMap { ClusterMembership(decoding: $0) }
         do {
@@ -59,7 +57,7 @@ struct StoredState {
             && membership?.voterSets.outgoingVoters.isEmpty == true
     }
 
-    /// Every shard's rows as the files have them, each at its own entry.
+    /// Every shard's rows as stored in the files, each at its own entry.
     static func images(
         of node: borrowing StoppedNode, _ identity: DirectoryIdentity
     ) throws(InspectionError) -> [ShardImage] {
@@ -77,7 +75,7 @@ struct StoredState {
         of images: [ShardImage], in layout: DirectoryLayout
     ) throws(InspectionError) -> Inventory {
         var inventory = Inventory(shardCount: images.count - 1)
-        // The system shard first: events name venues.
+        // The system shard comes first, because events refer to venues.
         for image in images.reversed() {
             do {
                 try inventory.restore(image)
@@ -112,7 +110,7 @@ struct StoredState {
     /// Every shard's rows, in the order of the inventory's shards.
     var images: [ShardImage] { tables.map { $0.image() } }
 
-    /// The rows of an event's shard; nil for an id of another cluster.
+    /// The rows of an event's shard. Nil for an id from another cluster.
     func image(of shard: ShardID) -> ShardImage? {
         tables.first { $0.shard == shard }?.image()
     }
@@ -143,7 +141,7 @@ struct StoredState {
         }
     }
 
-    /// Nil when this node's log does not have it.
+    /// Nil if this node's log doesn't have the entry.
     private mutating func entry(at index: LogIndex) -> Entry? {
         try? log.read(from: index, bytesMax: 0).first
     }

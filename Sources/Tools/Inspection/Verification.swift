@@ -5,9 +5,9 @@ package import Primitives
 package struct Verification: Hashable, Sendable {
     /// The result of one check.
     package enum Finding: Hashable, Sendable {
-        /// All is well; the text says what is there.
+        /// The check passed. The text describes what was found.
         case sound(String)
-        /// What is wrong, and what to do.
+        /// The problem, and what to do about it.
         case flawed(String)
         /// Not checked, because an earlier check failed.
         case unchecked(String)
@@ -22,8 +22,8 @@ package struct Verification: Hashable, Sendable {
 
     /// In the order of the report.
     package internal(set) var checks: [Check] = []
-    /// The state's digest and the log entry whose state that is, as `state_digest` in
-    /// `GET /cluster/status`; nil unless everything before it is sound.
+    /// The state's digest and its log entry, like `state_digest` in `GET /cluster/status`. Nil
+    /// unless all earlier checks passed.
     package internal(set) var digest: StateDigest?
 
     /// A digest of all shards at one entry.

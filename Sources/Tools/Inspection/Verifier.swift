@@ -6,10 +6,10 @@ import SystemIO
 import Wire
 
 extension Verification {
-    /// Checks a stopped node's directory, and changes nothing in it: whose it is; every shard's
-    /// file (SQLite's own check, digest and checksum, seats against holds, orders and
-    /// `booked_seats`, and the money); the log; and that all shards come to one state. Throws when
-    /// there is nothing to check; all else that is wrong is a finding.
+    /// Checks a stopped node's directory without changing it: its identity; every shard's file
+    /// (SQLite's own check, digest and checksum, seats against holds, orders and `booked_seats`,
+    /// and the money); the log; and that all shards reach one state. Throws if there is nothing to
+    /// check. Any other problem is a finding.
     package init(of node: borrowing StoppedNode) throws(InspectionError) {
         var verifier = Verifier(
             shardDirectory: node.layout.shardDirectory, logDirectory: node.layout.logDirectory)
@@ -35,8 +35,7 @@ extension Verification {
             : "the next start sets these files aside, because the node can't trust them"
     }
 
-    /// The same for shard files without a node's directory, as in a backup. The files themselves
-    /// say whose they are.
+    /// Checks shard files without a node's directory, as in a backup. The files name their owner.
     /// - Parameter log: the directory of the log that goes with them, if there is one.
     package init(shards: String, log: String?) {
         var verifier = Verifier(shardDirectory: shards, logDirectory: log)
@@ -45,7 +44,7 @@ extension Verification {
     }
 }
 
-/// Makes the checks in order; each relies on those before.
+/// Runs the checks in order. Each relies on the earlier ones.
 private struct Verifier {
     let shardDirectory: String
     let logDirectory: String?
@@ -62,7 +61,7 @@ private struct Verifier {
 
     private func path(of shard: ShardID) -> String { "\(shardDirectory)/\(shard.name).sqlite" }
 
-    /// Checks files whose owner only the system shard's file names.
+    /// Checks files whose owner is recorded only in the system shard's file.
     mutating func verifyFiles() {
         do {
             verify(filesOf: try StoreIdentity(statedBy: path(of: .system)))
@@ -74,7 +73,7 @@ private struct Verifier {
 
     mutating func verify(filesOf owner: StoreIdentity) {
         var inventory = Inventory(shardCount: owner.shardCount)
-        // The system shard first: events name venues.
+        // The system shard comes first, because events refer to venues.
         for shard in [.system] + owner.shards.dropLast() {
             note(shard.name, check(shard, owner, &inventory))
         }
@@ -123,7 +122,7 @@ private struct Verifier {
 
     // MARK: the log
 
-    /// Checks the log, and brings all shards to one entry by it if everything is sound.
+    /// Checks the log. If everything is sound, uses it to bring all shards to one entry.
     private mutating func verifyLog(
         in directory: String, of owner: StoreIdentity, _ inventory: inout Inventory
     ) {

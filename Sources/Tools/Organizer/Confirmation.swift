@@ -1,6 +1,6 @@
 import SystemIO
 
-/// Asks before something that can't be undone. Throws unless the answer is yes.
+/// Asks for confirmation of something that can't be undone. Throws unless the answer is yes.
 func confirm(_ question: String, _ arguments: CommandWords) throws(CommandFailure) {
     guard !arguments.has("--yes") else { return }
     guard isStandardInputTerminal else {

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import SystemIO
 
-/// `holdfast event …`: shows, their prices and seats.
+/// `holdfast event …`: manages events, their prices and their seats.
 enum EventCommand {
     private static let help = """
         USAGE: holdfast event COMMAND [OPTIONS]
@@ -95,7 +95,7 @@ enum EventCommand {
         let answer = try client.read(path("/events", arguments.words[0]))
         // A cached map may not show what the organizer has just done.
         let seats = "/seatmap?include=availability&consistency=linearizable"
-        // Of an event that is long past there is no map any more.
+        // An event that is long past no longer has a map.
         let map =
             arguments.form == .json
             ? nil
@@ -120,7 +120,7 @@ enum EventCommand {
         printEvent(answer, arguments)
     }
 
-    /// For good, and so after a question that names the event.
+    /// This can't be undone, so it first asks a question that names the event.
     private static func end(
         _ status: String, _ arguments: CommandWords, _ question: (String) -> String
     ) throws {

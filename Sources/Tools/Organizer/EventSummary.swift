@@ -2,11 +2,11 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// An event for people, a line for each thing.
+/// An event's details for people, one per line.
 struct EventSummary {
     let text: String
 
-    /// - Parameter seats: how many are in which state.
+    /// - Parameter seats: the number of seats in each state.
     init(_ event: JSONValue, _ seats: JSONValue?) {
         let currency = Currency(event["currency"]?.text ?? "")
         func word(_ key: String, _ none: String) -> String { event[key]?.text ?? none }
@@ -57,7 +57,7 @@ struct EventSummary {
 }
 
 extension JSONValue {
-    /// The members of an object; none of anything else.
+    /// An object's members. Empty for any other value.
     var members: [Member] {
         guard case .object(let members) = self else { return [] }
         return members

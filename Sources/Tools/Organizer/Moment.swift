@@ -1,6 +1,6 @@
 import Primitives
 
-/// A time as people type it, `2027-01-16 19:30+01:00`, as the API wants it.
+/// Converts a typed time, such as `2027-01-16 19:30+01:00`, to the API's format.
 func moment(_ text: String, _ option: String) throws(CommandFailure) -> String {
     var full = Array(text.utf8)
     // Seconds may be left out.
@@ -19,7 +19,7 @@ func moment(_ text: String, _ option: String) throws(CommandFailure) -> String {
             : "\(option) \(text) is not a time such as 2027-01-16T19:30+01:00")
 }
 
-/// The same, or nil for `none`.
+/// Like `moment`, but returns nil for `none`.
 func momentOrNone(_ text: String, _ option: String) throws(CommandFailure) -> String? {
     text == "none" ? nil : try moment(text, option)
 }

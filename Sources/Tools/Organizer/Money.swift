@@ -1,16 +1,16 @@
 /// A currency's amounts as people write them. The API counts minor units.
 struct Currency {
     let code: String
-    /// Digits behind the point.
+    /// Digits after the decimal point.
     let decimals: Int
 
-    /// ISO 4217 gives two to all others.
+    /// ISO 4217 gives all other currencies two decimals.
     private static let exceptions = [
         "BIF": 0, "CLP": 0, "DJF": 0, "GNF": 0, "ISK": 0, "JPY": 0, "KMF": 0, "KRW": 0, "PYG": 0,
         "RWF": 0, "UGX": 0, "UYI": 0, "VND": 0, "VUV": 0, "XAF": 0, "XOF": 0, "XPF": 0, "BHD": 3,
         "IQD": 3, "JOD": 3, "KWD": 3, "LYD": 3, "OMR": 3, "TND": 3, "CLF": 4, "UYW": 4,
     ]
-    /// As the API's.
+    /// The same limit as the API's.
     private static let minorMax: Int64 = 1_000_000_000_000
 
     init(_ code: String) {
@@ -23,7 +23,7 @@ struct Currency {
         let parts = text.split(omittingEmptySubsequences: false) { $0 == "." || $0 == "," }
         let digits = parts.joined()
         let fraction = parts.count == 2 ? parts[1].count : 0
-        // 1,200 is twelve hundred to many, and little more than one to others.
+        // 1,200 is ambiguous: twelve hundred in some locales, and 1.2 in others.
         let isGrouped = parts.count == 2 && fraction == 3 && (text.contains(",") || decimals != 3)
         guard 1...2 ~= parts.count, parts.allSatisfy({ !$0.isEmpty }), fraction <= decimals,
             !isGrouped, digits.utf8.allSatisfy({ UInt8(ascii: "0")...UInt8(ascii: "9") ~= $0 }),
@@ -35,13 +35,13 @@ struct Currency {
         return number
     }
 
-    /// The same of a table that may set thousands apart: `1,090.00`, `1.090,00`.
+    /// Parses an amount from a table, which may have thousands separators: `1,090.00`, `1.090,00`.
     func minorUnits(inTable text: String) throws(CommandFailure) -> Int64 {
         let marks = text.filter { $0 == "." || $0 == "," }
         guard marks.count > 1 || decimals == 0, let first = marks.first, let last = marks.last
         else { return try minorUnits(of: text) }
         var groups = text.split(omittingEmptySubsequences: false) { $0 == "." || $0 == "," }
-        // The decimal mark stands last, and is another one than those before it.
+        // The decimal mark is the last separator, and differs from the earlier ones.
         let fraction = first == last ? nil : groups.popLast()
         let isOneMark = marks.dropLast(fraction == nil ? 0 : 1).allSatisfy { $0 == first }
         guard isOneMark, 1...3 ~= groups[0].count, groups.dropFirst().allSatisfy({ $0.count == 3 })
@@ -49,7 +49,7 @@ struct Currency {
         return try minorUnits(of: groups.joined() + (fraction.map { ".\($0)" } ?? ""))
     }
 
-    /// `45.00`
+    /// Formats an amount, such as `45.00`.
     func text(_ minorUnits: Int64) -> String {
         guard decimals > 0 else { return "\(minorUnits)" }
         let digits = String(minorUnits.magnitude)

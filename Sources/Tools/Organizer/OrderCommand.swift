@@ -1,7 +1,7 @@
 import HTTPProtocol
 import SystemIO
 
-/// `holdfast order …`: what was sold.
+/// `holdfast order …`: manages orders.
 enum OrderCommand {
     private static let help = """
         USAGE: holdfast order COMMAND [OPTIONS]

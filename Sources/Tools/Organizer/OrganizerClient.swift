@@ -2,13 +2,12 @@ import HTTPProtocol
 import SystemIO
 import Primitives
 
-/// Calls of the API that an organizer's commands make. Each may be sent again: it changes nothing
-/// twice.
+/// The API calls that an organizer's commands make. Each is idempotent, so it may be retried.
 struct OrganizerClient {
     private let client: ClusterClient
     private let url: String
 
-    /// A venue is answered with all of its seats.
+    /// The answer for a venue includes all of its seats.
     private static let answerBytesMax = 256 * 1_024 * 1_024
 
     init(_ arguments: CommandWords) throws(CommandFailure) {
@@ -16,19 +15,19 @@ struct OrganizerClient {
         url = arguments.url
     }
 
-    /// - Parameter path: from its slash on, with the query.
+    /// - Parameter path: starts with a slash, and includes the query.
     func read(_ path: String) throws(CommandFailure) -> ClusterClient.Answer {
         try client.answer(to: call(.get, path))
     }
 
-    /// Makes something new, or finds what was made by the same request before.
-    /// - Parameter key: for another one all the same.
+    /// Creates a resource, or finds the one that the same request created earlier.
+    /// - Parameter key: an explicit key, to create another one from the same request.
     func create(
         _ path: String, _ body: [UInt8], key: String?
     ) throws(CommandFailure) -> ClusterClient.Answer {
         var call = call(.post, path, body)
-        // The same words make the same key, so that a command may be typed again when nobody knows
-        // what became of it.
+        // The key is derived from the body, so a command with an unknown outcome can safely be run
+        // again.
         let digest = Hex.encode(SHA256.digest(body).bytes.prefix(16).map(\.self))
         call.headers.append(("Idempotency-Key", key ?? "shell-\(digest)"))
         let answer = try client.answer(to: call)
@@ -45,7 +44,7 @@ struct OrganizerClient {
         try client.answer(to: call(method, path, body))
     }
 
-    /// Changes what nobody else has changed since it was read; nil if somebody has.
+    /// Writes only if the resource hasn't changed since it was read. Returns nil if it has.
     func sendWrite(
         _ method: HTTPMethod, _ path: String, _ body: [UInt8],
         ifUnchangedSince read: ClusterClient.Answer
@@ -57,7 +56,7 @@ struct OrganizerClient {
         return answer.status == 412 ? nil : answer
     }
 
-    /// Puts something where nothing is yet; false if something is.
+    /// Creates a resource at this path. Returns false if one already exists.
     func putIfAbsent(_ path: String, _ body: [UInt8]) throws(CommandFailure) -> Bool {
         var call = call(.put, path, body)
         call.headers.append(("If-None-Match", "*"))
@@ -65,7 +64,7 @@ struct OrganizerClient {
         return try client.answer(to: call).status != 412
     }
 
-    /// All elements of a list that comes in pages.
+    /// All elements of a paginated list.
     func list(_ path: String, _ query: [(String, String)] = []) throws(CommandFailure)
         -> [JSONValue]
     {
@@ -85,7 +84,7 @@ struct OrganizerClient {
         return elements
     }
 
-    /// The same; nil if the cluster doesn't have the event.
+    /// Like `list`, but returns nil if the cluster doesn't have the event.
     func listIfKnown(_ path: String) throws(CommandFailure) -> [JSONValue]? {
         do throws(CommandFailure) {
             return try list(path)
@@ -95,7 +94,7 @@ struct OrganizerClient {
         }
     }
 
-    /// Gives `take` a table for spreadsheets as it arrives.
+    /// Passes a table for spreadsheets to `take` as it arrives.
     func readTable(_ path: String, _ take: @escaping ([UInt8]) -> Void) throws(CommandFailure) {
         try client.stream(url + path, silence: .seconds(60), accept: "text/csv") { _, piece in
             take(piece)

@@ -1,12 +1,12 @@
 import HTTPProtocol
 import SystemIO
 
-/// Takes seats off sale, puts them back, or keeps them for those who name an allotment.
+/// Takes seats off sale, puts them back, or reserves them for an allotment.
 struct SeatBlocks {
     var blocked: Bool
     var allotment: String?
 
-    /// Of one request: the API's limit.
+    /// The API's limit for one request.
     private static let seatsMax = 1_000
 
     func send(_ arguments: CommandWords) throws {

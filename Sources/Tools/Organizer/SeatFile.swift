@@ -9,7 +9,7 @@ struct SeatFile {
     private let path: String
     private let file: PlanFile
 
-    /// Every line at fault is told before this throws.
+    /// Reports every invalid line before it throws.
     init(_ arguments: CommandWords) throws {
         path = arguments.words.last ?? "-"
         let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
@@ -23,7 +23,7 @@ struct SeatFile {
             arguments.value("--time-zone") ?? (try? JSONValue(parsing: bytes))?["time_zone"]?.text
     }
 
-    /// The file's own, without folders and what stands behind the last point.
+    /// The file's name, without its folders and its extension.
     private static func name(of path: String) -> String {
         let file = path.split(separator: "/").last.map(String.init) ?? path
         let stem = file.split(separator: ".").dropLast().joined(separator: ".")
@@ -47,10 +47,10 @@ struct SeatFile {
         return CommandFailure("\(path) has errors in \(count), so nothing was created")
     }
 
-    /// What was understood otherwise than it stands there, a line for each.
+    /// One line for each value that was reinterpreted.
     var notes: String { file.notes.map { "note: \($0)\n" }.joined() }
 
-    /// Of `POST /venues`.
+    /// The body of `POST /venues`.
     var body: [UInt8] {
         let body = file.plan.body(name: name)
         guard let timeZone else { return body }
@@ -58,7 +58,7 @@ struct SeatFile {
         return Self.joined(zone, body)
     }
 
-    /// The same with its `"drawing"`, if it has one. This is a file in the venue format.
+    /// The body with its `"drawing"`, if it has one. This is a file in the venue format.
     var bodyWithDrawing: [UInt8] {
         guard let drawing = file.plan.drawingBody else { return body }
         return Self.joined(body, jsonBody { $0.field("drawing", drawing) })
@@ -72,7 +72,7 @@ struct SeatFile {
     var hasDrawing: Bool { file.plan.drawing != nil }
 
     /// The body of `PUT /venues/{id}/drawing`.
-    /// - Parameter venue: as the API answers with it. Its seats may have another order.
+    /// - Parameter venue: the API's answer. Its seats may be in a different order.
     func drawing(for venue: [UInt8]) throws(CommandFailure) -> [UInt8] {
         guard let drawing = file.plan.drawing else {
             throw CommandFailure("\(path) has no drawing; use a pretix plan, or draw at /organize")
@@ -97,9 +97,9 @@ struct SeatFile {
             .joined(separator: ", ")
     }
 
-    /// What would be made, for people.
+    /// A preview of the venue, for people.
     var table: String {
-        // Most sections are called by their ids.
+        // Most sections' names are just their ids.
         let hasNames = file.plan.sections.contains { $0.name != $0.id }
         let rows = file.plan.sections.map { section in
             let counts = section.counts

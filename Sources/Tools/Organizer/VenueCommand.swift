@@ -2,7 +2,7 @@ import HTTPProtocol
 import API
 import SystemIO
 
-/// `holdfast venue …`: halls and their seats.
+/// `holdfast venue …`: manages halls and their seats.
 enum VenueCommand {
     private static let help = """
         USAGE: holdfast venue COMMAND [OPTIONS]

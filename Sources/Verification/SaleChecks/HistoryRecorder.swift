@@ -1,26 +1,26 @@
 package import Inventory
 package import Primitives
 
-/// What a client was told, as far as a history knows it.
+/// The answer that a client received, in the detail that a history needs.
 package enum RecordedAnswer: Sendable {
-    /// Nothing, or that nobody knows.
+    /// No answer, or an answer that says the outcome is unknown.
     case unknown
     case outcome(Outcome)
     case paymentUnderWay(OrderView)
-    /// A code that says nothing of holds or seats.
+    /// A code that implies nothing about holds or seats.
     case other(code: String)
 }
 
-/// Puts the inventory's requests and outcomes into the words of the linearizability checker, which
-/// shares no type with it.
+/// Translates the inventory's requests and outcomes for the linearizability checker, which shares
+/// no types with the inventory.
 package struct HistoryRecorder: Sendable {
     let seatName: @Sendable (SeatIndex) -> String
 
     package init(seatName: @escaping @Sendable (SeatIndex) -> String) { self.seatName = seatName }
 
-    /// A client's write.
-    /// - Parameter returned: when the answer came.
-    /// - Returns: nil for commands that a history does not have.
+    /// Records a client's write.
+    /// - Parameter returned: when the answer arrived.
+    /// - Returns: nil for commands that histories don't cover.
     package func action(
         _ command: ShardCommand, _ answer: RecordedAnswer, at returned: History.Instant
     ) -> History.Action? {
@@ -67,7 +67,7 @@ package struct HistoryRecorder: Sendable {
         }
     }
 
-    /// A look at a hold.
+    /// Records a read of a hold.
     package func read(
         _ hold: HoldID, _ consistency: History.Consistency, _ answer: RecordedAnswer,
         at returned: History.Instant
@@ -75,7 +75,7 @@ package struct HistoryRecorder: Sendable {
         .readHold(hold: hold.text, consistency, outcome(answer, returned, shownHold))
     }
 
-    /// Seats as a map shows them; what is off sale is left out.
+    /// The seats as a map shows them, without those that are off sale.
     package func seats(_ states: [(SeatIndex, SeatState)]) -> [History.SeatView] {
         states.compactMap { seat, state in
             let shown: History.SeatState? =
@@ -89,8 +89,8 @@ package struct HistoryRecorder: Sendable {
         }
     }
 
-    /// How an operation ended.
-    /// - Parameter success: what an outcome that is no refusal says; nil when it says nothing.
+    /// Translates an answer into an operation's outcome.
+    /// - Parameter success: extracts the result from a successful outcome, or returns nil.
     package func outcome<Success>(
         _ answer: RecordedAnswer, _ returned: History.Instant, _ success: (Outcome) -> Success?
     ) -> History.Outcome<Success> {

@@ -1,15 +1,15 @@
 import SystemIO
 
-/// Why a run could not be made. What a run finds wrong with the cluster is in its report instead.
+/// An error that prevents a run. Problems that a run finds in the cluster go in its report instead.
 enum BenchError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// The command line was not understood.
+    /// The command line is invalid.
     case usage(String)
     case file(String, reason: String)
     case system(String)
-    /// No definite answer within the time that was given.
-    /// - Parameter unknownLeader: the address of a leader that the program was not told of.
+    /// No definite answer arrived in time.
+    /// - Parameter unknownLeader: the leader's address, if it isn't among the given nodes.
     case unanswered(call: String, seconds: Int64, unknownLeader: SocketAddress? = nil)
-    /// An answer that the run can't go on with.
+    /// An answer that the run can't continue with.
     case unexpected(call: String, status: UInt16, body: String)
 
     var description: String {

@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-/// What is wrong, counted by kind, with the first cases in words.
+/// The problems that a run found, counted by kind, with descriptions of the first few.
 struct Findings: Hashable, Sendable {
     /// A kind of finding and its cases.
     struct Kind: Hashable, Sendable {
@@ -26,7 +26,7 @@ struct Findings: Hashable, Sendable {
         }
     }
 
-    /// Adds everything that another look has found.
+    /// Merges in other findings.
     mutating func add(_ other: Findings) {
         for kind in other.kinds {
             let place = kinds.firstIndex { $0.title == kind.title } ?? kinds.count
@@ -40,7 +40,7 @@ struct Findings: Hashable, Sendable {
         }
     }
 
-    /// One line a kind and one an example; empty when nothing is off.
+    /// One line for each kind and each example. Empty if there are no findings.
     var text: String {
         kinds.map { kind in
             "OFF: \(kind.title): \(grouped(kind.count))\n"
@@ -48,7 +48,7 @@ struct Findings: Hashable, Sendable {
         }.joined()
     }
 
-    /// An object a kind.
+    /// Writes one object for each kind.
     func writeFindings(to array: inout JSONArrayWriter) {
         for kind in kinds {
             array.object { object in

@@ -1,6 +1,5 @@
 import SystemIO
 
-/// The program's entry.
 @main
 struct HoldfastBench {
     static func main() {

@@ -8,14 +8,14 @@ struct SeatNumber: Hashable, Comparable, Sendable {
     static func < (a: SeatNumber, b: SeatNumber) -> Bool { a.rawValue < b.rawValue }
 }
 
-/// The venue of a run: so many sections of so many rows of so many seats, all alike. A seat's name
-/// is computed from its number and back, so that no table of names is needed.
+/// The venue of a run: a regular grid of sections, rows and seats. Seat names and numbers are
+/// computed from each other, so no table of names is needed.
 struct Stadium: Hashable, Sendable {
     let sections: Int
     let rowsPerSection: Int
     let seatsPerRow: Int
 
-    /// Each at least 1, and at most 99 sections, whose ids have two digits.
+    /// Each count is at least 1. There are at most 99 sections, because their ids have two digits.
     init(sections: Int, rowsPerSection: Int, seatsPerRow: Int) {
         invariant(
             (1...99).contains(sections) && rowsPerSection > 0 && seatsPerRow > 0,
@@ -35,13 +35,13 @@ struct Stadium: Hashable, Sendable {
     /// 82,500 seats in 60 sections.
     static var full: Stadium { Stadium(sections: 60, rowsPerSection: 25, seatsPerRow: 55) }
 
-    /// 1,500 seats in 6 sections: a sale of seconds.
+    /// 1,500 seats in 6 sections, which sell in seconds.
     static var small: Stadium { Stadium(sections: 6, rowsPerSection: 10, seatsPerRow: 25) }
 
     var seatsPerSection: Int { rowsPerSection * seatsPerRow }
     var seatCount: Int { sections * seatsPerSection }
 
-    /// The name that the API knows the seat by: section, row and seat, such as `S07-12-33`.
+    /// Appends the seat's name in the API: section, row and seat, such as `S07-12-33`.
     func appendName(of seat: SeatNumber, to bytes: inout [UInt8]) {
         let section = seat.rawValue / seatsPerSection
         let place = seat.rawValue % seatsPerSection
@@ -58,7 +58,7 @@ struct Stadium: Hashable, Sendable {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// The seat with this name; nil when there is none.
+    /// The seat with this name, if any.
     func seat(named name: String) -> SeatNumber? {
         let parts = name.utf8.split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false)
         guard parts.count == 3, parts[0].first == UInt8(ascii: "S"),
@@ -70,13 +70,13 @@ struct Stadium: Hashable, Sendable {
             (section - 1) * seatsPerSection + (row - 1) * seatsPerRow + seat - 1)
     }
 
-    /// What a seat costs in minor units: by section, so that a mixed-up seat shows in the sum.
+    /// A seat's price in minor units. It varies by section, so that a wrong seat shows in the sum.
     func price(of seat: SeatNumber) -> Int64 { price(ofSection: seat.rawValue / seatsPerSection) }
 
     func price(of seats: [SeatNumber]) -> Int64 { seats.reduce(0) { $0 + price(of: $1) } }
 
-    /// Up to `size` neighbouring seats of one row, `seat` among them, all of which `isWanted`;
-    /// ascending.
+    /// Up to `size` adjacent seats in one row, in ascending order. They include `seat`, and all
+    /// satisfy `isWanted`.
     func neighbours(
         of seat: SeatNumber, size: Int, where isWanted: (SeatNumber) -> Bool
     ) -> [SeatNumber] {

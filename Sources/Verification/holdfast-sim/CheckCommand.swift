@@ -1,13 +1,12 @@
 import SaleChecks
 import SystemIO
 
-/// `holdfast-sim check`.
 enum CheckCommand {
     private enum ExitCode {
         static let linearizable: Int32 = 0
         static let contradictory: Int32 = 1
         static let undecided: Int32 = 2
-        /// EX_USAGE of sysexits.h: the command line or the file was not understood.
+        /// EX_USAGE of sysexits.h: the command line or the file is invalid.
         static let unreadable: Int32 = 64
     }
 

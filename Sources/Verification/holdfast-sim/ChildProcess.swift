@@ -1,10 +1,9 @@
 import Glibc
 import SystemIO
 
-/// A copy of this program that runs seeds: when an invariant ends it, this process goes on and says
-/// which seed it was. What it says comes through a pipe.
+/// A copy of this program that runs seeds, and reports through a pipe. If an invariant crashes it,
+/// this process survives and reports the seed.
 final class ChildProcess {
-    /// How it ended.
     enum Ending: Hashable {
         case exited(Int32)
         case signalled(Int32)
@@ -27,7 +26,7 @@ final class ChildProcess {
         var vector = (["holdfast-sim"] + arguments).map { strdup($0) }
         vector.append(nil)
         defer { for text in vector { free(text) } }
-        // A backtrace takes half a second and tells nothing of the seed.
+        // A backtrace takes half a second, and doesn't identify the seed.
         var environment: [UnsafeMutablePointer<CChar>?] = [
             strdup("SWIFT_BACKTRACE=enable=no"), nil,
         ]
@@ -45,7 +44,7 @@ final class ChildProcess {
 
     deinit { close(output) }
 
-    /// Waits for more lines; nil at the end.
+    /// Waits for more lines. Returns nil at the end.
     func nextLines() -> [String]? {
         var chunk = [UInt8](repeating: 0, count: 16_384)
         var count = 0
@@ -65,7 +64,7 @@ final class ChildProcess {
     /// SIGKILL.
     func end() { _ = kill(pid, SIGKILL) }
 
-    /// After the last line.
+    /// Call this after the last line.
     func wait() -> Ending {
         var status: Int32 = 0
         while waitpid(pid, &status, 0) < 0 && errno == EINTR {}
@@ -75,7 +74,7 @@ final class ChildProcess {
         return signal == 0 ? .exited(status >> 8 & 0xff) : .signalled(signal)
     }
 
-    /// Which of these have something to say, or have ended.
+    /// The indexes of the children that have output, or have ended.
     static func ready(_ children: [ChildProcess], within milliseconds: Int32) -> [Int] {
         var descriptors = children.map {
             pollfd(fd: $0.output, events: Int16(POLLIN), revents: 0)

@@ -1,6 +1,5 @@
 import SystemIO
 
-/// The program's entry.
 @main
 struct HoldfastSim {
     static func main() {

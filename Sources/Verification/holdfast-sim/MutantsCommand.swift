@@ -3,7 +3,7 @@ import SaleChecks
 import Simulation
 import SystemIO
 
-/// `holdfast-sim mutants`: proves that the checkers notice what they are there for.
+/// `holdfast-sim mutants`: proves that the checkers catch the planted bugs.
 struct MutantsCommand {
     static let help = """
         holdfast-sim mutants [NAME…] [SEED] [--seeds N] [--span MS] [--jobs N]
@@ -33,7 +33,7 @@ struct MutantsCommand {
                 rest.append(argument)
             }
         }
-        // Words that are no bug's name, in builds that have none, are refused as such.
+        // In a build without planted bugs, this throws the error that says so.
         if names.isEmpty { _ = try RunOptions.mutant(Mutant.voteTwice.rawValue) }
         mutants = names.isEmpty ? Mutant.allCases : names
         options = try RunOptions(rest, seedCount: Self.seedsMax)
@@ -81,7 +81,7 @@ struct MutantsCommand {
         return queue.result.failures.min { $0.seed < $1.seed }
     }
 
-    /// The same seeds without a bug: a check that fails there proves nothing.
+    /// Runs the same seeds without a bug, because a check that fails there proves nothing.
     private func falseAlarms(in seeds: UInt64) throws(SystemError) -> Int {
         guard seeds > 0 else { return 0 }
         var options = options
@@ -101,7 +101,7 @@ struct MutantsCommand {
 }
 
 extension Violation {
-    /// Who saw it: a checker's rule, or an invariant's number.
+    /// What caught the violation: a checker's rule, or an invariant's number.
     fileprivate var checker: String {
         guard rule == .invariant else { return rule.rawValue }
         let number = what.split(separator: " ").first { $0.hasPrefix("INV") }

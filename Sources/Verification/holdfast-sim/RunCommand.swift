@@ -51,7 +51,7 @@ struct RunCommand {
         return runAll()
     }
 
-    /// Runs seeds in this process and tells the one that started it.
+    /// Runs seeds in this process, and reports to the parent process.
     private func work() -> Int32 {
         for seed in options.firstSeed..<options.firstSeed + options.seedCount {
             say(.begins(seed: seed))
@@ -72,7 +72,7 @@ struct RunCommand {
     private func trace() -> Int32 {
         defer { ScratchFolder.remove(of: getpid()) }
         var run = options.run(options.firstSeed)
-        // At once: a broken invariant ends the process, and the last lines say most.
+        // Unbuffered, because a broken invariant ends the process, and the last lines matter most.
         run.trace(options.trace) { writeToStandardOutput($0 + "\n") }
         let report = run.run()
         guard !report.violations.isEmpty else { return ExitCode.success }
@@ -112,7 +112,7 @@ struct RunCommand {
             ? ExitCode.success : ExitCode.failure
     }
 
-    /// What was broken, and the commands that show it again.
+    /// Describes the violation, and the commands that reproduce it.
     private func words(of failure: SeedQueue.Failure) -> String {
         let commit = options.commit.map { " of commit \($0)" } ?? ""
         let replay = ([program, "run", "\(failure.seed)"] + options.replacements).map(\.quoted)
@@ -143,7 +143,7 @@ struct Pace {
 }
 
 extension String {
-    /// As a shell reads it.
+    /// Quoted for a shell.
     var quoted: String {
         let isPlain = allSatisfy { $0.isLetter || $0.isNumber || "/.-_=,".contains($0) }
         return isPlain && !isEmpty ? self : "'\(self)'"

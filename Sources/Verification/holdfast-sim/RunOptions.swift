@@ -2,30 +2,30 @@ import Primitives
 import Simulation
 import SystemIO
 
-/// What a command line says about the runs that it wants: seeds, and what of their scenarios is
-/// replaced. It can be put into words again, so that a failure can be replayed.
+/// The seeds that a command line asks for, and its overrides of their scenarios. The options can be
+/// turned back into arguments, so that a failure can be replayed.
 struct RunOptions {
     var firstSeed: UInt64 = 1
     var seedCount: UInt64
     var jobs = 1
-    /// How long new seeds are begun; nil: until all have been.
+    /// How long to keep starting new seeds. Nil means no limit.
     var timeMax: Milliseconds?
-    /// Whether nothing goes wrong, in clusters as they are by default.
+    /// Whether to run default clusters without faults.
     var isCalm = false
-    /// Whether nodes have SQLite's files, and not a model of them.
+    /// Whether nodes use real SQLite files instead of a model.
     var hasFiles = false
     var plan: FaultPlan?
     var span: Milliseconds?
     var trace = NodeTrace.Form.none
     var commit: String?
-    /// The planted bug that the runs have.
+    /// The planted bug to enable.
     var mutant: Mutant?
-    /// Whether the process is a worker of another one, which reads its lines.
+    /// Whether this process is a worker, whose parent reads its output.
     var isWorker = false
 
     private static let seedsMax: UInt64 = 10_000_000
 
-    /// - Parameter seedCount: where the arguments don't say.
+    /// - Parameter seedCount: the default, if the arguments don't give one.
     init(_ arguments: [String], seedCount defaultCount: UInt64 = 1) throws(UsageError) {
         seedCount = defaultCount
         var reader = CommandLineReader<UsageError>(arguments, words: ["[SEED]"])
@@ -52,12 +52,12 @@ struct RunOptions {
         if isCalm, plan != nil { throw UsageError("--calm and --plan can't be combined") }
     }
 
-    /// The run of a seed, on the files that were asked for.
+    /// Creates a seed's run, on the requested kind of files.
     func run(_ seed: UInt64) -> SimulationRun {
         SimulationRun(scenario(seed), files: hasFiles ? SQLiteRows.maker : .model)
     }
 
-    /// The scenario of a seed, with what was replaced.
+    /// A seed's scenario, with the overrides applied.
     func scenario(_ seed: UInt64) -> Scenario {
         if isCalm { return .calm(seed: seed, span: span ?? .seconds(120)) }
         var scenario = Scenario(seed: seed)
@@ -69,7 +69,7 @@ struct RunOptions {
         return scenario
     }
 
-    /// Arguments that replace the same.
+    /// The arguments that reproduce these overrides.
     var replacements: [String] {
         (isCalm ? ["--calm"] : []) + (hasFiles ? ["--files"] : [])
             + (span.map { ["--span", "\($0.rawValue)"] } ?? [])
@@ -94,14 +94,14 @@ struct RunOptions {
         #endif
     }
 
-    /// Plants the bug that the runs are to have, in this process.
+    /// Enables the planted bug in this process.
     func plantMutant() {
         #if MUTANTS
             Mutant.planted = mutant
         #endif
     }
 
-    /// A plan's words, or the name of a file that has them.
+    /// Parses a plan from its text, or from the file with that name.
     private static func plan(_ text: String) throws(UsageError) -> FaultPlan {
         do throws(FaultPlanError) {
             return try FaultPlan(parsing: text)

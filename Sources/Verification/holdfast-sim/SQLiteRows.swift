@@ -5,10 +5,10 @@ import Storage
 import Simulation
 import SystemIO
 
-/// A shard's file as a node has it, in a scratch folder. It is a value: a copy that is written to
-/// gets a file of its own.
+/// A real shard file in a scratch folder. It has value semantics: a copy gets its own file when it
+/// is written to.
 struct SQLiteRows: ShardRows {
-    // Proof: the thread that runs a seed makes its files and uses them, and no other does.
+    // Proof: only the thread that runs a seed creates and uses its files.
     private final class File: @unchecked Sendable {
         let path: String
         let identity: StoreIdentity
@@ -47,13 +47,13 @@ struct SQLiteRows: ShardRows {
             attempt { () throws(StoreError) in try store?.write(deltas) }
         }
 
-        /// Opened as a start opens it.
+        /// Opens the file as a start does.
         func image() throws(StoreError) -> ShardImage { try open(.existing).load() }
     }
 
     private var file: File
 
-    /// Those of every shard and node.
+    /// Creates the files of every shard and node.
     static let maker = ShardRowsMaker { shard, shardCount in
         let identity = StoreIdentity(
             cluster: ClusterID(1), group: .first, node: NodeID(1), incarnation: 1,
@@ -77,8 +77,8 @@ struct SQLiteRows: ShardRows {
     func image() throws -> ShardImage { try file.image() }
 }
 
-/// Where a process that runs seeds has its files. It may end in the middle of a seed, and then
-/// whoever started it removes them.
+/// The folder for a worker's files. If the worker dies in the middle of a seed, its parent removes
+/// them.
 enum ScratchFolder {
     private static func path(of process: pid_t) -> String {
         // Nothing in it has to outlive a power cut, and SQLite syncs a lot.

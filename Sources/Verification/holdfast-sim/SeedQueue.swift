@@ -3,8 +3,7 @@ import SaleChecks
 import Simulation
 import SystemIO
 
-/// Runs seeds in worker processes, so that an invariant that ends one of them is a seed's failure
-/// like any other.
+/// Runs seeds in worker processes, so that a crash on an invariant is an ordinary seed failure.
 struct SeedQueue {
     /// A seed whose run broke a promise.
     struct Failure {
@@ -14,12 +13,13 @@ struct SeedQueue {
 
     /// How many seeds are run.
     enum Extent {
-        /// All, or as many as it takes to see that much is wrong.
+        /// All seeds, unless so many fail that more would add nothing.
         case all
-        /// Up to the first that fails: no earlier one does.
+        /// Stops at the first failing seed, once all earlier ones have passed.
         case untilFailure
 
-        /// Seeds that a worker is given at once: few enough that all end at about the same time.
+        /// The seeds per worker batch. It is small, so that all workers finish at about the same
+        /// time.
         fileprivate var share: UInt64 {
             switch self {
             case .all: 16
@@ -35,22 +35,21 @@ struct SeedQueue {
         }
     }
 
-    /// What came of the seeds.
     struct Result {
         var tally = Tally()
         var done = 0
         var failures: [Failure] = []
     }
 
-    /// A worker, and what it has said of the seed under way.
+    /// A worker, and its output for the current seed.
     private struct Worker {
         var process: ChildProcess
-        /// The next seed that it has not finished, and how many it was given.
+        /// The next seed that it hasn't finished, and how many it has left.
         var next: UInt64
         var left: UInt64
         var violations: [Violation] = []
         var words: [String] = []
-        /// When it last said anything.
+        /// The time of its last output.
         var heardAt: MonotonicTime
         var isStuck = false
     }
@@ -73,7 +72,7 @@ struct SeedQueue {
         seedsLeft = options.seedCount
     }
 
-    /// - Parameter progress: is called now and then.
+    /// - Parameter progress: called periodically.
     mutating func run(_ progress: (Result) -> Void) throws(SystemError) {
         let begin = SystemClock.monotonicNow()
         let share = min(extent.share, max(1, options.seedCount / UInt64(options.jobs)))
@@ -128,7 +127,7 @@ struct SeedQueue {
         let worker = workers.remove(at: place)
         let ending = worker.process.wait()
         guard worker.left > 0 else { return }
-        // It ended in the middle of a seed. The others of its share go to another worker.
+        // The worker died during a seed. The rest of its batch goes to another worker.
         let words = worker.words.first { $0.contains("rror") } ?? "without a word"
         let violation =
             worker.isStuck

@@ -49,7 +49,7 @@ struct ShrinkCommand {
         return ExitCode.failure
     }
 
-    /// In a process of its own, which an invariant may end.
+    /// Runs in a separate process, because an invariant may crash it.
     private func failure(of scenario: Scenario) -> Violation? {
         var options = options
         options.plan = scenario.plan

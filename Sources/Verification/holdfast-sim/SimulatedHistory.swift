@@ -4,12 +4,12 @@ import Primitives
 import SaleChecks
 import Simulation
 
-/// What a run's clients asked and were told, judged by the rules of the contract alone. The
-/// simulator's own checks ask the inventory what it would have answered; this knows nothing of it.
+/// Checks a run's requests and answers against the contract alone. Unlike the simulator's own
+/// checks, it never asks the inventory what it would have answered.
 enum SimulatedHistory {
     private static let stepsMax = 200_000
 
-    /// Answers that no order of the requests explains; none where the run's limits leave the rules.
+    /// Answers that no order of the requests explains. Empty if the checker can't judge this run.
     static func violations(of run: SimulationRun) -> [Violation] {
         guard run.scenario.isByTheRules else { return [] }
         let offers = offers(of: run)
@@ -59,7 +59,7 @@ extension History.Instant {
 }
 
 extension NodeHistory.Call {
-    /// Nil for requests that a history does not have.
+    /// Nil for requests that histories don't cover.
     /// - Parameter offered: the ids of the wishes that got an offer at some time.
     fileprivate func action(withOffers offered: Set<String>) -> History.Action? {
         let returned = History.Instant(endedAt)

@@ -28,7 +28,7 @@ enum SimulationProgram {
         """
 
     /// Runs the command that the arguments name, and returns the exit code.
-    /// - Parameter arguments: with the program's own name.
+    /// - Parameter arguments: including the program's own name.
     static func run(_ arguments: [String]) -> Int32 {
         let program = arguments.first ?? "holdfast-sim"
         let rest = Array(arguments.dropFirst(2))

@@ -2,8 +2,8 @@ import Primitives
 import SaleChecks
 import Simulation
 
-/// What a worker tells the process that started it, a line each. Any other line belongs to the
-/// seed that is under way: the words of an invariant that ended the worker, say.
+/// One line of a worker's report to its parent. Any other output, such as the message of a failed
+/// invariant, belongs to the current seed.
 enum WorkerLine: Hashable {
     case begins(seed: UInt64)
     case violates(Violation)
@@ -46,14 +46,14 @@ enum WorkerLine: Hashable {
     }
 }
 
-/// What runs came to: of one, or of many together.
+/// The totals of one or more runs.
 struct Tally: Hashable {
     /// Virtual time.
     var span = Milliseconds.zero
-    /// Inputs of all nodes.
+    /// The number of inputs to all nodes.
     var steps: UInt64 = 0
     var served = 0
-    /// Of one run's trace; of many, it depends on all of them and not on their order.
+    /// The hash of a run's trace. For several runs, it covers all of them regardless of order.
     var hash: UInt64 = 0
 
     static func += (a: inout Tally, b: Tally) {

@@ -1,6 +1,6 @@
 import SystemIO
 
-/// The program's entry. Closures written here would belong to the main actor: so there are none.
+/// Contains no closures, because they would belong to the main actor.
 @main
 struct HoldfastStandIn {
     static func main() {

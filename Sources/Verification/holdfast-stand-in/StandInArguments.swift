@@ -4,7 +4,7 @@ import ProviderStandIns
 import SystemIO
 
 extension CommandWords {
-    /// The words after `holdfast-stand-in stripe`, `razorpay` or `sign stripe`.
+    /// Parses the arguments after `holdfast-stand-in stripe`, `razorpay` or `sign stripe`.
     init(ofStandIn arguments: some Sequence<String>) throws(UsageError) {
         try self.init(
             arguments,
@@ -22,7 +22,7 @@ extension CommandWords {
         return url
     }
 
-    /// The lines of a file that has secrets, without what editors add.
+    /// The lines of a secrets file, without the bytes that editors add.
     func secrets(_ flag: String) throws(UsageError) -> [[UInt8]] {
         let path = try needed(flag)
         let bytes: [UInt8]
@@ -40,7 +40,7 @@ extension CommandWords {
         return secrets
     }
 
-    /// The current secret and, while it changes, the former one.
+    /// The current secret and, during a rotation, the former one.
     func webhookSecrets() throws(UsageError) -> WebhookSecrets {
         let secrets = try secrets("--webhook-secret-file")
         return WebhookSecrets(secrets[0], former: secrets.count > 1 ? secrets[1] : nil)

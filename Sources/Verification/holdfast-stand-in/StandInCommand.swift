@@ -4,7 +4,7 @@ import PaymentPrograms
 import SystemIO
 import Telemetry
 
-/// `holdfast-stand-in`: a stand-in for a payment provider as a process of its own.
+/// `holdfast-stand-in`: runs a stand-in for a payment provider as a separate process.
 enum StandInCommand {
     private static let help = """
         holdfast-stand-in: imitates payment providers; no money moves
@@ -82,8 +82,8 @@ enum StandInCommand {
         let seed: UInt64? = try arguments.integer("--misbehave")
         let logger = Logger(
             level: .info, node: nil, now: SystemClock.wallNow, sink: LogOutput().writeLine)
-        // Blocking them also makes a broken connection an error of the call. No signal has to be
-        // waited for: what was told is on disk.
+        // Blocking the signals also turns a broken connection into a call's error. There is no need
+        // to wait for a signal, because everything that was answered is on disk.
         StopSignal.block()
         StopSignal.unblock()
         do {

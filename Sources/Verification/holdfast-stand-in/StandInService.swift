@@ -6,8 +6,8 @@ import Primitives
 import ProviderStandIns
 import SystemIO
 
-/// A stand-in as a server. What changes it is in its ledger before anybody is told, so that it can
-/// be killed at any moment and goes on where it was.
+/// Serves a stand-in over HTTP. Each change is written to the ledger before it is answered, so the
+/// process can be killed at any moment and resumes where it was.
 final class StandInService<Account: ProviderAccount> {
     private let loop: EventLoop
     private let lock: DirectoryLock
@@ -21,15 +21,15 @@ final class StandInService<Account: ProviderAccount> {
     let replayedCount: Int
 
     private static var bodyBytesMax: Int { 64 * 1_024 }
-    /// How long a webhook waits for its answer, as Razorpay does it.
+    /// The timeout for a webhook's response, which matches Razorpay's.
     private static var webhookTimeout: Milliseconds { .seconds(5) }
-    /// How often it looks whether time has brought something about.
+    /// How often it checks for due tasks.
     private static var pause: Milliseconds { Milliseconds(50) }
 
-    /// Takes the directory for itself, replays its ledger, and listens.
+    /// Locks the directory, replays its ledger, and listens.
     /// - Parameters:
-    ///   - provider: one that has seen nothing yet.
-    ///   - seed: of what goes wrong from now on; nil when nothing does.
+    ///   - provider: a stand-in with no inputs yet.
+    ///   - seed: selects the faults from now on. Nil means no faults.
     init(
         loop: EventLoop, listen: [SocketAddress], directory: String,
         provider: ProviderStandIn<Account>, seed: UInt64? = nil, webhookURL: WebhookURL? = nil
@@ -57,7 +57,7 @@ final class StandInService<Account: ProviderAccount> {
             count += 1
         }
         replayedCount = count
-        // Another start has other faults: one that comes first would come first for ever.
+        // Each start gets different faults, or the same one would always come first.
         if let seed { provider.misbehaviour = Misbehaviour(seed: seed &+ UInt64(count)) }
         self.provider = provider
         do throws(SystemError) {
@@ -69,11 +69,10 @@ final class StandInService<Account: ProviderAccount> {
         }
     }
 
-    /// Where it listens.
     var address: SocketAddress? { server?.address }
 
-    /// One turn: takes what arrived, makes it durable, then answers. After an error nobody was told
-    /// anything, and the process must end.
+    /// Runs one turn: reads requests, makes them durable, then answers. After an error, nothing has
+    /// been answered, and the process must exit.
     func turn() throws(ProviderError) {
         loop.turn(waitingAtMost: answers.isEmpty ? Self.pause : .zero)
         let webhooks = webhookURL == nil ? [] : provider.takeWebhooks(at: loop.instant.wall)

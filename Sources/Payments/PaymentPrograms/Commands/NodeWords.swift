@@ -2,8 +2,8 @@ package import Primitives
 package import SystemIO
 
 extension CommandWords {
-    /// Where a repeatable option's URLs lead.
-    /// - Parameter path: is added to each.
+    /// Parses and resolves a repeatable option's URLs.
+    /// - Parameter path: appended to each URL.
     package func webhookURLs(
         _ option: String, path: String = ""
     ) throws(UsageError) -> [WebhookURL] {
@@ -17,7 +17,7 @@ extension CommandWords {
     }
 }
 
-/// A secret that nodes know, too, read as they read it.
+/// Reads a secret that is shared with the nodes, in the same way as they do.
 package func readSecret(_ path: String) throws -> SavedSecret {
     let secret = SavedSecret(file: try readFile(path))
     guard 1...4_096 ~= secret.bytes.count else {

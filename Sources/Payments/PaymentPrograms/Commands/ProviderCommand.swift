@@ -2,9 +2,9 @@ import Primitives
 package import SystemIO
 package import Telemetry
 
-/// `holdfast provider`: the simulated payment provider as a process of its own.
+/// `holdfast provider`: runs the simulated payment provider as a separate process.
 package enum ProviderCommand {
-    /// What `--help` says, below the first line.
+    /// The text of `--help`, below the first line.
     package static let help = """
         USAGE: holdfast provider --listen HOST:PORT --dir DIR --webhook-secret-file FILE
                                  [--webhook-url URL]...
@@ -22,11 +22,11 @@ package enum ProviderCommand {
 
         """
 
-    /// What it takes behind its name.
     package static let syntax = CommandSyntax(
         options: ["--listen", "--dir", "--webhook-secret-file"], repeatable: ["--webhook-url"])
 
-    /// Runs the provider until a signal ends it, on the main thread, before any other starts.
+    /// Runs the provider until a signal ends it. Call it on the main thread, before any other
+    /// starts.
     /// - Returns: the process's exit code.
     package static func serve(_ arguments: ProviderArguments, logger: Logger) -> Int32 {
         do {
@@ -67,15 +67,15 @@ extension ProviderService: StoppableService {
 }
 
 extension Logger {
-    /// Writes to standard error, for a process that is no node.
+    /// Writes to standard error, for a process that isn't a node.
     package static var ofProcess: Logger {
         Logger(level: .info, node: nil, now: SystemClock.wallNow, sink: LogOutput().writeLine)
     }
 }
 
-/// The words after `holdfast provider`.
+/// The arguments of `holdfast provider`.
 package struct ProviderArguments {
-    /// All of one name.
+    /// All addresses of one name.
     let listen: [SocketAddress]
     let directory: String
     let webhookSecretFile: String
@@ -88,7 +88,7 @@ package struct ProviderArguments {
         webhookURLs = try words.webhookURLs("--webhook-url")
     }
 
-    /// The words after `holdfast-payments simulated`.
+    /// Parses the arguments of `holdfast-payments simulated`.
     package init(ofPaymentProgram arguments: [String]) throws(UsageError) {
         let words = try CommandWords(
             arguments,

@@ -2,30 +2,29 @@ import Primitives
 package import SystemIO
 package import Telemetry
 
-/// What a `ServerProcess` runs.
+/// A service that a `ServerProcess` runs.
 package protocol StoppableService: AnyObject {
-    /// What the log says when a turn fails.
+    /// The log message for a failed turn.
     static var failureMessage: StaticString { get }
-    /// One turn of its loop. After an error the process ends at once.
+    /// Runs one turn of its loop. After an error, the process ends at once.
     func turn() throws
-    /// Takes no more connections, and closes those there are after their answers.
+    /// Stops accepting connections, and closes the open ones after their answers.
     func stop()
-    /// Whether nobody is connected any more; of use after `stop`.
+    /// Whether all connections have closed. Use it after `stop`.
     var isDeserted: Bool { get }
 }
 
-/// A server as a process: serves until a signal, then ends in order.
+/// Runs a server as a process. It serves until a signal arrives, then stops gracefully.
 package final class ServerProcess<Service: StoppableService> {
     private enum State {
         /// → stopping, ended
         case serving
-        /// No new connections; those there are get their answers. → ended
+        /// No new connections are accepted, but open ones get their answers. → ended
         case stopping
         case ended(exitCode: Int32)
     }
 
     private let loop: EventLoop
-    /// What it runs.
     package let service: Service
     private let signals: SignalReader
     private let logger: Logger
@@ -35,7 +34,7 @@ package final class ServerProcess<Service: StoppableService> {
     /// What shells report for a process that SIGINT ended.
     private static var interrupted: Int32 { 130 }
 
-    /// - Parameter makeService: called once, with the loop that it will live on.
+    /// - Parameter makeService: called once, with the loop that it will run on.
     package init(logger: Logger, _ makeService: (EventLoop) throws -> Service) throws {
         self.logger = logger
         StopSignal.block()
@@ -46,7 +45,7 @@ package final class ServerProcess<Service: StoppableService> {
         _ = try loop.register(signals.descriptor, for: .read) { [unowned self] _ in readSignals() }
     }
 
-    /// Runs until it has ended, on the main thread.
+    /// Runs on the main thread until the service has ended.
     /// - Returns: the process's exit code.
     package func run() -> Int32 {
         while true {

@@ -1,12 +1,12 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// `GET /charges`: the money taken and given back, for people and tests to count.
+/// `GET /charges`: lists the money taken and refunded, so that people and tests can count it.
 ///
 ///     {"totals":[{"currency":"EUR","count":2,"amount":900,"amount_refunded":450}],
 ///      "data":[{"payment_id":"pi_…","attempt_id":"pay_…","status":"succeeded",…},…]}
 enum ChargeReport {
-    /// The report that the request's query chooses.
+    /// The report that the request's query selects.
     static func answer(
         _ head: RequestHead, _ book: ProviderBook
     ) throws(ProviderProblem) -> HTTPResponse {
@@ -26,7 +26,7 @@ enum ChargeReport {
         }
     }
 
-    /// Without the charges: quick however many there are.
+    /// Omits the charges, so it is quick however many there are.
     static func totals(_ book: ProviderBook) -> HTTPResponse {
         .json { writeReport(book.totals, to: &$0) }
     }

@@ -1,17 +1,17 @@
 import PaymentProtocol
 import Primitives
 
-/// The provider's state: what it would be a matter of money to forget. Every change is a record,
-/// and the book is what its records, in order, make of it. It grows with the payments, for ever.
+/// The provider's durable state. Every change is a record, and replaying the records in order
+/// rebuilds the book. It grows with the payments, without limit.
 struct ProviderBook {
     struct Payment: Hashable {
         var shown: ProviderPayment
-        /// What the payment does, as `PaymentToken` reads it.
+        /// Determines the payment's behaviour, as `PaymentToken` reads it.
         var token: String
         var createdAt: WallTime
         /// When a late payment succeeds.
         var dueAt: WallTime?
-        /// Whether the buyer has done what he was asked for.
+        /// Whether the buyer has completed the required action.
         var hasActed = false
     }
 
@@ -22,7 +22,7 @@ struct ProviderBook {
         case refundMoved(id: String, ProviderRefund.Status)
     }
 
-    /// The charges of one currency together.
+    /// The total charges in one currency.
     struct Totals: Hashable {
         var currency: String
         var count = 0
@@ -31,7 +31,7 @@ struct ProviderBook {
     }
 
     private(set) var payments: [Payment] = []
-    /// Slots of those that took money, in the order in which they did.
+    /// The slots of the payments that took money, in order of capture.
     private var charged: [Int] = []
     /// By currency, in the order of their first charges.
     private(set) var totals: [Totals] = []
@@ -44,10 +44,10 @@ struct ProviderBook {
     func payment(id: String) -> Payment? { slotByID[id].map { payments[$0] } }
     func refund(id: String) -> ProviderRefund? { refunds[id] }
 
-    /// Every payment that took money, in the order in which they did.
+    /// Every payment that took money, in order of capture.
     var charges: some Sequence<ProviderPayment> { charged.lazy.map { payments[$0].shown } }
 
-    /// Takes a record in. It must be one that follows from the book: those before it are all here.
+    /// Applies a record. All earlier records must have been applied.
     mutating func apply(_ record: Record) {
         switch record {
         case .created(let payment):

@@ -3,20 +3,21 @@ package import HTTPProtocol
 import PaymentProtocol
 package import Primitives
 
-/// A provider's records on disk: a line for each turn, synced before anybody is told of it. A line
-/// that a crash cut short was never told. It is dropped, and it can only be the last: the
-/// next one is not written before it is safe. Any other bad line is damage, and the provider does
-/// not start: its money can no longer be counted.
+/// A provider's records on disk: one line per turn, synced before any answer is sent. A line that a
+/// crash cut short was never acknowledged, so it is dropped. It can only be the last, because no
+/// line is written before the previous one is durable. Any other bad line is damage, and the
+/// provider refuses to start, because its money can no longer be counted.
 package struct ProviderLedger<Store: Disk, Record: LedgerRecord> {
     private var disk: Store
     private let file: FileHandle
     private var end: Int
     /// Records for the next line, with commas between them.
     private var pending: [UInt8] = []
-    /// How much of an untold line was dropped at the start.
+    /// The size of the torn line that was dropped at the start.
     package let tornBytes: Int
 
-    /// Opens or makes `directory/ledger.jsonl` and reads it. The directory is this process's own.
+    /// Opens or creates `directory/ledger.jsonl`, and reads it. This process must own the
+    /// directory.
     package init(
         disk: consuming Store, directory: String, reading apply: (Record) -> Void
     ) throws(ProviderError) {
@@ -32,8 +33,8 @@ package struct ProviderLedger<Store: Disk, Record: LedgerRecord> {
         tornBytes = end - sound
         do throws(DiskError) {
             if tornBytes > 0 {
-                // Blanks instead: readers of lines skip them. If these are torn too, what is left
-                // fails its checksum.
+                // Overwrites it with spaces, which readers skip. If this write is torn too, the
+                // rest still fails its checksum.
                 let blanks = [UInt8](repeating: UInt8(ascii: " "), count: tornBytes - 1)
                 try disk.write(file, at: sound, blanks + [UInt8(ascii: "\n")])
                 try disk.sync(file)
@@ -55,9 +56,9 @@ package struct ProviderLedger<Store: Disk, Record: LedgerRecord> {
         return file
     }
 
-    /// Makes the file's name durable, and those of the directories that lead to it. Also of a file
-    /// that was there: whoever made it may have been killed just then. A directory that may not be
-    /// read was not made by us, nor were those above it.
+    /// Makes the file's name durable, and those of its parent directories. This includes an
+    /// existing file, because its creator may have been killed before syncing. We didn't create an
+    /// unreadable directory, or any above it.
     private static func syncNames(
         upFrom directory: String, on disk: inout Store
     ) throws(DiskError) {
@@ -74,7 +75,7 @@ package struct ProviderLedger<Store: Disk, Record: LedgerRecord> {
         }
     }
 
-    /// Nil of `/` and `.`.
+    /// Nil for `/` and `.`.
     private static func parent(of directory: String) -> String? {
         var path = Substring(directory)
         while path.count > 1, path.last == "/" { path.removeLast() }
@@ -89,8 +90,8 @@ package struct ProviderLedger<Store: Disk, Record: LedgerRecord> {
         pending.appendJSONObject { record.writeRecord(to: &$0) }
     }
 
-    /// Makes what was queued durable, with one write and one sync. After an error the file's
-    /// contents are unknown: the process must end, and tell nobody.
+    /// Makes the queued records durable, with one write and one sync. After an error, the file's
+    /// contents are unknown, so the process must end without answering.
     package mutating func commit() throws(ProviderError) {
         guard !pending.isEmpty else { return }
         let line = LedgerLine.line(of: pending)
@@ -105,34 +106,34 @@ package struct ProviderLedger<Store: Disk, Record: LedgerRecord> {
     }
 }
 
-/// What a ledger is made of.
+/// A record in a ledger.
 package protocol LedgerRecord {
-    /// Writes the members of which the initialiser makes it again.
+    /// Writes the members that the initialiser reads back.
     func writeRecord(to object: inout JSONObjectWriter)
-    /// Nil when a member is missing or means nothing.
+    /// Returns nil if a member is missing or invalid.
     init?(_ value: JSONValue)
 }
 
 private let ledgerName = "ledger.jsonl"
 
-/// A line of the ledger, for people and tools as JSON:
+/// A line of the ledger. It is JSON, so that people and tools can read it:
 ///
 ///     {"crc32c":"1f2e3d4c","records":[{"type":"created",…},{"type":"moved",…}]}
 ///
-/// The checksum is that of the array's bytes. Its place is fixed, so that it can be checked before
-/// anything is parsed: of a torn line some sectors may be there and others not.
+/// The checksum covers the array's bytes. It is at a fixed offset, so that it can be checked before
+/// anything is parsed, because a torn line may be missing any of its sectors.
 private enum LedgerLine {
     private static let head = Array("{\"crc32c\":\"".utf8)
     private static let middle = Array("\",\"records\":".utf8)
     private static let checksumCount = 8
 
-    /// A whole line, with its line feed, of records that have commas between them.
+    /// Builds a whole line, with its line feed, from comma-separated records.
     static func line(of records: [UInt8]) -> [UInt8] {
         let array = [UInt8(ascii: "[")] + records + [UInt8(ascii: "]")]
         return head + checksum(array[...]) + middle + array + Array("}\n".utf8)
     }
 
-    /// The records of a line without its line feed; nil when it is not one that was written whole.
+    /// Parses a line without its line feed. Returns nil if the line wasn't written completely.
     static func records<Record: LedgerRecord>(in line: ArraySlice<UInt8>) -> [Record]? {
         let arrayStart = line.startIndex + head.count + checksumCount + middle.count
         guard arrayStart < line.endIndex, line.last == UInt8(ascii: "}") else { return nil }
@@ -145,7 +146,7 @@ private enum LedgerLine {
     }
 
     /// Reads the lines of the file at `path`.
-    /// - Returns: where the last sound line ends. Behind it there is at most one bad one.
+    /// - Returns: the end of the last intact line. At most one bad line follows it.
     static func read<Record: LedgerRecord>(
         _ bytes: [UInt8], of path: String, _ apply: (Record) -> Void
     ) throws(ProviderError) -> Int {

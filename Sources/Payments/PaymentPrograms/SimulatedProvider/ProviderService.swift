@@ -4,11 +4,10 @@ import PaymentProtocol
 package import Primitives
 package import SystemIO
 
-/// What the simulated provider is told.
 package struct ProviderConfiguration: Sendable {
-    /// All of one name.
+    /// All addresses of one name.
     package var listen: [SocketAddress]
-    /// Where the ledger lives.
+    /// The ledger's directory.
     package var directory: String
     package var webhookSecret: SavedSecret
     package var webhookURLs: [WebhookURL]
@@ -23,7 +22,7 @@ package struct ProviderConfiguration: Sendable {
     }
 }
 
-/// The simulated provider as a server: requests of one turn share one sync of the ledger, and are
+/// The simulated provider as a server. A turn's requests share one sync of the ledger, and are
 /// answered after it.
 package final class ProviderService {
     private let loop: EventLoop
@@ -37,7 +36,7 @@ package final class ProviderService {
 
     private static let bodyBytesMax = 16 * 1_024
 
-    /// Takes the directory for itself, reads the ledger, goes on with late payments, and listens.
+    /// Locks the directory, reads the ledger, resumes late payments, and listens.
     package init(
         loop: EventLoop, configuration: ProviderConfiguration
     ) throws(ProviderError) {
@@ -67,17 +66,16 @@ package final class ProviderService {
         }
     }
 
-    /// Where it listens.
     package var address: SocketAddress? { server?.address }
-    /// How many payments the ledger has, and how many bytes of an untold record were dropped from
-    /// its end.
+    /// How many payments the ledger has, and how many bytes of a torn record were dropped from its
+    /// end.
     package var paymentCount: Int { provider.book.payments.count }
     package var tornBytes: Int { provider.tornBytes }
-    /// Whether nobody is connected any more; of use after `stop`.
+    /// Whether all connections have closed. Use it after `stop`.
     package var isDeserted: Bool { server?.connectionCount == 0 }
 
-    /// One turn: takes what arrived, makes it durable, then tells. After an error nothing of the
-    /// turn has been told, and the process must end.
+    /// Runs one turn: reads requests, makes them durable, then answers. After an error, nothing
+    /// from this turn has been answered, and the process must end.
     package func turn() throws(ProviderError) {
         loop.turn(waitingAtMost: timeout)
         provider.settleDue(at: loop.instant)
@@ -93,8 +91,8 @@ package final class ProviderService {
         for event in events { webhooks.announce(event) }
     }
 
-    /// Takes no more connections and closes those there are, after their answers: those who wait
-    /// for a late payment are told that it is under way. Keep turning until `isDeserted`.
+    /// Stops accepting connections, and closes the open ones after their answers. Clients that wait
+    /// for a late payment are told that it is in progress. Keep turning until `isDeserted`.
     package func stop() {
         for (reference, places) in waiting.takeAll() {
             for place in places { giveStatus(of: reference, at: place) }
@@ -103,7 +101,7 @@ package final class ProviderService {
         server?.drain()
     }
 
-    /// What arrived while the last answers were sent must not wait for something else to happen.
+    /// Requests that arrived while the last answers were sent must not wait for another event.
     var areAnswersDue: Bool { !answers.isEmpty }
 
     private var timeout: Milliseconds {
@@ -159,7 +157,7 @@ package final class ProviderService {
         return .now(try ChargeReport.answer(request.head, provider.book))
     }
 
-    /// - Parameter page: where buyers act.
+    /// - Parameter page: the page where buyers act.
     private func answer(
         _ request: PaymentRequest, _ page: String
     ) throws(ProviderProblem) -> ProviderAnswer {
@@ -212,8 +210,8 @@ extension ProviderService: HTTPService {
     }
 }
 
-/// Confirms of late payments whose answers come when these are settled. Bounded: a client may give
-/// up and come again for as long as a payment is under way.
+/// Confirms that are answered when their late payments settle. They are bounded, because a client
+/// may keep giving up and retrying for as long as a payment is in progress.
 struct WaitingConfirms {
     private var places: [String: [ResponsePlace]] = [:]
     private var count = 0
@@ -229,24 +227,24 @@ struct WaitingConfirms {
         count += 1
     }
 
-    /// All that wait for the payment, in the order of arrival.
+    /// Takes the confirms that wait for the payment, in order of arrival.
     mutating func take(_ reference: String) -> [ResponsePlace] {
         let taken = places.removeValue(forKey: reference) ?? []
         count -= taken.count
         return taken
     }
 
-    /// All that wait.
+    /// Takes all waiting confirms.
     mutating func takeAll() -> [(reference: String, places: [ResponsePlace])] {
         defer { self = WaitingConfirms(countMax: countMax) }
         return places.map { ($0.key, $0.value) }
     }
 }
 
-/// Why the provider can't start or go on.
+/// Why the provider can't start or continue.
 package enum ProviderError: Error, Hashable, Sendable, CustomStringConvertible {
     case disk(DiskError)
-    /// The ledger has a bad line at this offset that is not its last.
+    /// The ledger has a bad line at this offset, and it isn't the last line.
     case damaged(String, offset: Int)
     case locked(DirectoryLockError)
     case system(SystemError)

@@ -3,11 +3,11 @@ import PaymentProtocol
 import Primitives
 
 /// The simulated payment provider: a small acquirer with a durable ledger, so that charges can be
-/// counted from outside after any crash. What it does with a payment depends on the token
-/// (`PaymentToken`). Every operation is idempotent: payments and refunds are found by the ids that
-/// Holdfast gives them.
+/// counted from outside after any crash. A payment's outcome depends on the token (`PaymentToken`).
+/// Every operation is idempotent, because payments and refunds are found by the ids that Holdfast
+/// gives them.
 struct SimulatedProvider<Store: Disk> {
-    /// A payment or a refund that comes to its end by itself.
+    /// A payment or a refund that completes after a delay.
     private struct Late: Comparable {
         enum Subject: Equatable {
             case payment
@@ -27,7 +27,7 @@ struct SimulatedProvider<Store: Disk> {
     private var late = BinaryHeap<Late>()
     private var events: [PaymentEvent] = []
 
-    /// Reads the ledger, and goes on with late payments.
+    /// Reads the ledger, and resumes late payments.
     init(
         disk: consuming Store, directory: String, at now: Instant
     ) throws(ProviderError) {
@@ -42,22 +42,22 @@ struct SimulatedProvider<Store: Disk> {
         }
     }
 
-    /// How much of an untold record was dropped at the start.
+    /// The size of the torn record that was dropped at the start.
     var tornBytes: Int { ledger.tornBytes }
 
     /// When the next late payment or refund ends.
     var nextDue: MonotonicTime? { late.min?.dueAt }
 
-    /// Makes all that was done since the last call durable. Nothing may be told before. After an
-    /// error the process must end.
-    /// - Returns: what is to be told besides the answers, in order.
+    /// Makes all changes since the last call durable. No answer may be sent before that. After an
+    /// error, the process must end.
+    /// - Returns: the events to send besides the answers, in order.
     mutating func commit() throws(ProviderError) -> [PaymentEvent] {
         try ledger.commit()
         defer { events.removeAll(keepingCapacity: true) }
         return events
     }
 
-    /// - Parameter new: the payment as it will be, unless there is one with its id.
+    /// - Parameter new: the payment to create, unless one with its id exists.
     mutating func create(
         _ new: ProviderPayment, token: String, at now: Instant
     ) throws(ProviderProblem) -> ProviderAnswer {
@@ -73,7 +73,7 @@ struct SimulatedProvider<Store: Disk> {
         return .payment(new)
     }
 
-    /// - Parameter page: where buyers act, as they reach it; the payment's reference follows it.
+    /// - Parameter page: the public URL where buyers act. The payment's reference is appended.
     mutating func confirm(
         _ reference: String, page: String = "", at now: Instant
     ) throws(ProviderProblem) -> ProviderAnswer {
@@ -105,7 +105,7 @@ struct SimulatedProvider<Store: Disk> {
         }
     }
 
-    /// The buyer has done what he was asked for: the payment can be confirmed again.
+    /// Records that the buyer has completed the action, so the payment can be confirmed again.
     mutating func act(_ reference: String) throws(ProviderProblem) -> ProviderAnswer {
         if try payment(reference).shown.status == .requiresAction {
             persistRecord(.moved(reference: reference, .requiresConfirmation, dueAt: nil))
@@ -114,13 +114,13 @@ struct SimulatedProvider<Store: Disk> {
         return .payment(try payment(reference).shown)
     }
 
-    /// Exactly one of success and cancellation wins: what is final stays.
+    /// Exactly one of success and cancellation wins, because a final status never changes.
     mutating func cancel(_ reference: String) throws(ProviderProblem) -> ProviderAnswer {
         let payment = try payment(reference).shown
         return .payment(payment.status.isFinal ? payment : settle(reference, .cancelled))
     }
 
-    /// - Parameter new: the refund as it will be, unless there is one with its id.
+    /// - Parameter new: the refund to create, unless one with its id exists.
     mutating func refund(
         _ new: ProviderRefund, at now: Instant
     ) throws(ProviderProblem) -> ProviderAnswer {
@@ -157,7 +157,7 @@ struct SimulatedProvider<Store: Disk> {
         events.append(.refund(refund, of: payment.id, currency: payment.currency))
     }
 
-    /// Sets the time at which a refund ends, if its payment's token wants it to.
+    /// Schedules a refund's completion, if its payment's token asks for a delay.
     private mutating func schedule(_ refund: ProviderRefund, at now: Instant) {
         let span: Milliseconds
         switch (book.payment(reference: refund.paymentReference).map { PaymentToken($0.token) }) {
@@ -173,7 +173,7 @@ struct SimulatedProvider<Store: Disk> {
         return .payment(try shown(payment.shown.reference, page))
     }
 
-    /// Late payments whose time has come succeed, unless they were cancelled.
+    /// Late payments that are due succeed, unless they were cancelled.
     mutating func settleDue(at now: Instant) {
         while let next = late.min, next.dueAt <= now.monotonic {
             _ = late.removeMin()
@@ -193,8 +193,8 @@ struct SimulatedProvider<Store: Disk> {
         if let refund = book.refund(id: id) { tell(refund) }
     }
 
-    /// A late payment of an earlier run. The wall clock may have jumped since: it waits no longer
-    /// than its token says.
+    /// Resumes a late payment from an earlier run. The wall clock may have jumped since, so the
+    /// wait is capped at the token's delay.
     private mutating func resume(_ payment: ProviderBook.Payment, at now: Instant) {
         guard case .succeedsLate(let span) = PaymentToken(payment.token), let due = payment.dueAt
         else { invariantFailure("INV-61: \(payment) is not late") }
@@ -203,7 +203,7 @@ struct SimulatedProvider<Store: Disk> {
             Late(dueAt: now.monotonic + left, id: payment.shown.reference, subject: .payment))
     }
 
-    /// The payment, with what its buyer has to do.
+    /// The payment, with any action that its buyer must take.
     private func shown(
         _ reference: String, _ page: String
     ) throws(ProviderProblem) -> ProviderPayment {
@@ -246,7 +246,7 @@ enum ProviderAnswer: Hashable {
     case now(HTTPResponse)
     /// When the payment's status is final.
     case onceSettled(reference: String)
-    /// Never: the answer is lost on the way.
+    /// The answer is lost.
     case never
 
     static func payment(_ payment: ProviderPayment) -> Self {
@@ -257,24 +257,24 @@ enum ProviderAnswer: Hashable {
     }
 }
 
-/// What a payment token makes the simulated provider do.
+/// The behaviour that a payment token selects in the simulated provider.
 enum PaymentToken: Hashable {
     case succeeds
     case declines
-    /// Succeeds after so long; the answer to `confirm` comes then.
+    /// Succeeds after this delay, and only then answers `confirm`.
     case succeedsLate(Milliseconds)
-    /// Succeeds, and nobody is told: the answer to `confirm` is lost, and there is no webhook.
+    /// Succeeds silently. The answer to `confirm` is lost, and there is no webhook.
     case succeedsUnheard
-    /// The buyer has to act first, as with 3-D Secure; then it succeeds or is declined.
+    /// The buyer has to act first, as with 3-D Secure. Then it succeeds or is declined.
     case wantsAction(succeeds: Bool)
-    /// Succeeds; a refund of it takes so long.
+    /// Succeeds, but a refund takes this long.
     case refundsLate(Milliseconds)
-    /// Succeeds; a refund of it does, too, and fails a second later.
+    /// Succeeds. A refund succeeds too, but fails a second later.
     case refundsInVain
 
     private static let delayMax = Milliseconds.seconds(86_400)
 
-    /// Any token that isn't special succeeds; so does one that asks for more than a day.
+    /// An ordinary token succeeds. So does one that asks for a delay of more than a day.
     init(_ text: String) {
         switch text {
         case "tok_declined": self = .declines

@@ -2,14 +2,15 @@ import HTTPProtocol
 package import PaymentProtocol
 package import Primitives
 
-/// Razorpay, where the buyer pays first, in its own window. An order with manual capture stands for
-/// our payment: capturing takes the money, and what is not captured goes back to the buyer by
-/// itself (razorpay.com/docs, "Capture Settings"). Their payments' ids begin with `pay_` as ours
-/// do. An order's `receipt` is our id, and its id is what nodes call the provider's.
+/// The adapter for Razorpay, where the buyer pays first, in Razorpay's own window. An order with
+/// manual capture represents our payment. Capturing takes the money, and uncaptured money returns
+/// to the buyer automatically (razorpay.com/docs, "Capture Settings"). Razorpay's payment ids begin
+/// with `pay_`, as ours do. An order's `receipt` is our id, and nodes use the order's id as the
+/// provider's id.
 package struct RazorpayAdapter: Sendable {
     let keyID: String
     private let keySecret: String
-    /// Both while one is being changed: events from before are still signed with the old one.
+    /// Both secrets during a rotation, because earlier events are still signed with the old one.
     private let webhookSecrets: [[UInt8]]
 
     package init(keyID: String, keySecret: String, webhookSecrets: [[UInt8]]) {
@@ -18,7 +19,7 @@ package struct RazorpayAdapter: Sendable {
         self.webhookSecrets = webhookSecrets
     }
 
-    /// Whether the buyer's proof is for this order. It says nothing of amounts and of today's
+    /// Whether the buyer's proof is for this order. It implies nothing about amounts or the current
     /// state.
     func verifies(_ proof: PaymentProof, order: String) -> Bool {
         let expected = HMACSHA256.authenticate(
@@ -36,7 +37,7 @@ package struct RazorpayAdapter: Sendable {
             operation, WebRequest("GET", target, headers: headers), isRepeatable: true)
     }
 
-    /// - Parameter refundKey: only refunds have one: letters, digits, `-` and `_`.
+    /// - Parameter refundKey: only for refunds. It consists of letters, digits, `-` and `_`.
     func send(
         _ operation: OutgoingCall.Operation, _ path: String, method: String = "POST",
         refundKey: String? = nil, _ write: (inout JSONObjectWriter) -> Void
@@ -75,8 +76,8 @@ extension RazorpayAdapter: ProviderAdapter {
         }
     }
 
-    /// There is no time in the signature, so a recorded webhook stays valid for ever. It does no
-    /// harm: all that it makes us do is look.
+    /// The signature has no timestamp, so a recorded webhook stays valid for ever. That is
+    /// harmless, because a webhook only triggers a lookup.
     package func read(
         webhook body: [UInt8], _ headers: WebHeaders, at _: WallTime
     ) -> WebhookReading {
@@ -90,7 +91,7 @@ extension RazorpayAdapter: ProviderAdapter {
         }
         let order = payload["payment"]?["entity"]?["order_id"]?.text
         switch event["event"]?.text {
-        // A failed try is no end: the buyer may try again in the same window.
+        // A failed attempt isn't final, because the buyer may try again in the same window.
         case "payment.authorized", "payment.captured", "order.paid":
             return order.map { .relevant(RazorpayPayment(adapter: self, order: $0)) }
                 ?? .irrelevant
@@ -142,21 +143,22 @@ extension RazorpayAdapter: ProviderAdapter {
         OutgoingCall(.fetchForm, WebRequest("GET", Self.script), isRepeatable: true)
     }
 
-    /// Razorpay does not say what it allows: these are Stripe's.
+    /// Razorpay doesn't publish its limits, so these are Stripe's.
     package var operationsPerSecond: Int { 25 }
     package var callsPerSecond: Int { 100 }
 
     package var canCancelDuringConfirm: Bool { false }
 
-    /// Nothing says which webhooks were taken, so this reads all orders of that time.
+    /// Razorpay doesn't say which webhooks were delivered, so a review reads all orders in this
+    /// span.
     package var reviewSpan: Milliseconds { .seconds(900) }
 
-    /// So that the next review still finds what this one could not tell.
+    /// Short enough that the next review still finds anything that this one failed to report.
     package var reviewPauseMax: Milliseconds { .seconds(300) }
 
     private static let reviewPageCount = 100
 
-    /// Orders of late with what was paid on them.
+    /// Lists recent orders with their payments.
     package func reviewCall(since: WallTime, at now: WallTime, page: String?) -> OutgoingCall {
         get(
             .listPayments, "/v1/orders",

@@ -1,8 +1,8 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// Looks what has become of a dispute. It names the payment that the buyer has made, this one the
-/// order, and the order our payment.
+/// Looks up a dispute's state. The dispute names the buyer's payment, which names the order, which
+/// names our payment.
 struct RazorpayDispute: Conversation {
     private enum State {
         /// → fetchingPayment
@@ -13,7 +13,7 @@ struct RazorpayDispute: Conversation {
     }
 
     private let adapter: RazorpayAdapter
-    /// Razorpay's id of it.
+    /// Razorpay's id of the dispute.
     private let dispute: String
     private var state = State.fetchingDispute
 
@@ -33,7 +33,7 @@ struct RazorpayDispute: Conversation {
             state = .fetchingPayment(value)
             return fetch("payments", payment, .fetchPayment)
         case .fetchingPayment(let dispute):
-            // A payment without an order is none of ours.
+            // A payment without an order isn't ours.
             guard let order = value["order_id"]?.text else { return tell(dispute, nil) }
             state = .fetchingOrder(dispute)
             return fetch("orders", order, .fetchPayment)
@@ -61,7 +61,7 @@ struct RazorpayDispute: Conversation {
                     amount: MinorUnits.razorpay.received(amount, currency), currency: currency)))
     }
 
-    /// razorpay.com/docs/api/disputes/entity. One that is closed was settled without the bank.
+    /// razorpay.com/docs/api/disputes/entity. A closed dispute was settled without the bank.
     private static func status(_ word: String) -> ProviderDispute.Status {
         switch word {
         case "won", "closed": .won

@@ -1,30 +1,30 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// An order, as far as it concerns us.
+/// The parts of an order that we use.
 struct RazorpayOrder: Hashable, Sendable {
     enum Status: String, Sendable {
         /// Nobody has tried to pay.
         case created
         case attempted
-        /// A payment was captured. It stays so after a refund.
+        /// A payment was captured. A refund doesn't change this status.
         case paid
     }
 
     let id: String
     let status: Status
-    /// Our id of the payment; empty when the order is not one of ours.
+    /// Our id of the payment. Empty if the order isn't ours.
     let ourID: String
     /// In Razorpay's minor units.
     let amount: Int64
     let currency: String
-    /// Whether a node has given the payment up. No call closes an order, so it is written on it.
+    /// Whether a node has cancelled the payment. No call closes an order, so this is a note on it.
     let isCancelled: Bool
 
     static let ourIDField = "holdfast_attempt"
     static let cancelledField = "holdfast_cancelled"
 
-    /// Nil when the value is something else.
+    /// Returns nil if the value isn't an order.
     init?(_ value: JSONValue?) {
         guard let value, value["entity"]?.text == "order", let id = value["id"]?.text,
             let status = value["status"]?.text.flatMap(Status.init(rawValue:)),
@@ -38,17 +38,17 @@ struct RazorpayOrder: Hashable, Sendable {
         isCancelled = value["notes"]?[Self.cancelledField] != nil
     }
 
-    /// What has come of an order.
+    /// An order's outcome.
     enum Outcome: Hashable, Sendable {
         case taken(RazorpayPaymentObject)
         /// Nothing is captured, and nothing will be.
         case cancelled
-        /// At least one.
+        /// Has at least one payment.
         case capturable([RazorpayPaymentObject])
         case open
     }
 
-    /// - Parameter tries: all that was paid on the order, or tried.
+    /// - Parameter tries: all payment attempts on the order.
     func outcome(of tries: [RazorpayPaymentObject]) -> Outcome {
         let tries = tries.filter { $0.order == id }
         if let taken = tries.first(where: \.isCaptured) { return .taken(taken) }
@@ -57,9 +57,9 @@ struct RazorpayOrder: Hashable, Sendable {
         return capturable.isEmpty ? .open : .capturable(capturable)
     }
 
-    /// The order as nodes know it. Its amount is what the shop gets: the buyer may have paid less
-    /// with an offer, or a fee besides (razorpay.com/docs/payments/offers).
-    /// - Parameter tried: what the buyer has paid, if that is known.
+    /// The order as nodes know it. Its amount is what the shop gets. The buyer may have paid less
+    /// with an offer, or more with a fee (razorpay.com/docs/payments/offers).
+    /// - Parameter tried: the buyer's payment, if it is known.
     func payment(
         _ status: ProviderPayment.Status, _ tried: RazorpayPaymentObject? = nil, keyID: String
     ) -> ProviderPayment {
@@ -71,7 +71,7 @@ struct RazorpayOrder: Hashable, Sendable {
             action: status == .requiresAction ? action(keyID) : nil)
     }
 
-    /// What the buyer's page opens Razorpay's window with.
+    /// The parameters with which the buyer's page opens Razorpay's window.
     private func action(_ keyID: String) -> PaymentAction {
         .object([
             JSONValue.Member("type", .string("razorpay")),
@@ -83,15 +83,15 @@ struct RazorpayOrder: Hashable, Sendable {
     }
 }
 
-/// What Razorpay calls a payment: one try to pay an order.
+/// A Razorpay payment, which is one attempt to pay an order.
 struct RazorpayPaymentObject: Hashable, Sendable {
     enum Status: String, Sendable {
         case created
-        /// The buyer's money is taken, and goes back to him unless we capture it.
+        /// The buyer's money is taken, and returns to them unless we capture it.
         case authorized
         case captured
         case refunded
-        /// It may still turn into another one, days later.
+        /// The status may still change, days later.
         case failed
     }
 
@@ -101,10 +101,10 @@ struct RazorpayPaymentObject: Hashable, Sendable {
     let amount: Int64
     let currency: String
     let amountRefunded: Int64
-    /// Whether the money ever was ours: what goes back by itself is `refunded`, too.
+    /// Whether the money was ever ours. Money that returns automatically is `refunded` too.
     let isCaptured: Bool
 
-    /// Nil when the value is something else.
+    /// Returns nil if the value isn't a payment.
     init?(_ value: JSONValue?) {
         guard let value, value["entity"]?.text == "payment", let id = value["id"]?.text,
             let status = value["status"]?.text.flatMap(Status.init(rawValue:)),
@@ -120,19 +120,19 @@ struct RazorpayPaymentObject: Hashable, Sendable {
     }
 }
 
-/// A refund, as far as it concerns us.
+/// The parts of a refund that we use.
 struct RazorpayRefundObject: Hashable, Sendable {
     let id: String
-    /// Our id of the refund; empty when somebody else has made it.
+    /// Our id of the refund. Empty if somebody else created it.
     let ourID: String
-    /// What it was asked for, in ISO 4217's minor units. The buyer gets less if he had an offer.
+    /// The requested amount, in ISO 4217's minor units. The buyer gets less if they had an offer.
     let amount: Int64
     let status: ProviderRefund.Status
 
     static let ourIDField = "holdfast_refund"
     static let ourAmountField = "holdfast_amount"
 
-    /// Nil when the value is something else.
+    /// Returns nil if the value isn't a refund.
     init?(_ value: JSONValue?) {
         guard let value, value["entity"]?.text == "refund", let id = value["id"]?.text,
             let amount = value["amount"]?.integer
@@ -151,8 +151,8 @@ struct RazorpayRefundObject: Hashable, Sendable {
     }
 
     /// - Parameters:
-    ///   - terms: of the refund that it stands for, if it may be another one.
-    ///   - order: what nodes call the payment by.
+    ///   - terms: our requested refund, if this object may be a different one that satisfies it.
+    ///   - order: the id by which nodes know the payment.
     func refund(for terms: RefundTerms? = nil, order: String) -> ProviderRefund {
         ProviderRefund(
             id: terms?.id ?? ourID, reference: id, paymentReference: order,
@@ -160,11 +160,11 @@ struct RazorpayRefundObject: Hashable, Sendable {
     }
 }
 
-/// What an answer of Razorpay's says about the call. Nearly every error has the same code, so the
-/// status decides (razorpay.com/docs, "Common Errors").
+/// Classifies Razorpay's answer to a call. Nearly every error has the same code, so the status
+/// decides (razorpay.com/docs, "Common Errors").
 enum RazorpayReply {
     case success(JSONValue)
-    /// It had no effect. Of the buyer's money that says nothing: look.
+    /// The call had no effect. That implies nothing about the buyer's money, so look it up.
     case refused(String)
     case absent
     case busy
@@ -190,7 +190,7 @@ enum RazorpayReply {
         }
     }
 
-    /// The answer for a node when nothing else is to be done.
+    /// The answer for a node if there is nothing else to try.
     var problem: ConversationStep {
         switch self {
         case .busy: .problem(.busy, "Razorpay's rate limit was exceeded")
@@ -203,7 +203,7 @@ enum RazorpayReply {
 }
 
 extension JSONValue {
-    /// The elements of a list of Razorpay's; nil when this is none.
+    /// The elements of a Razorpay list, or nil if this isn't one.
     var items: [JSONValue]? {
         guard case .array(let items)? = self["items"] else { return nil }
         return items

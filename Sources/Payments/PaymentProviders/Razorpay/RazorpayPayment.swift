@@ -1,20 +1,19 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// A node's request about a payment, at Razorpay.
+/// Handles a node's request about a payment at Razorpay.
 ///
-/// To confirm is to capture what the buyer has paid; to cancel is to write on the order that
-/// nothing of it will be captured, and to look whether that was in time. A capture that another
-/// instance has under way right then may still succeed: the webhook tells of it, and nodes book the
-/// seats or give the money back.
+/// Confirming captures the buyer's payment. Cancelling notes on the order that nothing will be
+/// captured, and then checks whether the note was in time. A concurrent capture by another instance
+/// may still succeed. Its webhook reports that, and nodes book the seats or refund the money.
 struct RazorpayPayment: Conversation {
-    /// What is to come of it.
+    /// The conversation's goal.
     private enum Aim {
         case create(PaymentTerms)
         case find(id: String)
         /// Also for a payment whose proof is wrong.
         case look
-        /// - Parameter proven: Razorpay's id of what the buyer has paid; nil: any of the order.
+        /// - Parameter proven: Razorpay's id of the buyer's payment. Nil means any on the order.
         case capture(proven: String?)
         case cancel(id: String)
     }
@@ -22,7 +21,7 @@ struct RazorpayPayment: Conversation {
     /// The call whose answer is awaited.
     private enum State {
         case begun
-        /// For the order by our id. → ordering, listingTries
+        /// Looks for the order by our id. → ordering, listingTries
         case finding
         /// → finding
         case ordering
@@ -36,20 +35,20 @@ struct RazorpayPayment: Conversation {
         case capturing(RazorpayOrder, RazorpayPaymentObject)
     }
 
-    /// Whether this conversation has asked for an order: then it makes no second one.
+    /// Whether this conversation has requested an order. It never requests a second one.
     private enum Ordering {
         case notAsked
-        /// Whether there is one now is unknown.
+        /// It is unknown whether the order exists now.
         case unanswered
-        /// There may be one all the same: another instance was faster.
+        /// The order may exist anyway, if another instance was faster.
         case refused(String)
     }
 
     private enum Capture {
         case notTried
-        /// Refused: somebody else has captured it, or it can't be any more.
+        /// Somebody else has captured it, or it can no longer be captured.
         case refused
-        /// Nobody knows whether it will still succeed.
+        /// It may still succeed.
         case unanswered
     }
 
@@ -77,7 +76,7 @@ struct RazorpayPayment: Conversation {
         }
     }
 
-    /// Looks at an order that Razorpay has told of.
+    /// Looks up an order that Razorpay has reported.
     init(adapter: RazorpayAdapter, order: String) {
         self.adapter = adapter
         reference = order
@@ -127,8 +126,8 @@ struct RazorpayPayment: Conversation {
         return .call(adapter.get(.fetchPayment, orderPath))
     }
 
-    /// Orders have no idempotency keys, and not every account refuses a receipt that it knows: so
-    /// an order is looked for before it is made.
+    /// Orders have no idempotency keys, and not every account refuses a duplicate receipt. So this
+    /// looks for the order before creating it.
     private mutating func find(_ id: String) -> ConversationStep {
         state = .finding
         return .call(adapter.get(.listPayments, "/v1/orders", ["receipt": id]))
@@ -153,8 +152,8 @@ struct RazorpayPayment: Conversation {
         }
     }
 
-    /// There may be two if an account does not refuse the second: all agree on the paid one, or on
-    /// the older one, which Razorpay lists last.
+    /// There may be two orders if the account allows duplicates. All instances choose the paid one,
+    /// or else the older one, which Razorpay lists last.
     private static func order(of id: String, in items: [JSONValue]) -> RazorpayOrder? {
         let ours = items.compactMap { RazorpayOrder($0) }.filter { $0.ourID == id }
         return ours.first { $0.status == .paid } ?? ours.last
@@ -182,7 +181,8 @@ struct RazorpayPayment: Conversation {
             })
     }
 
-    /// For how long a payment can be captured: longer than nodes keep seats for a buyer who acts.
+    /// How long a payment can be captured. It exceeds the time that nodes keep seats for a buyer
+    /// who must act.
     private static let captureMinutes = 120
 
     private mutating func ordered(_ reply: RazorpayReply) -> ConversationStep {
@@ -211,7 +211,7 @@ struct RazorpayPayment: Conversation {
         return listTries(of: order)
     }
 
-    // MARK: what was paid on it
+    // MARK: the order's payments
 
     private mutating func listTries(
         of order: RazorpayOrder, after capture: Capture = .notTried
@@ -255,7 +255,8 @@ struct RazorpayPayment: Conversation {
             adapter.send(
                 .confirmPayment, "/v1/payments/\(percentEncoded(paid.id))/capture"
             ) { body in
-                // Whatever the buyer has paid (razorpay.com/docs/api/payments/capture).
+                // The order's amount, whatever the buyer paid
+                // (razorpay.com/docs/api/payments/capture).
                 body.field("amount", order.amount)
                 body.field("currency", order.currency)
             })

@@ -1,13 +1,13 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// A refund at Razorpay. Nodes name the order; the refund is of what was captured on it. It is
-/// looked for before it is made: it may be pending for days, and nobody says how long its key is
-/// remembered.
+/// A refund at Razorpay. Nodes name the order, and its captured payment is refunded. The
+/// conversation looks for the refund before creating it, because it may be pending for days, and
+/// its key's lifetime is undocumented.
 struct RazorpayRefund: Conversation {
     private enum State {
         case begun
-        /// For what was captured. → listingRefunds
+        /// Looks for the captured payment. → listingRefunds
         case listingTries(RefundTerms)
         /// → creating, or the end
         case listingRefunds(RefundTerms, RazorpayPaymentObject, refusal: String?)
@@ -86,8 +86,8 @@ struct RazorpayRefund: Conversation {
                 ["count": "100"]))
     }
 
-    /// Once nothing is left, the buyer has it all: he may have paid less with an offer, or a person
-    /// has given it back at Razorpay's own pages.
+    /// If nothing is left, the buyer is fully refunded. They may have paid less with an offer, or a
+    /// person may have refunded them in Razorpay's dashboard.
     private mutating func listed(
         _ refunds: [RazorpayRefundObject], _ terms: RefundTerms, _ taken: RazorpayPaymentObject,
         _ refusal: String?

@@ -2,32 +2,32 @@ import HTTPProtocol
 package import PaymentProtocol
 package import Primitives
 
-/// Stripe, by its PaymentIntents. Their client secrets never leave this program, so nobody else can
-/// confirm one, and what a node has closed stays closed
+/// The adapter for Stripe's PaymentIntents. Their client secrets never leave this program, so
+/// nobody else can confirm one, and an intent that a node has closed stays closed
 /// (docs.stripe.com/api/payment_intents/confirm).
 package struct StripeAdapter: Sendable {
-    /// Which ways to pay a buyer has. Form and PaymentIntent must say the same, or Stripe rejects
+    /// The buyer's payment methods. The form and the PaymentIntent must agree, or Stripe rejects
     /// every payment (docs.stripe.com/payments/payment-methods/dynamic-payment-methods).
     package enum Methods: String, CaseIterable, Sendable {
-        /// Those that the account's dashboard offers.
+        /// The methods that the account's dashboard offers.
         case automatic
         case card
     }
 
-    /// The version that answers are written in, whatever the account's default is.
+    /// The API version for answers, regardless of the account's default.
     static let version = "2026-05-27.dahlia"
-    /// Stripe forgets a key after 24 hours, and would then do the same again.
+    /// Stripe forgets a key after 24 hours, and would then execute the request again.
     static let keyLifetime = Milliseconds.seconds(20 * 3_600)
 
     private let key: String
-    /// Each endpoint's; two while one is being changed.
+    /// One for each endpoint, or two during a rotation.
     private let webhookSecrets: [[UInt8]]
-    /// Where buyers come back to from their bank's page.
+    /// Where buyers return to from their bank's page.
     let returnURL: String
     let methods: Methods
-    /// Stands behind the account's own name on statements of cards.
+    /// Follows the account's own name on card statements.
     let statementSuffix: String?
-    /// What a page shows the form with; without it there is none.
+    /// The key with which a page shows the form. Without it, there is no form.
     private let publishableKey: String?
 
     package init(
@@ -55,7 +55,7 @@ package struct StripeAdapter: Sendable {
             operation, WebRequest("GET", target, headers: headers), isRepeatable: true)
     }
 
-    /// - Parameter idempotencyKey: empty where there is none. A cancel needs none.
+    /// - Parameter idempotencyKey: empty if there is none. A cancel needs none.
     func post(
         _ operation: OutgoingCall.Operation, _ path: String, _ body: FormBody,
         idempotencyKey: String
@@ -84,7 +84,7 @@ extension StripeAdapter: ProviderAdapter {
     }
 
     /// `Stripe-Should-Retry` overrules the status (docs.stripe.com/error-low-level). A 500 is not
-    /// repeated: it is what the key says from then on.
+    /// retried, because Stripe replays it for that key from then on.
     package func shouldRepeat(_ call: OutgoingCall, after response: WebResponse?) -> Bool {
         guard let response else { return call.isRepeatable }
         guard response.status >= 400 else { return false }
@@ -147,7 +147,7 @@ extension StripeAdapter: ProviderAdapter {
         OutgoingCall(.fetchForm, WebRequest("GET", Self.script), isRepeatable: true)
     }
 
-    /// A PaymentIntent sends its receipt to `receipt_email` alone, so the address has to be read
+    /// A PaymentIntent sends its receipt to `receipt_email` only, so the address has to be read
     /// from the form's token.
     package func receiptCall(for terms: PaymentTerms) -> OutgoingCall? {
         guard terms.token.hasPrefix("ctoken_") else { return nil }
@@ -161,14 +161,14 @@ extension StripeAdapter: ProviderAdapter {
         return token["payment_method_preview"]?["billing_details"]?["email"]?.text
     }
 
-    /// For as long as Stripe repeats a webhook.
+    /// Matches how long Stripe retries a webhook.
     package var reviewSpan: Milliseconds { .seconds(3 * 86_400) }
 
-    /// Three programs that nobody uses make 9,000 reads a month, and 10,000 are always allowed
+    /// Three idle programs make 9,000 reads a month, and 10,000 are always allowed
     /// (docs.stripe.com/rate-limits).
     package var reviewPauseMax: Milliseconds { .seconds(900) }
 
-    /// Events that our endpoint has not taken: those of the last 30 days are kept.
+    /// Lists the events that our endpoint hasn't acknowledged. Stripe keeps them for 30 days.
     package func reviewCall(since: WallTime, at _: WallTime, page: String?) -> OutgoingCall {
         var query: FormBody = [
             "delivery_success": "false", "limit": "100",
@@ -199,8 +199,9 @@ extension StripeAdapter: ProviderAdapter {
         "charge.dispute.closed",
     ]
 
-    /// What finds out how the event's subject is now; nil when nodes need not know. No event tells
-    /// that a buyer has authenticated, and the others of payments under way change nothing.
+    /// The conversation that fetches the current state of the event's subject. Nil if nodes needn't
+    /// know. No event reports that a buyer has authenticated, and the other events of open payments
+    /// change nothing.
     private func look(at event: JSONValue, _ now: WallTime) -> (any Conversation)? {
         guard let type = event["type"]?.text, Self.eventTypes.contains(type),
             event["livemode"] == .boolean(isLive), let object = event["data"]?["object"]
@@ -212,7 +213,7 @@ extension StripeAdapter: ProviderAdapter {
             return StripeDisputeLook(adapter: self, dispute: dispute)
         }
         guard let intent = StripeIntent(object), !intent.ourID.isEmpty else { return nil }
-        // Success is for ever: no call is needed to believe it.
+        // Success is final, so no call is needed to verify it.
         if intent.status == .succeeded {
             return SettledConversation(finding: .payment(intent.payment(.succeeded)))
         }

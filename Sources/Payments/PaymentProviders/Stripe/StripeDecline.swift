@@ -2,15 +2,15 @@ import HTTPProtocol
 import PaymentProtocol
 
 extension DeclineReason {
-    /// What helps a buyer of Stripe's codes (docs.stripe.com/declines/codes).
-    /// - Parameter error: of an answer, or of a PaymentIntent's last try.
+    /// Maps Stripe's codes to reasons that help a buyer (docs.stripe.com/declines/codes).
+    /// - Parameter error: from an answer, or from a PaymentIntent's last attempt.
     init(stripeError error: JSONValue?) {
         self.init(
             stripeCode: error?["decline_code"]?.text ?? error?["code"]?.text,
             advice: error?["advice_code"]?.text)
     }
 
-    /// - Parameter charge: one that was declined. A cancelled PaymentIntent says no more why.
+    /// - Parameter charge: a declined charge. A cancelled PaymentIntent no longer has the reason.
     init(stripeCharge charge: JSONValue?) {
         let outcome = charge?["outcome"]
         self.init(
@@ -29,7 +29,7 @@ extension DeclineReason {
         case "processing_error", "issuer_not_available", "reenter_transaction", "try_again_later",
             "approve_with_id", "payment_method_provider_timeout":
             self = .tryAgain
-        // Banks say these when they keep the reason to themselves, whatever the advice is.
+        // Banks use these codes when they withhold the reason, regardless of the advice.
         case "generic_decline", "do_not_honor": self = .declined
         case _: self = advice == "try_again_later" ? .tryAgain : .declined
         }

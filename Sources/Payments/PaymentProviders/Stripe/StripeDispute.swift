@@ -1,10 +1,10 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// Looks what has become of a dispute, and which payment it is about.
+/// Looks up a dispute's state, and its payment.
 struct StripeDisputeLook: Conversation {
     let adapter: StripeAdapter
-    /// Stripe's id of it.
+    /// Stripe's id of the dispute.
     let dispute: String
 
     func begin() -> ConversationStep {
@@ -31,7 +31,7 @@ struct StripeDisputeLook: Conversation {
                     currency: currency.uppercased())))
     }
 
-    /// docs.stripe.com/api/disputes/object. An inquiry that is closed has cost nothing.
+    /// docs.stripe.com/api/disputes/object. A closed inquiry has cost nothing.
     private static func status(_ word: String) -> ProviderDispute.Status {
         switch word {
         case "won", "warning_closed", "prevented": .won

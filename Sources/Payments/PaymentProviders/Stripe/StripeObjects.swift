@@ -1,14 +1,14 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// A PaymentIntent, as far as it concerns us.
+/// The parts of a PaymentIntent that we use.
 struct StripeIntent: Hashable, Sendable {
     enum Status: String, Sendable {
         case requiresPaymentMethod = "requires_payment_method"
         case requiresConfirmation = "requires_confirmation"
         case requiresAction = "requires_action"
         case processing
-        /// Only with another capture method than ours.
+        /// Occurs only with a capture method other than ours.
         case requiresCapture = "requires_capture"
         case succeeded
         case canceled
@@ -16,19 +16,19 @@ struct StripeIntent: Hashable, Sendable {
 
     let id: String
     let status: Status
-    /// Our id of the payment; empty when it is not one of ours.
+    /// Our id of the payment. Empty if the intent isn't ours.
     let ourID: String
     private let amount: Int64
     private let amountReceived: Int64
     private let currency: String
-    /// Whether a try to pay has failed since the last change.
+    /// Whether a payment attempt has failed since the last change.
     let hasFailed: Bool
-    /// Why the last try has failed; nil when the object no longer says it. Its charge may.
+    /// Why the last attempt failed. Nil if the intent no longer says, although its charge may.
     let declineReason: DeclineReason?
     private let cancellationReason: String?
     private let redirect: String?
 
-    /// Nil when the value is something else.
+    /// Returns nil if the value isn't a PaymentIntent.
     init?(_ value: JSONValue?) {
         guard let value, value["object"]?.text == "payment_intent", let id = value["id"]?.text,
             let status = value["status"]?.text.flatMap(Status.init(rawValue:)),
@@ -57,12 +57,12 @@ struct StripeIntent: Hashable, Sendable {
     }
 
     static let ourIDField = "holdfast_attempt"
-    /// The reason that we give when we cancel an intent because Stripe has rejected our request.
-    /// Nothing else can tell it from a declined one later.
+    /// The reason that we give when we cancel an intent because Stripe rejected our request. Later,
+    /// nothing else distinguishes it from a declined one.
     static let refusalMark = "duplicate"
 
-    /// What to tell a node; nil while the payment could still be paid though it must not be: it has
-    /// to be cancelled first.
+    /// The status to report to a node. Nil while the payment could still be paid but must not be,
+    /// in which case it has to be cancelled first.
     var settledStatus: ProviderPayment.Status? {
         switch status {
         case .requiresPaymentMethod: hasFailed ? nil : .requiresConfirmation
@@ -71,15 +71,15 @@ struct StripeIntent: Hashable, Sendable {
         case .processing: .processing
         case .requiresCapture: nil
         case .succeeded: .succeeded
-        // We give no reason when we cancel what was declined.
+        // We give no reason when we cancel a declined intent.
         case .canceled:
             cancellationReason == nil || cancellationReason == Self.refusalMark
                 ? .declined : .cancelled
         }
     }
 
-    /// The payment as nodes know it, with the amount that was really taken. What was given back is
-    /// not in the intent, and nodes don't need it: each refund has its own answer.
+    /// The payment as nodes know it, with the amount that was really taken. The intent doesn't show
+    /// refunds, and nodes don't need them here, because each refund has its own answer.
     func payment(_ status: ProviderPayment.Status) -> ProviderPayment {
         let units = MinorUnits.stripe
         return ProviderPayment(
@@ -99,10 +99,10 @@ struct StripeIntent: Hashable, Sendable {
     }
 }
 
-/// A Refund, as far as it concerns us.
+/// The parts of a Refund that we use.
 struct StripeRefundObject: Hashable, Sendable {
     let id: String
-    /// Our id of the refund; empty when somebody else has made it.
+    /// Our id of the refund. Empty if somebody else created it.
     let ourID: String
     let intent: String
     /// In ISO 4217's minor units.
@@ -111,7 +111,7 @@ struct StripeRefundObject: Hashable, Sendable {
 
     static let ourIDField = "holdfast_refund"
 
-    /// Nil when the value is something else.
+    /// Returns nil if the value isn't a refund.
     init?(_ value: JSONValue?) {
         guard let value, value["object"]?.text == "refund", let id = value["id"]?.text,
             let amount = value["amount"]?.integer
@@ -127,7 +127,7 @@ struct StripeRefundObject: Hashable, Sendable {
         }
     }
 
-    /// - Parameter terms: of the refund that it stands for, if it may be another one.
+    /// - Parameter terms: our requested refund, if this may be a different one that satisfies it.
     func refund(for terms: RefundTerms? = nil) -> ProviderRefund {
         ProviderRefund(
             id: terms?.id ?? ourID, reference: id, paymentReference: intent,
@@ -135,23 +135,23 @@ struct StripeRefundObject: Hashable, Sendable {
     }
 }
 
-/// What an answer of Stripe's says about the call (docs.stripe.com/error-low-level).
+/// Classifies Stripe's answer to a call (docs.stripe.com/error-low-level).
 enum StripeReply {
-    /// - Parameter isReplay: it is what was true when the key was new.
+    /// - Parameter isReplay: the answer is from the key's first use, and may be stale.
     case success(JSONValue, isReplay: Bool)
-    /// The bank or Stripe said no to this card: nothing was taken.
+    /// The bank or Stripe declined this card, so nothing was taken.
     case declined(DeclineReason)
-    /// Our request is wrong, and says nothing of the card.
-    /// - Parameter isReplay: it was so when the key was new, and may not be now.
+    /// Our request is wrong, which implies nothing about the card.
+    /// - Parameter isReplay: the answer is from the key's first use, and may be stale.
     case refused(ProviderRejection, isReplay: Bool)
     /// The key belongs to a request with other parameters.
     case keyTaken
-    /// The payment is not in the state that we took it to be in.
+    /// The payment isn't in the state that we assumed.
     case movedOn
     case busy
     /// Our key, our account or our program is wrong.
     case misconfigured(String)
-    /// A failure at Stripe. A replay of it says that the key will never say anything else.
+    /// A failure at Stripe. If it is a replay, the key will never return anything else.
     case failed(isReplay: Bool)
     case unknown
 
@@ -164,7 +164,7 @@ enum StripeReply {
         let body = try? JSONValue(parsing: response.body)
         let error = body?["error"]
         let type = error?["type"]?.text ?? ""
-        // Never the message, which may have a part of the key.
+        // Never uses the message, which may contain part of the key.
         let name = error?["code"]?.text ?? (type.isEmpty ? "status \(response.status)" : type)
         switch response.status {
         case 200...299: self = body.map { .success($0, isReplay: isReplay) } ?? .unknown
@@ -184,7 +184,7 @@ enum StripeReply {
 }
 
 extension StripeReply {
-    /// The answer for a node when nothing else is to be done.
+    /// The answer for a node if there is nothing else to try.
     var problem: ConversationStep {
         switch self {
         case .busy: .problem(.busy, "Stripe's rate limit was exceeded")

@@ -2,18 +2,18 @@ import HTTPProtocol
 import PaymentProtocol
 import Primitives
 
-/// A node's request about a payment, at Stripe.
+/// Handles a node's request about a payment at Stripe.
 ///
-/// Whatever a call's answer leaves open is settled by a look at the PaymentIntent: it makes at most
-/// one successful charge, and its status is the truth. A decline is told only once the intent is
-/// cancelled, since a repeated confirm that is still on its way could take the money after all.
+/// If a call's answer is inconclusive, the PaymentIntent is fetched. It makes at most one
+/// successful charge, and its status is authoritative. A decline is reported only after the intent
+/// is cancelled, because a repeated confirm that is still in flight could take the money after all.
 struct StripePayment: Conversation {
     /// The call whose answer is awaited. Each but the last may lead to `fetching`.
     private enum State {
         /// → creating, searching, listing, makingMethod, confirming, cancelling, fetching
         case begun
         case creating(PaymentTerms)
-        /// For the payment by its metadata. → fetching, listing
+        /// Searches for the payment by its metadata. → fetching, listing
         case searching(PaymentTerms)
         /// → fetching, or itself for the next page
         case listing(PaymentWindow)
@@ -28,7 +28,7 @@ struct StripePayment: Conversation {
         case fetchingRefused(ProviderRejection)
         /// The buyer has acted. → confirming, cancelling
         case fetchingActed
-        /// With the charge that was declined.
+        /// Fetches the intent with its declined charge.
         case fetchingReason(ProviderPayment)
     }
 
@@ -39,10 +39,10 @@ struct StripePayment: Conversation {
     private var state = State.begun
     /// Stripe's id of the payment, once it is known.
     private var reference = ""
-    /// Why the bank has said no. A cancelled intent may not tell it.
+    /// Why the bank declined. A cancelled intent may not say.
     private var declineReason: DeclineReason?
     private(set) var rejection: ProviderRejection?
-    /// States may chase one another while others act on the payment.
+    /// Bounds the calls, because states may cycle while others act on the payment.
     private var callsLeft = 24
 
     init(adapter: StripeAdapter, request: PaymentRequest, key: String, now: WallTime) {
@@ -72,7 +72,7 @@ struct StripePayment: Conversation {
                 adapter.post(
                     .createMethod, "/v1/payment_methods",
                     ["type": "card", "card[token]": confirmation.token],
-                    // A token is good for one method: whoever asks again must get the same.
+                    // A token yields only one method, so a retry must get the same one.
                     idempotencyKey: "\(confirmation.id):method"))
         case .cancel(_, let known):
             reference = known
@@ -109,7 +109,7 @@ struct StripePayment: Conversation {
 
     private var path: String { "/v1/payment_intents/\(percentEncoded(reference))" }
 
-    /// Another body under the same key is an error, so nothing here depends on the clock.
+    /// A different body with the same key is an error, so nothing here depends on the clock.
     private mutating func create(_ terms: PaymentTerms) -> ConversationStep {
         guard let amount = MinorUnits.stripe.sent(terms.amount, terms.currency) else {
             return .problem(.refused, "Stripe can't charge \(terms.amount) \(terms.currency)")
@@ -133,9 +133,9 @@ struct StripePayment: Conversation {
                 .createPayment, "/v1/payment_intents", body, idempotencyKey: "\(terms.id):create"))
     }
 
-    /// - Parameter token: empty when the intent has what it needs.
+    /// - Parameter token: empty if the intent already has a payment method.
     private mutating func confirm(_ token: String) -> ConversationStep {
-        // A confirmation token would else want Stripe's own script to do the next step.
+        // Otherwise, a confirmation token would need Stripe's own script for the next step.
         var body: FormBody = ["return_url": adapter.returnURL, "use_stripe_sdk": "false"]
         if token.hasPrefix("ctoken_") {
             body.add("confirmation_token", token)
@@ -160,7 +160,7 @@ struct StripePayment: Conversation {
         return call(adapter.get(.fetchPayment, path))
     }
 
-    /// The search is up to an hour behind, and an old payment older than that.
+    /// The search lags by up to an hour, but an old payment is older than that.
     private mutating func search(_ terms: PaymentTerms) -> ConversationStep {
         state = .searching(terms)
         let query = "metadata['\(StripeIntent.ourIDField)']:'\(terms.id)'"
@@ -191,7 +191,7 @@ struct StripePayment: Conversation {
         // The payment's purpose or a setting of ours has changed since the first call.
         case .keyTaken: return list(PaymentWindow(terms))
         case .failed(isReplay: true):
-            // It was never confirmed, and only our key could: nobody is charged.
+            // It was never confirmed, and only our key could confirm it, so nobody is charged.
             return .problem(.notMade, "Stripe permanently failed to create the payment")
         case .movedOn, .busy, .misconfigured, .failed, .unknown: return reply.problem
         }
@@ -279,13 +279,13 @@ struct StripePayment: Conversation {
         case .fetchingRefused(let rejection) where intent.settledStatus == .requiresConfirmation:
             self.rejection = rejection
             return cancel(["cancellation_reason": StripeIntent.refusalMark], "")
-        // Earlier versions of this program have made it so that it waits for a second confirm.
+        // Earlier versions of this program created intents that wait for a second confirm.
         case .fetchingActed where intent.status == .requiresConfirmation: return confirm("")
         case _: return tell(intent)
         }
     }
 
-    /// Ends with what the intent says, once that is final enough to be told.
+    /// Ends with the intent's status, once that is final enough to report.
     private mutating func tell(_ intent: StripeIntent) -> ConversationStep {
         guard let status = intent.settledStatus else {
             if intent.hasFailed { declineReason = intent.declineReason }
@@ -301,7 +301,7 @@ struct StripePayment: Conversation {
         return call(adapter.get(.fetchPayment, path, ["expand[]": "latest_charge"]))
     }
 
-    /// A key may not be allowed to read charges: then nobody knows the reason.
+    /// If the key may not read charges, the reason stays unknown.
     private func fetchedReason(
         _ reply: StripeReply, _ payment: ProviderPayment
     ) -> ConversationStep {
@@ -323,8 +323,8 @@ struct PaymentWindow: Hashable, Sendable {
     }
 
     let id: String
-    /// Nil: it was made a moment ago. If it is not among the newest, the node makes it again, which
-    /// brings back the same one.
+    /// Nil if it was created a moment ago. If it isn't among the newest, the node creates it again,
+    /// which returns the same payment.
     let beganAt: WallTime?
     private var after: String?
     private var pagesLeft = 20
@@ -339,7 +339,7 @@ struct PaymentWindow: Hashable, Sendable {
         beganAt = terms.beganAt
     }
 
-    /// A payment is made soon after it has begun, or the node gives up.
+    /// A payment is created soon after it has begun, or the node gives up.
     private static let before: Int64 = 300
     private static let behind: Int64 = 3_600
 
@@ -353,7 +353,7 @@ struct PaymentWindow: Hashable, Sendable {
         return query
     }
 
-    /// - Parameter last: the page's last id; nil when there is no other page.
+    /// - Parameter last: the page's last id, or nil if there is no further page.
     func next(after last: String?) -> Next {
         guard let last, beganAt != nil else { return .end }
         guard pagesLeft > 1 else { return .tooMany }

@@ -1,14 +1,14 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// A refund at Stripe. It is looked for before it is made: a refund may be pending for days, and
-/// its key is forgotten after one.
+/// A refund at Stripe. The conversation looks for the refund before creating it, because a refund
+/// may be pending for days, and its key is forgotten after one.
 ///
-/// Until then the key brings back its first answer. A rejection for lack of money would so be
-/// repeated after the balance was topped up (docs.stripe.com/error-low-level). When an answer is
-/// such an old one, the refund is asked for under the next key. Keys are counted, so that every
-/// conversation tries the same ones in the same order. It meets a call that is still under way, and
-/// money is never given back twice.
+/// Until then, the key replays its first answer. A rejection for lack of money would therefore be
+/// replayed even after the balance was topped up (docs.stripe.com/error-low-level). After a
+/// replayed answer, the refund is requested with the next key. Keys are numbered, so every
+/// conversation tries the same ones in the same order. It therefore runs into any call that is
+/// still in progress, and money is never refunded twice.
 struct StripeRefund: Conversation {
     private enum State {
         /// → listing, fetching
@@ -17,7 +17,7 @@ struct StripeRefund: Conversation {
         case listing(RefundTerms)
         /// → fetching, listingAgain
         case creating(RefundTerms)
-        /// Stripe has refused: somebody may have given the money back already.
+        /// Stripe has refused, so somebody may have refunded the money already.
         case listingAgain(RefundTerms, ProviderRejection)
         case fetching
     }
@@ -31,7 +31,7 @@ struct StripeRefund: Conversation {
     private let aim: Aim
     private var state = State.begun
     private let key: String
-    /// How many keys have brought back an old answer.
+    /// How many keys have replayed an old answer.
     private var usedKeys = 0
     private(set) var rejection: ProviderRejection?
 
@@ -77,7 +77,7 @@ struct StripeRefund: Conversation {
         case (.creating(let terms), .refused(let rejection, isReplay: false)):
             state = .listingAgain(terms, rejection)
             return list(terms)
-        // It may have been made all the same: so it is looked for, and then made with the next key.
+        // The refund may exist anyway, so look for it before creating it with the next key.
         case (.creating(let terms), .failed(isReplay: true)) where usedKeys < Self.keysMax:
             usedKeys += 1
             state = .listing(terms)
@@ -93,8 +93,8 @@ struct StripeRefund: Conversation {
         }
     }
 
-    /// A person may have given money back at Stripe's own pages. Once nothing is left, the buyer
-    /// has it all.
+    /// A person may have refunded money in Stripe's dashboard. If nothing is left, the buyer is
+    /// fully refunded.
     private mutating func found(
         _ refunds: [StripeRefundObject], _ terms: RefundTerms, _ rejection: ProviderRejection
     ) -> ConversationStep {

@@ -2,10 +2,10 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// One connection of a client: one exchange at a time.
+/// One of a client's connections. It carries one exchange at a time.
 final class ClientConnection {
     enum Phase {
-        /// Given up at the deadline. → idle, closed
+        /// Abandoned at the deadline. → idle, closed
         case connecting(until: MonotonicTime)
         /// → exchanging, closed
         case idle

@@ -1,10 +1,10 @@
 package import HTTPProtocol
 package import Primitives
 
-/// One request, and what is called with its response.
+/// One request and its completion handler.
 struct Exchange {
     let request: HTTPRequest
-    /// For a connection to become free, and again for the response.
+    /// Applies to the wait for a free connection, and again to the response.
     let timeout: Milliseconds
     var deadline: MonotonicTime
     let stream: BodyStream?
@@ -13,13 +13,13 @@ struct Exchange {
     func fail(_ error: HTTPClientError) { completion(.failure(error)) }
 }
 
-/// Receives the body of a 200 piece by piece: for one that is too large for memory.
+/// Receives the body of a 200 in pieces, for bodies that are too large for memory.
 package struct BodyStream {
-    /// How long the server may send nothing.
+    /// How long the server may stay silent.
     let silence: Milliseconds
     let take: (ResponseHead, [UInt8]) -> Void
 
-    /// - Parameter take: called with each piece as it arrives. While it runs nothing is received.
+    /// - Parameter take: called with each piece as it arrives. Nothing is received while it runs.
     package init(
         silence: Milliseconds, take: @escaping (ResponseHead, [UInt8]) -> Void
     ) {
@@ -28,7 +28,7 @@ package struct BodyStream {
     }
 }
 
-/// A whole response; the body is empty if it went into a `BodyStream`.
+/// A complete response. The body is empty if it went to a `BodyStream`.
 package struct ClientResponse: Sendable {
     package let head: ResponseHead
     package let body: [UInt8]
@@ -37,21 +37,21 @@ package struct ClientResponse: Sendable {
 
 /// Why there is no response.
 package enum HTTPClientError: Error, Hashable, Sendable {
-    /// No byte of the request was sent: there is no connection, or too many requests wait for one.
-    /// It may be sent again.
+    /// No byte of the request was sent, because there is no connection or too many requests are
+    /// waiting. It is safe to retry.
     case notSent(reason: String)
     /// The request was sent, at least in part. Whether the server has acted on it is unknown.
     case unanswered(reason: String)
-    /// No response came in time. Whether the server has acted on the request is unknown.
+    /// No response arrived in time. Whether the server has acted on the request is unknown.
     case timedOut
 }
 
 /// Exchanges that wait for a connection, oldest first.
 struct WaitingExchanges {
     private var exchanges: [Exchange?] = []
-    /// The index of the oldest; those before it are nil.
+    /// The index of the oldest exchange. Earlier elements are nil.
     private var head = 0
-    /// No deadline is before this one, which may be that of an exchange that is removed.
+    /// A lower bound on all deadlines. It may belong to an exchange that was already removed.
     private var firstDeadline: MonotonicTime?
 
     var count: Int { exchanges.count - head }

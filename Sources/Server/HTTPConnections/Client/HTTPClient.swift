@@ -2,15 +2,15 @@ package import HTTPProtocol
 package import Primitives
 package import SystemIO
 
-/// An HTTP/1.1 client of one server on an event loop: a bounded pool of kept connections, one
-/// request at a time on each, others waiting in order. It retries nothing: only its user knows
-/// whether a request may be sent twice. Nothing of it may leave the loop's thread.
+/// An HTTP/1.1 client for one server, on an event loop. It has a bounded pool of keep-alive
+/// connections with one request at a time on each, and queues other requests in order. It never
+/// retries, because only the caller knows whether that is safe. Use it only on the loop's thread.
 package final class HTTPClient {
     private let loop: EventLoop
-    /// The server's addresses: new connections go to the first that accepts them. Without any
-    /// address every request fails as not sent.
+    /// The server's addresses. A new connection goes to the first one that accepts it. If there are
+    /// none, every request fails as not sent.
     package var addresses: [SocketAddress]
-    /// The one that accepted the last connection; it is tried first.
+    /// The address that accepted the last connection. It is tried first.
     private var lastAddress: SocketAddress?
     private let limits: HTTPLimits
     private let connectionsMax: Int
@@ -18,7 +18,7 @@ package final class HTTPClient {
     private let connectTimeout: Milliseconds
 
     private var connections: [ClientConnection] = []
-    /// The one used last is used next, so that surplus ones reach the server's idle timeout.
+    /// Used last in, first out, so that surplus connections reach the server's idle timeout.
     private var idle: [ClientConnection] = []
     private var connectingCount = 0
     private var waiting = WaitingExchanges()
@@ -29,8 +29,8 @@ package final class HTTPClient {
     private static var sweepInterval: Milliseconds { Milliseconds(50) }
 
     /// - Parameters:
-    ///   - connectionsMax: open at the same time.
-    ///   - waitingMax: requests that may wait for a connection; one more fails as not sent.
+    ///   - connectionsMax: the limit on open connections.
+    ///   - waitingMax: requests that may wait for a connection. Any more fail as not sent.
     ///   - connectTimeout: for all addresses together, if there are no more than three.
     package init(
         loop: EventLoop, addresses: [SocketAddress], connectionsMax: Int, waitingMax: Int,
@@ -51,11 +51,11 @@ package final class HTTPClient {
         for connection in connections { close(connection) }
     }
 
-    /// Sends a request. `completion` is called once, with the response or the reason why there is
-    /// none. It is never called before this function returns.
+    /// Sends a request. `completion` is called once, with the response or an error. It is never
+    /// called before this function returns.
     /// - Parameters:
-    ///   - timeout: for the whole response; with a stream, for its beginning. Waiting for a free
-    ///     connection may take as long again: with one timeout for both, an overloaded server would
+    ///   - timeout: for the whole response, or for its start if it is streamed. The wait for a free
+    ///     connection is timed separately, because with a shared timeout an overloaded server would
     ///     finish nothing in time.
     ///   - stream: receives the body of a 200.
     package func send(
@@ -99,15 +99,15 @@ package final class HTTPClient {
         }
     }
 
-    /// No connection can be made. Waiting requests fail, unless there is another connection that
-    /// will become free for them.
+    /// Fails the waiting requests after a failed connect, unless another connection will become
+    /// free for them.
     private func failWaiting(_ reason: String) {
         guard connections.isEmpty else { return }
         for exchange in waiting.removeAll() { failLater(exchange, .notSent(reason: reason)) }
     }
 
-    /// The connection that was used last. A server may close idle connections at any time, and the
-    /// loop may not have reported it yet: so each one is checked, or a request would be lost.
+    /// Takes the most recently used connection. A server may close an idle connection before the
+    /// loop reports it, so each one is checked to avoid losing a request.
     private func takeIdle() -> ClientConnection? {
         while let connection = idle.popLast() {
             if case .wouldBlock? = try? connection.socket.receiveBytes(into: &receiveBuffer) {
@@ -118,8 +118,8 @@ package final class HTTPClient {
         return nil
     }
 
-    /// Begins to connect to the first address that has a route. The addresses behind it are tried
-    /// if that fails.
+    /// Begins to connect to the first address that has a route. If that fails, the later addresses
+    /// are tried.
     private func connect(to addresses: ArraySlice<SocketAddress>) throws(SystemError) {
         var others = addresses
         while let address = others.popFirst() {
@@ -177,7 +177,7 @@ package final class HTTPClient {
         dispatch()
     }
 
-    /// The address did not accept the connection: tries the next one.
+    /// Tries the next address after this one didn't accept the connection.
     private func giveUp(_ connection: ClientConnection, reason: String) {
         close(connection)
         if !connection.others.isEmpty, (try? connect(to: connection.others)) != nil { return }
@@ -192,7 +192,7 @@ package final class HTTPClient {
         setInterest(connection)
     }
 
-    /// The caller has removed it from `idle`.
+    /// The caller must already have removed the connection from `idle`.
     private func close(_ connection: ClientConnection) {
         switch connection.phase {
         case .closed: return
@@ -236,7 +236,7 @@ package final class HTTPClient {
         }
     }
 
-    /// The server reads no more of the request. It may have responded before it stopped, so the
+    /// Handles a server that has stopped reading the request. It may have responded first, so the
     /// connection is still read.
     private func stopSending(_ connection: ClientConnection) {
         connection.output.removeAll()
@@ -254,7 +254,7 @@ package final class HTTPClient {
         case .wouldBlock:
             return
         case .closed:
-            // This may be what ends the body.
+            // The close may mark the end of the body.
             connection.parser.receiveClose()
             read(connection)
             fail(connection, .unanswered(reason: "the server closed the connection"))
@@ -308,7 +308,7 @@ package final class HTTPClient {
         dispatch()
     }
 
-    /// Nothing happens when the exchange has ended.
+    /// Does nothing if the exchange has ended.
     private func fail(_ connection: ClientConnection, _ error: HTTPClientError) {
         guard case .exchanging(let exchange) = connection.phase else { return }
         close(connection)
@@ -316,7 +316,7 @@ package final class HTTPClient {
         dispatch()
     }
 
-    /// In the next turn: a completion that sends again must not be called before `send` has
+    /// Fails in the next turn, because a completion that sends again must not run before `send` has
     /// returned.
     private func failLater(_ exchange: Exchange, _ error: HTTPClientError) {
         loop.schedule(after: .zero) { exchange.fail(error) }
@@ -331,8 +331,8 @@ package final class HTTPClient {
         }
     }
 
-    /// A connection has hung for this long, so those that were idle all the while may hang too, as
-    /// behind a proxy that has lost them. Trying each of them would cost a timeout.
+    /// After a connection has hung for `span`, closes those that were idle for as long. They may
+    /// hang too (behind a proxy that has lost them, say), and trying each would cost a timeout.
     private func closeIdle(for span: Milliseconds) {
         while let oldest = idle.first, oldest.releasedAt + span <= loop.now {
             close(idle.removeFirst())

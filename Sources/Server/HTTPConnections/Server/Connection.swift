@@ -7,26 +7,26 @@ final class Connection {
     let id: ConnectionID
     let socket: StreamSocket
     var registration: Registration?
-    /// What the loop reports of the socket.
+    /// The socket events that the loop reports.
     var interest = Interest.read
-    /// Unchecked, since a value can't call back into the code that is changing it: Swift then needs
-    /// no exclusivity check for each call.
+    /// Unchecked, because a value can't call back into the code that is changing it. This saves an
+    /// exclusivity check on each call.
     @exclusivity(unchecked) var pipeline: Pipeline
     var wait = Pipeline.Wait.forRequest
     /// Nil while it waits for the service.
     var deadline: MonotonicTime?
 
-    /// The request whose response goes on as things happen, and until when it does.
+    /// The request with a live response, and when that response ends.
     var live: (place: ResponsePlace, until: MonotonicTime)?
 
     /// The head whose body is being read.
     var pendingHead: RequestHead?
     /// The response to that head, if the service has rejected it.
     var rejection: HTTPResponse?
-    /// Its parts of the server's `inputBytes` and `outputBytes`.
+    /// Its shares of the server's `inputBytes` and `outputBytes`.
     var inputBytes = 0
     var outputBytes = 0
-    /// Whether the next `flush` of the server looks at it.
+    /// Whether the server's next `flush` visits it.
     var isDirty = false
     /// Whether received requests wait for the next turn.
     var isPostponed = false

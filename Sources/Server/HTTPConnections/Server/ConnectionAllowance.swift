@@ -1,13 +1,13 @@
 import Primitives
 import Synchronization
 
-/// How many connections may be open in all servers that share the allowance. For any thread.
+/// A limit on the open connections of all servers that share it. Thread-safe.
 package final class ConnectionAllowance: Sendable {
     private let connections: Places
-    /// Those with a body that goes on as things happen. A quarter is left to others: however many
-    /// follow something, requests find room.
+    /// Slots for live responses. A quarter of the connections is reserved, so that ordinary
+    /// requests find room however many subscribers there are.
     private let live: Places
-    /// Whether a server has found nothing of its own to close for a new connection.
+    /// Whether a server had no connection of its own to close for a new one.
     private let isRoomWanted = Atomic(false)
 
     package init(connectionsMax: Int) {
@@ -16,21 +16,20 @@ package final class ConnectionAllowance: Sendable {
         live = Places(max: connectionsMax - connectionsMax / 4)
     }
 
-    /// Whether there is no room for another one.
     var isExhausted: Bool { connections.areTaken }
 
-    /// Reserves room for one connection. False: there is none.
+    /// Reserves room for one connection. Returns false if there is none.
     func take() -> Bool { connections.take() }
 
     func giveBack() { connections.giveBack() }
 
-    /// Has another server close a connection that it can do without.
+    /// Asks another server to close a connection that it can spare.
     func askForRoom() { isRoomWanted.store(true, ordering: .relaxed) }
 
     /// Whether another server has asked since the last call.
     func mustMakeRoom() -> Bool { isRoomWanted.exchange(false, ordering: .relaxed) }
 
-    /// Reserves one of the places for bodies that go on. False: there is none.
+    /// Reserves a slot for a live response. Returns false if there is none.
     func takeLive() -> Bool { live.take() }
 
     func giveBackLive() { live.giveBack() }

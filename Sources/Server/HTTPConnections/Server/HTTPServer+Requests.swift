@@ -2,15 +2,15 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Reading: from bytes to the service's requests.
+/// Reads bytes, and turns them into requests for the service.
 extension HTTPServer {
     func handle(_ readiness: Readiness, _ connection: Connection) {
-        // Our side is open, so a hang-up is a reset: nobody receives a response.
+        // Our side is open, so a hang-up is a reset, and no response can be delivered.
         if readiness.intersects(.failed), connection.pipeline.phase != .lingering {
             return close(connection)
         }
         if readiness.intersects(.write) { markDirty(connection) }
-        // What stays unread is reported again in the next turn, after the postponed connections.
+        // Unread data is reported again in the next turn, after the postponed connections.
         guard !connection.isPostponed, !mustPause else { return }
         if readiness.intersects(.read) || readiness.intersects(.failed) { readSocket(connection) }
     }
@@ -46,7 +46,7 @@ extension HTTPServer {
         (connection.inputBytes, connection.outputBytes) = (input, output)
     }
 
-    /// Ordinary requests arrive in a few packets, and are served even now.
+    /// Ordinary requests arrive in a few packets, so they are served even at the limit.
     private func refuseInput(of connection: Connection) {
         guard connection.inputBytes > 2_048 else { return }
         guard connection.wait == .forRestOfRequest else { return close(connection) }
@@ -56,7 +56,7 @@ extension HTTPServer {
         update(connection)
     }
 
-    /// Reads as many of the received requests as may be worked on now.
+    /// Reads as many of the received requests as may be processed now.
     func readRequests(_ connection: Connection) {
         var begun = 0
         while connection.pipeline.canReadRequest {
@@ -93,8 +93,7 @@ extension HTTPServer {
         }
     }
 
-    /// The body of a rejected request is not asked for: the response is sent and the connection
-    /// ends.
+    /// Doesn't ask for a rejected request's body. Sends the response and closes instead.
     private func expectContinue(_ connection: Connection) {
         if let rejection = connection.rejection {
             respondAndClose(rejection, connection)
@@ -104,7 +103,7 @@ extension HTTPServer {
         }
     }
 
-    /// A request is whole.
+    /// Handles a complete request.
     private func finish(_ body: [UInt8], _ connection: Connection) {
         guard let head = connection.pendingHead.take() else {
             invariantFailure("INV-52: a body without a head")
@@ -113,7 +112,7 @@ extension HTTPServer {
         let persistence: ConnectionPersistence =
             switch state {
             case .serving: head.persistence
-            // Requests that are already received behind it are still answered.
+            // Later requests that have already been received are still answered.
             case .withoutKeepAlive: connection.pipeline.parser.isIdle ? .close : head.persistence
             case .draining: moreIsDue ? head.persistence : .close
             }
@@ -139,7 +138,7 @@ extension HTTPServer {
         }
     }
 
-    /// Sends a connection's last response, after those to earlier requests.
+    /// Sends a connection's last response, after the responses to earlier requests.
     private func respondAndClose(_ response: HTTPResponse, _ connection: Connection) {
         let head = connection.pendingHead.take()
         connection.rejection = nil
@@ -151,7 +150,7 @@ extension HTTPServer {
         markDirty(connection)
     }
 
-    /// The deadline has passed.
+    /// Handles a connection whose deadline has passed.
     func expire(_ connection: Connection) {
         switch connection.wait {
         case .forRestOfRequest:

@@ -2,15 +2,15 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Sending responses, and what a connection does next.
+/// Sends responses, and decides what a connection does next.
 extension HTTPServer {
-    /// What may be sent in one turn. The kernel copies it, which takes some milliseconds.
+    /// The limit for one turn. The kernel takes a few milliseconds to copy this much.
     private static var bytesPerTurnMax: Int { 8 << 20 }
-    /// A call to the kernel takes as long as so many bytes.
+    /// A system call costs as much time as copying this many bytes.
     private static var bytesPerCall: Int { 8 << 10 }
 
-    /// Sends the responses that were given since the last call. Where they are too many or too
-    /// large for one turn, the rest is sent in the next ones: other work of the thread comes first.
+    /// Sends the responses that were queued since the last call. If they don't fit in one turn, the
+    /// rest follow in later turns, so that the thread's other work comes first.
     package func flush() {
         if !streaming.isEmpty {
             streaming.removeAll { !$0.pipeline.isStreaming }
@@ -28,7 +28,7 @@ extension HTTPServer {
         }
         guard index < dirty.count else { return dirty.removeAll(keepingCapacity: true) }
         dirty.removeFirst(index)
-        // The loop waits for nothing before its next turn.
+        // Keeps the loop from blocking before its next turn.
         loop.schedule(after: .zero) {}
     }
 
@@ -43,13 +43,13 @@ extension HTTPServer {
         var sent = 0
         do {
             sent = try connection.pipeline.flush(to: connection.socket)
-            // A client that reads is given more time.
+            // A client that is reading gets more time.
             if sent > 0, connection.wait == .forReader { begin(.forReader, connection) }
         } catch {
             close(connection)
             return sent
         }
-        // What is moved now is sent in the next turn, so that other connections come first.
+        // Bytes moved now are sent in the next turn, so that other connections go first.
         if connection.pipeline.receiveBody() == .failed {
             close(connection)
             return sent
@@ -59,12 +59,12 @@ extension HTTPServer {
         return sent
     }
 
-    /// The server is draining: the connection ends after the requests that it has begun.
+    /// Closes the connection after the requests that it has begun.
     func drain(_ connection: Connection) {
         guard connection.pipeline.phase == .open else { return }
         if !connection.pipeline.parser.isIdle {
-            // A request has begun. `finish` closes the connection after it, or after the last of
-            // those that are received.
+            // A request has begun. `finish` closes the connection after the last request that has
+            // been received.
             connection.pipeline.drainsReceived =
                 !connection.pipeline.takesRequests || connection.isPostponed
         } else if connection.pipeline.isDrained {
@@ -75,8 +75,8 @@ extension HTTPServer {
         }
     }
 
-    /// To be called after any change of a connection: lingers once everything is sent, tells the
-    /// loop what to report, and sets a deadline for what the connection now waits for.
+    /// Call this after any change to a connection. It lingers once everything is sent, updates the
+    /// loop's interest, and sets the deadline for the connection's current wait.
     func update(_ connection: Connection) {
         if connection.pipeline.isFinished { linger(connection) }
         countBytes(of: connection)
@@ -85,7 +85,7 @@ extension HTTPServer {
         if wait != connection.wait { begin(wait, connection) }
     }
 
-    /// Everything is sent: the client should close now.
+    /// Waits for the client to close, after everything is sent.
     private func linger(_ connection: Connection) {
         do {
             try connection.socket.shutdownSending()
@@ -104,7 +104,7 @@ extension HTTPServer {
         loop.modify(registration, for: interest)
     }
 
-    /// The connection waits for this from now on: starts the deadline for it.
+    /// Starts the deadline for the connection's next wait.
     func begin(_ wait: Pipeline.Wait, _ connection: Connection) {
         connection.wait = wait
         let span: Milliseconds? =

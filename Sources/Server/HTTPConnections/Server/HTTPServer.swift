@@ -2,20 +2,20 @@ package import HTTPProtocol
 import Primitives
 package import SystemIO
 
-/// An HTTP/1.1 server on one event loop: accepts connections, reads requests, and sends the
-/// service's responses in the order of their requests. The owner calls `flush` after each turn of
-/// the loop, so that all responses of a turn are sent with one system call a connection.
+/// An HTTP/1.1 server on one event loop. It accepts connections, reads requests, and sends the
+/// service's responses in request order. The owner calls `flush` after each turn of the loop, so
+/// that a turn's responses take one system call per connection.
 package final class HTTPServer<Service: HTTPService> {
     private enum Acceptance {
         /// → paused, stopped
         case accepting(Registration)
-        /// At the limit of connections, or out of descriptors or memory: tried again when a
-        /// connection closes, and at each sweep. → accepting, stopped
+        /// At the connection limit, or out of descriptors or memory. Retried when a connection
+        /// closes, and at each sweep. → accepting, stopped
         case paused
         case stopped
     }
 
-    /// How far the server is on its way to its end.
+    /// The stages of a shutdown.
     enum State {
         /// → withoutKeepAlive, draining
         case serving
@@ -36,43 +36,41 @@ package final class HTTPServer<Service: HTTPService> {
     private(set) var connections: [Connection?] = []
     private var freeSlots: [Int] = []
     private var lastGeneration: UInt64 = 0
-    /// Connections that `flush` looks at.
+    /// Connections that `flush` visits.
     var dirty: [Connection] = []
     /// Connections whose received requests wait for the next turn, first come first served.
     private var postponed: [Connection] = []
-    /// When the time for requests in this turn is used up, and when the turn began.
+    /// When this turn's time for requests ends, and when the turn began.
     private var timeSlice: (end: MonotonicTime, turn: MonotonicTime)
     /// The bytes of unfinished requests in all connections.
     var inputBytes = 0
-    /// The bytes of responses that clients have yet to read. A shared body counts for each.
+    /// The bytes of responses that clients have yet to read. A shared body counts once per client.
     package internal(set) var outputBytes = 0
     /// Connections with responses whose bodies come from other threads.
     var streaming: [Connection] = []
-    /// Its size is what one connection receives in one turn, at most.
+    /// Its size limits what one connection receives in one turn.
     var receiveBuffer = [UInt8](repeating: 0, count: 64 * 1_024)
     private(set) var date: HTTPDate
     private var dateSecond: Int64
     private var sweepTimer: TimerID?
 
-    /// How many connections are open.
     package private(set) var connectionCount = 0
-    /// Where it listens.
     package var address: SocketAddress { listener.address }
 
-    /// While the server drains: how long it waits for a client that reads nothing.
+    /// How long a draining server waits for a client that reads nothing.
     private static var lastReadTimeout: Milliseconds { Milliseconds(500) }
-    /// Connections accepted in one turn: a flood of them must not keep requests waiting.
+    /// Limits accepts per turn, so that a flood of connections can't keep requests waiting.
     private static var acceptsPerTurnMax: Int { 64 }
-    /// At a limit, connections are closed that have waited this long for the client to send the
-    /// rest of a request, or to read.
+    /// At a limit, a connection is closed if it has waited this long for the client to finish a
+    /// request or to read.
     private static var timeoutWhenFull: Milliseconds { .seconds(1) }
-    /// Connections closed at the same time to make room.
+    /// How many connections are closed at once to make room.
     private static var closedForRoomMax: Int { 32 }
 
     /// - Parameters:
-    ///   - allowance: shared by several servers that have `limits.connectionsMax` together; nil:
-    ///     this one has all.
-    ///   - service: not kept alive; it must live as long as the server.
+    ///   - allowance: lets several servers share `limits.connectionsMax`. If nil, this server has
+    ///     all of it.
+    ///   - service: not retained. It must live as long as the server.
     package init(
         loop: EventLoop, listener: consuming ListeningSocket, limits: HTTPServerLimits,
         allowance: ConnectionAllowance? = nil, service: Service
@@ -97,17 +95,17 @@ package final class HTTPServer<Service: HTTPService> {
         for case .some(let connection) in connections { close(connection) }
     }
 
-    /// Accepts no more connections; open ones go on. The kernel refuses new clients, so that they
-    /// try another node instead of waiting for this one's end.
+    /// Stops accepting connections, but keeps the open ones. The kernel refuses new clients, so
+    /// they try another node instead of waiting for this one to exit.
     package func stopAccepting() {
         pauseAccepting()
         acceptance = .stopped
         listener.stopListening()
     }
 
-    /// From now on each connection ends with its next response, which has `Connection: close`. New
-    /// connections are still accepted. When the server drains, few clients then have a connection
-    /// on which they could send a request while it is being closed.
+    /// From now on, each connection ends with its next response, which has `Connection: close`. New
+    /// connections are still accepted. When the server later drains, few clients have a connection
+    /// on which a request could race with the close.
     package func disableKeepAlive() {
         if state == .serving { state = .withoutKeepAlive }
     }
@@ -115,12 +113,12 @@ package final class HTTPServer<Service: HTTPService> {
     /// Closes idle connections now, and every other one after the responses to the requests that it
     /// has sent or begun. The server has ended once `connectionCount` is zero.
     package func drain() {
-        // Connections in the backlog came before the end: they are served too.
+        // Connections in the backlog arrived before the shutdown, so they are served too.
         if case .accepting = acceptance { while acceptSome() {} }
         stopAccepting()
         state = .draining
         for case .some(let connection) in connections where connection.pipeline.phase == .open {
-            // The client sent these requests before it could know: the connection ends after them.
+            // The client sent these requests before it could know, so the close comes after them.
             connection.pipeline.drainsReceived = true
             if !connection.pipeline.holdsBack, !connection.isPostponed { readSocket(connection) }
             drain(connection)
@@ -128,8 +126,8 @@ package final class HTTPServer<Service: HTTPService> {
         flush()
     }
 
-    /// Whether every whole request is answered, and the response sent, except to clients that have
-    /// stopped reading.
+    /// Whether every complete request has been answered and its response sent, except to clients
+    /// that have stopped reading.
     package var hasAnsweredAll: Bool {
         connections.allSatisfy { connection in
             guard let connection else { return true }
@@ -145,12 +143,12 @@ package final class HTTPServer<Service: HTTPService> {
         return loop.now + limits.readerTimeout >= deadline + Self.lastReadTimeout
     }
 
-    /// Where the client of a connection is; nil once it is closed.
+    /// The client's address, or nil once the connection is closed.
     package func clientAddress(of id: ConnectionID) -> SocketAddress? {
         connection(id).flatMap { try? $0.socket.peerAddress() }
     }
 
-    /// Responds to a request. Ignored when its connection is closed.
+    /// Responds to a request. Does nothing if its connection is closed.
     package func respond(at place: ResponsePlace, with response: HTTPResponse) {
         guard let connection = connection(place.connection) else { return }
         connection.pipeline.respond(to: place.number, with: response, date: date)
@@ -158,8 +156,8 @@ package final class HTTPServer<Service: HTTPService> {
         markDirty(connection)
     }
 
-    /// Responds to a request with a body that is still to come. Its pipe is abandoned when the
-    /// connection is closed.
+    /// Responds to a request with a streamed body. If the connection is closed, the body's pipe is
+    /// abandoned.
     package func respond(
         at place: ResponsePlace, with response: HTTPResponse, _ body: StreamedBody
     ) {
@@ -180,7 +178,7 @@ package final class HTTPServer<Service: HTTPService> {
     /// How many requests of one connection are read before other connections are served.
     static var requestsAtOnceMax: Int { 8 }
 
-    /// Whether requests have used up their time in this turn: other work of the thread waits.
+    /// Whether requests have used up this turn's time slice, so the thread's other work is waiting.
     var mustPause: Bool {
         if timeSlice.turn != loop.now { timeSlice = (loop.timeSliceEnd, turn: loop.now) }
         return loop.isOver(timeSlice.end)
@@ -198,9 +196,9 @@ package final class HTTPServer<Service: HTTPService> {
         loop.schedule(after: .zero) { [weak self] in self?.resumePostponed() }
     }
 
-    /// A connection that is served and has more requests goes to the end of the queue.
+    /// A connection that has more requests after being served goes to the end of the queue.
     private func resumePostponed() {
-        // With a time slice of its own: new requests may have used up this turn's.
+        // Starts a new time slice, because new requests may have used up this turn's.
         timeSlice = (loop.timeSliceEnd, turn: loop.now)
         let waiting = postponed.count
         var served = 0
@@ -231,7 +229,7 @@ package final class HTTPServer<Service: HTTPService> {
     }
 
     /// Called in each turn in which connections wait in the backlog.
-    /// - Returns: whether there may be more that can be accepted.
+    /// - Returns: whether more connections may be waiting.
     private func acceptSome() -> Bool {
         if allowance.isExhausted { makeRoom() }
         guard !allowance.isExhausted else {
@@ -245,13 +243,13 @@ package final class HTTPServer<Service: HTTPService> {
             }
             return true
         } catch {
-            // Out of descriptors or memory: the connection waits in the backlog.
+            // Out of descriptors or memory. The connection waits in the backlog.
             pauseAccepting()
             return false
         }
     }
 
-    /// - Returns: whether another one may be there.
+    /// - Returns: whether another connection may be waiting.
     private func acceptOne() throws(SystemError) -> Bool {
         guard allowance.take() else { return false }
         var isOpen = false
@@ -262,8 +260,8 @@ package final class HTTPServer<Service: HTTPService> {
         return true
     }
 
-    /// Closes connections in favour of new ones: those that have been idle for longest. Where none
-    /// is idle, those whose clients take longest to send a request or to read a response.
+    /// Closes the longest-idle connections to make room for new ones. If none is idle, closes those
+    /// whose clients are slowest to send a request or to read a response.
     private func makeRoom() {
         var closable = longestWaiting(.forRequest, for: .zero, of: limits.idleTimeout)
         if closable.isEmpty {
@@ -282,9 +280,8 @@ package final class HTTPServer<Service: HTTPService> {
         if connection.wait == wait { close(connection) }
     }
 
-    /// Responses that clients don't read take memory. Above a limit those connections are closed
-    /// whose clients have read nothing for longest, and for a second at least. A body that is sent
-    /// to several clients counts for each.
+    /// Unread responses take memory. Above a limit, this closes the connections whose clients have
+    /// read nothing for longest, and for at least a second. A shared body counts once per client.
     private func closeSlowReaders() {
         var bytes = connections.reduce(0) { $0 + ($1?.pipeline.output.count ?? 0) }
         guard bytes > limits.outputBytesTotalMax else { return }
@@ -339,14 +336,14 @@ package final class HTTPServer<Service: HTTPService> {
         connection.pipeline.phase = .closed
         connection.pipeline.abandonBodies()
         countBytes(of: connection)
-        // Taken out, so that a caller that goes on with the connection finds none.
+        // Removed, so that a caller that keeps using the connection finds no registration.
         if let registration = connection.registration.take() { loop.deregister(registration) }
         connections[connection.id.slot] = nil
         freeSlots.append(connection.id.slot)
         connectionCount -= 1
         allowance.giveBack()
         if connection.live != nil { allowance.giveBackLive() }
-        // When this fails it is tried again at the next sweep.
+        // If this fails, the next sweep retries.
         try? listen()
     }
 

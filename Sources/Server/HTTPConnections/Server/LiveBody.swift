@@ -2,16 +2,16 @@ package import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// A response whose body the service writes as things happen, until the client leaves.
+/// A live response: the service keeps appending to its body until the client leaves.
 struct LiveResponse {
-    /// What is written while earlier responses are due.
+    /// Bytes that were written while earlier responses were still due.
     var waiting: [UInt8]
     let framing: StreamFraming
 }
 
-/// A piece of such a body, written once however many clients receive it.
+/// A piece of a live body, encoded once for any number of clients.
 package struct LivePiece: Sendable {
-    /// By the framings that a live body can have.
+    /// One encoding for each framing that a live body can have.
     private let chunk: [UInt8]
     private let plain: [UInt8]
 
@@ -28,8 +28,8 @@ package struct LivePiece: Sendable {
 }
 
 extension Pipeline {
-    /// Responds to the request of that number with a body that goes on.
-    /// - Returns: false when the client wants no body: then the response is whole.
+    /// Responds to request `number` with a live body.
+    /// - Returns: false if the client wants no body, in which case the response is complete.
     mutating func beginLive(
         _ number: UInt64, with response: HTTPResponse, date: HTTPDate
     ) -> Bool {
@@ -69,7 +69,7 @@ extension Pipeline {
         sendReady()
     }
 
-    /// Whether the response that is being sent goes on as things happen.
+    /// Whether the response being sent is live.
     var isLive: Bool {
         mutating get {
             if case .live? = responses.first { return true }
@@ -87,14 +87,14 @@ extension Pipeline {
 }
 
 extension HTTPServer {
-    /// Reserves a place for a body that goes on as things happen; `begin` uses it. False if all
-    /// places are taken: the client should try again later, because requests need room too.
+    /// Reserves a slot for a live body, which `begin` uses. Returns false if all slots are taken.
+    /// The client should then retry later, because ordinary requests need room too.
     package func reserveLive() -> Bool { allowance.takeLive() }
 
-    /// Responds to a request with a body that goes on as things happen: `append` writes it. No
-    /// other request is read from the connection, and the body ends by itself in the end.
-    /// `reserveLive` must have reserved a place, which is given back when the body ends.
-    /// - Returns: false when nobody receives it: the client has gone, or wants the head alone.
+    /// Responds to a request with a live body, which `append` writes. No further request is read
+    /// from the connection, and the body eventually times out. Call `reserveLive` first. The slot
+    /// is released when the body ends.
+    /// - Returns: false if the client has gone, or wants only the head.
     package func begin(at place: ResponsePlace, with response: HTTPResponse) -> Bool {
         var isReceived = false
         defer { if !isReceived { allowance.giveBackLive() } }
@@ -102,16 +102,16 @@ extension HTTPServer {
         markDirty(connection)
         isReceived = connection.pipeline.beginLive(place.number, with: response, date: date)
         guard isReceived else { return false }
-        // Those who came together leave one after the other.
+        // Staggers the deadlines of clients that connected together.
         let share = Int64(place.connection.generation % 8)
         let span = limits.liveTimeout.rawValue + limits.liveTimeout.rawValue / 16 * share
         connection.live = (place, until: loop.now + Milliseconds(span))
         return true
     }
 
-    /// Writes a piece of a body that goes on. A client that is further behind than `bytesMax` is
-    /// cut off: nobody waits for it.
-    /// - Returns: false when the connection is gone.
+    /// Appends a piece to a live body. A client that is more than `bytesMax` behind is
+    /// disconnected, so that it can't hold up the others.
+    /// - Returns: false if the connection is gone.
     package func append(_ piece: LivePiece, at place: ResponsePlace, bytesMax: Int) -> Bool {
         guard let connection = connection(place.connection) else { return false }
         guard connection.pipeline.liveBytesWaiting(place.number) <= bytesMax else {
@@ -123,17 +123,17 @@ extension HTTPServer {
         return true
     }
 
-    /// How much of a body that goes on its client has yet to receive; nil when the client has gone.
+    /// How much of a live body its client has yet to receive. Nil if the client has gone.
     package func bytesWaiting(at place: ResponsePlace) -> Int? {
         connection(place.connection)?.pipeline.liveBytesWaiting(place.number)
     }
 
-    /// Closes the connection of a body that will never be whole: so its client knows.
+    /// Closes the connection of a body that can't be completed, so that its client notices.
     package func abandon(at place: ResponsePlace) {
         if let connection = connection(place.connection) { close(connection) }
     }
 
-    /// Ends a body that went on, and the connection after it.
+    /// Ends a live body, and then its connection.
     package func end(at place: ResponsePlace) {
         guard let connection = connection(place.connection) else { return }
         connection.pipeline.endLive(place.number)

@@ -6,23 +6,23 @@ import SystemIO
 /// the responses that are due, and the bytes that wait to be sent. A value without a socket or a
 /// clock.
 ///
-/// Some questions are `mutating` though they change nothing: otherwise Swift copies the whole value
-/// out of the connection's property to ask them.
+/// Some queries are `mutating` although they change nothing. Otherwise, Swift would copy the whole
+/// value out of the connection's property to call them.
 struct Pipeline {
-    /// What there is of the response to a request.
+    /// The state of a request's response.
     enum PendingResponse {
         /// The service has yet to respond. → ready, streamed, live
         case awaited(ResponseWriter)
-        /// It is whole, but an earlier one is not.
+        /// It is complete, but an earlier response isn't.
         case ready(EncodedResponse, ConnectionPersistence)
-        /// Its body comes from another thread. Once it is the first it is sent piece by piece.
+        /// Its body comes from another thread, and is sent in pieces once it is first in line.
         case streamed(StreamedResponse)
-        /// Its body goes on as things happen. → ready
+        /// The service keeps appending to its body. → ready
         case live(LiveResponse)
     }
 
-    /// A response in wire form. A large body is not copied behind its head: the same one may be
-    /// sent to many clients.
+    /// A response in wire form. A large body isn't copied after its head, because many clients may
+    /// share it.
     struct EncodedResponse {
         var head: [UInt8]
         var body: [UInt8]
@@ -31,21 +31,21 @@ struct Pipeline {
     enum Phase {
         /// Requests are read and answered. → ending, lingering, closed
         case open
-        /// No more requests are read; those that were read are answered. → lingering, closed
+        /// No more requests are read, but those already read are answered. → lingering, closed
         case ending
-        /// Everything is sent and our side is shut. What the client still sends is dropped until it
-        /// closes: closing first would reset the connection, and the last response could be lost
-        /// (RFC 9112 §9.6). → closed
+        /// Everything is sent, and our side is shut down. Further input is dropped until the client
+        /// closes, because closing first would reset the connection and could lose the last
+        /// response (RFC 9112 §9.6). → closed
         case lingering
-        /// The server has let go of the connection.
+        /// The server has released the connection.
         case closed
     }
 
-    /// What the connection waits for. Its deadline is for that.
+    /// What the connection is waiting for, which determines its deadline.
     enum Wait {
         /// The first byte of a request, for `idleTimeout`.
         case forRequest
-        /// The last byte of a request, for `requestTimeout`; bytes that trickle in don't extend it.
+        /// The last byte of a request, for `requestTimeout`. Bytes that trickle in don't extend it.
         case forRestOfRequest
         /// The service, which has timeouts of its own.
         case forAnswer
@@ -61,11 +61,10 @@ struct Pipeline {
     var parser: RequestParser
     var output: OutputBuffer
     var phase = Phase.open
-    /// Whether the request whose head was read last has an unsafe method, or a large response. It
-    /// is worked on alone: after the responses before it, and before the requests behind it (RFC
-    /// 9112 §9.3.2).
+    /// Whether the latest request has an unsafe method or a large response. Such a request is
+    /// processed alone, after earlier responses and before later requests (RFC 9112 §9.3.2).
     var isExclusive = false
-    /// Whether requests had been received, but not read, when the server began to drain: they are
+    /// Whether requests had been received but not read when the server began to drain. They are
     /// still answered.
     var drainsReceived = false
     var responses: Ring<PendingResponse>
@@ -101,12 +100,11 @@ struct Pipeline {
     /// Whether every request is answered, and every response sent.
     var isDrained: Bool { responses.isEmpty && output.isEmpty }
 
-    /// Whether the client has got everything that it will get.
+    /// Whether the client has been sent everything that it will get.
     var isFinished: Bool {
         mutating get { phase == .ending && isDrained }
     }
 
-    /// What the connection waits for now.
     var wait: Wait {
         mutating get {
             switch phase {
@@ -120,16 +118,15 @@ struct Pipeline {
         }
     }
 
-    /// What the loop should report of the socket.
+    /// The socket events that the loop should report.
     var interest: Interest {
         mutating get {
-            // Not `[]`: that calls an unspecialised initialiser of another target.
+            // Avoids `[]`, which calls an unspecialised initialiser in another target.
             var interest = Interest(rawValue: 0)
             switch phase {
-            // While nothing is received there is nothing to hold back, and no system call is
-            // needed.
+            // With no input there is nothing to hold back, so this saves a system call.
             case .open: if takesRequests || parser.isIdle { interest.insert(.read) }
-            // Whoever follows something shows by the end of his stream that he has left.
+            // A subscriber signals that it has left by ending its side of the stream.
             case .ending: if isLive { interest.insert(.read) }
             case .closed: break
             case .lingering: interest.insert(.read)
@@ -152,8 +149,8 @@ struct Pipeline {
         return before - output.count
     }
 
-    /// Reserves the place of a request's response. After one that closes the connection no other
-    /// request is read.
+    /// Reserves the place of a request's response. If that response closes the connection, no
+    /// further request is read.
     /// - Returns: the request's number on this connection.
     mutating func reserveResponse(_ writer: ResponseWriter) -> UInt64 {
         if writer.persistence == .close { phase = .ending }
@@ -176,7 +173,7 @@ struct Pipeline {
         invariant(isTaken, "INV-50: a request was read beyond the pipeline's limit")
     }
 
-    /// Has the last response that is due close the connection.
+    /// Makes the last pending response close the connection.
     mutating func closeAfterLastResponse() {
         phase = .ending
         guard case .awaited(var writer)? = responses.last else { return }
@@ -184,14 +181,14 @@ struct Pipeline {
         responses[responses.count - 1] = .awaited(writer)
     }
 
-    /// Responds to the request of that number. Responses that are now first in order go to the
+    /// Responds to request `number`, and moves the responses that are now first in line to the
     /// output.
     mutating func respond(to number: UInt64, with response: HTTPResponse, date: HTTPDate) {
         let (index, writer) = awaited(number)
         let body = writer.body(of: response)
         let isShared = body.count > Self.copiedBodyBytesMax
         guard index > 0 else {
-            // The output's limit is for reading requests: a response is never dropped.
+            // The output limit only pauses the reading of requests. A response is never dropped.
             if isShared {
                 output.append { writer.appendHead(of: response, date: date, to: &$0) }
                 output.append(body)
@@ -211,8 +208,7 @@ struct Pipeline {
         responses[index] = .ready(encoded, writer.persistence)
     }
 
-    /// For a request that has no response yet: the index in `responses`, and what writes the
-    /// response.
+    /// The index in `responses` and the writer of a request that has no response yet.
     func awaited(_ number: UInt64) -> (index: Int, writer: ResponseWriter) {
         invariant(
             number >= firstNumber && number < firstNumber + UInt64(responses.count),
@@ -224,12 +220,12 @@ struct Pipeline {
         return (index, writer)
     }
 
-    /// Where a request's response is in `responses`; nil when it is sent.
+    /// The index of a request's response in `responses`, or nil if it has been sent.
     func index(of number: UInt64) -> Int? {
         number < firstNumber ? nil : Int(number - firstNumber)
     }
 
-    /// Moves the first responses to the output, up to one that is not ready.
+    /// Moves responses to the output, stopping at the first one that isn't ready.
     mutating func sendReady() {
         while case .ready(let response, let persistence)? = responses.first {
             output.append(response.head)
@@ -249,7 +245,7 @@ struct Pipeline {
         }
     }
 
-    /// The first response is in the output as a whole.
+    /// Removes the first response, once all of it is in the output.
     mutating func removeFirst(_ persistence: ConnectionPersistence) {
         _ = responses.popFirst()
         firstNumber += 1

@@ -8,9 +8,9 @@ package struct StreamedBody: Sendable {
     let bytes: Int?
 
     /// - Parameters:
-    ///   - pipe: its receiver is the server's loop. If it fails, or ends at another length, the
-    ///     connection is closed, by which the client knows that something is missing.
-    ///   - bytes: the body's length; nil when that is not known before its end.
+    ///   - pipe: the server's loop is its receiver. If the pipe fails or ends at the wrong length,
+    ///     the connection is closed, which tells the client that data is missing.
+    ///   - bytes: the body's length, or nil if it isn't known in advance.
     package init(from pipe: BytePipe, bytes: Int?) {
         self.pipe = pipe
         self.bytes = bytes
@@ -28,19 +28,19 @@ struct StreamedResponse {
 }
 
 extension Pipeline {
-    /// What `receiveBody` has found.
+    /// The result of `receiveBody`.
     enum BodyProgress {
         case none
         /// More of the body, or its end, is in the output.
         case moved
-        /// The rest of the body never comes.
+        /// The rest of the body will never arrive.
         case failed
     }
 
     /// How much of a body may wait in the output.
     private static let bodyBytesAheadMax = 512 * 1_024
 
-    /// Responds to the request of that number with a body that is still to come.
+    /// Responds to request `number` with a streamed body.
     mutating func respond(
         to number: UInt64, with response: HTTPResponse, _ body: StreamedBody, date: HTTPDate
     ) {
@@ -62,7 +62,8 @@ extension Pipeline {
         sendReady()
     }
 
-    /// Moves what has arrived of the first response's body to the output, as far as that has room.
+    /// Moves the available part of the first response's body to the output, as far as there is
+    /// room.
     mutating func receiveBody() -> BodyProgress {
         guard case .streamed(var response)? = responses.first else { return .none }
         var progress = BodyProgress.none
@@ -92,7 +93,7 @@ extension Pipeline {
         return progress
     }
 
-    /// Whether one of the responses has a body that is still to come.
+    /// Whether any response has an unfinished streamed body.
     var isStreaming: Bool {
         phase != .closed
             && responses.contains { response in
@@ -101,7 +102,7 @@ extension Pipeline {
             }
     }
 
-    /// Tells the threads that send bodies that nobody receives them.
+    /// Tells the threads that produce the bodies that the receiver is gone.
     func abandonBodies() {
         for case .streamed(let response) in responses { response.pipe.abandon() }
     }

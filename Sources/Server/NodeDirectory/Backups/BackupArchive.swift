@@ -1,11 +1,11 @@
 package import Primitives
 import SystemIO
 
-/// Where everything is in a backup's file: a tar archive of the manifest and then the shards'
-/// files. The manifest decides every byte of it but those of the files, so whoever has read that
-/// knows what must be where, and nothing that an archive says of itself is trusted.
+/// The layout of a backup file: a tar archive of the manifest, followed by the shards' files. The
+/// manifest determines every byte except the files' contents, so a reader knows what must be where,
+/// and never trusts the archive's own headers.
 package struct BackupArchive: Sendable {
-    /// Bytes in their order.
+    /// A consecutive part of the archive.
     package enum Piece: Hashable {
         case bytes([UInt8])
         /// The whole file, as the manifest describes it.
@@ -17,10 +17,9 @@ package struct BackupArchive: Sendable {
     /// An archive ends with two blocks of zeros.
     private static let endBytes = 2 * TarHeader.blockBytes
 
-    /// What the backup is of.
     package let manifest: SnapshotManifest
 
-    /// What is before the first file: the manifest with its header.
+    /// The bytes before the first file: the manifest and its header.
     var opening: [UInt8] { Self.opening(manifest.text, modifiedAt: manifest.clock) }
 
     private static func opening(_ text: [UInt8], modifiedAt: WallTime) -> [UInt8] {
@@ -42,7 +41,7 @@ package struct BackupArchive: Sendable {
         return pieces + [.bytes(Self.zeros(Self.endBytes))]
     }
 
-    /// Of the whole archive.
+    /// The size of the whole archive.
     package var bytes: Int {
         pieces.reduce(0) { sum, piece in
             switch piece {
@@ -56,11 +55,11 @@ package struct BackupArchive: Sendable {
 
     init(_ manifest: SnapshotManifest) { self.manifest = manifest }
 
-    /// A manifest is no longer, whatever the number of shards.
+    /// An upper bound on the manifest's size, for any number of shards.
     static let openingBytesMax = 16 * 1_024
 
-    /// - Parameter start: the first `openingBytesMax` bytes of an archive, or all that there are.
-    ///   Nil when they are not what `opening` gives.
+    /// - Parameter start: the archive's first `openingBytesMax` bytes, or all of a shorter one.
+    ///   Returns nil if they don't match `opening`.
     init?(startingWith start: [UInt8]) {
         guard let bytes = TarHeader.bytes(in: start[...]), bytes > 0,
             let manifest = SnapshotManifest(
@@ -71,9 +70,9 @@ package struct BackupArchive: Sendable {
     }
 }
 
-/// The files of a snapshot, opened: they can be read even when nobody keeps them any more.
+/// A snapshot's files, held open so that they stay readable after the snapshot is removed.
 package struct BackupSource: Sendable {
-    /// What is sent of them, in order.
+    /// The archive that is sent.
     package let archive: BackupArchive
     private var disk = PosixDisk()
     private var handles: [FileHandle] = []
@@ -98,7 +97,7 @@ package struct BackupSource: Sendable {
         return try disk.read(handles[place], at: offset, count: count)
     }
 
-    /// To be called once, whatever has been read.
+    /// Call this exactly once, however much was read.
     package mutating func close() {
         for handle in handles { disk.close(handle) }
         handles = []

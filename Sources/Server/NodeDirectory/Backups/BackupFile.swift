@@ -1,12 +1,12 @@
 package import Primitives
 import SystemIO
 
-/// Why a file can't be taken for a backup, or nothing be made of it.
+/// An error in reading or restoring a backup file.
 package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// It does not begin as a backup of this version does.
+    /// The file doesn't begin like a backup of this version.
     case notABackup(file: String)
     case wrongLength(file: String, bytes: Int, expected: Int)
-    /// What is there is not what the manifest says: in which part of the archive.
+    /// This part of the archive doesn't match the manifest.
     case damaged(file: String, part: String)
     case disk(DiskError)
 
@@ -24,20 +24,18 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// A backup in a file.
 package struct BackupFile: ~Copyable {
     private let disk: PosixDisk
     private let file: FileHandle
     let path: String
-    /// Of the whole file.
+    /// The size of the whole file.
     package let bytes: Int
     private let archive: BackupArchive
     private static let pieceBytes = 1 << 20
 
-    /// What the backup is of.
     package var manifest: SnapshotManifest { archive.manifest }
 
-    /// Opens it and reads the manifest: `check` reads the rest.
+    /// Opens the file and reads the manifest. `check` reads the rest.
     package init(_ path: String) throws(BackupError) {
         var disk = PosixDisk(for: .reading)
         let file = try failing(as: BackupError.disk) { () throws(DiskError) in
@@ -80,10 +78,10 @@ package struct BackupFile: ~Copyable {
         return archive
     }
 
-    /// Compares every byte with what the manifest says.
+    /// Verifies every byte against the manifest.
     package func check() throws(BackupError) { try forEachPiece { _, _, _ in } }
 
-    /// The same, and gives the shards' files on its way: whose bytes, from which offset on.
+    /// Like `check`, but also passes each piece of a shard's file to `take`, with its offset.
     func forEachPiece(
         _ take: (SnapshotManifest.File, Int, [UInt8]) throws(DiskError) -> Void
     ) throws(BackupError) {

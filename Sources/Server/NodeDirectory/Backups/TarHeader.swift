@@ -7,7 +7,7 @@ struct TarHeader: Hashable {
     private static let nameBytesMax = 100
     private static let octalSizeLimit = 1 << 33
 
-    /// With its folder.
+    /// Includes the folder.
     var name: String
     var bytes: Int
     var modifiedAt: WallTime
@@ -32,7 +32,7 @@ struct TarHeader: Hashable {
             }
         }
         put(Self.octal(Int(max(0, modifiedAt.rawValue) / 1_000), digits: 11), at: 136)
-        // A regular file. While the sum is made, its own field counts as spaces.
+        // A regular file. The checksum field counts as spaces while the checksum is computed.
         put("        0", at: 148)
         put("ustar", at: 257)
         put("00", at: 263)
@@ -41,7 +41,7 @@ struct TarHeader: Hashable {
         return block
     }
 
-    /// What a header states in the octal field of the size; nil when that is none.
+    /// Parses a header's octal size field. Returns nil if it is invalid.
     static func bytes(in block: ArraySlice<UInt8>) -> Int? {
         let digits = block.dropFirst(124).prefix(11)
         return Int(String(decoding: digits, as: UTF8.self), radix: 8)
@@ -52,6 +52,6 @@ struct TarHeader: Hashable {
         return String(repeating: "0", count: max(0, digits - text.count)) + text
     }
 
-    /// Zeros after so many bytes, up to the next block.
+    /// The number of zeros that pad `bytes` bytes to a whole block.
     static func padding(after bytes: Int) -> Int { (blockBytes - bytes % blockBytes) % blockBytes }
 }

@@ -1,32 +1,31 @@
 package import Primitives
 
-/// Gives a file's whole contents.
+/// Returns a file's whole contents.
 package typealias FileContents = (_ path: String) throws(DiskError) -> [UInt8]
 
-/// Why a node's configuration was refused: which file, which key, what it says, what it may say.
+/// An error in a node's configuration, with the file, the key, its value and the allowed values.
 package struct ConfigurationError: Error, Hashable, Sendable, CustomStringConvertible {
     package let file: String
-    /// Such as `members[1].node_id`; empty for the file as a whole.
+    /// Such as `members[1].node_id`. Empty if the error concerns the whole file.
     package let key: String
-    /// The value as JSON; nil when there is none, or when it is a secret.
+    /// The value as JSON. Nil if it is missing or secret.
     package let value: String?
     package let reason: Reason
 
-    /// What is wrong with it.
     package enum Reason: Hashable, Sendable {
         case unreadable(DiskError)
-        /// Not JSON with comments; in words, with line and column.
+        /// Not valid JSON with comments. The description includes the line and column.
         case malformed(String)
         case missing
         case unknownKey(allowed: [String])
         case wrongType(expected: String)
         case outOfRange(ClosedRange<Int64>)
         case notOneOf([String])
-        /// The right type, but not what the key wants, in words that continue "must be".
+        /// The right type in the wrong form. `expected` completes the phrase "must be".
         case badForm(expected: String)
-        /// At odds with another key, in words.
+        /// Conflicts with another key.
         case inconsistent(String)
-        /// Right in itself, but not to be used here and now, in words.
+        /// Valid in itself, but not usable in the current circumstances.
         case unusable(String)
     }
 
@@ -49,8 +48,7 @@ package struct ConfigurationError: Error, Hashable, Sendable, CustomStringConver
 }
 
 extension NodeConfiguration {
-    /// The error that a setting can't be used here and now, and why; the reason goes on after a
-    /// colon.
+    /// An error for a setting that can't be used. The reason is shown after a colon.
     package func error(_ key: String, _ value: String, _ reason: String) -> ConfigurationError {
         ConfigurationError(
             file: file, key: key, value: "\"\(value)\"", reason: .unusable(reason))

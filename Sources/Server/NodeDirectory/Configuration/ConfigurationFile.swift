@@ -1,12 +1,12 @@
 import HTTPProtocol
 import Primitives
 
-/// A configuration file and what lies beside it.
+/// A configuration file, and the files that it refers to.
 struct ConfigurationFile {
     let path: String
     let contents: FileContents
 
-    /// The object that the file holds.
+    /// The file's top-level object.
     func root() throws(ConfigurationError) -> ConfigurationObject {
         let bytes: [UInt8]
         do {
@@ -32,7 +32,7 @@ struct ConfigurationFile {
         }
     }
 
-    /// A path as the file means it: relative to the file's own folder.
+    /// Resolves a path relative to the file's own folder.
     func resolve(_ relative: String) -> String {
         let folder = path.lastIndex(of: "/").map { path[..<$0] }
         if relative.hasPrefix("/") { return relative }
@@ -40,7 +40,7 @@ struct ConfigurationFile {
         return folder.map { "\($0)/\(relative)" } ?? relative
     }
 
-    /// What a secret's file holds.
+    /// Reads a secret from its file.
     func secret(key: String, in relative: String) throws(ConfigurationError) -> SavedSecret {
         do {
             return SavedSecret(

@@ -1,9 +1,9 @@
 import Primitives
 
-// Strings of a configuration that must have a form: addresses, URLs, hexadecimal numbers, secrets.
+// Configuration strings with a required form: addresses, URLs, hexadecimal numbers, secrets.
 
 extension ConfigurationObject {
-    /// 32 hexadecimal digits that somebody has drawn, and not the zeros of an example.
+    /// 32 random hexadecimal digits. An example's zeros are rejected.
     mutating func drawnNumber(_ key: String) throws(ConfigurationError) -> UInt128 {
         guard let bytes = Hex.decode(try text(key).utf8), bytes.count == 16 else {
             throw error(key, .badForm(expected: "32 lowercase hexadecimal digits"))
@@ -19,11 +19,11 @@ extension ConfigurationObject {
         return number
     }
 
-    /// A SHA-256 digest as 64 hexadecimal digits. One that begins with 32 zeros is no key's: it
-    /// stands in an example.
+    /// A SHA-256 digest as 64 hexadecimal digits. One that begins with 32 zeros is an example's
+    /// placeholder.
     mutating func digest(_ key: String) throws(ConfigurationError) -> Digest256 {
         guard let bytes = Hex.decode(try text(key).utf8), bytes.count == 32 else {
-            // Not shown: it may be the key itself.
+            // The value isn't shown, because it may be the key itself.
             throw file.error(
                 keyPath(key), nil, .badForm(expected: "64 lowercase hexadecimal digits"))
         }
@@ -50,7 +50,7 @@ extension ConfigurationObject {
         return text
     }
 
-    /// Where clients call: `http://host[:port]` or `https://…`, nothing after it.
+    /// A URL for clients: `http://host[:port]` or `https://…`, without a path.
     mutating func url(_ key: String) throws(ConfigurationError) -> String {
         let text = try text(key)
         let scheme = ["http://", "https://"].first(where: text.hasPrefix)
@@ -61,7 +61,7 @@ extension ConfigurationObject {
         return text
     }
 
-    /// Where this node itself calls: `http://host[:port]`, nothing after it.
+    /// A URL that this node calls: `http://host[:port]`, without a path.
     mutating func ownCallURL(_ key: String) throws(ConfigurationError) -> String {
         let text = try text(key)
         let scheme = "http://"
@@ -75,12 +75,12 @@ extension ConfigurationObject {
         return text
     }
 
-    /// What the file holds that the key names.
+    /// Reads the secret from the file that the key names.
     mutating func secretFile(_ key: String) throws(ConfigurationError) -> ConfiguredSecret {
         try secret(key, at: try text(key))
     }
 
-    /// What a file holds, long enough for a secret.
+    /// Reads a secret from a file, and checks its length.
     func secret(
         _ key: String, at path: String
     ) throws(ConfigurationError) -> ConfiguredSecret {
@@ -88,7 +88,7 @@ extension ConfigurationObject {
             key, try file.secret(key: keyPath(key), in: path), in: file.resolve(path))
     }
 
-    /// The error about a secret does not show it.
+    /// An error never shows the secret.
     func checkedSecret(
         _ key: String, _ secret: SavedSecret, in path: String
     ) throws(ConfigurationError) -> ConfiguredSecret {
@@ -115,8 +115,8 @@ extension ConfigurationObject {
         return ports.contains(port) && isHost(text[..<colon])
     }
 
-    /// A name, an IPv4 address, or an IPv6 address in brackets. Whether it exists is found out
-    /// when it is used.
+    /// Accepts a name, an IPv4 address, or an IPv6 address in brackets. The host isn't looked up
+    /// until it is used.
     private func isHost(_ host: Substring) -> Bool {
         let isBracketed = host.hasPrefix("[") && host.hasSuffix("]")
         let inner = isBracketed ? host.dropFirst().dropLast() : host

@@ -1,11 +1,11 @@
 import HTTPProtocol
 import Primitives
 
-/// One object of a configuration file. It remembers which keys were asked for, so that a key that
-/// nobody asks for is an error and not a silent misspelling.
+/// One object of a configuration file. It records which keys were read, so that a misspelt key is
+/// an error instead of being ignored.
 struct ConfigurationObject {
     let file: ConfigurationFile
-    /// Such as `members[1]`; empty for the whole file.
+    /// Such as `members[1]`. Empty for the top-level object.
     let path: String
     private let members: [JSONValue.Member]
     private var keysAsked: [String] = []
@@ -16,7 +16,7 @@ struct ConfigurationObject {
         self.members = members
     }
 
-    /// A text that must be there and not be empty.
+    /// A required, non-empty string.
     mutating func text(_ key: String) throws(ConfigurationError) -> String {
         guard let text = try optionalText(key) else { throw error(key, .missing) }
         return text
@@ -30,14 +30,14 @@ struct ConfigurationObject {
         return text
     }
 
-    /// What the number of a span of time counts.
+    /// The unit of a duration setting.
     enum TimeUnit: Int64 {
         case milliseconds = 1
         case seconds = 1_000
         case days = 86_400_000
     }
 
-    /// A whole number; nil without the key.
+    /// An integer, or nil if the key is missing.
     mutating func number(
         _ key: String, _ range: ClosedRange<Int64>
     ) throws(ConfigurationError) -> Int64? {
@@ -49,7 +49,7 @@ struct ConfigurationObject {
         return number
     }
 
-    /// One of a type's names; nil without the key.
+    /// One of an enum's cases, or nil if the key is missing.
     mutating func choice<Choice: CaseIterable & RawRepresentable<String>>(
         _ key: String
     ) throws(ConfigurationError) -> Choice? {
@@ -74,8 +74,8 @@ struct ConfigurationObject {
         return Int(number)
     }
 
-    // A setting that may be left out is one line: its key, what it may be, and where it is kept.
-    // Without the key `value` stays what it is: the setting's default.
+    // An optional setting takes one line: its key, its allowed values, and where it is stored. If
+    // the key is missing, `value` keeps its default.
 
     mutating func read<Number: FixedWidthInteger>(
         _ key: String, _ range: ClosedRange<Int64>, into value: inout Number
@@ -104,7 +104,7 @@ struct ConfigurationObject {
         }
     }
 
-    /// An object within this one; without the key, an empty one.
+    /// A nested object. Empty if the key is missing.
     mutating func object(_ key: String) throws(ConfigurationError) -> ConfigurationObject {
         switch ask(key) {
         case .object(let members)?: return nested(key, members)
@@ -113,7 +113,7 @@ struct ConfigurationObject {
         }
     }
 
-    /// A list of strings; without the key, an empty one.
+    /// A list of strings. Empty if the key is missing.
     mutating func texts(_ key: String) throws(ConfigurationError) -> [String] {
         switch ask(key) {
         case .array(let list)?:
@@ -125,7 +125,7 @@ struct ConfigurationObject {
         throw error(key, .wrongType(expected: "a list of strings"))
     }
 
-    /// A list of objects; without the key, an empty one.
+    /// A list of objects. Empty if the key is missing.
     mutating func objects(_ key: String) throws(ConfigurationError) -> [ConfigurationObject] {
         let elements: [JSONValue]
         switch ask(key) {
@@ -144,8 +144,8 @@ struct ConfigurationObject {
         return objects
     }
 
-    /// To be called when every key has been asked for: any other one is an error. It shows no text:
-    /// that may be a secret under a misspelt name.
+    /// Call this after reading every key, to reject unknown ones. The error shows no string value,
+    /// because it may be a secret under a misspelt name.
     func finish() throws(ConfigurationError) {
         for member in members where !keysAsked.contains(member.key) {
             let value: JSONValue? =
@@ -162,10 +162,10 @@ struct ConfigurationObject {
         file.error(keyPath(key), members.first { $0.key == key }?.value, reason)
     }
 
-    /// The key's place in the file.
+    /// The key's path in the file.
     func keyPath(_ key: String) -> String { path.isEmpty ? key : "\(path).\(key)" }
 
-    /// The key's value, and a note that the key is known.
+    /// Returns the key's value, and marks the key as known.
     private mutating func ask(_ key: String) -> JSONValue? {
         keysAsked.append(key)
         return members.first { $0.key == key }?.value

@@ -1,7 +1,7 @@
 import API
 import HTTPProtocol
 
-// Who may call how often, who may say for whom he calls, and whose pages may call.
+// Settings about callers: rate limits, trusted proxies and allowed origins.
 
 extension NodeConfiguration {
     mutating func readCallers(

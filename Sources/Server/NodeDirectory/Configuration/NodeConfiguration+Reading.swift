@@ -13,10 +13,10 @@ import Storage
 extension NodeConfiguration {
     /// The shortest secret, in bytes.
     static let secretBytesMin = 16
-    /// A data directory in which this file is has a node.
+    /// A data directory has a node if it contains this file.
     package static let identityFileName = "identity"
 
-    /// Reads and checks a configuration file; the files that it names are opened for reading only.
+    /// Reads and validates a configuration file. The files that it names are opened read-only.
     package init(file: String) throws(ConfigurationError) {
         try self.init(file: file) { path throws(DiskError) in
             do throws(SystemError) {
@@ -27,8 +27,8 @@ extension NodeConfiguration {
         }
     }
 
-    /// The same: JSON, in which `//` comments and trailing commas are allowed. `contents` gives a
-    /// file's bytes; it is asked for the file and for the secrets' files that it names.
+    /// Parses JSON that may have `//` comments and trailing commas. `contents` supplies the bytes
+    /// of the configuration file, and of the secret files that it names.
     package init(
         file path: String, contents: @escaping FileContents
     ) throws(ConfigurationError) {
@@ -63,13 +63,13 @@ extension NodeConfiguration {
         deriveSettings()
     }
 
-    // MARK: settings that may be left out
+    // MARK: optional settings
 
     private mutating func readCluster(
         _ root: inout ConfigurationObject
     ) throws(ConfigurationError) {
         try root.read("shards", 1...64, into: &api.shardCount)
-        // Less than the program can do keeps the way back to an earlier one open.
+        // A level below the program's own keeps a downgrade possible.
         try root.read(
             "feature_level_max",
             Int64(FeatureLevel.released.rawValue)...Int64(FeatureLevel.current.rawValue),
@@ -92,7 +92,7 @@ extension NodeConfiguration {
         try ttl.read("max", 1...86_400, into: &api.holdTTL.maxSeconds)
         try root.read(
             "replay_window_seconds", 60...604_800, into: &core.expiryStep.replayWindowSeconds)
-        // One shard has room for 8 GiB (`EndedHolds`), and what lives may still end.
+        // One shard has room for 8 GiB (`EndedHolds`), and live holds may still end.
         try root.read(
             "ended_holds_bytes_max", 1_048_576...6_442_450_944, into: &core.endedHoldBytesMax)
         try root.read("seats_per_hold_max", 1...100, into: &api.seatsPerRequestMax)
@@ -120,7 +120,7 @@ extension NodeConfiguration {
             payments.url = try provider.ownCallURL("url")
             payments.webhookSecret = try provider.secretFile("webhook_secret_file")
         case .nobody:
-            // They may stay in a file in which only the kind was changed.
+            // These keys may remain in a file in which only the kind was changed.
             for key in ["url", "webhook_secret_file"] { _ = try provider.optionalText(key) }
         }
         try provider.finish()
@@ -167,7 +167,7 @@ extension NodeConfiguration {
         try root.read("log_level", into: &logLevel)
     }
 
-    // MARK: what follows from them
+    // MARK: derived settings
 
     private mutating func deriveSettings() {
         core.raft = raft
@@ -185,7 +185,7 @@ extension NodeConfiguration {
         server.http.bodyBytesMax = api.bodyBytesMax
     }
 
-    /// Raft counts in ticks of the core's clock; each figure is at least one.
+    /// Raft counts in ticks of the core's clock. Each value is at least one tick.
     private var raft: RaftConfiguration {
         func ticks(_ span: Milliseconds) -> Int {
             max(1, Int(span.rawValue / NodeCoreConfiguration.tick.rawValue))
@@ -228,7 +228,7 @@ extension ConfigurationObject {
         return NodeID(UInt16(id))
     }
 
-    /// Blanks at the ends are none of the folder's name, unless a node of version 0.1 lives there.
+    /// Surrounding spaces aren't part of the folder's name, unless a version 0.1 node is there.
     fileprivate mutating func dataDirectory() throws(ConfigurationError) -> String {
         let text = try text("data_dir")
         let former = file.resolve(text)
@@ -254,7 +254,7 @@ extension ConfigurationObject {
         return members
     }
 
-    /// The secret itself or the file that holds it, and not both.
+    /// Takes either the secret itself or a file that holds it, but not both.
     fileprivate mutating func clusterSecret() throws(ConfigurationError) -> ConfiguredSecret {
         let text = try optionalText("cluster_secret")
         guard let path = try optionalText("cluster_secret_file") else {

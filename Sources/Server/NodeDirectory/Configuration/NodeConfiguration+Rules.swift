@@ -7,7 +7,7 @@ import Primitives
 import Raft
 import Wire
 
-// Rules between several keys. Each key by itself has been checked when it was read.
+// Rules that involve several keys. Each key was validated on its own when it was read.
 
 extension NodeConfiguration {
     static let membersMax = VoterSets.votersMax
@@ -115,7 +115,7 @@ extension NodeConfiguration {
             guard !key.name.utf8.contains(Owner.separator) else {
                 throw root.error("api_keys", .inconsistent("a name contains the character U+001F"))
             }
-            // The old key and the new one, while callers change over.
+            // Two keys may share a name during a rotation.
             guard !earlier.contains(where: { $0.name == key.name && $0.role != key.role }) else {
                 throw root.error(
                     "api_keys", .inconsistent("the keys named \(key.name) have different roles"))

@@ -10,62 +10,61 @@ package import Telemetry
 package import Wire
 package import Storage
 
-/// What a node is told by its configuration file, checked. `cluster-configs/README.md` explains
-/// every key; a setting that may be left out has its default where it is kept, here or in the
-/// configuration of a part of the node.
+/// A node's validated configuration. `cluster-configs/README.md` explains every key. An optional
+/// setting has its default where it is stored, either here or in a component's configuration.
 package struct NodeConfiguration: Equatable, Sendable {
-    /// Where it was read from, for errors to name.
+    /// The path that it was read from, for error messages.
     package var file: String
     package var clusterID: ClusterID
-    /// Relative to the process when the configuration's own path is.
+    /// Relative to the working directory if the configuration's own path is.
     package var dataDirectory: String
-    /// `host:port`; port 0 takes any free one.
+    /// `host:port`. Port 0 takes any free port.
     package var httpListen: String
     package var raftListen: String
-    /// Where clients reach this node: `http://host:port`, without a slash at the end.
+    /// Where clients reach this node: `http://host:port`, without a trailing slash.
     package var httpURL: String
     package var clusterSecret: ConfiguredSecret
-    /// What peers may have instead, while the secret is being changed.
+    /// The other secret that peers may use during a rotation.
     package var otherClusterSecret: ConfiguredSecret?
     package var elections: ElectionTiming
     package var payments = PaymentSettings()
     package var log = WALOptions()
-    /// Above it the log's oldest entries go as soon as the SQLite files have them.
+    /// Above this size, the oldest entries are removed as soon as the SQLite files have them.
     package var logBytesMax = 512 << 20
-    /// With less free a node begins nothing new; 0: it doesn't look.
+    /// With less free space, a node begins no new work. 0 disables the check.
     package var diskFreeBytesMin = 128 << 20
-    /// Nil: only the system's limits apply.
+    /// If nil, only the system's limits apply.
     package var memoryBytesMax: Int?
-    /// At which speed a snapshot is made or taken.
+    /// The rate limit for creating or downloading a snapshot.
     package var snapshotBytesPerSecondMax = 64 << 20
-    /// Threads for clients alone; 0: the node's own thread serves them.
-    /// Each renders its own seat maps. The leader's own thread decodes what followers forward, so
-    /// threads help most when clients call the leader directly, as with `redirect`.
+    /// Threads that only serve clients. With 0, the node's own thread serves them. Each renders its
+    /// own seat maps. The leader's own thread decodes what followers forward, so threads help most
+    /// when clients call the leader directly, as with `redirect`.
     package var httpLoops = 0
-    /// For how long a node that was told to end goes on serving.
+    /// How long a node keeps serving after it is told to stop.
     package var shutdownDelay = Milliseconds.seconds(7)
     package var logLevel = LogLevel.info
 
-    /// What the parts are told: the core, the HTTP contract, what judges callers, the HTTP server.
+    /// The components' settings: the core, the HTTP contract, the checks of callers, the HTTP
+    /// server.
     package var core: NodeCoreConfiguration
     package var api: APIConfiguration
     package var callRules = CallRules()
     package var server = HTTPServerLimits()
 
-    /// This node.
     package var nodeID: NodeID { api.node }
-    /// The members at the cluster's birth, this node among them, in the order of the file.
+    /// The cluster's initial members, including this node, in the file's order.
     package var members: [MemberAddress] { api.members }
-    /// Of the inventory, without the system shard.
+    /// The number of inventory shards, excluding the system shard.
     package var shardCount: Int { api.shardCount }
 
-    /// What the node speaks with its peers: what the version that it plays would.
+    /// The peer protocol versions of the release that this node acts as.
     package var peerVersions: ProtocolVersionRange {
         core.featureLevel == .released ? .released : .supported
     }
 
-    /// The same members, for the identity file and the handshakes with peers.
-    /// - Parameter state: with which their log begins, if they continue a backup.
+    /// The initial members, for the identity file and the handshakes with peers.
+    /// - Parameter state: the state that their log begins with, if they continue a backup.
     package func bootstrapMembers(with state: BootstrapState? = nil) -> BootstrapMembers {
         guard let bootstrap = BootstrapMembers(members.map(\.id), state: state) else {
             invariantFailure("INV-73: a checked configuration has the members \(members)")
@@ -73,7 +72,7 @@ package struct NodeConfiguration: Equatable, Sendable {
         return bootstrap
     }
 
-    /// What works but is hardly meant so: for the log at start-up.
+    /// Settings that work but are probably unintended. They are logged at start-up.
     package var warnings: [String] {
         var warnings: [String] = []
         if members.count.isMultiple(of: 2) {
@@ -108,7 +107,7 @@ package struct NodeConfiguration: Equatable, Sendable {
         [clusterSecret, otherClusterSecret, payments.webhookSecret].compactMap(\.self)
     }
 
-    /// By the URL alone: what a name leads to may change.
+    /// Judges by the URL alone, because a name may later resolve differently.
     private static func isOnThisMachine(_ url: String) -> Bool {
         guard let host = HTTPURL(url)?.host.lowercased() else { return false }
         let address = SocketAddress(host.contains(":") ? "[\(host)]:0" : "\(host):0")
@@ -116,7 +115,7 @@ package struct NodeConfiguration: Equatable, Sendable {
     }
 }
 
-/// What nobody else may know, at least 16 bytes, and the file that holds it.
+/// A secret of at least 16 bytes, and the file that holds it.
 package struct ConfiguredSecret: Hashable, Sendable {
     package var saved: SavedSecret
     package var file: String
@@ -132,21 +131,20 @@ package struct ElectionTiming: Hashable, Sendable {
     package var disconnect: Milliseconds
 }
 
-/// The payment provider.
 package struct PaymentSettings: Hashable, Sendable {
     package var provider = PaymentProviderKind.nobody
-    /// The provider's address: `http://host:port`. Nil: no provider is ever called.
+    /// The provider's address: `http://host:port`. If nil, no provider is ever called.
     package var url: String?
-    /// Signs the provider's webhooks. Nil: none is taken.
+    /// Signs the provider's webhooks. If nil, no webhook is accepted.
     package var webhookSecret: ConfiguredSecret?
 }
 
-/// Who is behind the payment program that nodes speak to.
+/// The provider behind the payment program that nodes talk to.
 package enum PaymentProviderKind: String, CaseIterable, Sendable {
     case simulated
     case stripe
     case razorpay
-    /// For a copy that somebody looks at: what its rows say was begun or is due is the business of
-    /// the cluster that the copy was taken from.
+    /// For inspecting a copy. Its open payments and due refunds belong to the cluster that the copy
+    /// was taken from.
     case nobody = "none"
 }

@@ -3,16 +3,16 @@ import Storage
 package import SystemIO
 package import Telemetry
 
-// A full disk. What a start writes is little: the last batch of the log, and what SQLite shares
-// with those who read its files.
+// Starting on a full disk. A start writes little: the log's last batch, and the memory that SQLite
+// shares with readers of its files.
 extension DataDirectory {
     /// For each shard's `-shm` file (sqlite.org/walformat.html, "The WAL-Index File Format").
     private static let shardBytes = 32_768
-    /// For the log's last batch, as long as it is not known.
+    /// An estimate for the log's last batch, if its size isn't known.
     private static let logBytes = 262_144
 
-    /// The node that is here. While there is no room for its start, it waits for that: each try
-    /// leaves what the next one can begin with.
+    /// Recovers the node. If there is no room to start, it waits and retries. Each attempt leaves a
+    /// state that the next one can continue from.
     package func recover(
         _ found: DirectoryIdentity, _ logger: Logger
     ) throws(StartError) -> RecoveredNode<PosixDisk> {
@@ -32,12 +32,12 @@ extension DataDirectory {
                 told = missing
             }
             SystemClock.sleep(until: SystemClock.monotonicNow() + .seconds(1))
-            // The node may have become another one before the room was used up.
+            // The node may have been replaced before the space ran out.
             found = try identity()
         }
     }
 
-    /// With so much more a start succeeds; 0: only whoever limits this user can tell.
+    /// The extra space that a start needs. 0 means unknown, because a per-user limit applies.
     private func bytesMissing(after error: StartError) -> Int {
         guard let free = try? FileSystem.freeBytes(at: path) else { return 0 }
         let shards = (configuration.shardCount + 1) * Self.shardBytes

@@ -5,7 +5,7 @@ import Raft
 import Wire
 package import Storage
 
-/// Why shards could not catch up with one another.
+/// An error in bringing the shards up to the same index.
 package enum CatchUpError: Error, Hashable, Sendable {
     case log(WALError)
     /// An entry that this version can't read.
@@ -23,11 +23,11 @@ extension CatchUpError: CustomStringConvertible {
 }
 
 extension Inventory {
-    /// Entries read at once.
+    /// The bytes of entries to read at once.
     private static var replayBytes: Int { 4 << 20 }
 
     /// Brings every shard to the entry `goal`, which must be known to be committed, or to the log's
-    /// end if that comes first. Shards that are further on stay where they are.
+    /// end if that comes first. Shards that are ahead stay where they are.
     package mutating func catchUp(
         to goal: LogIndex, from log: inout some EntrySource
     ) throws(CatchUpError) {

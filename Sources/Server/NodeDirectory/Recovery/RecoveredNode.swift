@@ -6,7 +6,7 @@ package import Storage
 package import SystemIO
 import Wire
 
-/// What a start finds on disk, made whole: every shard holds all that is known to be committed.
+/// A node's state on disk after recovery. Every shard has all that is known to be committed.
 package struct RecoveredNode<D: Disk> {
     package private(set) var identity: DirectoryIdentity
     package private(set) var inventory: Inventory
@@ -14,7 +14,7 @@ package struct RecoveredNode<D: Disk> {
     package private(set) var log: WriteAheadLog<D>
     /// For the thread that will own it.
     package let store: HandOver<SeatStore>
-    /// The last of the log's files that were damaged, and that nobody needed any more.
+    /// The last damaged log segment that was removed because it was no longer needed.
     let removedSegment: SegmentNumber?
 
     init(
@@ -22,7 +22,7 @@ package struct RecoveredNode<D: Disk> {
     ) throws(StartError) {
         self.identity = identity
         var disk = disk
-        // Its room may be all that there is.
+        // The spare's space may be all that is free.
         try? WriteAheadLog.removeSpare(in: directory.logDirectory, &disk)
         try failing(as: StartError.disk) { () throws(DiskError) in
             try Self.syncWALsAgain(in: directory.shardDirectory, &disk)
@@ -37,7 +37,7 @@ package struct RecoveredNode<D: Disk> {
             throw .store(error)
         }
         inventory = Inventory(shardCount: identity.shardCount)
-        // The system shard first: events name venues.
+        // The system shard comes first, because events refer to venues.
         while let shard = shards.popLast() {
             do {
                 inventory.adopt(try shard.get())
@@ -68,15 +68,15 @@ package struct RecoveredNode<D: Disk> {
         try checkMembers(directory)
     }
 
-    /// Has a node that waited for a cluster found one with these.
+    /// Makes a waiting node found a cluster with these members.
     mutating func foundCluster(of members: BootstrapMembers) { identity.bootstrap = members }
 
-    /// Whether no cluster has given it anything.
+    /// Whether the node has received nothing from any cluster.
     var isEmpty: Bool { restored.last == .zero && inventory.largestAppliedIndex == .zero }
 
-    /// After a sync that failed the kernel shows bytes that it will never write. SQLite would copy
-    /// them into the database, and a power failure would leave a part of that: so they are written
-    /// once more, and synced, before it looks.
+    /// After a failed sync, the kernel returns bytes that it will never write. SQLite would copy
+    /// them into the database, and a power failure could leave that half done. So they are
+    /// rewritten and synced before SQLite opens the file.
     private static func syncWALsAgain(
         in directory: String, _ disk: inout D
     ) throws(DiskError) {
@@ -94,8 +94,8 @@ package struct RecoveredNode<D: Disk> {
         }
     }
 
-    /// The log's files up to the damaged one, with what every shard's file has for good: a running
-    /// node would have removed them by and by. Nil when it is not known where the damage is.
+    /// The log's files up to the damaged one, if all their entries are durable in every shard's
+    /// file. A running node would eventually have removed them. Nil if the damage can't be located.
     private static func dispensableFiles(
         of error: WALError, _ files: SeatStore
     ) -> DispensableFiles? {
@@ -104,7 +104,7 @@ package struct RecoveredNode<D: Disk> {
         return DispensableFiles(last: segment, durable: files.durableIndex)
     }
 
-    /// A node that is allowed less than the cluster has reached would end at the next entry.
+    /// A node that is limited to a level below the cluster's would halt at the next entry.
     private func checkLevel(_ configuration: NodeConfiguration) throws(StartError) {
         let (reached, allowed) = (inventory.appliedLevel, configuration.core.featureLevel)
         guard reached > allowed else { return }
@@ -114,7 +114,7 @@ package struct RecoveredNode<D: Disk> {
                 "the cluster is already at level \(reached.rawValue) and can't go back"))
     }
 
-    /// The log says who the members are, once the cluster is bootstrapped.
+    /// Once the cluster is bootstrapped, the log defines the members.
     private func checkMembers(_ directory: DataDirectory) throws(StartError) {
         let newer = "the list of members was written by a newer version"
         if inventory.members != nil, inventory.membership == nil {
@@ -131,8 +131,8 @@ package struct RecoveredNode<D: Disk> {
         if !isBootstrapped, memberships.isEmpty { try directory.checkBootstrap(identity) }
     }
 
-    /// Entries up to the highest shard's index are known committed: the other shards take them
-    /// from the log at once. Everything above waits for a leader's word.
+    /// Entries up to the highest shard's index are known to be committed, so the other shards apply
+    /// them from the log at once. Later entries wait for a leader to confirm them.
     private mutating func catchUp(_ directory: DataDirectory) throws(StartError) {
         do {
             try inventory.catchUp(to: inventory.largestAppliedIndex, from: &log)

@@ -6,27 +6,27 @@ import SystemIO
 import Telemetry
 import Wire
 
-// A node whose files are damaged may have forgotten what it acknowledged, or its vote. It sets them
-// aside and begins again, as a node does that has lost its data: it doesn't vote before it has
-// taken everything from the others.
+// A node with damaged files may have forgotten its vote, or entries that it acknowledged. It sets
+// the files aside and starts over like a node that has lost its data, so it doesn't vote until it
+// has caught up from the others.
 extension DataDirectory {
-    /// The identity of the node that takes this one's place, saved until that is finished. Every
-    /// start of the damaged node goes on with it, and no other's.
+    /// The file with the successor's identity, kept until the replacement is finished. Every start
+    /// of the damaged node resumes with it, and no other node's start does.
     private static func successorName(after identity: DirectoryIdentity) -> String {
         "\(successorPrefix)\(Hex.encode(identity.node.incarnation.rawValue))"
     }
     private static let successorPrefix = "\(DirectoryLayout.identityName).after."
-    /// What was found damaged, for a person to look at: until it happens again. What may be the
-    /// only copy is kept then, as `damaged.before.…`, with the incarnation that came after it.
+    /// Keeps the damaged files for inspection, until the next repair. If they may be the only copy,
+    /// they are then renamed to `damaged.before.…`, with their successor's incarnation.
     private var damagedDirectory: String { "\(path)/damaged" }
 
-    /// The node that is here; if its files are damaged and there are others to take them from, a
-    /// new one in its place.
+    /// Recovers the node. If its files are damaged and it has peers to copy from, replaces it with
+    /// a new node.
     func recoverOrReplace(
         _ found: DirectoryIdentity, _ logger: Logger
     ) throws(StartError) -> RecoveredNode<PosixDisk> {
         var disk = PosixDisk()
-        // One that is gone is damage like one that is empty.
+        // A missing folder counts as damage, like an empty one.
         try failing(as: StartError.disk) { () throws(DiskError) in
             for folder in [logDirectory, shardDirectory] { try disk.makeDirectory(folder) }
         }
@@ -45,9 +45,9 @@ extension DataDirectory {
         }
     }
 
-    /// SQLite also calls a file damaged that the disk has refused to read (sqlite.org/rescode.html,
-    /// SQLITE_IOERR_CORRUPTFS). Who believed it at once would give up a sound node for a moment's
-    /// fault, and two who share a disk would give up the cluster. Damage is the same each time.
+    /// SQLite also reports a file as damaged when the disk fails a read (sqlite.org/rescode.html,
+    /// SQLITE_IOERR_CORRUPTFS). Trusting the first report would give up a healthy node over a
+    /// transient fault, or the whole cluster if two nodes share a disk. Real damage is repeatable.
     private func openPatiently(
         _ identity: DirectoryIdentity, _ logger: Logger
     ) throws(StartError) -> RecoveredNode<PosixDisk> {
@@ -87,14 +87,14 @@ extension DataDirectory {
         return node
     }
 
-    // MARK: a new node in the place of this one
+    // MARK: replacing this node
 
-    /// Puts an empty node in the place of this one, in another incarnation.
+    /// Replaces this node with an empty one that has a new incarnation.
     private func replace(_ identity: DirectoryIdentity) throws(StartError) -> DirectoryIdentity {
         var random = SecureRandom()
         var successor = identity
         successor.node.incarnation = Incarnation(random.nextUInt64())
-        // It founds nothing: if all do this at once, they would agree to sell every seat again.
+        // The successor never founds a cluster. If all nodes did, they would resell every seat.
         successor.bootstrap = .none
         var disk = PosixDisk()
         try failing(as: StartError.disk) { () throws(DiskError) in
@@ -105,8 +105,8 @@ extension DataDirectory {
         return successor
     }
 
-    /// Goes on with what an earlier start began.
-    /// - Returns: who the directory's node is.
+    /// Resumes a replacement that an earlier start began.
+    /// - Returns: the directory's identity.
     private func finishReplacement(
         of identity: DirectoryIdentity
     ) throws(StartError) -> DirectoryIdentity {
@@ -122,8 +122,8 @@ extension DataDirectory {
         return successor
     }
 
-    /// What was set aside before may go once the node has been among others since: they have all
-    /// that it had. Else it may be the only copy.
+    /// Files from an earlier repair may be removed if the node has rejoined its peers since,
+    /// because they have everything that it had. Otherwise, the files may be the only copy.
     private func prepareDamagedDirectory(
         _ identity: DirectoryIdentity, _ disk: inout PosixDisk
     ) throws(DiskError) {
@@ -155,8 +155,8 @@ extension DataDirectory {
         }
     }
 
-    /// Removes what a former node left beside its log, its shards and its identity: it would be
-    /// taken for the next one's. What was set aside stays.
+    /// Removes a former node's files other than its log, shards and identity, so that the next node
+    /// doesn't mistake them for its own. Files that were set aside stay.
     func removeTraces(_ disk: inout PosixDisk, but kept: String = "") throws(StartError) {
         let marks = [
             DirectoryLayout.votersName, DirectoryLayout.disownedName,
@@ -177,13 +177,13 @@ extension DataDirectory {
         }
     }
 
-    /// The identity goes last: where it is, what is in the way is no longer the damaged node's but
-    /// a beginning that was cut short.
+    /// Moves the identity last. Once it has moved, any files in the way belong to an interrupted
+    /// new start, not to the damaged node.
     private func setAside(
         _ identity: DirectoryIdentity, _ disk: inout PosixDisk
     ) throws(DiskError) {
         let folders = [(logDirectory, "wal"), (shardDirectory, "shards")]
-        // A person may have removed them since, to make room.
+        // An operator may have removed them since, to make room.
         for (_, name) in folders { try disk.makeDirectory("\(damagedDirectory)/\(name)") }
         if try disk.list(directory: damagedDirectory).contains(DirectoryLayout.identityName) {
             for (folder, _) in folders { try disk.empty(folder) }
@@ -202,17 +202,17 @@ extension DataDirectory {
 }
 
 extension DirectoryIdentity {
-    /// Whether its cluster has, or once had, other members: they may know what is lost here.
+    /// Whether its cluster has or had other members, which may have the data that is lost here.
     fileprivate var hasPeers: Bool { bootstrap == .none || bootstrap.ids.count > 1 }
 }
 
 extension StartError {
-    /// Whether what was written and synced is not there any more. A disk that refuses, another
-    /// node's files and those of a newer version are none of this.
+    /// Whether synced data has been lost. A disk error, another node's files and a newer version's
+    /// files don't count.
     fileprivate var isDamage: Bool {
         switch self {
         case .log(_, .missing), .log(_, .damaged), .inventory, .distrusted: true
-        // A shard lacks what the log no longer has: its disk lost what it had confirmed.
+        // A shard needs entries that the log has dropped, so its disk has lost synced data.
         case .log(_, .compacted): true
         case .store(let error): error.isDamage
         case .log, .configuration, .damagedIdentity, .damagedSnapshot, .backup, .source,

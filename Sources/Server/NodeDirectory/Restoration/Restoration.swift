@@ -6,8 +6,8 @@ import Storage
 import SystemIO
 import Wire
 
-/// Whether a cluster that begins with a backup sells at once. The words are those of the file
-/// `restored`.
+/// Whether a cluster restored from a backup starts selling at once. The raw values are stored in
+/// the file `restored`.
 package enum SalesAfterRestoration: String, Sendable {
     /// Events that were on sale are paused until somebody resumes them.
     case paused
@@ -20,9 +20,9 @@ package struct PausedEvent: Sendable {
     package var name: String
 }
 
-/// What a node was made from.
+/// Describes the data that a node was restored from.
 package struct Restoration: Sendable {
-    /// For people: of which cluster, up to where and when, and what that leaves open.
+    /// For people: the source cluster, the last entry and its time, and any caveats.
     package var summary: String
     package var pausedEvents: [PausedEvent] = []
     /// How far the old log's clock was ahead of this machine's, if it was set back.
@@ -30,16 +30,16 @@ package struct Restoration: Sendable {
 }
 
 extension DataDirectory {
-    /// The identity until the rest is there: renaming it ends a restoration. While it has this name
-    /// everything here is the remains of one.
+    /// The identity's name until the rest is complete. Renaming it ends a restoration. While this
+    /// file exists, everything here is left over from one.
     static let restorationDraftName = "\(DirectoryLayout.identityName).restoring"
 
-    /// Makes a bootstrap member's directory that holds what a backup holds. The new cluster's log
-    /// goes on where the backup ends; its members are those of the configuration. Every bootstrap
-    /// member begins with the same backup: their handshakes compare it. Cut short at any moment, it
-    /// leaves no node, and begins again when it is called again; a node that was restored from this
-    /// file stays as it is.
-    /// - Returns: nil if the node is there already.
+    /// Creates a bootstrap member's directory from a backup. The new cluster's log continues where
+    /// the backup ends, and its members are those in the configuration. All bootstrap members must
+    /// use the same backup, which their handshakes check. An interrupted restoration leaves no
+    /// node, and the next call starts over. A node already restored from this file is left as it
+    /// is.
+    /// - Returns: nil if the node already exists.
     package func restore(
         from file: borrowing BackupFile, sales: SalesAfterRestoration
     ) throws(StartError) -> Restoration? {
@@ -58,7 +58,7 @@ extension DataDirectory {
             else { throw .backup(.damaged(file: file.path, part: "the state's digest")) }
             restoration = made
         } catch {
-            // The first error says more than one of these.
+            // The first error is more useful than any from the cleanup.
             try? removeRemains(&disk)
             throw error
         }
@@ -66,8 +66,8 @@ extension DataDirectory {
         return restoration
     }
 
-    /// The same with what the directory of a stopped node comes to, which is only read: its files,
-    /// and everything that its log can give. Equal directories make equal bootstrap members.
+    /// Restores from a stopped node's directory, which is only read. Takes its files and everything
+    /// readable in its log. Equal directories give equal bootstrap members.
     package func restore(
         from node: borrowing StoppedNode, sales: SalesAfterRestoration
     ) throws(StartError) -> Restoration {
@@ -114,7 +114,7 @@ extension DataDirectory {
     }
 
     private func beginRestoration(_ disk: inout PosixDisk) throws(StartError) -> DirectoryLock {
-        // The directory that is to be read may be this one, and locked for that.
+        // The source directory may be this one, which is then already locked.
         if FileSystem.exists(identityFile) { throw isInTheWay }
         try makeFolders(&disk)
         let lock = try lock()
@@ -151,7 +151,7 @@ extension DataDirectory {
         } catch {
             throw .backup(error)
         }
-        // Before anything else syncs them: only the first one after a failed write tells of it.
+        // Must be the first sync of these files, because only that one reports a failed write.
         try syncFiles(&disk)
     }
 
@@ -162,7 +162,7 @@ extension DataDirectory {
         try failing(as: StartError.disk) { () throws(DiskError) in
             var old = PosixDisk(for: .reading)
             let names = try old.list(directory: stopped.shardDirectory)
-            // SQLite makes the WAL's index again.
+            // SQLite rebuilds the WAL's index.
             for name in names where name.hasSuffix(".sqlite") || name.hasSuffix(".sqlite-wal") {
                 try disk.copy(
                     "\(stopped.shardDirectory)/\(name)", on: &old,
@@ -186,9 +186,9 @@ extension DataDirectory {
         }
     }
 
-    /// A log as far as it can be read. Damaged files that nobody needs any more are left out.
-    /// - Parameter index: up to here no entry is needed.
-    /// - Returns: nil when none of it can be read.
+    /// Opens the readable part of a log. Skips damaged files that are no longer needed.
+    /// - Parameter index: entries up to this index aren't needed.
+    /// - Returns: nil if none of it can be read.
     private static func log(
         in directory: String, of node: NodeIdentity, after index: LogIndex
     ) throws(StartError) -> LogReader<PosixDisk>? {
@@ -217,13 +217,13 @@ extension DataDirectory {
         return log
     }
 
-    // MARK: where it came from
+    // MARK: provenance
 
     private static func text(of source: BootstrapState, _ sales: SalesAfterRestoration) -> [UInt8] {
         Array("\(source.index) \(Hex.encode(source.digest)) \(sales.rawValue)\n".utf8)
     }
 
-    /// Pauses have changed the state: so its own digest no longer tells.
+    /// Pausing has changed the state, so its own digest no longer identifies the source.
     private func note(
         source: BootstrapState, _ sales: SalesAfterRestoration, _ disk: inout PosixDisk
     ) throws(StartError) {
@@ -233,12 +233,12 @@ extension DataDirectory {
         }
     }
 
-    /// Whether the node is there, made from this backup in this way.
+    /// Whether the node exists, and was restored from this backup with this option.
     private func isRestored(
         from source: BootstrapState, _ sales: SalesAfterRestoration
     ) throws(StartError) -> Bool {
         guard let bytes = try? readFile(identityFile) else { return false }
-        // A node of the old cluster is no fault of the configuration.
+        // A node of the old cluster isn't a configuration error.
         if let former = DirectoryIdentity(bytes), former.node.cluster != configuration.clusterID {
             throw isInTheWay
         }
@@ -250,7 +250,7 @@ extension DataDirectory {
             throw unusable(
                 "was restored from this backup \(sales == .paused ? "with" : "without") --open. If "
                     + "nothing was sold since, delete the folder and restore again")
-        // Before there was such a note, nothing was paused.
+        // Versions that didn't write this note paused nothing.
         default: return identity.bootstrap.state == source
         }
     }
@@ -263,8 +263,8 @@ extension DataDirectory {
 
     // MARK: the new node
 
-    /// Makes the shards this node's own, begins its log where they end, and gives it its identity.
-    /// - Returns: nil if the state doesn't have the manifest's digest. Then there is no node.
+    /// Assigns the shards to this node, begins its log where they end, and writes its identity.
+    /// - Returns: nil if the state doesn't match the manifest's digest. No node is created then.
     private func begin(
         with manifest: SnapshotManifest, _ sales: SalesAfterRestoration, _ disk: inout PosixDisk
     ) throws(StartError) -> Restoration? {
@@ -318,8 +318,8 @@ extension DataDirectory {
         }
     }
 
-    /// Changes the state without a log entry. Every member must come to the same digest.
-    /// - Returns: the new digest. Nil if the state had another digest than `digest` before.
+    /// Changes the state without a log entry. Every member must end up with the same digest.
+    /// - Returns: the new digest, or nil if the previous state didn't match `digest`.
     private func amendFiles(
         _ identity: DirectoryIdentity, _ digest: UInt64, _ change: (inout Inventory) -> Void
     ) throws(StartError) -> UInt64? {
@@ -334,7 +334,7 @@ extension DataDirectory {
                     try files[shard].amend(delta)
                 }
             }
-            // All is to be in the databases, as their WALs are not synced by hand.
+            // Everything must be in the databases, because their WALs aren't synced explicitly.
             for shard in files.shards where try shard.checkpoint().outcome != .complete {
                 throw .interrupted
             }
@@ -349,7 +349,7 @@ extension DataDirectory {
         return node.inventory.digest
     }
 
-    /// Nothing of the files may be in memory only when the identity gets its name.
+    /// All files must be durable before the identity gets its final name.
     private func finish(_ disk: inout PosixDisk) throws(StartError) {
         try syncFiles(&disk)
         try failing(as: StartError.disk) { () throws(DiskError) in

@@ -5,32 +5,32 @@ package import Raft
 package import Storage
 import SystemIO
 
-/// What the files of one node and its log come to together, without a leader's word.
+/// The state that one node's files and log yield together, without a leader's confirmation.
 package struct Salvage: Hashable, Sendable {
     package var reach: LogReach
-    /// Where every file is.
+    /// The position of every file.
     package var position: LogPosition
-    /// The log's time there.
+    /// The log's time at that position.
     package var clock: WallTime
-    /// The state's digest there.
+    /// The state's digest at that position.
     package var digest: UInt64
 }
 
 extension SeatStore {
-    /// Takes into these files every entry up to `end` that `log` can give, committed or not: for a
-    /// new cluster it is better to have sold a seat that nobody paid for than to sell one again.
-    /// So they must be a copy: the node that they are from may yet learn that its log's last
-    /// entries never were. Who the members are, the new cluster's first entry says again.
+    /// Applies every readable entry up to `end` to these files, committed or not. For a new
+    /// cluster, it is better to have sold a seat that nobody paid for than to sell one twice. The
+    /// files must therefore be a copy, because their node may yet learn that its last entries were
+    /// never committed. The new cluster's first entry redefines the members.
     ///
-    /// A log that is damaged ends there. Shards whose files were further on keep what they have.
-    /// Afterwards all is in the databases, nothing in their WALs.
-    /// - Parameter node: whose files and log they are.
+    /// A damaged log is read up to the damage. Shards whose files were ahead keep what they have.
+    /// Afterwards, everything is in the databases, and their WALs are empty.
+    /// - Parameter node: the owner of the files and the log.
     package func salvage(
         _ log: inout some EntrySource, upTo end: LogPosition, of node: NodeID
     ) throws(StoreError) -> Salvage {
         var inventory = try restoredInventory()
         let committed = inventory.largestAppliedIndex
-        // What stops it shows in how far it has come.
+        // An error shows in how far the inventory gets.
         try? inventory.catchUp(to: end.index, from: &log)
         let complete = inventory.smallestAppliedIndex
         if complete < committed { inventory.passEntry(committed) }
@@ -60,11 +60,11 @@ extension SeatStore {
             digest: inventory.digest)
     }
 
-    /// Each shard at its own entry.
+    /// Loads each shard at its own applied index.
     func restoredInventory() throws(StoreError) -> Inventory {
         var restored = try loadShards(bytesMax: MemoryLimits(configured: nil).lowest)
         var inventory = Inventory(shardCount: restored.count - 1)
-        // The system shard first: events name venues.
+        // The system shard comes first, because events refer to venues.
         while let shard = restored.popLast() {
             do throws(InventoryRestoreError) {
                 inventory.adopt(try shard.get())
@@ -77,15 +77,15 @@ extension SeatStore {
     }
 }
 
-/// How far the state of one node goes when no leader can be asked, and what that leaves open.
+/// How far one node's state reaches when no leader can be asked, and what remains uncertain.
 package struct LogReach: Hashable, Sendable {
-    /// Every shard has all that came up to here.
+    /// Every shard has all entries up to here.
     package var complete: LogIndex
     /// Entries up to here are known to be committed.
     package var committed: LogIndex
-    /// The last entry whose changes are there.
+    /// The last entry whose changes are included.
     package var last: LogIndex
-    /// Whether nobody else can have had more: the node alone decided what is committed.
+    /// Whether no other node can have had more, because this node alone decided what is committed.
     package var isAllThereWas = false
 
     package init(complete: LogIndex, committed: LogIndex, last: LogIndex) {
@@ -96,7 +96,6 @@ package struct LogReach: Hashable, Sendable {
 }
 
 extension LogReach: CustomStringConvertible {
-    /// For people, in sentences.
     package var description: String {
         var text = "This is all data from the node's files and log, up to entry \(last.rawValue)."
         if !isAllThereWas {

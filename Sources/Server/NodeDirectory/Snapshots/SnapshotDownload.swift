@@ -2,29 +2,29 @@ package import Primitives
 package import Raft
 package import Wire
 
-/// A snapshot on its way to this node, in a folder of its own. It takes one part after the other;
-/// what has arrived stays when the connection, the source or this process is lost.
+/// A snapshot that this node is downloading into its own folder, one part at a time. Progress
+/// survives the loss of the connection, the source or this process.
 package struct SnapshotDownload<D: Disk> {
-    /// In the folder once every file is there and checked.
+    /// The marker file that is written once every file has arrived and been checked.
     static var wholeName: String { "whole" }
 
     private enum Stage {
-        /// Nobody has said which files there are.
+        /// The manifest hasn't arrived yet.
         case unknown
-        /// This many files are whole; the next one has arrived up to `offset`. → whole
+        /// `filesDone` files are complete, and the next has arrived up to `offset`. → whole
         case fetching(SnapshotManifest, filesDone: Int, offset: Int)
         case whole(SnapshotManifest)
     }
 
-    /// What came of a piece.
+    /// The result of storing a piece.
     package enum Progress: Equatable {
-        /// Ask for what is wanted now.
+        /// Request the next part.
         case more
-        /// The source has nothing yet: ask again later.
+        /// The source has no snapshot yet. Ask again later.
         case later
         /// All of it is on this node's disk.
         case arrived(LogPosition)
-        /// It is no answer to what was asked, or no snapshot of this cluster.
+        /// The piece doesn't match the request, or isn't from a snapshot of this cluster.
         case ignored
     }
 
@@ -34,7 +34,7 @@ package struct SnapshotDownload<D: Disk> {
     private let shardCount: Int
     private var stage = Stage.unknown
 
-    /// Goes on where an earlier process ended.
+    /// Resumes where an earlier process stopped.
     package init(
         disk: D, folder: String, cluster: ClusterID, shardCount: Int
     ) throws(DiskError) {
@@ -46,10 +46,10 @@ package struct SnapshotDownload<D: Disk> {
         try resume()
     }
 
-    /// What is taken next; nil when everything is there.
+    /// The next part to fetch, or nil if the download is complete.
     package var wanted: SnapshotPart? { next(1).first?.part }
 
-    /// The next so many parts, and how long they will be: fewer when no more are known.
+    /// The next `count` parts and their sizes, or fewer if no more are known.
     package func next(_ count: Int) -> [(part: SnapshotPart, bytes: Int)] {
         switch stage {
         case .unknown: return [(.manifest, 0)]
@@ -68,7 +68,7 @@ package struct SnapshotDownload<D: Disk> {
         }
     }
 
-    /// The snapshot, once everything of it is there.
+    /// The snapshot's position, once the download is complete.
     package var whole: LogPosition? {
         guard case .whole(let manifest) = stage else { return nil }
         return manifest.position
@@ -81,8 +81,8 @@ package struct SnapshotDownload<D: Disk> {
                 try disk.readFile("\(folder)/\(SnapshotManifest.fileName)"))
         else { return try disk.empty(folder) }
         guard !names.contains(Self.wholeName) else { return stage = .whole(manifest) }
-        // Files arrive one after the other: the last one that is there may be half a file. A whole
-        // one is checked again when the last piece of it comes, or came.
+        // Files arrive in order, so only the last one present may be partial. A file is checked
+        // when its last piece arrives.
         let present = manifest.files.prefix { names.contains($0.name) }.count
         guard present > 0 else { return stage = .fetching(manifest, filesDone: 0, offset: 0) }
         let path = "\(folder)/\(manifest.files[present - 1].name)"
@@ -90,12 +90,12 @@ package struct SnapshotDownload<D: Disk> {
         let size = try disk.size(file)
         disk.close(file)
         let expected = manifest.files[present - 1].bytes
-        // Its last piece is asked for again, so that its end is noticed.
+        // Requests its last piece again, so that its end is noticed.
         stage = .fetching(
             manifest, filesDone: present - 1, offset: max(0, min(size, expected - 1)))
     }
 
-    /// Writes down a part that has come.
+    /// Stores a part that has arrived.
     package mutating func take(_ piece: SnapshotPiece) throws(DiskError) -> Progress {
         guard piece.part == wanted else { return .ignored }
         switch (stage, piece.content) {
@@ -117,7 +117,7 @@ package struct SnapshotDownload<D: Disk> {
         }
     }
 
-    /// Begins again with another snapshot.
+    /// Discards the download, to start over with another snapshot.
     package mutating func forget() throws(DiskError) {
         stage = .unknown
         try disk.empty(folder, first: [Self.wholeName])
@@ -144,8 +144,8 @@ package struct SnapshotDownload<D: Disk> {
         do throws(DiskError) {
             try disk.sync(file)
         } catch {
-            // What could not be written passes for written from now on: neither the next sync nor
-            // the checksum would notice.
+            // After a failed write, the data would look written. Neither the next sync nor the
+            // checksum would notice.
             try? forget()
             throw error
         }

@@ -5,9 +5,9 @@ import Storage
 import SystemIO
 import Wire
 
-/// Puts a snapshot that has arrived in the place of a node's log and shards, before the node
-/// starts. What is to be done is written down first; from then on every start goes on with it, so
-/// that a crash at any moment leaves the old state or the new one.
+/// Replaces a node's log and shards with a downloaded snapshot, before the node starts. The plan is
+/// written first, and every later start resumes it, so a crash at any moment leaves either the old
+/// state or the new one.
 struct SnapshotInstallation {
     private static let planName = DirectoryLayout.installationPlanName
 
@@ -16,8 +16,8 @@ struct SnapshotInstallation {
     private var disk = PosixDisk()
     private var folder: String { directory.incomingDirectory }
 
-    /// - Returns: the position of the snapshot that was installed; nil when there was none, or none
-    ///   that this node still needs.
+    /// - Returns: the installed snapshot's position. Nil if there was no snapshot, or this node no
+    ///   longer needs it.
     static func finish(
         _ directory: DataDirectory, _ identity: DirectoryIdentity
     ) throws(StartError) -> LogPosition? {
@@ -31,13 +31,13 @@ struct SnapshotInstallation {
     }
 
     private mutating func finish() throws(StartError) -> LogPosition? {
-        // The folder is made by the first start.
+        // The first start creates the folder.
         let names = (try? disk.list(directory: folder)) ?? []
         guard names.contains(SnapshotDownload<PosixDisk>.wholeName) else { return nil }
         let plan = names.contains(Self.planName) ? try readPlan() : try makePlan()
         if let plan { try carryOut(plan) }
         try failing(as: StartError.disk) { () throws(DiskError) in
-            // The plan first: no later snapshot may be installed by it.
+            // Removes the plan first, so that it can't install a later snapshot.
             try disk.empty(
                 folder, first: [Self.planName, SnapshotDownload<PosixDisk>.wholeName])
         }
@@ -46,7 +46,7 @@ struct SnapshotInstallation {
 
     // MARK: the plan
 
-    /// Nil when the log holds what the snapshot would bring.
+    /// Returns nil if the log already has everything in the snapshot.
     private mutating func makePlan() throws(StartError) -> LogBeginning? {
         let manifest = try readManifest()
         guard manifest.cluster == identity.node.cluster else { return nil }
@@ -129,13 +129,13 @@ struct SnapshotInstallation {
             let arrived = try disk.list(directory: folder)
             for shard in identity.store.shards {
                 let name = "\(shard.name).sqlite"
-                // What has been moved is not here any more.
+                // A file that was already moved is no longer here.
                 if arrived.contains(name) { try move(name) }
             }
         }
     }
 
-    /// SQLite would take an old WAL for the new file's: it goes first.
+    /// Removes the old WAL first, because SQLite would take it for the new file's.
     private mutating func move(_ name: String) throws(DiskError) {
         let shards = directory.shardDirectory
         let present = try disk.list(directory: shards)

@@ -3,8 +3,8 @@ package import Primitives
 package import Raft
 import Storage
 
-/// What a snapshot consists of: the file `manifest` in its folder, or in a backup's archive, beside
-/// the shards' files.
+/// Lists a snapshot's contents. It is stored as `manifest` beside the shards' files, in a
+/// snapshot's folder or a backup's archive.
 package struct SnapshotManifest: Hashable, Sendable {
     /// A shard's file.
     package struct File: Hashable, Sendable {
@@ -16,25 +16,25 @@ package struct SnapshotManifest: Hashable, Sendable {
     }
 
     static let fileName = "manifest"
-    /// Goes up with that of the files, and is 4 less: whoever can't read them takes none.
+    /// The files' format minus 4, so a version that can't read the files rejects the manifest.
     private static let formats =
         Int64(FileFormat.released - 4)...Int64(FileFormat.present.number - 4)
 
-    /// So that no sum of sizes is too large, whatever a manifest says.
+    /// Keeps sums of sizes from overflowing, whatever a manifest says.
     private static let fileBytesMax = 1 << 50
 
     private var format: Int64
     var cluster: ClusterID
     /// The last entry whose changes every file has.
     package var position: LogPosition
-    /// The log's time there.
+    /// The log's time at that position.
     package var clock: WallTime
-    /// The state's digest there, equal on all nodes.
+    /// The state's digest at that position, equal on all nodes.
     var digest: UInt64
     /// The inventory's shards in order, then the system shard.
     package var files: [File]
 
-    /// - Parameter fileFormat: the highest that one of the files has.
+    /// - Parameter fileFormat: the highest format among the files.
     init(
         cluster: ClusterID, position: LogPosition, clock: WallTime, digest: UInt64, files: [File],
         fileFormat: Int = FileFormat.released
@@ -47,7 +47,7 @@ package struct SnapshotManifest: Hashable, Sendable {
         self.files = files
     }
 
-    /// Nil when the bytes are not what `text` wrote.
+    /// Returns nil unless the bytes were written by `text`.
     package init?(_ bytes: [UInt8]) {
         guard let value = try? JSONValue(parsing: bytes),
             let format = value["format"]?.integer, Self.formats.contains(format),
@@ -77,7 +77,7 @@ package struct SnapshotManifest: Hashable, Sendable {
         guard text == bytes else { return nil }
     }
 
-    /// The file's bytes. Whoever reads them compares them with these: so the checksum counts.
+    /// The file's bytes. A reader compares what it read with these, which verifies the checksum.
     package var text: [UInt8] { text(checksum: CRC32C.checksum(text(checksum: nil))) }
 
     private func text(checksum: UInt32?) -> [UInt8] {
@@ -103,7 +103,7 @@ package struct SnapshotManifest: Hashable, Sendable {
         return bytes + [UInt8(ascii: "\n")]
     }
 
-    /// For people: of which cluster, up to where and when.
+    /// For people: the cluster, the last entry and its time.
     package var summary: String {
         var time = Array("before the first sale".utf8)
         if clock > .zero {
@@ -114,20 +114,20 @@ package struct SnapshotManifest: Hashable, Sendable {
             + String(decoding: time, as: UTF8.self)
     }
 
-    /// For people: what a backup leaves open that was taken without a leader.
-    /// - Parameter committed: up to here its entries were known to be committed.
+    /// For people: the caveat for a backup that was taken without a leader.
+    /// - Parameter committed: the last entry that was known to be committed.
     package func caveat(committed: LogIndex) -> String {
         "\(LogReach(complete: committed, committed: committed, last: position.index))"
     }
 
-    /// As `state_digest` in `GET /cluster/status`.
+    /// Matches `state_digest` in `GET /cluster/status`.
     package func writeDigest(to object: inout JSONObjectWriter) {
         object.field("index", position.index.rawValue)
         object.field("value", Hex.encode(digest))
     }
 
-    /// Event shards of the cluster.
+    /// The number of event shards in the cluster.
     var shardCount: Int { files.count - 1 }
-    /// Of all files together.
+    /// The total size of the files.
     package var bytes: Int { files.reduce(0) { $0 + $1.bytes } }
 }

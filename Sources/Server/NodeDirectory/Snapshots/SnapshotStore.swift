@@ -5,17 +5,17 @@ package import Storage
 import SystemIO
 package import Wire
 
-/// Why a snapshot could not be made, given or taken. The node goes on without it.
+/// An error in creating, sending or receiving a snapshot. The node continues without it.
 package enum SnapshotError: Error, CustomStringConvertible {
     case store(StoreError)
     case disk(DiskError)
-    /// A copy of this node's shards is not what they should be: its files are damaged.
+    /// A copy of this node's shards failed its check, so the node's files are damaged.
     case damaged(reason: String)
     /// Another version of holdfast made it.
     case otherFormat
-    /// `disk_free_bytes_min` would not be free any more.
+    /// Less than `disk_free_bytes_min` would be left.
     case noRoom(needed: Int, free: Int, keeping: Int)
-    /// This node would come too near to its memory limit.
+    /// This node would come too close to its memory limit.
     case noMemory(needed: Int)
 
     package init(_ error: StoreError) {
@@ -34,7 +34,7 @@ package enum SnapshotError: Error, CustomStringConvertible {
         }
     }
 
-    /// As the system has it, or SQLite.
+    /// Whether the system or SQLite reported a full disk.
     package var isFullDisk: Bool {
         switch self {
         case .store(.sqlite(let error)): error.kind == .diskFull
@@ -45,8 +45,8 @@ package enum SnapshotError: Error, CustomStringConvertible {
     }
 }
 
-/// The snapshots that a node has made and gives to others. They don't outlive the process: a new
-/// one is made faster than an old one is checked.
+/// The snapshots that a node has created and serves to others. They don't outlive the process,
+/// because creating a new one is faster than checking an old one.
 package struct SnapshotStore {
     private struct Snapshot {
         var manifest: SnapshotManifest
@@ -54,23 +54,23 @@ package struct SnapshotStore {
         var usedAt: MonotonicTime
     }
 
-    /// There are two folders: who takes a snapshot can go on with it when the next one is made.
+    /// There are two folders, so that a download can continue while the next snapshot is created.
     private enum Place: String, CaseIterable {
         case even
         case odd
     }
 
-    /// A snapshot that nobody has asked for during this time goes: the log is kept for it.
+    /// A snapshot that isn't requested for this long is removed, because it pins the log.
     private static let idleMax = Milliseconds.seconds(300)
 
     private var disk = PosixDisk()
     private let directory: String
-    /// Of the shards.
+    /// The identity of the shards.
     private let owner: StoreIdentity
     /// Oldest first.
     private var snapshots: [Snapshot] = []
 
-    /// Makes the folders and empties them.
+    /// Creates the folders, or empties them.
     package init(directory: String, owner: StoreIdentity) throws(DiskError) {
         self.directory = directory
         self.owner = owner
@@ -82,12 +82,12 @@ package struct SnapshotStore {
 
     private func folder(_ place: Place) -> String { "\(directory)/\(place.rawValue)" }
 
-    /// From here on those who take a snapshot need the log; nil when there is none.
+    /// Downloaders need the log from this index on. Nil if there is no snapshot.
     package var oldest: LogIndex? { snapshots.first?.manifest.position.index }
 
-    /// Copies every shard into a new snapshot. Where there are two already, the one goes that was
-    /// asked for longest ago.
-    /// - Returns: what it consists of, and where.
+    /// Copies every shard into a new snapshot. If there are already two, replaces the one that was
+    /// requested least recently.
+    /// - Returns: its manifest and its folder.
     package mutating func make(
         at position: LogPosition, _ copies: [ShardCopy], now: () -> MonotonicTime,
         betweenPieces: () -> CopyDecision
@@ -108,7 +108,7 @@ package struct SnapshotStore {
             try? disk.empty(folder(place))
             throw error
         }
-        // As `Inventory.digest` has it, whose shards stand in this order.
+        // Matches `Inventory.digest`, which has its shards in this order.
         var digest = StableHash()
         for copy in copies { digest.combine(copy.digest) }
         let manifest = SnapshotManifest(
@@ -139,9 +139,10 @@ package struct SnapshotStore {
         return SnapshotManifest.File(shard: shard, bytes: bytes, checksum: checksum)
     }
 
-    /// Takes the newest snapshot down and adds what the log has beyond it, for a backup: a member
-    /// must not get entries that may never be committed. Its files stay until `clear`.
-    /// - Returns: what it consists of now, and how far it goes.
+    /// Withdraws the newest snapshot, and applies the log's tail to it for a backup. It is
+    /// withdrawn because a member must not get entries that may never be committed. Its files stay
+    /// until `clear`.
+    /// - Returns: its new manifest, and how far it reaches.
     package mutating func salvage(
         _ tail: [Entry], from folder: String
     ) throws(SnapshotError) -> (manifest: SnapshotManifest, reach: LogReach)? {
@@ -164,12 +165,12 @@ package struct SnapshotStore {
         return (manifest, salvage.reach)
     }
 
-    /// Removes the files of a snapshot that was taken down. Who has them open can go on reading.
+    /// Removes a withdrawn snapshot's files. Readers that have them open can continue.
     package mutating func clear(_ folder: String) { try? disk.empty(folder) }
 
-    /// Reads a copy as a start would. What has changed in a shard's file since it was written, this
-    /// node doesn't notice, for it works from memory; others would take it for its state, and a
-    /// backup would have it.
+    /// Reads a copy as a start would. This node works from memory, so it doesn't notice if a
+    /// shard's file is corrupted later. Other nodes would adopt the corruption, and backups would
+    /// contain it.
     private func check(_ path: String, _ shard: ShardID) throws(SnapshotError) {
         let damage = try failing(as: SnapshotError.init) { () throws(StoreError) in
             try ShardStore(path: path, shard: shard, identity: owner, mode: .readOnly).findDamage()
@@ -177,7 +178,7 @@ package struct SnapshotStore {
         if let damage { throw .damaged(reason: "\(shard.name): \(damage)") }
     }
 
-    /// Removes what nobody takes any more.
+    /// Removes idle snapshots.
     package mutating func tidy(at now: MonotonicTime) throws(SnapshotError) {
         while let idle = snapshots.firstIndex(where: {
             now.milliseconds(since: $0.usedAt) > Self.idleMax
@@ -193,13 +194,13 @@ package struct SnapshotStore {
         }
     }
 
-    /// What somebody is answered who asks for a part; `notReady` while there is no snapshot.
+    /// Answers a request for a part. Returns `notReady` while there is no snapshot.
     package mutating func content(
         of part: SnapshotPart, at now: MonotonicTime
     ) throws(SnapshotError) -> SnapshotPiece.Content {
         switch part {
         case .manifest:
-            // No use of it: a member without room for the rest asks for this again and again.
+            // Doesn't update `usedAt`, because a member without room keeps asking for this.
             guard let newest = snapshots.last else { return .notReady }
             return .bytes(newest.manifest.text)
         case .file(let shard, let index, let offset):

@@ -3,9 +3,9 @@ import Primitives
 import Raft
 import SystemIO
 
-/// How a backup that a client had asked for ended.
+/// How a client's backup ended.
 enum BackupEnding: Sendable {
-    /// The client's connection has taken all of it.
+    /// The client's connection has accepted all of it.
     case given(LogPosition, bytes: Int, in: Milliseconds)
     case failed(reason: String)
 }
@@ -39,7 +39,7 @@ struct BackupThread {
         self.pace = pace
     }
 
-    /// - Parameter finish: is told the end, once, on the new thread.
+    /// - Parameter finish: called once with the result, on the new thread.
     static func start(
         _ source: BackupSource, into pipe: BytePipe, at pace: Pace,
         finish: @escaping @Sendable (BackupEnding) -> Void

@@ -2,36 +2,36 @@ import NodeCore
 import Primitives
 import SystemIO
 
-/// The backups that a node gives: two at once, as each takes its share of the disk and of the
-/// network. A slow reader takes hardly any, and could keep everybody else from a backup for hours.
-/// So he has his place for as long as nobody else wants it.
+/// The backups that a node is serving. The limit is two, because each uses disk and network
+/// bandwidth. A slow reader uses hardly any, but could block other backups for hours, so it keeps
+/// its slot only while no other client wants it.
 struct GivenBackups {
     private struct Backup {
         let id: RequestID
         let pipe: BytePipe
-        /// As of the last look.
+        /// As of the last check.
         var progress = (waiting: 0, taken: 0)
         var isSlow = false
     }
 
     private static let countMax = 2
-    /// Between two looks at how much was read.
+    /// The time between two checks of progress.
     static let interval = Milliseconds.seconds(5)
-    /// Whoever takes less in that time, although more waits for him, is slow.
+    /// A reader is slow if it takes less than this per interval, although more is waiting.
     static let bytesMin = 5 << 20
 
     private var backups: [Backup] = []
-    /// Those that have given way and not ended yet.
+    /// Backups that have been displaced, but haven't ended yet.
     private var displaced: Set<RequestID> = []
 
-    /// Whether somebody calls `watch`.
+    /// Whether a timer calls `watch`.
     var isWatched = false
     var isEmpty: Bool { backups.isEmpty }
 
-    /// Whether one more may begin.
+    /// Whether another backup may begin.
     var hasRoom: Bool { backups.count < Self.countMax || backups.contains(where: \.isSlow) }
 
-    /// Takes the place of a slow reader if there is no other.
+    /// Displaces a slow reader if no slot is free.
     mutating func begin(_ id: RequestID, into pipe: BytePipe) {
         if backups.count >= Self.countMax, let slow = backups.firstIndex(where: \.isSlow) {
             let backup = backups.remove(at: slow)
@@ -41,13 +41,13 @@ struct GivenBackups {
         backups.append(Backup(id: id, pipe: pipe))
     }
 
-    /// - Returns: whether it has given way to another.
+    /// - Returns: whether the backup had been displaced.
     mutating func end(_ id: RequestID) -> Bool {
         backups.removeAll { $0.id == id }
         return displaced.remove(id) != nil
     }
 
-    /// To be called once in each `interval`.
+    /// Call this once per `interval`.
     mutating func watch() {
         for index in backups.indices {
             let (before, now) = (backups[index].progress, backups[index].pipe.progress)

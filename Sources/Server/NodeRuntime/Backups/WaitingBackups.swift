@@ -7,18 +7,18 @@ import SystemIO
 
 /// The backups that wait for their snapshot, on the thread that makes it.
 struct WaitingBackups {
-    /// What a node passes on with a client's order.
+    /// A client's order, with the node's state at that moment.
     struct Request: Sendable {
         var order: BackupOrder
-        /// Everything up to here was applied when the order came, and must be in the backup.
+        /// The applied index when the order arrived. The backup must include it.
         var appliedIndex: LogIndex
-        /// What the log had beyond that, when no leader could say how much is committed; else nil.
+        /// The log beyond that index, if no leader could confirm the commit index. Otherwise nil.
         var tail: [Entry]?
-        /// Nil: no leader has ever told this node how much is committed.
+        /// Nil if no leader has ever told this node the commit index.
         var staleness: Milliseconds?
 
-        /// There will be no snapshot.
-        /// - Returns: the end of the backup.
+        /// Refuses the order, because there will be no snapshot.
+        /// - Returns: the backup's result.
         func refuse(because error: SnapshotError) -> BackupEnding {
             if case .noMemory = error {
                 order.refuse(.memoryFull)
@@ -33,7 +33,7 @@ struct WaitingBackups {
     private let finish: @Sendable (RequestID, BackupEnding) -> Void
     private var requests: [Request] = []
 
-    /// - Parameter finish: is told the end of each backup, once, on any thread.
+    /// - Parameter finish: called once with each backup's result, on any thread.
     init(at pace: Pace, finish: @escaping @Sendable (RequestID, BackupEnding) -> Void) {
         self.pace = pace
         self.finish = finish
@@ -43,8 +43,8 @@ struct WaitingBackups {
 
     mutating func append(_ request: Request) { requests.append(request) }
 
-    /// What a snapshot at `position` lacks of a log without a leader, for somebody who waits; nil:
-    /// nobody wants it, or a leader has been there since and has led this node elsewhere.
+    /// The entries after `position` that a waiting leaderless backup needs. Nil if no backup needs
+    /// them, or a leader has since changed this node's log.
     func tail(behind position: LogPosition) -> [Entry]? {
         for case (let index, let tail?) in requests.map({ ($0.appliedIndex, $0.tail) })
         where index == position.index || tail.contains(where: { $0.position == position }) {
@@ -53,9 +53,9 @@ struct WaitingBackups {
         return nil
     }
 
-    /// Gives a new snapshot to those who wait for it. One that began before an order came may lack
-    /// what was applied then: another one is on its way.
-    /// - Parameter reach: of one that no leader has confirmed.
+    /// Passes a new snapshot to the waiting backups. A snapshot that began before an order arrived
+    /// may be too old for it, in which case another one is on its way.
+    /// - Parameter reach: set for a snapshot that no leader has confirmed.
     mutating func begin(
         _ manifest: SnapshotManifest, in folder: String, reaching reach: LogReach? = nil
     ) {
@@ -80,7 +80,7 @@ struct WaitingBackups {
         }
     }
 
-    /// There will be no snapshot.
+    /// Refuses all orders, because there will be no snapshot.
     mutating func refuseAll(because error: SnapshotError) {
         for request in requests { finish(request.order.id, request.refuse(because: error)) }
         requests = []

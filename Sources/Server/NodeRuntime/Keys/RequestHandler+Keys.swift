@@ -44,7 +44,7 @@ extension RequestHandler {
         if case .outcome(.refused) = answer { return false }
         var request = request
         request.wasDelayed = true
-        // As a pending request, it keeps a node that is ending from leaving without the answer.
+        // While the request is pending, a stopping node waits for its answer.
         let id = pending.insert(request)
         loop.schedule(after: Self.keyChangeDelay) { [weak self] in
             self?.receiveReply(Reply(id: id, answer: answer, freshAsOf: nil))

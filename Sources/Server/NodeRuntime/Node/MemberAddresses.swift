@@ -4,9 +4,9 @@ import Primitives
 import Raft
 import SystemIO
 
-/// Where this node looks for the members: where the log says, then where its configuration does.
-/// All of them may have moved before the log could say so. Then they could not elect the leader
-/// that would record their new addresses.
+/// Looks for members at the addresses in the log, then at those in the configuration. If all
+/// members moved before the log recorded it, they couldn't otherwise elect a leader to record their
+/// new addresses.
 struct MemberAddresses {
     private let own: NodeID
     private let configured: [MemberAddress]
@@ -16,19 +16,19 @@ struct MemberAddresses {
         configured = configuration.members
     }
 
-    /// What is to be dialled, and what could not be found.
+    /// The endpoints to dial, and the names that couldn't be resolved.
     struct Endpoints: Sendable {
         var peers: [PeerEndpoint] = []
         var unresolved: [String] = []
-        /// Whether some were found by name, and may be elsewhere later.
+        /// Whether any were resolved from names, and so may change later.
         var areNamed = false
     }
 
-    /// Another member, and each `host:port` that anybody has given for it, the log's first.
+    /// Another member, and every known `host:port` for it, starting with the log's.
     typealias Place = (node: NodeID, strings: [String])
 
-    /// Who is to join knows no members yet, and dials those of its configuration: a leader that has
-    /// reached it may listen elsewhere than it comes from.
+    /// A joining node knows no members yet, so it dials those in its configuration. A leader that
+    /// has reached it may listen at another address than it connects from.
     func places(of membership: ClusterMembership) -> [Place] {
         if membership.members.isEmpty {
             return configured.filter { $0.id != own }.map { ($0.id, [$0.raftAddress]) }
@@ -42,7 +42,7 @@ struct MemberAddresses {
         }
     }
 
-    /// Nil when a name server would have to be asked.
+    /// Returns nil if a name server would have to be asked.
     static func numeric(_ places: [Place]) -> Endpoints? {
         var endpoints = Endpoints()
         for place in places {
@@ -53,7 +53,7 @@ struct MemberAddresses {
         return endpoints
     }
 
-    /// Asks for names as well, which may take seconds.
+    /// Also resolves names, which may take seconds.
     static func resolve(_ places: [Place]) -> Endpoints {
         var endpoints = Endpoints()
         endpoints.areNamed = true

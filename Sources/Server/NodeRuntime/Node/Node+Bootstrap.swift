@@ -5,10 +5,10 @@ import SystemIO
 import Telemetry
 import Wire
 
-// A member that has lost its data, and was initialised as if there were no cluster yet, would found
-// one of its own and sell the seats that the others sell. They still dial it.
+// Guards against a member that lost its data and was initialised as if the cluster were new. It
+// would found its own cluster and sell the same seats. But the other members still dial it.
 extension Node {
-    /// A member dials this one again so soon at the latest, also when its last try got no answer.
+    /// The longest that a member takes to redial this node, even after an unanswered attempt.
     private static var listeningTime: Milliseconds {
         let limits = PeerLimits()
         return limits.handshakeTimeout + limits.backoffMax + Milliseconds(300)
@@ -16,21 +16,20 @@ extension Node {
 
     private var isOnlyMember: Bool { membership.members.count == 1 }
 
-    /// Gives the others a moment to show themselves before a cluster of one begins.
+    /// Gives other members a moment to connect before a single-node cluster begins.
     func listenBeforeBootstrap() {
         guard isOnlyMember, !membership.isBootstrapped else { return }
         phase = .listening(until: loop.now + Self.listeningTime)
     }
 
-    /// The next start founds the cluster. In between one may have taken this node in.
+    /// The next start founds the cluster, unless one has added this node by then.
     func foundCluster() {
         guard membership.members.isEmpty, isRunning else { return }
         logger.info("restarting to create a cluster, as requested")
         end(.restart)
     }
 
-    /// New connections are told who bootstrapped the cluster, once that is certain; it never
-    /// changes.
+    /// Once the bootstrap node is certain, new connections announce it. It never changes.
     func learnBootstrapNode() {
         guard let mesh, mesh.origin.bootstrapNode == nil,
             let bootstrapNode = core.raft.bootstrapNode
@@ -38,13 +37,13 @@ extension Node {
         mesh.origin.bootstrapNode = bootstrapNode
     }
 
-    /// Another node has dialled this one, and has proven that it is of this cluster. Nobody does
-    /// that who isn't, or wasn't, a member of the same log: unless this one has begun its own, and
-    /// the cluster was there before.
+    /// Handles an authenticated connection from a node of this cluster. Only current or former
+    /// members of the same log dial this node, unless this node has begun its own log although the
+    /// cluster already existed.
     func considerBootstrap(against others: LogOrigin) {
         guard isOnlyMember, let mesh else { return }
         if !membership.isBootstrapped {
-            // Who is still to join one, perhaps the one that begins here, is no witness.
+            // A node that has yet to join a cluster, perhaps this one, proves nothing.
             guard others.bootstrapNode != nil || others.members != .none else { return }
             logger.error(
                 "this cluster exists; delete wal, shards, identity and run `holdfast init --join`",

@@ -2,9 +2,9 @@ import NodeCore
 import Telemetry
 
 extension Node {
-    // MARK: a disk that is full for a time
+    // MARK: a temporarily full disk
 
-    /// Who writes tries again, and the node goes on.
+    /// The writer retries, and the node keeps running.
     func noteFullDisk(for file: StoredFile, _ reason: String, isOutOfRoom: Bool) {
         filesWithoutRoom.insert(file)
         logger.error(
@@ -27,12 +27,12 @@ extension Node {
         handle(.freeSpace(bytes: bytes))
     }
 
-    /// Rows are in the files only once their entries are in the log.
+    /// Rows are written to the files only after their entries are in the log.
     private var canFlush: Bool {
         !filesWithoutRoom.contains(.log) && !filesWithoutRoom.contains(.shards)
     }
 
-    /// The log does without its next file.
+    /// The log can work without its spare file.
     func tellImpairments() {
         var impairments: [Impairment] = []
         if !canFlush { impairments.append(.diskFull) }
@@ -40,9 +40,9 @@ extension Node {
         handle(.impaired(impairments))
     }
 
-    // MARK: those who wait
+    // MARK: waiting requests
 
-    /// Nobody is kept waiting for a full disk.
+    /// A flush never waits on a full disk.
     func awaitFlush(_ request: RequestID) {
         flushes.append(request)
         if !canFlush { refuseFlushes(.storageFull) }
@@ -58,7 +58,7 @@ extension Node {
             Reply(id: request, answer: .unavailable(reason), freshAsOf: nil))
     }
 
-    /// Whoever still waits learns that this node won't answer any more.
+    /// Tells all waiting clients that this node will no longer answer.
     func abandonClients() {
         for handler in handlers {
             handler.abandon()

@@ -15,10 +15,10 @@ extension Node {
         for event in events where !(isSummedUp && event.isDueRefund) { note(event) }
     }
 
-    /// In one turn.
+    /// The limit per turn.
     private static let refundLinesMax = 8
 
-    /// One log line an event, and the metrics that count events.
+    /// Logs one line per event, and updates the metrics that count events.
     private func note(_ event: NodeEvent) {
         switch event {
         case .becameLeader(let term):
@@ -124,8 +124,7 @@ extension Node {
         ids.map { "\($0)" }.joined(separator: ", ")
     }
 
-    /// With the ids by which somebody asks about it. A provider may repeat what it was sent, the
-    /// payment's token among it.
+    /// Logs the ids that people search by. A provider may echo the request, including its token.
     private func unanswered(_ subject: PaymentDriver.Subject, _ reason: String) {
         let message: StaticString = "payment provider gave no usable response"
         switch subject {
@@ -183,8 +182,8 @@ extension NodeEvent {
 }
 
 extension String {
-    /// The text with dots in place of a secret. Not by characters: a mark behind the secret, or at
-    /// its beginning, would hide it.
+    /// The text with dots in place of a secret. Compares bytes instead of characters, because a
+    /// combining mark at either end of the secret would hide the match.
     fileprivate func without(_ secret: String) -> String {
         guard !secret.isEmpty else { return self }
         return String(

@@ -37,7 +37,7 @@ extension Node {
         countMoney(&core)
     }
 
-    /// Looks at every event.
+    /// Visits every event.
     private func countMoney(_ core: inout NodeCore) {
         metrics.paymentsOverdue.set(Int64(core.inventory.overduePaymentCount))
         metrics.feedChanges.set(Int64(core.inventory.feedCount))

@@ -6,8 +6,8 @@ import Telemetry
 extension Node {
     private static let nameRetry = Milliseconds.seconds(5)
 
-    /// Dials the members of a membership. Names are looked up by a thread of their own: a name
-    /// server that is slow must not keep the node from its heartbeats.
+    /// Dials the members of a membership. Names are resolved on a separate thread, so that a slow
+    /// name server can't delay the node's heartbeats.
     func dial(_ membership: ClusterMembership) {
         self.membership = membership
         if !membership.members.isEmpty {
@@ -26,7 +26,7 @@ extension Node {
         if thread == nil { retry(number) }
     }
 
-    /// Those of an earlier membership come too late.
+    /// Ignores the endpoints of an earlier membership.
     func take(_ endpoints: MemberAddresses.Endpoints, of number: Int) {
         guard number == membershipNumber else { return }
         mesh?.setPeers(endpoints.peers)
@@ -38,7 +38,7 @@ extension Node {
         if endpoints.areNamed { retry(number) }
     }
 
-    /// Names are looked up again while a member can't be reached: it may have moved.
+    /// Resolves names again while a member is unreachable, because it may have moved.
     private func retry(_ number: Int) {
         loop.schedule(after: Self.nameRetry) { [weak self] in
             guard let self, number == membershipNumber else { return }

@@ -8,7 +8,7 @@ extension Node {
     /// At full speed, a sale takes a few megabytes in this time.
     private static let memoryInterval = Milliseconds(50)
 
-    /// Measures the memory, now and from now on.
+    /// Measures the memory now, and then periodically.
     func watchMemory(_ gauge: MemoryGauge, for budget: MemoryBudget) {
         var gauge = gauge
         let reservedBytes = Self.reservedBytes(&core)

@@ -5,7 +5,7 @@ import SystemIO
 import Telemetry
 import Wire
 
-// What other nodes say, and what is known of their connections.
+// Handles messages from other nodes, and changes in their connections.
 extension Node: ForwardingPeers {
     func answer(_ response: ForwardResponse, to peer: NodeID) {
         mesh?.send(.forwardResponse(response), to: peer)

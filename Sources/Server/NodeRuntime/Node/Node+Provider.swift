@@ -4,7 +4,7 @@ import Primitives
 import SystemIO
 import Telemetry
 
-/// The payment provider, and its `host:port` as the configuration has it.
+/// The payment provider, and its configured `host:port`.
 struct ProviderLink {
     let address: String
     /// As in the configuration.
@@ -13,22 +13,22 @@ struct ProviderLink {
 }
 
 extension NodeConfiguration {
-    /// How buyers pay where no payment program can be asked.
+    /// How buyers pay if there is no payment program to ask.
     var paymentForm: PaymentForm? {
         payments.url == nil ? PaymentForm(ofProvider: payments.provider.rawValue) : nil
     }
 }
 
 extension Node {
-    /// How often a name is looked up: it may lead elsewhere later.
+    /// How often the name is resolved again, because its address may change.
     private static let providerLookupInterval = Milliseconds.seconds(10)
     /// Also how soon a node notices that the payment program is gone while nobody pays.
     private static let formInterval = Milliseconds.seconds(20)
     /// After a call without an answer. An alert counts these.
     private static let formRetryInterval = Milliseconds.seconds(5)
 
-    /// A name server that is away keeps no node from starting, and none from its heartbeats: names
-    /// are looked up by a thread of their own.
+    /// Names are resolved on a separate thread, so that an unavailable name server can't delay a
+    /// node's start or its heartbeats.
     func findProvider() {
         guard let provider else { return }
         let (text, inbox) = (provider.address, inbox)
@@ -48,8 +48,8 @@ extension Node {
         }
     }
 
-    /// Asks the payment program from time to time how pages show its provider's form. Without an
-    /// answer they go on with the last one.
+    /// Periodically asks the payment program how pages should show its provider's form. Without an
+    /// answer, pages keep the last one.
     func learnPaymentForm() {
         provider?.client.askForForm(of: provider?.kind ?? "") { [weak self] form in
             guard let self else { return }

@@ -8,7 +8,7 @@ import Telemetry
 import Wire
 
 extension Node {
-    /// What the snapshot thread has to say: most of it is for peers.
+    /// Handles a report from the snapshot thread. Most reports are for peers.
     func take(_ report: SnapshotReport) {
         switch report {
         case .wanted: administer(.snapshot)
@@ -16,7 +16,7 @@ extension Node {
         case .made(let position, let bytes):
             isMakingSnapshot = false
             metrics.storage.snapshotsMade.add()
-            // All of them were read and checked for it.
+            // Creating the snapshot has read and checked all files.
             metrics.storage.filesDamaged.set(0)
             tellImpairments()
             logger.info(
@@ -32,7 +32,7 @@ extension Node {
         case .received(let bytes): metrics.storage.snapshotBytesReceived.add(UInt64(bytes))
         case .arrived(let position):
             handle(.snapshotArrived(position))
-            // It ends, to begin again on the snapshot, or has no more need of it.
+            // The node either halts to restart from the snapshot, or no longer needs it.
             if !hasHalted { _ = snapshotInbox.offer(.forget(position)) }
         case .failed(let error):
             isMakingSnapshot = false
@@ -42,8 +42,8 @@ extension Node {
         }
     }
 
-    /// What this node has in memory is right, and others follow it. But members that need its files
-    /// would wait for ever: one whose files are sound is to lead.
+    /// This node's memory is correct, so others can follow it. But members that need its files
+    /// would wait for ever, so a node with intact files should lead.
     private func noteDamage(_ reason: String) {
         metrics.storage.filesDamaged.set(1)
         tellImpairments()
@@ -55,17 +55,17 @@ extension Node {
 
     // MARK: backups
 
-    /// How long a leader may take to confirm what this node has.
+    /// How long a leader may take to confirm this node's state.
     private static let confirmationTimeout = Milliseconds.seconds(5)
 
-    /// Everything that was acknowledged by now will be in it, if a leader confirms that this node
-    /// has it. Without one, everything that this node's log has.
+    /// The backup contains everything acknowledged so far, if a leader confirms that this node has
+    /// it. Without a leader, it contains everything in this node's log.
     func backUp(_ order: BackupOrder) { backUp(order, askedAt: loop.now) }
 
     private func backUp(_ order: BackupOrder, askedAt: MonotonicTime) {
         guard backups.hasRoom else { return order.refuse(.busy) }
         let isConfirmed = core.freshAsOf.map { $0 >= askedAt } ?? false
-        // One that has just died is still this node's leader for a moment.
+        // A leader that has just died still counts as the leader for a moment.
         if isRunning, !isConfirmed, core.raft.leader != nil,
             loop.now < askedAt + Self.confirmationTimeout
         {

@@ -8,47 +8,47 @@ import SystemIO
 import Telemetry
 import Wire
 
-/// A running node: the core, the loop that it shares with its peers and clients, and
-/// the threads of its log and its files. Made and run by one thread.
+/// A running node: the core, the loop that it shares with its peers and clients, and the threads of
+/// its log and its files. One thread creates and runs it.
 final class Node {
     enum Ending: Equatable {
         case stopped
-        /// The node can no longer be trusted, or can't go on.
+        /// The node can no longer be trusted, or can't continue.
         case failed
-        /// What its files say is not what it acknowledged, or not what the others have.
+        /// Its files differ from what it acknowledged, or from the other nodes'.
         case distrusted
-        /// A failure that its metrics must be able to tell of.
+        /// A failure that must stay visible in its metrics.
         case oversold
-        /// To begin again on a snapshot that has arrived.
+        /// The node restarts from a downloaded snapshot.
         case restart
-        /// The cluster that this node has bootstrapped, or was to, exists without it.
+        /// The cluster that this node bootstrapped, or was about to, already exists without it.
         case disowned
     }
 
     enum Phase {
-        /// Would be the first and only member of a new cluster, and takes no part in anything until
-        /// it is clear that there is none. → running, ended
+        /// The node would be a new cluster's only member, and stays passive until it is clear that
+        /// no cluster exists. → running, ended
         case listening(until: MonotonicTime)
         case running
-        /// Told to stop: another one is to lead, but clients are served as before, until load
-        /// balancers have noticed. → draining, ended
+        /// Told to stop. Hands over leadership, but serves clients as before until load balancers
+        /// have noticed. → draining, ended
         case leaving
-        /// Told to stop, or found unfit to go on: leadership is handed over and what is under way
-        /// is finished until then. → ended
+        /// Told to stop, or unfit to continue. Hands over leadership, and finishes requests in
+        /// progress until the deadline. → ended
         case draining(until: MonotonicTime, Ending)
-        /// No member any more: all that it answers is its metrics, and 503. → ended
+        /// No longer a member. Serves its metrics, and answers everything else with 503. → ended
         case quarantined(until: MonotonicTime)
         case ended(Ending)
     }
 
     let loop: EventLoop
-    // Unchecked: values that can't call this class back.
+    // Unchecked, because these values can't call back into this class.
     @exclusivity(unchecked) var core: NodeCore
     @exclusivity(unchecked) private var effects = Effects()
     let logger: Logger
     let metrics: NodeMetrics
     var phase = Phase.running
-    /// Of connections that were refused.
+    /// Throttles log lines about refused connections.
     var refusalLines = RepetitionLimit()
 
     let inbox: Mailbox<NodeMessage>
@@ -56,50 +56,48 @@ final class Node {
     let logInbox: Mailbox<LogTask>
     private let storageInbox: Mailbox<StorageTask>
     let snapshotInbox: Mailbox<SnapshotTask>
-    /// From here on somebody who takes a snapshot needs the log.
+    /// Downloaders of a snapshot need the log from this index on.
     var oldestSnapshot: LogIndex?
-    /// Whether a snapshot is being made. Whoever asks for one meanwhile is served by that, or says
-    /// afterwards that he needs a newer one.
+    /// Whether a snapshot is being created. A new request gets it, or asks again afterwards.
     var isMakingSnapshot = false
     var backups = GivenBackups()
     private var messages: [NodeMessage] = []
     private var arrivals: [NodeRequest] = []
-    /// Answers that clients are still to be given.
+    /// Answers that have yet to be delivered.
     private var replies: [Reply] = []
-    /// Whether the core was told something since its last turn: a request handler that sends
-    /// answers may find the next requests behind them.
+    /// Whether the core has had input since its last turn. Sending answers may uncover requests.
     private var hasNews = false
     private var backlogRows = 0
     private(set) var callsUnderWay = 0
-    /// When the gauges of money were last set.
+    /// When the money gauges were last set.
     var moneyCountedAt = MonotonicTime.zero
     @exclusivity(unchecked) var day: DayRecorder
     /// Identifies the keys that the request handlers have.
     var sharedKeysDigest: UInt64 = 0
-    /// What can't be written for the time being, as the disk is full.
+    /// The files that can't be written for now, because the disk is full.
     var filesWithoutRoom: Set<StoredFile> = []
-    /// Those who wait for all rows to be in the files.
+    /// Requests that wait until all rows are in the files.
     var flushes: [RequestID] = []
 
     private(set) var mesh: PeerMesh?
     let addresses: MemberAddresses
-    /// Whom this node dials, and how many memberships there were before this one.
+    /// The members that this node dials, and the number of earlier memberships.
     var membership = ClusterMembership.unknown
     var membershipNumber = 0
-    /// On this thread: it serves peers, and clients when there are no loops for them.
+    /// The handler on this thread. It serves peers, and also clients if there are no HTTP loops.
     private(set) var handler: RequestHandler?
     /// By number: first `handler`, then those of the loops.
     private(set) var handlers: [any HandlerInterface] = []
-    /// How many were told to drain and still owe answers.
+    /// The number of draining handlers that still owe answers.
     private var handlersToDrain = 0
-    /// Nil: payments stay as they are.
+    /// If nil, payments stay as they are.
     let provider: ProviderLink?
 
     /// How long a stop waits for requests under way.
     private static let drainTimeout = Milliseconds.seconds(3)
     /// How long a node whose rows or state can't be trusted waits for another to lead.
     private static let handOverTimeout = Milliseconds.seconds(1)
-    /// How long a node that has counted an oversell can still be scraped: the usual interval.
+    /// How long a node that has counted an oversell stays scrapeable: the usual scrape interval.
     private static let quarantine = Milliseconds.seconds(15)
 
     init(
@@ -120,7 +118,7 @@ final class Node {
         self.provider = provider
     }
 
-    /// Gives the node what needs it to be there: its peers, and those who serve its clients.
+    /// Attaches the parts that can only be created after the node: its mesh and request handlers.
     func attach(_ mesh: PeerMesh, _ handler: RequestHandler, loops: [HandlerLink]) {
         self.mesh = mesh
         self.handler = handler
@@ -132,7 +130,7 @@ final class Node {
         listenBeforeBootstrap()
     }
 
-    /// Turns until the node ends.
+    /// Runs the loop until the node ends.
     func run() -> Ending {
         while true {
             if case .ended(let ending) = phase {
@@ -150,7 +148,7 @@ final class Node {
         loop.turn(waitingAtMost: mustGoOn ? .zero : NodeCoreConfiguration.tick)
         inbox.drain(into: &messages)
         for message in messages { take(message) }
-        // After the messages: what a loop gave before it said that it has drained is here by then.
+        // After the messages, so that everything a loop sent before it drained has arrived.
         if arrivals.isEmpty { requests.drain(into: &arrivals) }
         work(off: &arrivals) { $0.take($1) }
         handle(.turn)
@@ -174,8 +172,9 @@ final class Node {
 
     // MARK: ending
 
-    /// Hands leadership on, finishes what is under way, then ends. Called again it waits no longer.
-    /// - Parameter delay: for how long clients are still served.
+    /// Hands over leadership, finishes requests in progress, then ends. A second call stops
+    /// waiting.
+    /// - Parameter delay: how long clients are still served.
     func stop(after delay: Milliseconds) {
         switch phase {
         case .running where delay > .zero:
@@ -204,10 +203,10 @@ final class Node {
         phase = .draining(until: loop.now + span, ending)
     }
 
-    /// The core's requests by the node itself: no request handler has this number.
+    /// The id of the node's own requests to the core. No request handler uses it.
     private static let ownRequest = RequestID(.max)
 
-    /// Asks the core for something whose answer nobody needs.
+    /// Sends the core a request whose answer is ignored.
     func administer(_ operation: AdministrativeOperation) {
         handle(.request(ClientRequest(id: Self.ownRequest, operation: .administer(operation))))
     }
@@ -288,7 +287,7 @@ final class Node {
         }
     }
 
-    /// A disagreement between rows and memory is an oversell until somebody has shown otherwise.
+    /// A mismatch between rows and memory counts as an oversell until proven otherwise.
     private func storeFailed(_ error: StoreError) {
         switch error {
         case .disagreement(let disagreement):
@@ -313,7 +312,7 @@ final class Node {
     private func carryOut() {
         countRows()
         sendMessages()
-        // Afterwards: the messages were written for the members before.
+        // This comes last, because the messages were addressed to the previous members.
         if let membership = effects.membership { dial(membership) }
         learnBootstrapNode()
         for write in effects.writes { post(.write(write)) }
@@ -350,8 +349,8 @@ final class Node {
         updateGauges(&core)
     }
 
-    /// Does as much as may be done in one go; the rest comes first in the next turn. Clients may
-    /// want thousands of large answers at once, and peers must hear of this node all the same.
+    /// Processes items until the time slice ends, and leaves the rest for the next turn. Clients
+    /// may want thousands of large answers at once, but peers must still hear from this node.
     private func work<Item>(off items: inout [Item], _ body: (Node, Item) -> Void) {
         guard !items.isEmpty else { return }
         let end = isRunning ? loop.timeSliceEnd : MonotonicTime(nanoseconds: .max)
@@ -379,7 +378,7 @@ final class Node {
         if let gossip = effects.gossip { mesh?.sendToAll(.gossip(gossip)) }
     }
 
-    /// What finds no room is lost; whoever needs it says it again.
+    /// A frame that doesn't fit is dropped. The sender repeats it if necessary.
     func send(_ frame: PeerFrame, to peer: NodeID) { mesh?.send(frame, to: peer) }
 
     private func post(_ task: LogTask) {
@@ -401,7 +400,7 @@ final class Node {
         }
     }
 
-    /// Whether the core has ended: the end of this turn says why.
+    /// Whether the core has halted. The reason is reported at the end of this turn.
     var hasHalted: Bool { effects.halt != nil }
 
     /// Whether the node still takes part in the cluster.
@@ -417,7 +416,7 @@ final class Node {
         return false
     }
 
-    /// Before anything is carried out: whatever the core makes of it is among the effects.
+    /// Runs before effects are carried out, so that the core's reaction is among them.
     private func countRows() {
         guard !effects.deltas.isEmpty else { return }
         backlogRows += effects.deltas.reduce(0) { $0 + $1.changes.count }
@@ -433,7 +432,7 @@ final class Node {
         for mark in effects.flushMarks { post(.mark(mark)) }
     }
 
-    // To read from a property of a class Swift copies all of it first, unless it is passed `inout`.
+    // Swift copies a class's whole property before reading from it, unless it is passed `inout`.
 
     private static func hasWorkLeft(_ core: inout NodeCore) -> Bool { core.hasWorkLeft }
 
@@ -470,7 +469,7 @@ final class Node {
 }
 
 extension Node: NodeInterface {
-    /// A node that can't trust its rows, or may not be who it thinks, answers no client.
+    /// A node that can't trust its rows or its identity answers no client.
     func submit(_ request: ClientRequest) {
         switch phase {
         case .running, .leaving, .draining(_, .stopped):
@@ -478,7 +477,7 @@ extension Node: NodeInterface {
             if case .administer(.flush) = request.operation { awaitFlush(request.id) }
         case .listening: refuse(request.id, .noLeader)
         case .draining, .quarantined, .ended:
-            // Others know a leader; of this node nobody else can tell.
+            // Other nodes know a leader, but none can answer for this node.
             if case .administer = request.operation { return refuse(request.id, .ending) }
             refuse(request.id, .noLeader)
         }
@@ -492,7 +491,7 @@ extension Node: NodeInterface {
 
     func handlerDrained() { handlersToDrain -= 1 }
 
-    /// Nil for the node's own requests, and for numbers that a peer made up.
+    /// Nil for the node's own requests, and for invalid numbers from a peer.
     func handler(of request: RequestID) -> (any HandlerInterface)? {
         request.handler < handlers.count ? handlers[request.handler] : nil
     }

@@ -1,7 +1,7 @@
 import Telemetry
 
 extension PeerMetrics {
-    /// Takes over what a mesh has counted.
+    /// Copies a mesh's counters.
     func show(_ mesh: PeerMesh) {
         let counters = mesh.counters
         connected.set(Int64(mesh.connectedPeers))

@@ -6,22 +6,22 @@ package import PaymentProtocol
 package import Primitives
 package import SystemIO
 
-/// Makes the core's calls to the payment provider over HTTP, on the loop it is given. Every call is
-/// answered once, within twice the timeout. Whatever is not plainly the provider's word on the very
-/// payment that was asked about is `unknown`.
+/// Makes the core's calls to the payment provider over HTTP, on the given loop. Every call
+/// completes once, within twice the timeout. Anything but the provider's clear answer about the
+/// requested payment is `unknown`.
 package final class PaymentClient {
     private let payments: HTTPClient
-    /// Nobody waits for a refund, so none takes the place of a payment.
+    /// A separate pool, so that refunds, which nobody waits for, never delay a payment.
     private let refunds: HTTPClient
     private let host: HTTPHost
     private let timeout: Milliseconds
 
     /// - Parameters:
-    ///   - addresses: none while they aren't known; calls are `notTaken` then.
-    ///   - host: the provider's `host:port`, as the `Host` header names it.
-    ///   - connectionsMax: calls under way at once, besides a few for refunds.
-    ///   - waitingMax: calls that wait for a connection; one more is `notTaken`.
-    ///   - timeout: for a connection, and again for the answer. What became of a call whose answer
+    ///   - addresses: empty until they are known. Meanwhile, calls are `notTaken`.
+    ///   - host: the provider's `host:port`, for the `Host` header.
+    ///   - connectionsMax: the limit on concurrent calls, excluding a few for refunds.
+    ///   - waitingMax: calls that may wait for a connection. Any more are `notTaken`.
+    ///   - timeout: for a connection, and again for the answer. The outcome of a call whose answer
     ///     was lost must be known within 10 s.
     package init(
         loop: EventLoop, addresses: [SocketAddress], host: HTTPHost, connectionsMax: Int = 256,
@@ -37,13 +37,13 @@ package final class PaymentClient {
         self.timeout = timeout
     }
 
-    /// The provider is at one of these addresses from now on.
+    /// Sets the provider's addresses.
     package func call(at addresses: [SocketAddress]) {
         payments.addresses = addresses
         refunds.addresses = addresses
     }
 
-    /// Makes the call; `completion` is called once, on the loop's thread.
+    /// Makes the call. `completion` is called once, on the loop's thread.
     package func perform(
         _ call: ProviderCall, completion: @escaping (ProviderCallID, ProviderResult) -> Void
     ) {
@@ -53,10 +53,10 @@ package final class PaymentClient {
         }
     }
 
-    /// Asks what pages need to show the provider's own form.
+    /// Asks for the details that pages need to show the provider's own form.
     /// - Parameters:
-    ///   - provider: its name, which is all there is to tell where the program has no such call.
-    ///   - completion: is called once, with nil when there was no usable answer.
+    ///   - provider: its name, which is the whole answer if the program lacks this call.
+    ///   - completion: called once, with nil if there was no usable answer.
     package func askForForm(
         of provider: String, completion: @escaping (PaymentForm?) -> Void
     ) {
@@ -74,7 +74,7 @@ package final class PaymentClient {
 }
 
 extension PaymentForm {
-    /// Nothing but the provider's name.
+    /// A form with only the provider's name.
     package init(ofProvider name: String) {
         self.init(members: [JSONValue.Member("provider", .string(name))], sources: [])
     }
@@ -130,8 +130,8 @@ extension ProviderCall.Request {
         }
     }
 
-    /// What came of the call. As seats become free by a refusal, it must be the provider's, and so
-    /// must the word that it knows no such payment.
+    /// The call's result. A refusal frees seats, so it must really come from the provider. So must
+    /// the answer that the payment is unknown.
     fileprivate func result(
         of answer: Result<ClientResponse, HTTPClientError>
     ) -> ProviderResult {
@@ -154,14 +154,14 @@ extension ProviderCall.Request {
         case (.create, 400), (.create, 422): return .refused(reason: reason)
         case (.create, 402): return .refused(reason: reason, cause: .declined)
         case (.confirm, 404), (.cancel, 404), (.fetch, 404): return .absent
-        // It stays due, and is asked for again.
+        // The refund stays due, and is retried.
         case (.refund, 402), (.refund, 422): return .refused(reason: reason)
-        // Of a payment to be created, too: to call it absent would have it created again at once.
+        // Also applies to a create. Calling that payment absent would create it again at once.
         case _: return .unknown(reason: reason)
         }
     }
 
-    /// Nil unless it is about what was asked for: the payment, or the whole refund.
+    /// Nil unless the body is about the requested payment, or the whole refund.
     private func success(_ body: JSONValue) -> ProviderResult? {
         switch self {
         case .create, .confirm, .cancel, .fetch:
@@ -180,8 +180,8 @@ extension ProviderCall.Request {
 }
 
 extension PaymentDetails {
-    /// What people at the provider read. An organizer may rename the event between two calls for
-    /// one payment, so two descriptions don't make two payments.
+    /// The description that people see at the provider. An organizer may rename the event between
+    /// two calls for one payment, so a different description doesn't mean a different payment.
     fileprivate var purpose: PaymentPurpose? {
         guard let event, !eventName.isEmpty else { return nil }
         return PaymentPurpose(

@@ -1,7 +1,7 @@
 import Primitives
 
-/// The waits between attempts (exponential backoff). Each is up to half shorter at random, so that
-/// peers that are cut off together don't come back together.
+/// Exponential backoff. Each wait is randomly shortened by up to half, so that peers that are cut
+/// off together don't reconnect together.
 struct Backoff {
     private let least: Milliseconds
     private let most: Milliseconds
@@ -24,6 +24,6 @@ struct Backoff {
         return Milliseconds(Int64(random.next(in: (whole + 1) / 2...whole)))
     }
 
-    /// The attempts succeeded: the next failure starts from the least wait again.
+    /// After a success, the next failure starts from the shortest wait again.
     mutating func reset() { next = least }
 }

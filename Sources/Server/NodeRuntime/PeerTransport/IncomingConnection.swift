@@ -41,7 +41,7 @@ final class IncomingConnection {
 
     private var isOpen: Bool { silenceTimer != nil }
 
-    /// Whether the peer was heard lately: it sends several frames a second.
+    /// Whether the peer was heard recently. A live peer sends several frames a second.
     var isAlive: Bool { wasHeard(within: context.limits.presenceTimeout) }
 
     private func wasHeard(within span: Milliseconds) -> Bool {
@@ -49,7 +49,7 @@ final class IncomingConnection {
     }
 
     private func readFrames() {
-        // If this process stood still for so long, what waits in the socket is too old to act on.
+        // If this process was paused that long, the data in the socket is too old to act on.
         guard wasHeard(within: context.limits.silenceTimeout) else { return end(.silent) }
         do {
             switch try socket.stream.receiveBytes(into: &context.receiveBuffer) {

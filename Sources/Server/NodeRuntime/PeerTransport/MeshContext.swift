@@ -2,7 +2,7 @@ import Primitives
 import SystemIO
 import Wire
 
-/// What all connections of a mesh share.
+/// The state that all connections of a mesh share.
 final class MeshContext {
     let loop: EventLoop
     let identity: NodeIdentity
@@ -12,11 +12,11 @@ final class MeshContext {
     let versions: ProtocolVersionRange
     /// The port at which this node listens for its peers.
     let port: UInt16
-    /// It owns the mesh.
+    /// The receiver owns the mesh.
     unowned let receiver: any PeerReceiver
     var counters = PeerCounters()
     var random: PRNG
-    /// Its size is what one connection receives in one turn, at most.
+    /// Its size limits what one connection receives in one turn.
     var receiveBuffer = [UInt8](repeating: 0, count: FrameHeader.bodyBytesMax)
     private var secureRandom = SecureRandom()
 

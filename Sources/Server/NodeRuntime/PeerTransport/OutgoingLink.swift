@@ -2,7 +2,7 @@ import Primitives
 import SystemIO
 import Wire
 
-/// This node's way to one peer: connects, authenticates, sends frames, and connects again whenever
+/// This node's link to one peer. It connects, authenticates, sends frames, and reconnects whenever
 /// the connection ends or hangs.
 final class OutgoingLink {
     private enum Phase {
@@ -23,7 +23,7 @@ final class OutgoingLink {
     }
 
     private(set) var peer: PeerEndpoint
-    /// The peer's own connection to this node; nil while there is none.
+    /// The peer's own connection to this node, if any.
     private var inbound: InboundPeer?
     /// The addresses that are tried before the next wait, the current one first. Empty while the
     /// link is open.
@@ -32,7 +32,7 @@ final class OutgoingLink {
     private var lastAddress: SocketAddress?
     private let context: MeshContext
     private var phase = Phase.closed
-    /// Whether the socket may have room: false from a blocked flush until the loop reports
+    /// Whether the socket may have room. False from a blocked flush until the loop reports
     /// `.write`.
     private var isWritable = true
     /// Nil unless the link is open.
@@ -41,9 +41,9 @@ final class OutgoingLink {
     /// proxy acknowledges bytes that it never delivers.
     private var receiptTimer: SilenceTimer?
     private var backoff: Backoff
-    /// Since the last wait.
+    /// The failures since the last wait.
     private var failures: [FailedDial] = []
-    /// Those before the last wait, which the receiver was told of. Empty once the peer is reached.
+    /// Earlier failures, which the receiver was told about. Cleared when the peer is reached.
     private var reportedFailures: [FailedDial] = []
 
     init(to peer: PeerEndpoint, inbound: InboundPeer?, context: MeshContext) {
@@ -103,9 +103,9 @@ final class OutgoingLink {
         if loss == .silent, receiptTimer == nil { lose(.silent) }
     }
 
-    /// The peer has other addresses from now on. An open connection is kept.
+    /// Sets the peer's addresses. An open connection is kept.
     func setAddresses(_ addresses: [SocketAddress]) {
-        // A name server returns the same ones in any order.
+        // A name server returns the same addresses in any order.
         guard Set(addresses) != Set(peer.addresses) else { return }
         peer.addresses = addresses
         switch phase {
@@ -217,8 +217,8 @@ final class OutgoingLink {
     // MARK: sending
 
     func send(_ frame: PeerFrame) -> SendOutcome {
-        // The answer would come over the peer's own connection. When a leader is killed that one's
-        // end is often seen first: what is sent nevertheless may have been done, for all we know.
+        // The answer would arrive over the peer's own connection. When a leader is killed, that
+        // connection often ends first. A request sent after that would have an unknown outcome.
         if case .forwardRequest = frame, inbound == nil { return .dropped(.notConnected) }
         return queue?.append(frame, sentAt: SystemClock.wallNow()) ?? .dropped(.notConnected)
     }
@@ -250,7 +250,7 @@ final class OutgoingLink {
         }
     }
 
-    /// Only receipts and the end arrive on this connection. The peer sends frames over its own.
+    /// Only receipts and the close arrive on this connection. The peer sends frames over its own.
     private func readFromPeer(_ socket: PeerSocket) {
         var bytes = [UInt8](repeating: 0, count: 64)
         do {
@@ -267,8 +267,8 @@ final class OutgoingLink {
         }
     }
 
-    /// The connection has ended. One that lasted resets the backoff; a short one counts as another
-    /// failed attempt.
+    /// Handles the end of the connection. A long-lived one resets the backoff, and a short-lived
+    /// one counts as another failed attempt.
     private func lose(_ loss: PeerLoss) {
         guard case .open(_, _, let since) = phase else { return }
         close()

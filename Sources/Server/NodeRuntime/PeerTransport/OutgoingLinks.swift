@@ -5,8 +5,8 @@ import Wire
 /// A peer that has a connection to this node.
 struct InboundPeer {
     let instance: NodeInstance
-    /// Where it says that it listens; nil: nowhere. After a move that is an address which this node
-    /// doesn't have yet: the log tells it, but only once the peer is answered.
+    /// The address that the peer says it listens at, if any. After a move, this node doesn't have
+    /// that address yet. The log will supply it, but only once the peer is answered.
     let address: SocketAddress?
 }
 
@@ -21,8 +21,8 @@ final class OutgoingLinks {
     init(context: MeshContext) { self.context = context }
 
     /// Connects to new members and closes the links to former ones. A former member that is still
-    /// connected to this node keeps its link: a removed leader has to learn that its removal is
-    /// committed.
+    /// connected to this node keeps its link, because a removed leader has to learn that its
+    /// removal is committed.
     func setPeers(_ peers: [PeerEndpoint], isInbound: (NodeID) -> Bool) {
         var former = members + nonMembers
         members = []
@@ -41,7 +41,7 @@ final class OutgoingLinks {
         for link in former where !isInbound(link.peer.node) { link.close() }
     }
 
-    /// The link to a node, which need not be open; nil when there is none.
+    /// The link to a node, if there is one. It need not be open.
     func link(to node: NodeID) -> OutgoingLink? {
         members.first { $0.peer.node == node } ?? nonMembers.first { $0.peer.node == node }
     }

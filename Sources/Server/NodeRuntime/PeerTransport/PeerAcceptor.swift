@@ -2,8 +2,8 @@ import Primitives
 import SystemIO
 import Wire
 
-/// Accepts the peers' connections. An unauthenticated one costs a socket and a few hundred bytes;
-/// there may be a few of them, each for a short time.
+/// Accepts the peers' connections. An unauthenticated one costs a socket and a few hundred bytes.
+/// Only a few are allowed, each for a short time.
 final class PeerAcceptor {
     private final class UnauthenticatedConnection {
         let socket: PeerSocket
@@ -35,7 +35,7 @@ final class PeerAcceptor {
     private var connections: [IncomingConnection] = []
     private var rejectionReports = RateLimit()
 
-    /// - Parameter outgoing: told of each peer that connects to this node.
+    /// - Parameter outgoing: notified of each peer that connects to this node.
     init(
         _ listener: consuming ListeningSocket, context: MeshContext, outgoing: OutgoingLinks
     ) throws(SystemError) {
@@ -74,7 +74,7 @@ final class PeerAcceptor {
 
     private func accept() {
         do {
-            // Any others are accepted in the next turn, after handshakes that go on in this one.
+            // The rest are accepted in the next turn, after this turn's handshakes have advanced.
             for _ in 0..<Self.acceptsPerTurnMax {
                 guard case .accepting = acceptance, let socket = try listener.accept() else {
                     return
@@ -170,8 +170,8 @@ final class PeerAcceptor {
                 address: session.peerPort == 0 ? nil : address?.with(port: session.peerPort)))
     }
 
-    /// Whether another incarnation of the node is connected and has the better right to its id: a
-    /// machine that was replaced, and boots again, must not push its successor out.
+    /// Whether another incarnation of the node is connected, and has the better claim to its id. A
+    /// replaced machine that boots again must not push out its successor.
     private func isInUse(_ older: IncomingConnection, _ instance: NodeInstance) -> Bool {
         guard older.instance != instance, older.isAlive else { return false }
         return context.receiver.isMember(older.instance) || !context.receiver.isMember(instance)
@@ -185,12 +185,12 @@ final class PeerAcceptor {
     }
 }
 
-/// Lets one report a second through: unauthenticated clients must not be able to fill the log.
+/// Allows one report a second, so that unauthenticated clients can't fill the log.
 struct RateLimit {
     private var reportedAt: MonotonicTime?
     private var suppressed = 0
 
-    /// How many reports were suppressed since the last one; nil: this one is suppressed too.
+    /// How many reports were suppressed since the last one, or nil if this one is suppressed too.
     mutating func admit(at now: MonotonicTime) -> Int? {
         if let reportedAt, now.milliseconds(since: reportedAt) < .seconds(1) {
             suppressed += 1

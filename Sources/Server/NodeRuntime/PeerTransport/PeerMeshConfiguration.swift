@@ -13,13 +13,13 @@ package struct PeerEndpoint: Hashable, Sendable {
     }
 }
 
-/// What a mesh needs to know of this node and its peers.
+/// A mesh's settings for this node and its peers.
 package struct PeerMeshConfiguration: Sendable {
     package var identity: NodeIdentity
     /// See `LogOrigin`.
     package var origin: LogOrigin
     package var secret: ClusterSecret
-    /// The other members; this node must not be among them.
+    /// The other members, excluding this node.
     package var peers: [PeerEndpoint]
     package var limits: PeerLimits
     /// The protocol versions that it offers its peers: all that this program supports, except in
@@ -40,13 +40,13 @@ package struct PeerMeshConfiguration: Sendable {
     }
 }
 
-/// How much a node keeps for its peers and for unauthenticated connections, and for how long.
+/// Size and time limits for peers and for unauthenticated connections.
 package struct PeerLimits: Hashable, Sendable {
     /// Bytes of appends and short forwards that may wait for one peer. Long forwards have a limit
     /// of their own, `ForwardSender.waitingBytesMax`.
     package var bulkBytesMax = 8 << 20
-    /// Room for small frames alone: heartbeats, votes and responses are still sent when there is no
-    /// room for bulk.
+    /// Room reserved for small frames, so that heartbeats, votes and responses are still sent when
+    /// there is no room for bulk.
     package var urgentBytesMax = 256 << 10
     /// The first wait after a failed connection; it doubles up to `backoffMax`.
     package var backoffMin = Milliseconds(50)
@@ -62,7 +62,7 @@ package struct PeerLimits: Hashable, Sendable {
     /// If a peer was heard this recently, another incarnation of it is rejected, unless that one is
     /// a member and the connected one is not.
     package var presenceTimeout = Milliseconds.seconds(1)
-    /// Unauthenticated connections at the same time; one more closes the oldest.
+    /// The limit on unauthenticated connections. Another one closes the oldest.
     package var unauthenticatedMax = 32
     package init() {}
 }

@@ -5,9 +5,9 @@ package import Wire
 /// Which way a connection carries frames. Each node connects to the others to send to them, so two
 /// nodes have two connections, and one may be up without the other.
 package enum PeerDirection: Hashable, Sendable {
-    /// This node has made it.
+    /// This node opened it.
     case sending
-    /// The peer has made it.
+    /// The peer opened it.
     case receiving
 }
 
@@ -15,13 +15,13 @@ package enum PeerDirection: Hashable, Sendable {
 package enum PeerLoss: Error, Hashable, Sendable {
     case closedByPeer
     case broken(SystemError)
-    /// The peer sent bytes that are no frame.
+    /// The peer sent bytes that aren't a valid frame.
     case malformed(FrameError)
     /// The peer sent something other than receipts on a connection that this node has made.
     case unexpectedBytes
     /// Nothing arrived for `PeerLimits.silenceTimeout`.
     case silent
-    /// The peer has connected again: it uses its newest connection.
+    /// The peer has reconnected, and uses only its newest connection.
     case replaced
 }
 
@@ -35,28 +35,29 @@ package enum PeerConnectionError: Error, Hashable, Sendable {
     case handshake(HandshakeError)
     /// Too many others were waiting to be authenticated.
     case crowdedOut
-    /// Another incarnation of the node is connected: two processes have its id.
+    /// Another incarnation of the node is connected, so two processes have its id.
     case inUse(NodeID)
 }
 
-/// The owner of a mesh, which is given frames and told of connections. Called on the loop's thread,
-/// inside a turn; it may call the mesh from there.
+/// The owner of a mesh, which receives its frames and connection events. It is called on the loop's
+/// thread, inside a turn, and may call the mesh from there.
 package protocol PeerReceiver: AnyObject {
-    /// A whole frame of an authenticated peer, which need not be a member: Raft decides whose
-    /// messages count. `clock` is the peer's wall clock when it encoded the frame.
+    /// Receives a complete frame from an authenticated peer. The peer need not be a member, because
+    /// Raft decides whose messages count. `clock` is the peer's wall clock when it encoded the
+    /// frame.
     func receiveFrame(_ frame: PeerFrame, from peer: NodeInstance, clock: WallTime)
     /// Whether the membership has this incarnation of the node.
     func isMember(_ instance: NodeInstance) -> Bool
     /// A connection is authenticated. The session has the peer's incarnation.
     func peerConnected(_ session: PeerSession, _ direction: PeerDirection)
-    /// An authenticated connection has ended: frames under way in this direction may be lost.
+    /// An authenticated connection has ended. Frames in flight in this direction may be lost.
     func peerLost(_ peer: NodeID, _ direction: PeerDirection, _ loss: PeerLoss)
     /// A peer was reached neither at this address nor at any other. Called once for each address
     /// and error until the peer is reached.
     func dialFailed(_ peer: NodeID, at address: SocketAddress, _ error: PeerConnectionError)
-    /// An accepted connection was not authenticated. Called once a second at most; `suppressed`
-    /// counts the rejections since the last call that were not reported. The address is nil when
-    /// the connection has already ended.
+    /// An accepted connection wasn't authenticated. Called at most once a second. `suppressed`
+    /// counts the unreported rejections since the last call. The address is nil if the connection
+    /// has already ended.
     func peerRejected(
         _ error: PeerConnectionError, from address: SocketAddress?, suppressed: Int)
 }
@@ -87,7 +88,7 @@ extension PeerConnectionError: CustomStringConvertible {
     }
 }
 
-/// What has become of a frame that was to be sent.
+/// The result of queueing a frame.
 package enum SendOutcome: Hashable, Sendable {
     /// A flush will send it, in order with others of its kind. It can still be lost with the
     /// connection.
@@ -97,14 +98,14 @@ package enum SendOutcome: Hashable, Sendable {
     /// Why a frame is not sent.
     package enum Drop: Hashable, Sendable {
         case notConnected
-        /// Too much waits for this peer already.
+        /// Too much is already queued for this peer.
         case queueFull
         /// A forward beyond `ForwardSender.messageBytesMax`.
         case tooLong
     }
 }
 
-/// What has happened on all of a node's peer connections since the mesh was made.
+/// Counters for all of a node's peer connections, since the mesh was created.
 package struct PeerCounters: Hashable, Sendable {
     package var framesSent: UInt64 = 0
     package var bytesSent: UInt64 = 0
@@ -116,7 +117,7 @@ package struct PeerCounters: Hashable, Sendable {
     package var framesShed: UInt64 = 0
     /// Forwards dropped because they were beyond `ForwardSender.messageBytesMax`.
     package var framesTooLong: UInt64 = 0
-    /// Connections closed because of bytes that are no frame.
+    /// Connections closed because of an invalid frame.
     package var malformedFrames: UInt64 = 0
     /// Authenticated connections that have ended, in either direction.
     package var connectionsLost: UInt64 = 0

@@ -3,8 +3,8 @@ import Primitives
 import SystemIO
 import Wire
 
-/// A peer connection's socket and its registration with the loop. `close` only ends the handler's
-/// calls; the connection ends with the last reference.
+/// A peer connection's socket and its registration with the loop. `close` only stops calls to the
+/// handler. The connection ends with the last reference.
 final class PeerSocket {
     let stream: StreamSocket
     private let loop: EventLoop
@@ -34,7 +34,7 @@ final class PeerSocket {
         registration = nil
     }
 
-    /// Sends a receipt or a message of a handshake. Any working connection has room for these.
+    /// Sends a receipt or a handshake message. Any working connection has room for these.
     func send(_ message: [UInt8]) throws(SystemError) {
         var output = OutputBuffer(byteLimit: 1)
         output.append(message)

@@ -12,8 +12,8 @@ struct SendQueue {
     private static let outputBytesUsual = FrameHeader.bodyBytesMax
     /// Smaller frames are joined in one array.
     private static let gatherBytesMax = 4_096
-    /// How often one flush refills the output: the loop's other work must not wait for a long
-    /// queue.
+    /// How often one flush refills the output, so that a long queue can't delay the loop's other
+    /// work.
     private static let refillsMax = 4
 
     private let encoder: FrameEncoder
@@ -80,7 +80,8 @@ struct SendQueue {
     }
 
     private mutating func appendUrgent(_ write: (inout [UInt8]) -> Void) -> SendOutcome {
-        // Copied and written back: a closure can't change two properties of a struct at a time.
+        // Copied and written back, because a closure can't change two properties of a struct at
+        // once.
         var codes = codes
         defer { self.codes = codes }
         let isTaken = output.offer { buffer in
@@ -91,7 +92,7 @@ struct SendQueue {
         return isTaken ? .queued : .dropped(.queueFull)
     }
 
-    /// - Parameter frameBytes: about the frame's size, if it may be large.
+    /// - Parameter frameBytes: the frame's approximate size, if it may be large.
     private mutating func appendBulk(
         frameBytes: Int = 0,
         _ write: (inout ForwardSender, inout [UInt8]) throws(ForwardSendError) -> Void
@@ -154,14 +155,15 @@ struct SendQueue {
                 break
             }
         }
-        // Moved frames are removed once they are half of the queue: each removal moves the others.
+        // Moved frames are removed only once they are half of the queue, because each removal
+        // shifts the others.
         if bulkHead * 2 >= bulk.count {
             bulk.removeFirst(bulkHead)
             bulkHead = 0
         }
     }
 
-    /// Nothing overtakes frames in the output, so their codes can be written: these count frames.
+    /// The codes count frames, so they can only be written here, where nothing overtakes a frame.
     private mutating func moveToOutput(_ frames: inout [UInt8]) {
         codes.writeCode(into: &frames)
         let isTaken = output.offer(frames)
@@ -170,7 +172,7 @@ struct SendQueue {
 }
 
 extension AppendRequest {
-    /// About the size of its frame.
+    /// The approximate size of its frame.
     fileprivate var frameBytes: Int {
         entries.reduce(64) { $0 + $1.data.count + Message.entryOverheadBytes }
     }

@@ -9,7 +9,7 @@ import SystemIO
 package import Telemetry
 import Wire
 
-/// Puts a node's parts together, and takes the addresses that its configuration names.
+/// Assembles a node's parts, and binds the addresses in its configuration.
 struct NodeAssembly {
     private let configuration: NodeConfiguration
     private let mailboxes: NodeMailboxes
@@ -37,7 +37,7 @@ struct NodeAssembly {
         let raft: [SocketAddress]
     }
 
-    /// The node; it listens, and serves from its first turn on.
+    /// Creates the node, which listens at once and serves from its first turn on.
     func node(from recovered: borrowing RecoveredNode<PosixDisk>) throws(StartError) -> Product {
         let loop: EventLoop
         do { loop = try EventLoop(wakeup: mailboxes.wakeup) } catch { throw .system(error) }
@@ -121,13 +121,13 @@ struct NodeAssembly {
 }
 
 extension DirectoryIdentity {
-    /// What the core is told when this directory's node starts.
+    /// Adapts the core's configuration to this directory's node.
     func adapt(_ configured: NodeCoreConfiguration) -> NodeCoreConfiguration {
         var core = configured
         core.raft.incarnation = node.incarnation
         core.bootstrapIndex = bootstrapIndex
         core.beganEmpty = bootstrap != .none && bootstrap.state == nil
-        // Who joins knows no members: the log will say who they are.
+        // A joining node learns the members from the log.
         if bootstrap == .none { core.raft.bootstrap = .unknown }
         return core
     }

@@ -8,7 +8,7 @@ import Storage
 import SystemIO
 import Telemetry
 
-/// A node as a process: from its configuration to its orderly end.
+/// A node as a process, from its configuration to its orderly exit.
 package final class NodeProcess {
     private let logger: Logger
     private let lock: DirectoryLock
@@ -19,8 +19,8 @@ package final class NodeProcess {
     private let configuration: NodeConfiguration
     private let signals: SignalReader
 
-    /// Opens everything, in this order: the directory, the shards, the log, the ports; then starts
-    /// the threads. Call it on the main thread, before any other starts.
+    /// Opens the directory, the shards, the log and the ports, in that order, then starts the
+    /// threads. Call it on the main thread, before any other thread starts.
     package init(_ configuration: NodeConfiguration) throws(StartError) {
         logger = Logger(
             level: configuration.logLevel, node: configuration.nodeID,
@@ -33,10 +33,11 @@ package final class NodeProcess {
         configuration.fitBuffers(into: configuration.memoryLimit)
         self.configuration = configuration
         let directory = DataDirectory(of: configuration)
-        // The identity first: "contains no node data" says more than a lock in a missing directory.
+        // The identity comes first, because "contains no node data" is clearer than a lock error.
         let identity = try directory.identity()
         lock = try directory.lock()
-        // Until all of it is read, a signal ends the process at once: nothing was promised yet.
+        // During recovery, a signal ends the process at once, because nothing has been promised
+        // yet.
         let recovered = try directory.recover(identity, logger)
         StopSignal.block()
         do throws(SystemError) {
@@ -76,13 +77,13 @@ package final class NodeProcess {
         }
     }
 
-    /// What the node itself may have open: connections to the payment provider and to peers, the
-    /// log; for each shard its files, and copies of them; and what each HTTP loop needs.
+    /// The descriptors that the node itself may need: connections to the payment provider and to
+    /// peers, the log, each shard's files and their copies, and those of each HTTP loop.
     private static func ownFilesMax(_ configuration: NodeConfiguration) -> Int {
         256 + 64 + 8 * (configuration.shardCount + 1) + 3 * configuration.httpLoops
     }
 
-    /// As many connections as configured, or as the limit of open files leaves room for.
+    /// The configured number of connections, or fewer if the limit on open files requires it.
     private static func connectionsMax(_ configuration: NodeConfiguration, _ logger: Logger) -> Int
     {
         let wanted = configuration.server.connectionsMax
@@ -115,10 +116,10 @@ package final class NodeProcess {
         }
     }
 
-    /// What is to become of the process after the node's end.
+    /// What the process does after the node has ended.
     package enum Ending: Hashable, Sendable {
         case exit(Int32)
-        /// A snapshot has arrived: the program begins again and starts on that.
+        /// A snapshot has arrived, so the program restarts from it.
         case restartProcess
     }
 
@@ -145,7 +146,7 @@ package final class NodeProcess {
             return .exit(1)
         }
         let ending = node.run()
-        // What is left is short, unless a disk hangs: then one more signal ends the process.
+        // The rest is quick. If a disk hangs, one more signal ends the process.
         StopSignal.unblock()
         mailboxes.close()
         for thread in threads { thread.join() }
@@ -173,7 +174,7 @@ package final class NodeProcess {
         }
     }
 
-    /// A node that can do nothing yet says what it waits for.
+    /// Logs what a node that can't do anything yet is waiting for.
     private func announceBootstrap() {
         let membership = node.core.raft.membership
         guard !membership.isBootstrapped else { return }
@@ -196,9 +197,9 @@ package final class NodeProcess {
         }
     }
 
-    /// The first signal stops the node in order. A supervisor's waits for load balancers, a
-    /// person's doesn't, and a second one ends that wait. One more interrupt ends the process at
-    /// once.
+    /// The first signal stops the node gracefully. A supervisor's signal waits for load balancers,
+    /// and a person's doesn't. A second signal ends that wait. One more interrupt ends the process
+    /// at once.
     private func watchSignals() throws(SystemError) {
         _ = try node.loop.register(signals.descriptor, for: .read) { [unowned self] _ in
             while let signal = try? signals.next() {

@@ -3,13 +3,14 @@ import SystemIO
 import Telemetry
 
 extension ProcessMetrics {
-    /// Asks the system, for whoever is about to show them. What it does not tell stays as it was.
+    /// Refreshes the metrics from the system before they are shown. Unavailable ones keep their
+    /// value.
     func measure() {
         processorTime.show(ProcessUsage.processCPUNanoseconds())
         if let stat = ProcessStat(of: "self") {
             residentBytes.set(Int64(stat.residentBytes))
             virtualBytes.set(Int64(stat.virtualBytes))
-            // Once: the clock may be corrected, and the process is not another one then.
+            // Set only once, because a clock correction must not look like a restart.
             if startedAt.value == 0 { startedAt.set(ProcessUsage.startedAt(stat).rawValue) }
         }
         if let open = ProcessUsage.openDescriptors() { openDescriptors.set(Int64(open)) }

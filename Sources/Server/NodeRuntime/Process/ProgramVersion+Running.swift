@@ -11,7 +11,7 @@ extension ProgramVersion {
             files: FormatVersions.files)
     }
 
-    /// For the metric that tells which program runs.
+    /// The labels of the metric that identifies the running program.
     var labels: [MetricLabelPair] {
         [
             MetricLabelPair("version", version), MetricLabelPair("commit", commit),

@@ -2,14 +2,14 @@ package import NodeDirectory
 import API
 import SystemIO
 
-/// What a start with a configuration would run into, as far as that can be told while the node
-/// still runs with another one.
+/// Predicts the problems of a start with a new configuration, as far as possible while the node
+/// still runs with the old one.
 package struct StartCheck {
-    /// Why it would fail.
+    /// Reasons why the start would fail.
     package private(set) var errors: [String] = []
-    /// What an operator should know before it.
+    /// Things that an operator should know first.
     package private(set) var warnings: [String]
-    /// Whether the directory has this node; false before `holdfast init`.
+    /// Whether the directory has this node. False before `holdfast init`.
     package private(set) var isInitialised = false
 
     package init(_ configuration: NodeConfiguration) {
@@ -45,7 +45,7 @@ package struct StartCheck {
         }
     }
 
-    /// What a start would have to read and write in `data_dir`, and this user may not.
+    /// The files in `data_dir` that a start must read and write, but that this user can't.
     private static func unusableFiles(of configuration: NodeConfiguration) -> [String] {
         let layout = DirectoryLayout(configuration.dataDirectory)
         var disk = PosixDisk(for: .reading)
@@ -57,14 +57,14 @@ package struct StartCheck {
         return files.filter { FileSystem.exists($0) && !FileSystem.isUsable($0) }
     }
 
-    /// Files with secrets that are not kept from this machine's other users.
+    /// Secret files that this machine's other users can access.
     static func exposedSecrets(of configuration: NodeConfiguration) -> [String] {
         configuration.secrets.map(\.file).filter {
             (try? FileSystem.isWorldReadable($0)) == true
         }
     }
 
-    /// Nil when this machine has the address. The port may be in use: by the node itself.
+    /// Nil if this machine has the address. The port may be in use by the node itself.
     private static func faultOfListening(at address: String) -> String? {
         do {
             _ = try ListeningSocket(at: SocketAddress.resolve(address).map { $0.with(port: 0) })

@@ -7,13 +7,13 @@ import Synchronization
 import SystemIO
 import Telemetry
 
-/// The quotas of a node's callers, for all of its request handlers: whichever thread a client's
-/// connection has come to, he has one.
+/// The quotas of a node's callers. All request handlers share them, so a client has one quota
+/// whichever thread serves its connection.
 final class CallLimiter: Sendable {
     private let quotas: Mutex<CallQuotas>
     private let metrics: NodeMetrics
 
-    /// Nil where nobody is limited: then no call is looked at.
+    /// Returns nil if there are no limits, so that no call needs checking.
     init?(_ rules: CallRules, _ metrics: NodeMetrics) {
         guard let quotas = CallQuotas(rules, key: SecureRandom.bytes(count: 16)) else {
             return nil
@@ -22,8 +22,8 @@ final class CallLimiter: Sendable {
         self.metrics = metrics
     }
 
-    /// The answer to a call that is too much by its address or key; nil if it is taken.
-    /// - Parameter peer: nil when another node has sent it on.
+    /// The refusal of a call that exceeds the quota of its address or key. Nil if it is admitted.
+    /// - Parameter peer: nil if another node forwarded the call.
     func refusal(
         of exchange: Exchange, from peer: SocketAddress?, at now: MonotonicTime
     ) -> HTTPResponse? {
@@ -31,8 +31,8 @@ final class CallLimiter: Sendable {
         return problem.map { response(to: exchange, $0) }
     }
 
-    /// The answer to a call that is too much by what its body says; nil if it is taken.
-    /// - Parameter server: knows the address, if the request is a client's.
+    /// The refusal of a call that exceeds a quota chosen by its body. Nil if it is admitted.
+    /// - Parameter server: supplies the address, if the request came from a client.
     func refusal(
         of operation: Operation, _ exchange: Exchange, from origin: Origin,
         on server: HTTPServer<RequestHandler>?, at now: MonotonicTime
@@ -61,7 +61,7 @@ final class CallLimiter: Sendable {
 }
 
 extension RequestHandler {
-    /// Whether the user may make this call; if not, the client is told.
+    /// Whether the user may make this call. If not, sends the refusal.
     func isTaken(_ decision: Decision, _ exchange: Exchange, _ origin: Origin) -> Bool {
         guard let limiter, case .submit(let operation) = decision,
             let refusal = limiter.refusal(

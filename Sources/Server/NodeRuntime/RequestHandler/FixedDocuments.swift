@@ -1,7 +1,7 @@
 import API
 package import NodeDirectory
 
-/// The API's description and the web pages. They take a while to make, and then never change.
+/// The API's description and the web pages. They are slow to build, and never change.
 package struct FixedDocuments: Sendable {
     let description: APIDescription
     let pages: WebPages

@@ -4,22 +4,22 @@ import Inventory
 import Primitives
 import SystemIO
 
-/// Clients that follow the seats of events, on one loop. What has changed is gathered, written once
-/// for each event, and sent to some clients a turn, so that nobody else waits for them. With many
-/// followers a round takes longer, and the next one has more in it.
+/// The clients on one loop that follow the seats of events. Changes are batched, encoded once per
+/// event, and sent to a few clients per turn, so that other work doesn't wait. With many followers,
+/// a round takes longer, and the next one carries more changes.
 final class Followers {
     private final class Audience {
         let event: EventID
-        /// The request that the first of them came with: the core is asked by it.
+        /// The first follower's request, which is used to query the core.
         let exchange: Exchange
-        /// What is kept for them all.
+        /// The memory reserved for this audience.
         let bytes: Int
         var stream: EventStream
-        /// What newcomers get first. It has all seats, so they share it.
+        /// The first piece for newcomers. It has all seats, so they share it.
         var beginning: LivePiece?
         var places: [ResponsePlace] = []
         var round = Round.over
-        /// Those who came during a round, and know already what it tells.
+        /// Followers that joined during a round, and already have its changes.
         var newcomers: [ResponsePlace] = []
         var toldAt: MonotonicTime
         /// When the core last knew the seats.
@@ -47,9 +47,9 @@ final class Followers {
     private enum Round {
         /// → asking
         case over
-        /// The core is asked for the seats. → telling, over
+        /// Waiting for the core's seats. → telling, over
         case asking
-        /// So many have the piece. → over
+        /// `count` followers have received the piece. → over
         case telling(LivePiece, count: Int)
     }
 
@@ -57,27 +57,27 @@ final class Followers {
     private let server: HTTPServer<RequestHandler>
     private let ask: (EventID, Exchange) -> Void
     private var audiences: [EventID: Audience] = [:]
-    /// In the order in which the core is asked for their seats, and whose turn is next. Those that
-    /// have ended leave when it is their turn.
+    /// The audiences in the order in which the core is queried, and the next one's index. An
+    /// audience that has ended is removed when its turn comes.
     private var order: [Audience] = []
     private var next = 0
     private var bytes = 0
 
-    /// How many clients there are.
+    /// The number of clients.
     private(set) var count = 0
 
-    /// How long changes are gathered.
+    /// How long changes are batched.
     private static let interval = Milliseconds(150)
-    /// A silent connection is told that somebody is there.
+    /// An idle connection gets a keep-alive after this time.
     private static let silenceMax = Milliseconds.seconds(15)
-    /// Another node may know more than one that has been alone for so long.
+    /// After this long without contact, another node may know more than this one.
     private static let ignoranceMax = Milliseconds.seconds(10)
     private static let toldAtOnceMax = 256
-    /// The core is asked for so many events at a time, or a sixteenth of them.
+    /// The core is queried for this many events at a time, or a sixteenth of all if that is more.
     private static let askedAtOnceMax = 256
     private let bytesMax: Int
 
-    /// - Parameter ask: has the core tell the event's seats, for `tell` or `end`.
+    /// - Parameter ask: queries the core for the event's seats, and leads to `tell` or `end`.
     init(
         _ loop: EventLoop, _ server: HTTPServer<RequestHandler>, bytesMax: Int,
         ask: @escaping (EventID, Exchange) -> Void
@@ -91,13 +91,13 @@ final class Followers {
     /// The seats' states, twice as text for newcomers and once as a map, and the last changes.
     private static func bytes(for view: SeatMapView) -> Int { 4_096 + 6 * view.states.count }
 
-    /// Reserves room for one more client and the event. `add` must follow if there is some.
+    /// Reserves room for one more client and its event. If it succeeds, you must call `add`.
     func reserveRoom(for event: EventID, _ view: SeatMapView) -> Bool {
         (audiences[event] != nil || bytes + Self.bytes(for: view) <= bytesMax)
             && server.reserveLive()
     }
 
-    /// Begins to tell a client of the event, for which room is reserved.
+    /// Sends the seat map to a new subscriber, for which room is reserved.
     func add(_ place: ResponsePlace, _ exchange: Exchange, _ event: EventID, _ view: SeatMapView) {
         guard server.begin(at: place, with: exchange.streamResponse) else { return }
         let audience =
@@ -119,7 +119,7 @@ final class Followers {
         return audience
     }
 
-    /// The event's seats as they are now.
+    /// Publishes the event's current seats.
     func tell(_ view: SeatMapView, of event: EventID) {
         guard let audience = audiences[event] else { return }
         audience.knownAt = loop.now
@@ -135,14 +135,14 @@ final class Followers {
         goOn(audience)
     }
 
-    /// The core does not know the event's seats as they are now.
+    /// Records that the core doesn't know the event's current seats.
     func miss(_ event: EventID) {
         guard let audience = audiences[event] else { return }
         audience.round = .over
         if audience.knownAt + Self.ignoranceMax <= loop.now { end(event) }
     }
 
-    /// Nothing more is known of the event here: its followers are to ask again, or elsewhere.
+    /// Ends the event's streams, so that its followers reconnect here or elsewhere.
     func end(_ event: EventID) {
         guard let audience = remove(event) else { return }
         audience.round = .over
@@ -188,7 +188,7 @@ final class Followers {
         loop.schedule(after: Self.interval) { [weak self] in self?.beginRound() }
     }
 
-    /// Asks the core for the seats of those whose turn it is.
+    /// Queries the core for the seats of the audiences whose turn it is.
     private func beginRound() {
         let due = max(Self.askedAtOnceMax, order.count / 16)
         for _ in 0..<min(due, order.count) {

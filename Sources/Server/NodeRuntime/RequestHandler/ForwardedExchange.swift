@@ -2,9 +2,9 @@ package import HTTPProtocol
 package import Wire
 
 extension ForwardRequest {
-    /// A client's request as the leader is to see it. What concerned only the client's own
-    /// connection stays here: the forwarder frames the body again. So does a value that is not
-    /// UTF-8, which means nothing to the API.
+    /// Converts a client's request for the leader. Drops the hop-by-hop headers, because the
+    /// forwarder frames the body again. Also drops values that aren't UTF-8, which mean nothing to
+    /// the API.
     package init(_ head: RequestHead, body: [UInt8], id: UInt64) {
         var headers: [ForwardHeader] = []
         for field in head.fields.all {
@@ -14,7 +14,7 @@ extension ForwardRequest {
             else { continue }
             headers.append(ForwardHeader(name: name, value: value))
         }
-        // The leader reads HTTP/1.1, which wants it of everybody.
+        // The leader parses HTTP/1.1, which requires this header.
         if head.fields.first("host") == nil {
             headers.append(ForwardHeader(name: "host", value: ""))
         }
@@ -24,14 +24,14 @@ extension ForwardRequest {
             body: body)
     }
 
-    /// RFC 9110 §7.6.1, and what states the body's framing.
+    /// RFC 9110 §7.6.1, plus the headers that frame the body.
     private static let hopHeaders = [
         "connection", "keep-alive", "transfer-encoding", "content-length", "te", "trailer",
         "upgrade", "expect", "proxy-connection",
     ]
 
-    /// The request through this node's own parser, which refuses what it would refuse a client. How
-    /// much a head may hold, the forwarder has judged, and by its own configuration.
+    /// Runs the request through this node's own parser, which rejects what it would reject from a
+    /// client. The forwarder has already checked the head's size against its own configuration.
     package func parsed() -> (head: RequestHead, body: [UInt8])? {
         var bytes = Array("\(method) \(target) HTTP/1.1\r\n".utf8)
         var block = HeaderBlock()
@@ -57,7 +57,7 @@ extension ForwardRequest {
 }
 
 extension ForwardResponse {
-    /// Nil when the leader's answer is not one that this version may pass on.
+    /// Nil if this version can't pass on the leader's answer.
     package var response: HTTPResponse? {
         guard let status = HTTPStatus(rawValue: status), body.isEmpty || !status.forbidsBody
         else { return nil }

@@ -5,7 +5,7 @@ import Primitives
 import SystemIO
 import Wire
 
-/// What the node tells a request handler on another thread: the calls of `HandlerInterface`.
+/// The calls of `HandlerInterface`, as messages to a request handler on another thread.
 enum HandlerMessage: Sendable {
     case reply(Reply)
     case forwardAnswered(ForwardResponse)
@@ -19,8 +19,8 @@ enum HandlerMessage: Sendable {
     case drain
 }
 
-/// A request handler on another thread, to its node: what gathers during a turn of the node leaves
-/// with one swap.
+/// The node's proxy for a request handler on another thread. A turn's messages are sent with one
+/// swap.
 final class HandlerLink: HandlerInterface {
     private let inbox: Mailbox<HandlerMessage>
     private var outgoing: [HandlerMessage] = []
@@ -40,8 +40,8 @@ final class HandlerLink: HandlerInterface {
     func announceEnd(in delay: Milliseconds) { outgoing.append(.announceEnd(in: delay)) }
     func drain() { outgoing.append(.drain) }
 
-    /// What finds no room waits for a later turn: an answer is never dropped. There are no more of
-    /// them than there are requests under way.
+    /// Messages that don't fit wait for a later turn, so an answer is never dropped. Their number
+    /// is bounded by the requests in progress.
     func flush() {
         if inbox.offer(contentsOf: outgoing) {
             outgoing.removeAll(keepingCapacity: true)
@@ -52,7 +52,7 @@ final class HandlerLink: HandlerInterface {
 }
 
 extension RequestHandler {
-    /// Does what the node's end of the link was called for.
+    /// Performs the call that was made at the node's end of the link.
     func take(_ message: HandlerMessage) {
         switch message {
         case .reply(let reply): receiveReply(reply)

@@ -3,27 +3,27 @@ import HTTPProtocol
 import NodeCore
 import Primitives
 
-/// Clients' requests for which nobody led: between two leaders, or right after a start. Nothing was
-/// done for them, so the core is asked again when somebody leads. Otherwise each planned restart of
-/// a leader would send some clients away, and a proxy repeats no write.
+/// Clients' requests that found no leader, during an election or right after a start. They had no
+/// effect, so they are resubmitted once there is a leader. Otherwise, each planned restart of a
+/// leader would fail some requests, because proxies don't retry writes.
 struct LeaderlessRequests {
     private var requests: [PendingRequest] = []
-    /// A start counts: the others may have a leader.
+    /// A start counts too, because the other nodes may have a leader.
     private var lastLed: MonotonicTime
 
-    /// An election is over by then, and a request without an answer too old.
+    /// By then, an election is over, and an unanswered request is too old.
     private static let timeout = Milliseconds.seconds(2)
-    /// All of them are given to the core in one go.
+    /// All of them are resubmitted at once.
     private static let countMax = 1_024
 
     init(since start: MonotonicTime) { lastLed = start }
 
     var isEmpty: Bool { requests.isEmpty }
 
-    /// Keeps a request, unless it has waited for long enough, or there has been no leader for so
-    /// long that none is to be expected soon.
-    /// - Parameter led: when there was one.
-    /// - Returns: whether it is kept. If not, its client is to be told.
+    /// Keeps a request, unless it has waited long enough, or there has been no leader for so long
+    /// that none is likely soon.
+    /// - Parameter led: when there last was a leader.
+    /// - Returns: whether the request is kept. If not, the caller must answer it.
     mutating func keep(
         _ request: PendingRequest, led: MonotonicTime?, at now: MonotonicTime
     ) -> Bool {
@@ -42,7 +42,7 @@ struct LeaderlessRequests {
 }
 
 extension Answer {
-    /// Whether nothing was done because nobody leads, or this node has yet to hear of who does.
+    /// Whether the request had no effect because this node knows no leader.
     var lacksLeader: Bool {
         switch self {
         case .unavailable(.noLeader), .unavailable(.stale(nil, _)): true
@@ -52,7 +52,7 @@ extension Answer {
 }
 
 extension HTTPResponse {
-    /// The same, as a peer says it that led until now.
+    /// Whether a former leader answered that there is no leader.
     var lacksLeader: Bool {
         guard status == .serviceUnavailable, let problem = try? JSONValue(parsing: body) else {
             return false

@@ -4,22 +4,22 @@ import PaymentProtocol
 package import Primitives
 package import Wire
 
-// A request handler and its node call each other by two protocols, each of which has two
-// implementations. On the node's own thread they are `Node` and `RequestHandler` themselves; for a
-// request handler on another thread they are `NodeLink` and `HandlerLink`, the ends of a pair of
-// mailboxes. No call returns anything: what comes of it is a call in the other direction, perhaps
-// before the first one returns.
+// A request handler and its node call each other through two protocols, each with two
+// implementations. On the node's own thread, these are `Node` and `RequestHandler`. For a request
+// handler on another thread, they are `NodeLink` and `HandlerLink`, the ends of a pair of
+// mailboxes. No call returns a value. Its result is a call in the other direction, which may happen
+// before the first call returns.
 
 /// A node, as one of its request handlers sees it.
 package protocol NodeInterface: AnyObject {
-    /// Gives a request to the core: a reply comes.
+    /// Submits a request to the core. A reply follows.
     func submit(_ request: ClientRequest)
-    /// Sends a request on to the leader: its answer comes, or the news that nothing was sent. The
+    /// Forwards a request to the leader. Its answer follows, or a notice that nothing was sent. The
     /// leader may also be lost, or never answer.
     func forward(_ request: ForwardRequest, to leader: NodeID)
-    /// Makes a backup for a client: the request handler is told through the order itself.
+    /// Creates a backup for a client. The order itself carries the result to the request handler.
     func backUp(_ order: BackupOrder)
-    /// The request handler was told to drain, and owes nobody an answer any more.
+    /// The request handler has finished draining, and owes no more answers.
     func handlerDrained()
 }
 
@@ -27,30 +27,31 @@ package protocol NodeInterface: AnyObject {
 protocol HandlerInterface: AnyObject {
     /// The core's answer to a request.
     func receiveReply(_ reply: Reply)
-    /// The leader's answer to a request that was sent on.
+    /// The leader's answer to a forwarded request.
     func receiveForwardResponse(_ response: ForwardResponse)
-    /// There is no connection to the leader: the request was not sent on.
+    /// The request wasn't forwarded, because there is no connection to the leader.
     func notForwarded(_ request: RequestID)
-    /// The connection to a peer is lost: what it was sent may or may not have taken effect.
+    /// The connection to a peer is lost. Requests sent to it may or may not have taken effect.
     func lost(_ peer: NodeID)
-    /// The node answers nobody any more who has asked by now.
+    /// The node won't answer any of the pending requests.
     func abandon()
-    /// Somebody leads, in a term that has just begun.
+    /// A new term has a leader.
     func leads(_ leader: NodeID)
     /// How the payment program's provider lets buyers pay.
     func learn(_ form: PaymentForm)
     /// The keys that the cluster has issued.
     func learn(_ keyring: Keyring)
-    /// The node will drain after this time: `/readyz` says so at once, and connections end with an
-    /// answer when half of it has passed. All else goes on.
+    /// The node will drain after this delay. `/readyz` reports that at once, and after half of the
+    /// delay, connections close with their next answer. Everything else continues.
     func announceEnd(in delay: Milliseconds)
-    /// Takes no more connections, ends each one after what it has asked, and then says so.
+    /// Stops accepting connections, closes each one after its pending requests, and reports when
+    /// done.
     func drain()
     /// A turn of the node is over.
     func flush()
 }
 
-/// Who takes a request handler's answers to requests that peers have sent on.
+/// Receives a request handler's answers to requests that peers forwarded.
 protocol ForwardingPeers: AnyObject {
     func answer(_ response: ForwardResponse, to peer: NodeID)
 }

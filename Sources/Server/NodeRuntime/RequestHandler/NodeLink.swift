@@ -4,13 +4,13 @@ import Primitives
 import SystemIO
 import Wire
 
-/// What a request handler on another thread asks of the node.
+/// A message to the node from a request handler on another thread.
 enum NodeRequest: Sendable {
     case submit(ClientRequest)
     case forward(ForwardRequest, to: NodeID)
     case backUp(BackupOrder)
 
-    /// How soon it is turned away. What is sent on may be a payment.
+    /// How early it is shed under load. A forwarded request may be a payment.
     fileprivate var precedence: Precedence {
         switch self {
         case .submit(let request): request.operation.precedence
@@ -20,8 +20,8 @@ enum NodeRequest: Sendable {
     }
 }
 
-/// The node, to a request handler on another thread: what gathers during a turn of the request
-/// handler's loop leaves with one `post`.
+/// The node's proxy for a request handler on another thread. The requests from one turn of the
+/// handler's loop are sent with one `post`.
 final class NodeLink: NodeInterface {
     private let mailboxes: NodeMailboxes
     private var outgoing: [NodeRequest] = []
@@ -42,7 +42,7 @@ final class NodeLink: NodeInterface {
     /// Whether nothing waits for the next `post`.
     var isEmpty: Bool { outgoing.isEmpty && !mustTellOfDrained }
 
-    /// Leaves everything with the node. What finds no room is refused at once: nothing was done.
+    /// Sends everything to the node. Requests that don't fit are refused at once, without effect.
     func post(for handler: RequestHandler) {
         let capacity = mailboxes.requests.capacity
         if mailboxes.requests.offer(

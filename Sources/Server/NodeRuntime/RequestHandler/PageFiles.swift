@@ -1,6 +1,6 @@
 import CPages
 
-/// The files that the program carries for its pages.
+/// The web pages' files, which are embedded in the program.
 enum PageFiles {
     static let all: [(path: String, bytes: [UInt8])] = {
         var count = 0

@@ -8,9 +8,9 @@ import SystemIO
 /// Where an answer goes.
 enum Origin: Sendable {
     case client(ResponsePlace)
-    /// A peer sent the request on; it goes no further than here.
+    /// A peer forwarded the request, so it isn't forwarded again.
     case peer(NodeID, forward: UInt64)
-    /// Everybody who follows the event's seats here.
+    /// All followers of the event's seats on this handler.
     case followers(EventID)
 }
 
@@ -18,7 +18,7 @@ enum Origin: Sendable {
 struct PendingRequest {
     enum Waiting {
         case forCore
-        /// The leader has it: without an answer by then its outcome is unknown.
+        /// Forwarded to the leader. Without an answer by the deadline, its outcome is unknown.
         case forLeader(NodeID, until: MonotonicTime)
     }
 
@@ -27,9 +27,9 @@ struct PendingRequest {
     var body: [UInt8]
     var startedAt: MonotonicTime
     var waiting = Waiting.forCore
-    /// The rows so far of an answer that takes several pages, page by page.
+    /// The pages so far of a multi-page answer.
     var table: [[UInt8]] = []
-    /// Set aside for its body and its answer, until it is answered.
+    /// Reserved for its body and its answer, until it is answered.
     var memory: [MemoryBudget.Reservation] = []
     /// Whether it counts as under way in the handler's `turns`.
     var hasTurn = false
@@ -44,8 +44,8 @@ struct PendingRequest {
     }
 }
 
-/// The requests of one request handler that are under way, by an id that is not used twice: not by
-/// the next process either, whose clients must not get what a leader still owes to this one's.
+/// One request handler's requests in progress. Ids are never reused, even by the next process, so
+/// that its clients can't get answers that a leader still owes to this one's.
 struct PendingRequests {
     private let handler: Int
     private let firstGeneration = UInt64.random(in: 0..<1 << 31)
@@ -65,7 +65,7 @@ struct PendingRequests {
         return id(slots.count - 1)
     }
 
-    /// Whether a leader has the request.
+    /// Whether the request was forwarded to a leader.
     func isForwarded(_ id: RequestID) -> Bool {
         guard id.slot < slots.count, id == self.id(id.slot),
             case .forLeader? = slots[id.slot].request?.waiting
@@ -82,7 +82,7 @@ struct PendingRequests {
         return request
     }
 
-    /// Those that fit, taken out.
+    /// Removes and returns the matching requests.
     mutating func removeAll(where fits: (PendingRequest) -> Bool) -> [PendingRequest] {
         var removed: [PendingRequest] = []
         for slot in slots.indices {
@@ -97,8 +97,8 @@ struct PendingRequests {
     }
 }
 
-/// From the lowest bit: 26 bits of the slot, 7 of the request handler, 31 of the generation, which
-/// begins again after two thousand million requests in one slot.
+/// From the lowest bit: 26 bits for the slot, 7 for the request handler, and 31 for the generation,
+/// which wraps after two billion requests in one slot.
 extension RequestID {
     private static let slotBits = 26
     private static let handlerBits = 7
@@ -109,7 +109,7 @@ extension RequestID {
                 | UInt64(handler) << UInt64(Self.slotBits) | UInt64(slot))
     }
 
-    /// The number of the request handler that it is a request of.
+    /// The number of the request handler that owns the request.
     var handler: Int { Int(rawValue >> UInt64(Self.slotBits)) & (1 << Self.handlerBits - 1) }
 
     fileprivate var slot: Int { Int(rawValue & (1 << UInt64(Self.slotBits) - 1)) }

@@ -2,9 +2,9 @@ import Primitives
 
 /// Shares a thread between reads that may be large and everything else. A value without a clock.
 ///
-/// Each kind of read has a lane, so cheap reads never wait behind expensive ones. Only as many of a
-/// lane begin at once as have lately fitted into one slice of time. After an expensive read, the
-/// thread is left to others for as long as the read took.
+/// Each kind of read has a lane, so cheap reads never wait behind expensive ones. A lane starts
+/// only as many reads at once as have recently fitted into one time slice. After an expensive read,
+/// the thread is left to others for as long as the read took.
 struct ReadTurns<Read> {
     private struct Lane {
         var waiting = Ring<(read: Read, since: MonotonicTime)>(capacity: 1 << 16)
@@ -48,7 +48,7 @@ struct ReadTurns<Read> {
         return true
     }
 
-    /// Notes that a step of a read has kept the thread busy.
+    /// Records that a step of a read has kept the thread busy.
     mutating func spend(from start: MonotonicTime, to end: MonotonicTime, in lane: Int) {
         let span = min(end.nanoseconds - start.nanoseconds, Self.stepNanosecondsMax)
         lanes[lane].nanoseconds = max(span, lanes[lane].nanoseconds / 8 * 7)

@@ -4,12 +4,12 @@ import HTTPProtocol
 import NodeCore
 import SystemIO
 
-/// A backup is made and read on other threads, and reaches its client through a pipe.
+/// A backup is created and read on other threads, and reaches its client through a pipe.
 extension RequestHandler {
     func backUp(_ exchange: Exchange, _ origin: Origin) {
         let request = PendingRequest(
             exchange: exchange, origin: origin, body: [], startedAt: loop.now)
-        // Peers send on what only a leader can do: from them this is none of ours.
+        // Peers forward only what needs a leader, so this request isn't valid from them.
         if case .client = origin {
             if exchange.head.method == .head, let pipe = backups.pipe() {
                 return begin(nil, pipe, request)

@@ -4,14 +4,14 @@ import NodeCore
 import Primitives
 import SystemIO
 
-/// Answers that take several questions to the core: long tables, and whoever waits for what is new.
+/// Answers that take several queries to the core: long tables, and long polls for changes.
 extension RequestHandler {
-    /// How often those who wait for the next change are looked after, and how many may wait.
+    /// How often long polls are checked for changes, and how many may wait.
     private static let feedInterval = Milliseconds(100)
     private static let feedReadersMax = 1_000
 
-    /// Asks for the next page of a table, or once more for a change that a reader waits for.
-    /// - Returns: false when the answer is complete.
+    /// Requests a table's next page, or checks again for the change that a reader awaits.
+    /// - Returns: false if the answer is complete.
     func goesOn(_ request: PendingRequest, after answer: Answer) -> Bool {
         if continuesList(request, after: answer) { return true }
         if continuesWithKeys(request, after: answer) { return true }
@@ -25,7 +25,7 @@ extension RequestHandler {
         case .eventOrders(let page) where request.exchange.wantsTable:
             var request = request
             let rows = request.exchange.rows(of: page, isFirst: request.table.isEmpty)
-            // The pages are joined in the end.
+            // Twice the size, because the pages are joined at the end.
             guard let reservation = memory.reserve(2 * rows.count) else {
                 respond(to: request, with: .unavailable(.memoryFull))
                 return true
@@ -57,8 +57,8 @@ extension RequestHandler {
         }
     }
 
-    /// Tells the seats to one who begins to follow them, or to all who do.
-    /// - Returns: false when the answer is none of that.
+    /// Sends the seat map to a new subscriber, or its changes to all subscribers.
+    /// - Returns: false if the reply isn't for a subscription.
     func follows(_ request: PendingRequest, _ reply: Reply) -> Bool {
         guard request.exchange.endpoint == .followEvent, case .seatMap(let view) = reply.answer,
             let event = request.exchange.event, let followers
@@ -67,7 +67,7 @@ extension RequestHandler {
             respond(to: request, with: refusal)
             return true
         }
-        // A body that goes on would hold up the end of a node that is ending.
+        // A live body would delay the node's shutdown.
         guard !isEnding else {
             respond(to: request, with: .unavailable(.noLeader))
             return true

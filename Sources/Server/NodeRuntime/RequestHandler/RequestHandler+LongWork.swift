@@ -3,19 +3,20 @@ import NodeCore
 import Primitives
 import SystemIO
 
-/// What takes long for one request is done on other threads, so that no other one waits for it.
+/// Moves a request's slow work to other threads, so that other requests don't wait for it.
 extension RequestHandler {
     /// Smaller bodies are read within a millisecond or two.
     private static let bodyBytesMin = 64 * 1_024
     /// Larger bodies are refused when memory is exhausted.
     private static let ordinaryBodyBytesMax = 4_096
-    /// The memory for reading a body, for each of its bytes.
+    /// The memory needed to decode a body, per byte of the body.
     private static let bytesPerBodyByte = 24
-    /// The memory for the document of a million seats, and at least for any hall.
+    /// The memory for a hall's document: from the minimum for any hall, up to a million seats.
     private static let hallBytes = 4 << 20...48 << 20
 
-    /// Has a large body read, and that of a venue, of which a short one may name a million seats.
-    /// - Returns: false for a body that is to be read at once.
+    /// Decodes a large body on another thread. That includes every venue, because even a short body
+    /// may name a million seats.
+    /// - Returns: false if the body should be decoded at once.
     func readsAside(
         _ exchange: Exchange, _ body: [UInt8], from origin: Origin, at now: WallTime,
         isRepeated: Bool
@@ -23,7 +24,7 @@ extension RequestHandler {
         let isHall = exchange.endpoint.takesHall
         guard isHall || body.count > Self.ordinaryBodyBytesMax else { return false }
         var bytes = body.count * Self.bytesPerBodyByte
-        // If memory is tight, one hall at a time gets all that is spare.
+        // If memory is tight, one hall at a time gets all spare memory.
         if isHall {
             bytes += max(
                 Self.hallBytes.lowerBound, min(Self.hallBytes.upperBound, memory.spareBytes - bytes)
@@ -50,7 +51,7 @@ extension RequestHandler {
         return true
     }
 
-    /// Has the document of a large hall written, once for all who wait for it.
+    /// Renders a large hall's document on another thread, once for all requests that await it.
     func sendLargeDocument(_ document: LargeDocument, for request: PendingRequest, _ reply: Reply) {
         var request = request
         // A write has reserved its memory before it took effect.
@@ -71,7 +72,7 @@ extension RequestHandler {
         }
     }
 
-    /// Answers with a table, whose pieces may have many megabytes together.
+    /// Answers with a table, whose pieces may total many megabytes.
     func finish(_ table: [[UInt8]], for request: PendingRequest) {
         guard table.count > 1 else { return finish(request, table.first ?? []) }
         documents.start {
@@ -91,7 +92,7 @@ extension RequestHandler {
     }
 }
 
-/// What a request handler has to do next for a request whose body was read on another thread.
+/// The request handler's next step for a body that was decoded on another thread.
 struct DecodedBody: Sendable {
     var decision: Decision
     var exchange: Exchange

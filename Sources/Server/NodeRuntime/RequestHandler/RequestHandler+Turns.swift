@@ -5,7 +5,7 @@ import Primitives
 import SystemIO
 import Telemetry
 
-/// A request whose answer may take milliseconds to make.
+/// A request whose answer may take milliseconds to build.
 struct LongRead {
     /// Nil for metrics, which need no core.
     var operation: Operation?
@@ -31,8 +31,8 @@ extension RequestHandler {
         if !turns.wait(read, in: lane, at: loop.now) { refuse(read) }
     }
 
-    /// Answers that slow clients haven't read yet may take a share of the spare memory. Their
-    /// arrays may be twice as large as they are.
+    /// Unread answers to slow clients may take a share of the spare memory. Their arrays may have
+    /// twice the capacity that they use.
     var hasRoomForOutput: Bool {
         let bytes = server?.outputBytes ?? 0
         return bytes < 1 << 20 || memory.hasRoom(for: 4 * bytes)

@@ -9,17 +9,17 @@ package import SystemIO
 package import Telemetry
 import Wire
 
-/// A node's HTTP side: makes operations of requests and responses of replies, and sends on to the
-/// leader what must go there.
+/// A node's HTTP side. It turns requests into operations and replies into responses, and forwards
+/// to the leader the requests that need it.
 package final class RequestHandler {
     let loop: EventLoop
     let decoder: RequestDecoder
     private let description: APIDescription
     var pages: WebPages
-    // Unchecked: values that can't call this class back.
+    // Unchecked, because these values can't call back into this class.
     @exclusivity(unchecked) var renderer: ResponseRenderer
     let metrics: NodeMetrics
-    /// Nil where nobody is limited.
+    /// Nil if there are no limits.
     let limiter: CallLimiter?
     let memory: MemoryBudget
     unowned let node: any NodeInterface
@@ -33,37 +33,37 @@ package final class RequestHandler {
     var keys = HandlerKeys()
     let bodies: SideThreads<DecodedBody>
     let documents: SideThreads<[UInt8]>
-    /// Who waits for a large document that is being written.
+    /// The requests that wait for each large document being rendered.
     var awaited: [DocumentKey: [(request: PendingRequest, reply: Reply)]] = [:]
     var backups: AwaitedBackups
-    /// What the heads showed of the requests whose bodies are being read, by connection's slot.
+    /// The screened heads of the requests whose bodies are being read, by connection slot.
     @exclusivity(unchecked) var admitted: [Exchange?] = []
-    /// Those that the gauge of all connections counts.
+    /// This handler's share of the gauge of connections.
     private var countedConnections = 0
-    /// Requests that wait for the leader's answer; the sweep is idle without them.
+    /// Requests that wait for the leader's answer. The sweep is idle if there are none.
     private var forwardedCount = 0
     var feedReaderCount = 0
-    /// Those who receive a public list.
+    /// The number of clients that are receiving a public list.
     var listReaderCount = 0
     private(set) var followers: Followers?
-    /// Those that the gauge of all followers counts.
+    /// This handler's share of the gauge of followers.
     private var countedFollowers = 0
     private var leaderless: LeaderlessRequests
-    /// Who led when a term last began.
+    /// The leader at the start of the latest term.
     private var leader: NodeID?
     private(set) var state = State.serving
 
     enum State {
         /// → leaving, draining
         case serving
-        /// The same, but `/readyz` says no. → draining
+        /// Still serving, but `/readyz` fails. → draining
         case leaving
         /// Clients are owed answers. → drained
         case draining
         case drained
     }
 
-    /// Whether clients get what they are owed, and nothing more begins.
+    /// Whether the handler only finishes pending requests, and begins no new ones.
     var isEnding: Bool {
         switch state {
         case .serving, .leaving: false
@@ -71,16 +71,16 @@ package final class RequestHandler {
         }
     }
 
-    /// How long a forwarded request may take: longer than any timeout of the leader's own.
+    /// How long a forwarded request may take. It exceeds all of the leader's own timeouts.
     private let forwardTimeout: Milliseconds
     /// How long the leader may take when this node is about to end.
     private static let lastForwardTimeout = Milliseconds(2_500)
     private static let sweepInterval = Milliseconds(250)
 
     /// - Parameters:
-    ///   - number: of this request handler among its node's.
-    ///   - limiter: all of a node's request handlers have the same.
-    ///   - node: not kept alive; it must live as long as the request handler.
+    ///   - number: this handler's index among its node's handlers.
+    ///   - limiter: shared by all of a node's request handlers.
+    ///   - node: not retained. It must live as long as the request handler.
     init(
         number: Int, loop: EventLoop, configuration: NodeConfiguration,
         fixed: FixedDocuments? = nil, metrics: NodeMetrics, limiter: CallLimiter?,
@@ -104,7 +104,7 @@ package final class RequestHandler {
         scheduleSweep()
     }
 
-    /// The only one of a node, on whose thread it lives.
+    /// Creates a node's only request handler, which runs on the node's thread.
     package convenience init(
         loop: EventLoop, configuration: NodeConfiguration, fixed: FixedDocuments,
         metrics: NodeMetrics, node: any NodeInterface
@@ -128,14 +128,14 @@ package final class RequestHandler {
         }
     }
 
-    /// Begins to serve peers that send their clients' requests on.
+    /// Begins to serve peers that forward their clients' requests.
     func serve(_ peers: any ForwardingPeers) { self.peers = peers }
 
     // MARK: requests
 
     /// - Parameters:
-    ///   - start: when the request had arrived.
-    ///   - isRepeated: the core has had it before, and the user's quota, too.
+    ///   - start: when the request arrived.
+    ///   - isRepeated: the core has seen it before, and it already counts towards the quota.
     func take(
         _ exchange: consuming Exchange, _ body: [UInt8], from origin: Origin,
         since start: MonotonicTime, isRepeated: Bool = false
@@ -152,7 +152,7 @@ package final class RequestHandler {
         act(on: decision, exchange, body, origin, since: start)
     }
 
-    /// After a body was read on another thread.
+    /// Continues after a body was decoded on another thread.
     func goOn(
         with decision: Decision, _ exchange: Exchange, _ body: [UInt8], _ origin: Origin,
         isRepeated: Bool, keeping memory: MemoryBudget.Reservation
@@ -180,7 +180,7 @@ package final class RequestHandler {
             respond(
                 to: PendingRequest(exchange: exchange, origin: origin, body: [], startedAt: start),
                 with: .outcome(.done))
-            // In a later turn: the answer leaves at the end of this one.
+            // In a later turn, because the answer is sent at the end of this one.
             loop.schedule(after: Milliseconds(1)) { killProcess() }
         case .backup:
             backUp(exchange, origin)
@@ -252,7 +252,7 @@ package final class RequestHandler {
             nanoseconds: loop.exactNow.nanoseconds - start.nanoseconds)
     }
 
-    /// The answer to a request that became no operation.
+    /// Counts the answer to a request that never became an operation.
     func counted(_ response: HTTPResponse, of head: RequestHead?) -> HTTPResponse {
         observe(response, of: head.flatMap { decoder.endpoint(of: $0) }, since: loop.now)
         return response
@@ -270,7 +270,7 @@ package final class RequestHandler {
                     body: response.body),
                 to: peer)
         case .followers(let event):
-            // Without a leader nothing changes, and mostly there is another one soon.
+            // Without a leader nothing changes, and usually there is a new one soon.
             if response.status == .serviceUnavailable {
                 followers?.miss(event)
             } else {
@@ -291,7 +291,7 @@ package final class RequestHandler {
             to: leader)
     }
 
-    /// For those who have found no leader: perhaps there is one by now.
+    /// Resubmits the requests that found no leader, in case there is one by now.
     private func askAgain() {
         for request in leaderless.removeAll() {
             take(
@@ -300,7 +300,7 @@ package final class RequestHandler {
         }
     }
 
-    /// A peer has sent a client's request on to this node.
+    /// Handles a client's request that a peer has forwarded to this node.
     func receiveForward(_ forward: ForwardRequest, from peer: NodeID) {
         let origin = Origin.peer(peer, forward: forward.id)
         guard let (head, body) = forward.parsed() else {
@@ -319,7 +319,7 @@ package final class RequestHandler {
         }
     }
 
-    /// What leaders were asked for, and until when, has an unknown outcome.
+    /// Fails the forwarded requests whose leader and deadline match. Their outcome is unknown.
     private func giveUp(where fits: (NodeID, MonotonicTime) -> Bool) {
         guard forwardedCount > 0 else { return }
         let lost = pending.removeAll { request in
@@ -349,7 +349,7 @@ package final class RequestHandler {
 }
 
 extension RequestHandler: HandlerInterface {
-    /// Nothing happens when nobody waits for it any more.
+    /// Does nothing if the request is no longer pending.
     package func receiveReply(_ reply: Reply) {
         guard let request = pending.remove(reply.id) else { return }
         guard request.hasTurn else { return receive(reply, for: request) }
@@ -361,7 +361,7 @@ extension RequestHandler: HandlerInterface {
 
     private func receive(_ reply: Reply, for request: PendingRequest) {
         guard case .notLeader(let hint) = reply.answer else {
-            // A peer that has sent a request on waits by itself.
+            // A peer that forwarded a request does its own waiting.
             if reply.answer.lacksLeader, case .client = request.origin,
                 leaderless.keep(request, led: reply.freshAsOf, at: loop.now)
             {
@@ -371,7 +371,7 @@ extension RequestHandler: HandlerInterface {
         }
         switch request.origin {
         case .peer, .followers:
-            // One hop at most: the forwarder asks again, and nothing was appended.
+            // At most one hop. Nothing was appended, so the forwarder retries.
             respond(to: request, with: .unavailable(.noLeader))
         case .client:
             if decoder.shouldForward(request.exchange, bodyBytes: request.body.count, to: hint) {
@@ -390,7 +390,7 @@ extension RequestHandler: HandlerInterface {
         if answer.lacksLeader, case .forLeader(let former, _) = request.waiting,
             leaderless.keep(request, led: loop.now, at: loop.now)
         {
-            // Its successor may have shown itself first.
+            // Its successor may already be known.
             if let leader, leader != former { leads(leader) }
             return
         }
@@ -399,14 +399,14 @@ extension RequestHandler: HandlerInterface {
 
     func notForwarded(_ id: RequestID) { notForwarded(id, .noLeader) }
 
-    /// - Parameter reason: why nobody was asked.
+    /// - Parameter reason: why the request wasn't sent.
     func notForwarded(_ id: RequestID, _ reason: Unavailability) {
         guard let request = takeForwarded(id) else { return }
         if reason == .noLeader, leaderless.keep(request, led: loop.now, at: loop.now) { return }
         respond(to: request, with: .unavailable(reason))
     }
 
-    /// In a turn of its own: the node is in the middle of one.
+    /// Acts in a separate turn, because the node is in the middle of one.
     func leads(_ leader: NodeID) {
         self.leader = leader
         guard !leaderless.isEmpty else { return }
@@ -446,12 +446,12 @@ extension RequestHandler: HandlerInterface {
         }
     }
 
-    /// Whether everybody who has asked has the answer.
+    /// Whether every request has been answered.
     private var owesNothing: Bool {
         pending.isEmpty && !waitsForOtherThreads && server?.hasAnsweredAll ?? true
     }
 
-    /// Whether a body is being read, or a document written, on another thread.
+    /// Whether another thread is decoding a body or rendering a document.
     package var waitsForOtherThreads: Bool { !bodies.isIdle || !documents.isIdle }
 
     /// Sends the answers of a turn.

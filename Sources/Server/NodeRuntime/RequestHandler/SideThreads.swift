@@ -1,8 +1,8 @@
 import Primitives
 import SystemIO
 
-/// Does what takes longer than a heartbeat may be late on threads of its own: the loop that needs
-/// the results may be the node's.
+/// Runs work on separate threads if it could delay a heartbeat, because the loop that needs the
+/// results may be the node's.
 final class SideThreads<Result: Sendable> {
     typealias Work = @Sendable () -> Result
 
@@ -10,14 +10,14 @@ final class SideThreads<Result: Sendable> {
     private static var countMax: Int { 4 }
 
     private let results: Mailbox<(number: Int, result: Result)>
-    /// What is to be done with the results, by the work's number.
+    /// The completion handlers, by the work's number.
     private var successors: [Int: (Result) -> Void] = [:]
-    /// Oldest first. Each piece is for a connection's turn, so there are no more than connections.
+    /// Oldest first. Each item belongs to a connection, which bounds their number.
     private var waiting: [(number: Int, work: Work)] = []
     private var lastNumber = 0
     private var underWay = 0
 
-    /// - Parameter wakeup: of the loop that calls `finish`.
+    /// - Parameter wakeup: wakes the loop that calls `finish`.
     init(wakeup: Wakeup) { results = Mailbox(capacity: Self.countMax, wakeup: wakeup) }
 
     var isIdle: Bool { underWay == 0 }
@@ -35,7 +35,7 @@ final class SideThreads<Result: Sendable> {
             let (number, work) = waiting.removeFirst()
             underWay += 1
             let results = results
-            // There is room for the results of all that are under way.
+            // The mailbox has room for the results of all running work.
             let thread = try? Thread.start(name: "holdfast-side", priority: .low) {
                 _ = results.offer((number, work()))
             }
@@ -43,7 +43,7 @@ final class SideThreads<Result: Sendable> {
         }
     }
 
-    /// Goes on with what has been done since the last call.
+    /// Runs the completion handlers of the work that has finished since the last call.
     func finish() {
         guard underWay > 0 else { return }
         var batch: [(number: Int, result: Result)] = []

@@ -1,27 +1,26 @@
 import Primitives
 import Wire
 
-/// The parts of a snapshot that a source was asked for and has not sent yet, in order. There are as
-/// many as the way to it holds, and hardly more: what waits on a slow line delays the votes and
-/// heartbeats behind it.
+/// The outstanding requests for a snapshot's parts, in order. The window is hardly larger than the
+/// link can hold, because data queued on a slow link delays the votes and heartbeats behind it.
 struct PieceRequests {
     private struct Request {
         let part: SnapshotPart
         let askedAt: MonotonicTime
-        /// How many were under way then, this one among them.
+        /// How many requests were in flight at that time, including this one.
         let flight: Int
     }
 
     private var requests: [Request] = []
-    /// What an answer takes when none waits for another.
+    /// The round-trip time without queueing.
     private var leastSpan = Milliseconds.zero
     private var heardAt = MonotonicTime.zero
-    /// How many may be under way.
+    /// How many requests may be in flight.
     private(set) var countMax = 1
 
-    /// Half of what may wait for a peer.
+    /// Half of what may be queued for a peer.
     private static let countLimit = 32
-    /// How long answers may wait for one another on the way.
+    /// How long answers may queue behind each other on the link.
     private static let waitMax = Milliseconds(50)
 
     var count: Int { requests.count }
@@ -31,9 +30,9 @@ struct PieceRequests {
         requests.append(Request(part: part, askedAt: now, flight: requests.count + 1))
     }
 
-    /// The answer to the first has come.
-    /// - Parameter next: what is wanted now. If that was not asked for next, the others were for
-    ///   nothing.
+    /// Records the answer to the first request.
+    /// - Parameter next: the part that is needed now. If it isn't the next one requested, the other
+    ///   requests were wasted.
     mutating func finishFirst(at now: MonotonicTime, next: SnapshotPart?) {
         guard !requests.isEmpty else { return }
         let request = requests.removeFirst()
@@ -50,7 +49,7 @@ struct PieceRequests {
 
     mutating func removeAll() { requests = [] }
 
-    /// Since when nothing has come, although something was asked for.
+    /// How long requests have been outstanding without any answer.
     func silence(at now: MonotonicTime) -> Milliseconds {
         requests.isEmpty ? .zero : now.milliseconds(since: heardAt)
     }

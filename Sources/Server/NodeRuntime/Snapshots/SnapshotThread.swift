@@ -6,9 +6,9 @@ import Storage
 import SystemIO
 import Wire
 
-/// What the snapshot thread is asked for.
+/// A task for the snapshot thread.
 enum SnapshotTask: Sendable {
-    /// To copy every shard as it is at this position.
+    /// Copy every shard as it is at this position.
     case make(LogPosition, HandOver<[ShardCopy]>)
     /// A peer asks for a part.
     case give(SnapshotPart, to: NodeID)
@@ -16,32 +16,32 @@ enum SnapshotTask: Sendable {
     case need(LogIndex, from: NodeID)
     /// A peer's answer.
     case take(SnapshotPiece)
-    /// This node has caught up by its log before the snapshot arrived.
+    /// This node caught up from the log before the snapshot arrived.
     case forget(LogPosition)
     /// A client wants a backup.
     case backUp(WaitingBackups.Request)
-    /// The shards could not be opened for the snapshot that was to be made.
+    /// The shards couldn't be opened for the requested snapshot.
     case notCopied(StoreError)
 }
 
-/// What the snapshot thread tells the node.
+/// A message from the snapshot thread to the node.
 enum SnapshotReport: Sendable {
-    /// Somebody needs a snapshot, and there is none that serves him.
+    /// A snapshot is needed, and no existing one will do.
     case wanted
-    /// The log is needed from here on; nil: for no snapshot.
+    /// The log is needed from this index on. Nil if no snapshot needs it.
     case keeps(LogIndex?)
     case made(LogPosition, bytes: Int)
     case ask(SnapshotPart, of: NodeID)
     case answer(SnapshotPiece, to: NodeID)
     case received(bytes: Int)
-    /// One is on this node's disk, whole and checked.
+    /// A complete, checked snapshot is on this node's disk.
     case arrived(LogPosition)
     case failed(SnapshotError)
     case backupEnded(RequestID, BackupEnding)
 }
 
-/// The thread that copies shards, gives snapshots to peers, and takes them from peers. It runs at
-/// low priority and at a limited speed: others sell seats meanwhile.
+/// The thread that copies shards, and sends and receives snapshots. It runs at low priority and at
+/// a limited rate, because other threads are selling seats meanwhile.
 enum SnapshotThread {
     static func start(
         _ directory: DataDirectory, _ identity: DirectoryIdentity,
@@ -61,8 +61,8 @@ enum SnapshotThread {
         }
     }
 
-    /// For some seconds after a failure, and all snapshots. What else is asked for is dropped:
-    /// copies that wait would keep the shards' WALs.
+    /// Refuses all backups and snapshots for a few seconds after a failure. Other tasks are
+    /// dropped, because waiting copies would pin the shards' WALs.
     private static func refuseBackups(
         because error: SnapshotError, _ inbox: Mailbox<SnapshotTask>,
         _ outbox: Mailbox<NodeMessage>
@@ -87,31 +87,31 @@ enum SnapshotThread {
     }
 }
 
-/// What the thread owns.
+/// The thread's state.
 private struct SnapshotWorker {
     var store: SnapshotStore
     var download: SnapshotDownload<PosixDisk>
     var pace: Pace
-    /// Where all this is written, and what must stay free there.
+    /// The directory for snapshots, and the space that must stay free there.
     let directory: String
     let freeBytesMin: Int
     let inbox: Mailbox<SnapshotTask>
     let outbox: Mailbox<NodeMessage>
     let memory: MemoryBudget
 
-    /// Who gives this node a snapshot, as far as is known.
+    /// The peer that this node downloads a snapshot from, if known.
     private var source: NodeID?
     private var requests = PieceRequests()
     private var kept: LogIndex?
     private var mayWantAt = MonotonicTime.zero
-    /// After a failure nothing is asked for until then.
+    /// After a failure, nothing is requested until this time.
     private var restsUntil = MonotonicTime.zero
     private var backups: WaitingBackups
 
-    /// A source that has sent nothing for so long, or has nothing yet, is asked again.
+    /// A source that is silent for this long, or has no snapshot yet, is asked again.
     private static let timeout = Milliseconds(1_000)
     static let restAfterFailure = Milliseconds.seconds(10)
-    /// How often old snapshots are looked for.
+    /// How often to check for old snapshots.
     private static let tidyInterval = Milliseconds.seconds(10)
 
     init(
@@ -133,7 +133,7 @@ private struct SnapshotWorker {
         }
     }
 
-    /// Until the inbox is closed.
+    /// Runs until the inbox is closed.
     mutating func run() {
         var tasks: [SnapshotTask] = []
         while true {
@@ -155,7 +155,7 @@ private struct SnapshotWorker {
         }
     }
 
-    /// What fails is told, and leaves the next task alone.
+    /// Reports a failure without affecting the next task.
     private mutating func attempt(_ work: (inout Self) throws(SnapshotError) -> Void) {
         do throws(SnapshotError) {
             try work(&self)
@@ -168,9 +168,9 @@ private struct SnapshotWorker {
         }
     }
 
-    /// A sale must not stop for want of the room that a copy takes.
+    /// A copy must not take space that the sale needs.
     private func requireRoom(for bytes: Int) throws(SnapshotError) {
-        // Where that can't be told, a full disk will tell.
+        // If the free space is unknown, a full disk will show up as a write error.
         guard let free = try? FileSystem.freeBytes(at: directory),
             free - bytes < freeBytesMin
         else { return }
@@ -192,7 +192,7 @@ private struct SnapshotWorker {
         case .make(let position, let copies):
             guard let copies = copies.take() else { return }
             try make(position, copies)
-            // This one began before they asked.
+            // This snapshot began before the remaining backups were requested.
             if !backups.isEmpty { report(.wanted) }
         case .give(let part, let peer):
             let content = try store.content(of: part, at: SystemClock.monotonicNow())
@@ -213,7 +213,7 @@ private struct SnapshotWorker {
         }
     }
 
-    /// One snapshot serves all who ask for one.
+    /// One snapshot serves all requests.
     private mutating func want() {
         let now = SystemClock.monotonicNow()
         guard now >= mayWantAt else { return }
@@ -252,7 +252,7 @@ private struct SnapshotWorker {
         }
     }
 
-    /// A slow copy must not keep its node from ending.
+    /// A slow copy must not delay the node's shutdown.
     private static func rest(until time: MonotonicTime, whileOpen inbox: Mailbox<SnapshotTask>) {
         while !inbox.isClosed {
             let now = SystemClock.monotonicNow()
@@ -264,7 +264,7 @@ private struct SnapshotWorker {
     private mutating func need(_ index: LogIndex, from peer: NodeID) throws(SnapshotError) {
         if let whole = download.whole {
             guard whole.index <= index else { return report(.arrived(whole)) }
-            // It came too late.
+            // The snapshot arrived too late.
             do { try download.forget() } catch { throw .disk(error) }
         }
         let now = SystemClock.monotonicNow()
@@ -273,13 +273,13 @@ private struct SnapshotWorker {
         source = peer
     }
 
-    /// What was asked for is not waited for any more.
+    /// Stops waiting for the outstanding requests.
     private mutating func leaveSource() {
         source = nil
         requests.removeAll()
     }
 
-    /// What may be asked for besides what already is.
+    /// The parts that may be requested, besides those already in flight.
     private var due: ArraySlice<(part: SnapshotPart, bytes: Int)> {
         download.next(requests.countMax).dropFirst(requests.count)
     }
@@ -317,6 +317,6 @@ private struct SnapshotWorker {
         }
     }
 
-    /// A node that is full of messages is about to end.
+    /// If the node's mailbox is full, the node is about to end anyway.
     private func report(_ report: SnapshotReport) { _ = outbox.offer(.snapshot(report)) }
 }

@@ -1,8 +1,8 @@
 import SystemIO
 import Telemetry
 
-/// Tells the node when one kind of its files can't be written for a time, mostly because the disk
-/// is full, and when that is over. Whoever writes goes on trying meanwhile.
+/// Tells the node when one kind of file temporarily can't be written, usually because the disk is
+/// full, and when it can again. The writer retries meanwhile.
 struct FullDiskWatch {
     private let file: StoredFile
     private let outbox: Mailbox<NodeMessage>
@@ -15,7 +15,7 @@ struct FullDiskWatch {
         self.metrics = metrics
     }
 
-    /// - Parameter isOutOfRoom: whether that is certainly why.
+    /// - Parameter isOutOfRoom: whether the cause is certainly a lack of space.
     mutating func writeFailed(because reason: String, isOutOfRoom: Bool = false) {
         metrics.diskRefusals[file].add()
         guard !isTold else { return }

@@ -5,9 +5,9 @@ import Primitives
 import SystemIO
 import Telemetry
 
-/// A thread for clients: an event loop, a server and a request handler of its own. Its port is
-/// shared with the other loops; the node is reached through mailboxes. Made by one thread and run
-/// by another.
+/// A thread for clients, with its own event loop, server and request handler. It shares its port
+/// with the other loops, and reaches the node through mailboxes. One thread creates it, and another
+/// runs it.
 final class HTTPLoop {
     private let loop: EventLoop
     private let inbox: Mailbox<HandlerMessage>
@@ -18,7 +18,7 @@ final class HTTPLoop {
     /// Timers and mailboxes end a wait before this.
     private static let waitMax = Milliseconds.seconds(1)
 
-    /// All loops of a node: they share the listener's port and one limit of connections.
+    /// Creates all of a node's loops. They share the listener's port and one connection limit.
     static func all(
         of configuration: NodeConfiguration, _ mailboxes: NodeMailboxes,
         listener: consuming ListeningSocket, metrics: NodeMetrics, limiter: CallLimiter?
@@ -37,7 +37,7 @@ final class HTTPLoop {
         return loops
     }
 
-    /// - Parameter number: from 1: the node's own request handler is 0.
+    /// - Parameter number: starts at 1, because the node's own request handler is 0.
     private init(
         _ number: Int, _ configuration: NodeConfiguration, _ mailboxes: NodeMailboxes,
         listener: consuming ListeningSocket, allowance: ConnectionAllowance,
@@ -56,7 +56,7 @@ final class HTTPLoop {
                 allowance: allowance, service: handler))
     }
 
-    /// Starts the thread. It ends when its mailbox is closed, and sends what was in it first.
+    /// Starts the thread. When its mailbox is closed, it sends what is left, and then ends.
     static func start(_ number: Int, _ loop: HandOver<HTTPLoop>) throws(SystemError) -> Thread {
         try Thread.start(name: "holdfast-http\(number)") {
             guard let loop = loop.take() else { return }

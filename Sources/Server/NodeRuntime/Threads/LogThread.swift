@@ -5,20 +5,20 @@ import SystemIO
 import Telemetry
 import Storage
 
-/// What the log's thread is asked for.
+/// A task for the log's thread.
 enum LogTask: Sendable {
     case write(LogWrite)
     case fetch(LogFetch)
     case cut(LogCut)
 }
 
-/// How much the log may take of the disk.
+/// How much disk space the log may use.
 struct LogRoom: Sendable {
-    /// Anything on the log's file system.
+    /// Any path on the log's file system.
     let path: String
-    /// Beyond this the log gives up what it can do without.
+    /// Above this size, the log drops what it doesn't need.
     let bytesMax: Int
-    /// What must stay free on the disk, whatever is written ahead.
+    /// The space that must stay free, despite preallocation.
     let freeBytesMin: Int
 
     func has(_ bytes: Int) -> Bool {
@@ -27,9 +27,9 @@ struct LogRoom: Sendable {
     }
 }
 
-/// The thread that writes the log. It takes whatever has gathered while the disk was busy, writes
-/// and syncs it once, and reports: that is group commit. A sync costs the machine as much for one
-/// hold as for fifty, so while many come the disk rests for a moment, and more gather.
+/// The thread that writes the log, using group commit. It takes everything that accumulated while
+/// the disk was busy, writes it with one sync, and reports. A sync costs as much for one hold as
+/// for fifty, so under load the thread pauses briefly to let more accumulate.
 struct LogThread {
     private var log: WriteAheadLog<PosixDisk>
     private let room: LogRoom
@@ -37,22 +37,22 @@ struct LogThread {
     private let outbox: Mailbox<NodeMessage>
     private let metrics: StorageMetrics
     private var fullDisk: FullDiskWatch
-    /// The same for the segment that is made ahead of time.
+    /// The watch for the preallocated segment.
     private var fullDiskForSpare: FullDiskWatch
-    /// Entries up to here may be cut off at the log's beginning.
+    /// Entries up to here may be removed from the front of the log.
     private var dispensable = LogIndex.zero
     /// The segment that was last found unreadable.
     private var unreadable: SegmentNumber?
 
-    /// How long nothing must come before the log uses the time for itself.
+    /// How long the log must be idle before it does background work.
     private static let idleAfter = Milliseconds(20)
-    /// When it tries again to write what can wait.
+    /// The delay before a background write is retried.
     private static let sparePause = Milliseconds.seconds(1)
-    /// When it tries again to write what somebody waits for.
+    /// The delay before an urgent write is retried.
     private static let fullDiskPause = Milliseconds(100)
-    /// Entries of so many bytes, some four holds, are many.
+    /// A batch of this many bytes (about four holds) counts as load.
     private static let manyBytes = 512
-    /// No sync is put off for longer than this since the last one began.
+    /// No sync is delayed for longer than this after the last one began.
     private static let syncIntervalMax = Milliseconds(1)
 
     static func start(
@@ -89,13 +89,15 @@ struct LogThread {
             case .timedOut:
                 timeout = try useIdleTime()
             case .closed:
-                // Else damage to the last batch would pass for a torn tail at the next start.
+                // Otherwise, damage to the last batch would look like a torn tail at the next
+                // start.
                 return try whatCanWait { (log) throws(WALError) in try log.appendIdleMark() }
             }
         }
     }
 
-    /// - Returns: when the disk has rested three times as long as it worked, if much was written.
+    /// - Returns: after a large batch, the time by which the disk has rested three times as long as
+    ///   it worked.
     private mutating func writeLogTasks(_ tasks: [LogTask]) throws(WALError) -> MonotonicTime {
         var bytes: Int?
         for case .write(let write) in tasks {
@@ -114,8 +116,8 @@ struct LogThread {
         return min(rested, start + Self.syncIntervalMax)
     }
 
-    /// Waits for as long as the disk has no room: nobody is told that something is safe before it
-    /// is, and a node that waits for too long does not lead.
+    /// Blocks while the disk is full. Nothing is reported as durable before it is, and a node that
+    /// waits too long stops leading.
     private mutating func sync() throws(WALError) -> DurabilityReport {
         while true {
             do throws(WALError) {
@@ -136,7 +138,7 @@ struct LogThread {
         fullDiskForSpare.writeFailed(because: "\(error)")
     }
 
-    /// Runs what nobody waits for: when there is no room, it is done another time.
+    /// Runs background work. If the disk is full, the work is done later.
     private mutating func whatCanWait(
         _ work: (inout WriteAheadLog<PosixDisk>) throws(WALError) -> Void
     ) throws(WALError) {
@@ -149,14 +151,14 @@ struct LogThread {
 
     private mutating func fetch(_ tasks: [LogTask]) throws(WALError) {
         for case .fetch(let fetch) in tasks {
-            // What has been cut meanwhile can't be sent: the member will be offered a snapshot.
+            // Entries that were cut meanwhile can't be sent, so the member will get a snapshot.
             let isKept = fetch.from > log.base.index
             post(.fetched(fetch, isKept ? try read(fetch) : []))
         }
     }
 
-    /// What can't be read is no harm to this node, which has applied it. Once its rows are safe the
-    /// log does without, and the member takes a snapshot.
+    /// Unreadable entries don't harm this node, which has applied them. Once their rows are
+    /// durable, the log drops them, and the member takes a snapshot.
     private mutating func read(_ fetch: LogFetch) throws(WALError) -> [Entry] {
         do throws(WALError) {
             return try log.read(from: fetch.from, bytesMax: fetch.bytesMax)
@@ -179,10 +181,10 @@ struct LogThread {
         metrics.show(log)
     }
 
-    /// - Returns: when there is more to do; nil: after the next write.
+    /// - Returns: the delay until there is more to do. Nil means after the next write.
     private mutating func useIdleTime() throws(WALError) -> Milliseconds? {
         try whatCanWait { (log) throws(WALError) in try log.appendIdleMark() }
-        // What is only written ahead must not be what fills the disk.
+        // Preallocation must not fill the disk.
         guard room.has(log.spareBytesMissing) else {
             log.dropSpare()
             return nil
@@ -196,7 +198,7 @@ struct LogThread {
         }
     }
 
-    /// The node's mailbox holds more than its requests and answers can be.
+    /// The node's mailbox is larger than the number of possible requests and answers.
     private func post(_ message: NodeMessage) {
         let taken = outbox.offer(message)
         invariant(taken, "INV-70: the node's mailbox is full: \(outbox.capacity)")

@@ -1,9 +1,9 @@
 import NodeCore
 import SystemIO
 
-/// How a node's threads reach one another.
+/// The mailboxes between a node's threads.
 struct NodeMailboxes {
-    /// How an HTTP loop is reached, and woken.
+    /// An HTTP loop's mailbox and wakeup.
     struct Loop {
         let wakeup: Wakeup
         let inbox: Mailbox<HandlerMessage>
@@ -12,9 +12,9 @@ struct NodeMailboxes {
     /// Wakes the node's loop.
     let wakeup: Wakeup
     let node: Mailbox<NodeMessage>
-    /// What HTTP loops ask of the node: the one mailbox that is meant to be full at times.
+    /// The HTTP loops' requests to the node. This is the only mailbox that is expected to fill up.
     let requests: Mailbox<NodeRequest>
-    /// How many of them may wait, apart from payments.
+    /// How many requests may wait, apart from payments.
     let requestsMax: Int
     let log: Mailbox<LogTask>
     let storage: Mailbox<StorageTask>
@@ -25,7 +25,7 @@ struct NodeMailboxes {
 
     /// Raft's windows and the write-behind limit keep far fewer messages under way.
     private static let capacity = 1 << 20
-    /// Whoever finds no room asks again.
+    /// A sender that finds no room retries.
     private static let snapshotTasksMax = 256
 
     init(requestsMax: Int, loopCount: Int) throws(SystemError) {
@@ -45,7 +45,7 @@ struct NodeMailboxes {
         self.loops = loops
     }
 
-    /// Ends the other threads, each after what it was sent.
+    /// Ends the other threads, each after it has handled its messages.
     func close() {
         log.close()
         storage.close()

@@ -5,7 +5,7 @@ import Storage
 import SystemIO
 import Telemetry
 
-/// What a node's other threads tell the node's own.
+/// A message to the node's thread from its other threads.
 enum NodeMessage: Sendable {
     case durable(DurabilityReport)
     case fetched(LogFetch, [Entry])
@@ -14,23 +14,23 @@ enum NodeMessage: Sendable {
     case logFailed(WALError)
     /// Members that need this part of the log can't be sent it.
     case logUnreadable(WALError)
-    /// What belongs into this file waits, and is tried again and again.
+    /// Writes to this file are waiting, and are being retried.
     case diskFull(for: StoredFile, reason: String, isOutOfRoom: Bool)
     case diskHasRoom(for: StoredFile)
     /// On the file system of the data directory.
     case freeSpace(bytes: Int)
-    /// Rows written behind.
+    /// Rows that write-behind has stored.
     case stored(rows: Int)
     case flushed(RequestID)
     /// Every shard's file holds everything up to here durably.
     case checkpointed(LogIndex)
     case snapshot(SnapshotReport)
     case storeFailed(StoreError)
-    /// Somebody wants this node, which waits for a cluster, to found one.
+    /// This node, which waits for a cluster, has been told to found one.
     case toldToFound
-    /// Where the members of the node's membership with this number are.
+    /// The members' addresses, for the membership with this number.
     case resolved(MemberAddresses.Endpoints, membership: Int)
     case providerFound(Result<[SocketAddress], AddressError>)
-    /// An HTTP loop was told to drain, and owes nobody an answer any more.
+    /// An HTTP loop has finished draining, and owes no more answers.
     case handlerDrained
 }

@@ -7,39 +7,39 @@ import Storage
 import SystemIO
 import Telemetry
 
-/// What the storage thread is asked for.
+/// A task for the storage thread.
 enum StorageTask: Sendable {
     case write(ShardDelta)
-    /// Everything before this is in the files when it is answered.
+    /// Answered once everything before it is in the files.
     case mark(RequestID)
-    /// A snapshot begins here: what came before has brought every file to this position.
+    /// A snapshot begins here. Earlier tasks have brought every file to this position.
     case copy(LogPosition)
-    /// Who votes now, and whether that is by the log of a cluster that has begun.
+    /// The current voters, and whether they come from the log of a cluster that has begun.
     case voters([NodeID], areOfLog: Bool)
 }
 
-/// The thread that writes rows behind: everything that gathered goes into one transaction a shard.
-/// It runs at low priority, because nobody waits for it. It also measures how much room the disk
-/// has: it may wait for a disk that hangs.
+/// The write-behind thread. It writes everything that has accumulated in one transaction per shard.
+/// It runs at low priority, because nothing waits for it. It also measures the free disk space,
+/// because it can afford to block on a hanging disk.
 struct StorageThread {
     private let store: SeatStore
     private let directory: DataDirectory
     private let mailboxes: NodeMailboxes
     private let metrics: StorageMetrics
-    /// Places of the shards that have been written since their last checkpoint, or not had one: the
-    /// one that has waited longest comes first, as most of its WAL is on the disk already.
+    /// The indexes of the shards that need a checkpoint. The one that has waited longest comes
+    /// first, because most of its WAL is already on the disk.
     private var unsettled: [Int]
-    /// Who votes now, as long as that is not in the directory.
+    /// The current voters, until they are recorded in the directory.
     private var voters: [NodeID]?
-    /// Whether this node knows no members yet: somebody may tell it to found a cluster.
+    /// Whether this node knows no members yet, and so may be told to found a cluster.
     private var waitsForCluster = true
-    /// Whether a venue has come since memory was last given back: to read and to answer a large one
-    /// takes many times what stays of it.
+    /// Whether a venue has been imported since memory was last returned. Reading and answering a
+    /// large one takes many times the memory that it keeps.
     private var hasImported = false
-    /// Rows that the files have not taken yet, in order.
+    /// Rows that haven't been written to the files yet, in order.
     private var unwritten: [ShardDelta] = []
     private var fullDisk: FullDiskWatch
-    /// Why they were not taken.
+    /// Why they weren't written.
     private var writeError: StoreError?
 
     /// How often a shard is checkpointed.
@@ -95,7 +95,7 @@ struct StorageThread {
         }
     }
 
-    /// What a full disk has no room for stays in the WAL.
+    /// Data that doesn't fit on a full disk stays in the WAL.
     private mutating func checkpoint() throws(StoreError) {
         guard let shard = unsettled.first else { return }
         unsettled.removeFirst()
@@ -110,14 +110,14 @@ struct StorageThread {
         }
     }
 
-    /// A transaction that failed has changed nothing: what passes by itself is waited for.
+    /// A failed transaction has changed nothing, so transient errors are waited out.
     private mutating func awaitRoom(after error: StoreError) throws(StoreError) {
         guard case .sqlite(let cause) = error, cause.kind.isTransient else { throw error }
         writeError = error
         fullDisk.writeFailed(because: "\(error)")
     }
 
-    /// Tried again while the disk has no room.
+    /// Retried while the disk is full.
     private mutating func noteVoters() {
         guard let voters else { return }
         do throws(DiskError) {
@@ -126,7 +126,7 @@ struct StorageThread {
         } catch {}
     }
 
-    /// What can't be measured is taken to be as it was.
+    /// If the measurement fails, the last value stands.
     private func measureSpace() {
         guard let bytes = try? FileSystem.freeBytes(at: directory.path) else { return }
         metrics.freeBytes.set(Int64(bytes))
@@ -152,7 +152,7 @@ struct StorageThread {
             }
         }
         try writeDeltas()
-        // Else the node has told those who wait.
+        // Otherwise, the node has already refused the waiting requests.
         guard unwritten.isEmpty else { return }
         for mark in marks { _ = mailboxes.node.offer(.flushed(mark)) }
     }
@@ -165,8 +165,8 @@ struct StorageThread {
         unwritten.append(delta)
     }
 
-    /// Rows that find no room wait for it: the log has all of them, and the node takes no more
-    /// entries than it has room for.
+    /// Rows wait if the disk is full. The log has all of them, and the node accepts no more entries
+    /// than it has room for.
     private mutating func writeDeltas() throws(StoreError) {
         guard !unwritten.isEmpty else { return }
         let before = unwrittenRows
@@ -177,15 +177,14 @@ struct StorageThread {
             unwritten.removeAll { [store] in $0.appliedIndex <= store[$0.shard].appliedIndex }
             try awaitRoom(after: error)
         }
-        // A node that is full of messages is about to end: nothing is lost with these.
+        // If the node's mailbox is full, the node is about to end, and this isn't needed.
         _ = mailboxes.node.offer(.stored(rows: before - unwrittenRows))
     }
 
     private var unwrittenRows: Int { unwritten.reduce(0) { $0 + $1.changes.count } }
 
-    /// On a small machine what a second has brought would keep a processor busy for so long that
-    /// those who ask for a hold notice. So it is written in steps, with pauses between them, as
-    /// long as nothing waits behind it.
+    /// On a small machine, writing a second's rows at once would occupy a processor long enough to
+    /// delay holds. So they are written in steps with pauses, as long as no other task is waiting.
     private func pauses() -> () -> Void {
         var workingSince = SystemClock.monotonicNow()
         return {
@@ -198,7 +197,7 @@ struct StorageThread {
         }
     }
 
-    /// A snapshot that can't be begun is no reason to end.
+    /// Failing to begin a snapshot doesn't stop the node.
     private func beginCopies(_ position: LogPosition) {
         var copies: [ShardCopy] = []
         do throws(StoreError) {
@@ -216,7 +215,7 @@ struct StorageThread {
 }
 
 extension StorageMetrics {
-    /// What a checkpoint that did not run would have found is not known.
+    /// A checkpoint that didn't run has no figures.
     fileprivate func show(_ report: CheckpointReport, of shard: Int) {
         if let bytes = report.walBytes { sqliteWALBytes[shard].set(Int64(bytes)) }
         switch report.outcome {

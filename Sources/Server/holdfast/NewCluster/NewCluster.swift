@@ -2,15 +2,15 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// A cluster that has yet to begin: where its nodes will be, and what nobody else may know of it.
+/// A cluster that has yet to begin: its nodes' addresses, and its secrets.
 struct NewCluster {
     struct Node {
         var id: Int
-        /// A name or an address; one of IPv6 stands in brackets.
+        /// A name or an address. An IPv6 address is in brackets.
         var host: String
         var port: Int
 
-        /// Of `HOST` or `HOST:PORT`; nil if it is neither.
+        /// Parses `HOST` or `HOST:PORT`.
         init?(_ text: String, id: Int) {
             self.id = id
             let parts = text.split(separator: ":", omittingEmptySubsequences: false)
@@ -32,7 +32,7 @@ struct NewCluster {
         var url: String { "http://\(host):\(port)" }
         var raftPort: Int { port + 1_000 }
 
-        /// A machine may know its own name as an address that only itself reaches, as Debian's do.
+        /// A machine may resolve its own name to a loopback address, as Debian does.
         var listeningHost: String { NewCluster.isAddress(host) ? host : "0.0.0.0" }
     }
 
@@ -75,8 +75,8 @@ struct NewCluster {
         SocketAddress("\(host.contains(":") && !host.hasPrefix("[") ? "[\(host)]" : host):0") != nil
     }
 
-    /// Whether some nodes share a machine: to try things out. Then each has its data beside its
-    /// configuration.
+    /// Whether some nodes share a machine, for trying things out. If so, each node's data is beside
+    /// its configuration.
     private var isLocal: Bool { Set(nodes.map(\.host)).count < nodes.count }
 
     // MARK: files
@@ -87,7 +87,7 @@ struct NewCluster {
         return keys.map { File(path: $0, text: $1 + "\n") }
     }
 
-    /// What belongs into `/etc` on each machine.
+    /// The files for `/etc` on each machine.
     var files: [File] {
         nodes.flatMap { node in
             let folder = "node-\(node.id)/holdfast"
@@ -107,7 +107,7 @@ struct NewCluster {
     }
 
     /// Real payments go through a program beside each node. The simulated provider has a ledger, so
-    /// there is one.
+    /// it runs only once.
     private func hasPaymentProgram(_ node: Node) -> Bool {
         node.id == 1 || payments != .simulated && !isLocal
     }
@@ -123,7 +123,7 @@ struct NewCluster {
 
             """
         }.joined()
-        // An edge may run beside any node. A name is no proxy's address.
+        // An edge may run beside any node. Proxies must be given as addresses, not names.
         let proxies = ["127.0.0.1"] + nodes.map(\.host).filter(Self.isAddress) + edges
         let trusted = proxies.reduce(into: [String]()) { list, proxy in
             let address = proxy.filter { !"[]".contains($0) }
@@ -183,8 +183,8 @@ struct NewCluster {
             """
     }
 
-    /// Whoever reaches the payment program can give money back, so it listens for its own machine,
-    /// if that is enough.
+    /// Anyone who reaches the payment program can issue refunds, so it listens only on loopback if
+    /// that is enough.
     private var paymentHost: String { payments == .simulated ? nodes[0].host : "127.0.0.1" }
     private var paymentPort: Int { nodes[0].port + 1_999 }
 
@@ -260,7 +260,7 @@ extension NewCluster {
     }
 
     private func steps(_ directory: String) -> String {
-        // Files, because `scp -r` takes the mode from folders that are there.
+        // Copies single files, because `scp -r` would overwrite the mode of existing folders.
         let copies = nodes.flatMap { node in
             (["holdfast"] + (hasPaymentProgram(node) ? ["holdfast-payments"] : [])).map {
                 "  scp \(directory)/node-\(node.id)/\($0)/* root@\(node.host):/etc/\($0)/\n"

@@ -51,7 +51,8 @@ enum NewClusterCommand {
         }
     }
 
-    /// For the owner alone, and new: what is there may be the only copy of somebody's keys.
+    /// Creates a new folder that only its owner can read. An existing one may hold the only copy of
+    /// some keys.
     private static func makeFolder(_ directory: String) throws {
         guard !FileSystem.exists(directory) else {
             throw CommandFailure(
@@ -78,7 +79,7 @@ enum NewClusterCommand {
 extension NewCluster {
     private static let nodesMax = 7
 
-    /// The cluster that the options of `holdfast new-cluster` describe; without nodes, one for
+    /// The cluster that the options of `holdfast new-cluster` describe. Without nodes, it is for
     /// Kubernetes.
     init(_ arguments: CommandWords) throws(CommandFailure) {
         var nodes: [Node] = []

@@ -73,7 +73,7 @@ enum VerifyCommand {
     }
 }
 
-/// One JSON object, on a line.
+/// Writes one JSON object on one line.
 func writeJSON(_ write: (inout JSONObjectWriter) -> Void) {
     var bytes: [UInt8] = []
     bytes.appendJSONObject(write)

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 
 extension ShardDifference {
-    /// A lot's secret and the wishes' ids are left out, because they may still have to be secret.
+    /// Leaves out the draw's secret and the wishes' ids, which may still have to stay secret.
     mutating func compare(_ one: WishRows, _ other: WishRows) {
         compare(one.lists, other.lists, by: \.eventNumber) { formatter, row in
             Item("wish list").with("event_id", formatter.events[row.eventNumber]?.text)

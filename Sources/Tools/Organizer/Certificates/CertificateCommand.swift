@@ -50,7 +50,7 @@ enum CertificateCommand {
     }
 
     private static func check(_ arguments: CommandWords) throws -> Int32 {
-        // Mail programs and editors may have changed the ends of lines.
+        // Mail programs and editors may have changed the line endings.
         let bytes = try readFile(arguments.words[0]).filter { $0 != UInt8(ascii: "\r") }
         let file = String(decoding: bytes, as: UTF8.self)
         let certificate = try SaleCertificate(file: file)

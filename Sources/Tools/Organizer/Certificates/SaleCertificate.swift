@@ -1,14 +1,14 @@
 import Primitives
 
-/// A certificate's public text, and what follows from it. A certificate's file is the same text
-/// with a paragraph of totals between its facts and its orders.
+/// A certificate's public text, and the totals derived from it. A certificate's file is the same
+/// text with a paragraph of totals between its facts and its orders.
 struct SaleCertificate {
     struct Order {
         var hash: Substring
         var buyer: Substring
         var seats: Int
         var received: Int
-        /// `Int.max` for none.
+        /// `Int.max` if there is no limit.
         var limit: Int
         var way: Substring
         /// Only for orders that were made in a turn.

@@ -3,26 +3,26 @@ import Primitives
 import API
 import SystemIO
 
-/// Money that a payment provider has taken, as its own pages export it.
+/// Money that a payment provider has taken, as its dashboard exports it.
 struct Charge {
     /// The provider's id.
     var id: String
-    /// What the cluster may know the payment by: its own id, and those of the provider.
+    /// The ids that the cluster may know the payment by: its own, and the provider's.
     var names: [String]
     var amount: Int64
     var refunded: Int64
     var currency: Currency
-    /// Whether a Holdfast cluster has certainly made it.
+    /// Whether a Holdfast cluster certainly created the charge.
     var isOurs = true
     var paidAt = ""
     var payer = ""
 }
 
-/// A list of charges: a CSV of Stripe's or Razorpay's dashboard, or the JSON of `GET /charges` of
-/// the simulated provider and the stand-ins.
+/// A list of charges: a CSV from Stripe's or Razorpay's dashboard, or the JSON of `GET /charges`
+/// from the simulated provider and the stand-ins.
 struct ChargeFile {
     private(set) var charges: [Charge] = []
-    /// Charges that no payment of a Holdfast cluster has made.
+    /// The number of charges that don't come from a Holdfast cluster.
     private(set) var foreignCount = 0
 
     init(_ path: String) throws {
@@ -31,7 +31,7 @@ struct ChargeFile {
         if text.first(where: { $0 > 0x20 }) == UInt8(ascii: "{") {
             try read(JSONValue(parsing: text), path)
         } else {
-            // A spreadsheet with decimal commas saves semicolons.
+            // A spreadsheet with decimal commas separates fields with semicolons.
             let head = text.prefix { $0 != UInt8(ascii: "\n") }
             let isSaved = !head.contains(UInt8(ascii: ",")) && head.contains(UInt8(ascii: ";"))
             let separator = isSaved ? UInt8(ascii: ";") : UInt8(ascii: ",")
@@ -75,18 +75,18 @@ struct ChargeFile {
     }
 }
 
-/// Where Stripe's and Razorpay's tables have what.
+/// The column layouts of Stripe's and Razorpay's tables.
 private struct ChargeColumns {
     private let places: [String: Int]
 
-    /// Holdfast writes its own id of a payment there: Stripe's metadata, Razorpay's notes.
+    /// The field of Stripe's metadata or Razorpay's notes that has Holdfast's payment id.
     private static let ownIDField = "holdfast_attempt"
     private static let ownIDColumn = "\(ownIDField) (metadata)"
     /// Razorpay's dashboard says `id`, its report `Payment ID`.
     private static let idColumns = ["id", "payment_id"]
     private static let refundColumns = ["amount_refunded"]
     private static let orderIDColumn = "order_id"
-    /// Nothing was taken.
+    /// Statuses in which no money was taken.
     private static let unpaid: Set = [
         "failed", "canceled", "cancelled", "blocked", "created", "authorized", "uncaptured",
     ]
@@ -95,7 +95,7 @@ private struct ChargeColumns {
         let names = head.map { $0.lowercased().replacing(" ", with: "_") }
         places = Dictionary(zip(names, names.indices)) { first, _ in first }
         let isRazorpays = places[Self.orderIDColumn] != nil
-        // Razorpay's report has none: a status says what was given back.
+        // Razorpay's report has no refund column. Its status shows what was refunded.
         let refunds = isRazorpays ? [] : [Self.refundColumns]
         for names in [Self.idColumns, ["amount"], ["currency"]] + refunds
         where !names.contains(where: { places[$0] != nil }) {
@@ -108,7 +108,7 @@ private struct ChargeColumns {
         }
     }
 
-    /// Whether a charge without an id of Holdfast's is another shop's for certain.
+    /// Whether a charge without a Holdfast id certainly belongs to another shop.
     var tellForeign: Bool { places[Self.ownIDKey] != nil }
     private static let ownIDKey = ownIDColumn.replacing(" ", with: "_")
 

@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-/// What a restored cluster knows of payments, and who has which seats there.
+/// A restored cluster's payments, and the owners of its seats.
 struct ClusterBooks {
     struct Payment {
         var event: String
@@ -13,13 +13,13 @@ struct ClusterBooks {
     struct Order {
         var id: String
         var user: String
-        /// That its buyer has now.
+        /// The seats that its buyer has now.
         var seats: [String]
         /// Whether a seller took the money.
         var isExternal: Bool
-        /// Whether one payment has paid for all of it.
+        /// Whether a single payment paid for the whole order.
         var hasOnePayment: Bool
-        /// The order whose seats were given back for these.
+        /// The order whose seats were exchanged for these.
         var origin: String?
 
         fileprivate init(_ order: JSONValue) {
@@ -38,7 +38,7 @@ struct ClusterBooks {
     struct Sale {
         private var orders: [String: Order] = [:]
         private var owners: [String: String] = [:]
-        /// The orders that were bought with seats of an order.
+        /// For each order, the orders that its seats were exchanged for.
         private var successors: [String: [String]] = [:]
 
         fileprivate init(_ list: [JSONValue]) {
@@ -72,10 +72,10 @@ struct ClusterBooks {
     private var payments: [String: Payment] = [:]
     private var sales: [String: Sale] = [:]
 
-    /// Reads the payments of all events that lists show, and of others.
+    /// Reads the payments of all listed events, and of these further ones.
     /// - Parameters:
-    ///   - named: by the user: one that isn't there is an error.
-    ///   - others: that may have been lost.
+    ///   - named: events that the user named. A missing one is an error.
+    ///   - others: events that may have been lost.
     init(
         _ client: OrganizerClient, named: [String], others: Set<String>
     ) throws(CommandFailure) {
@@ -110,7 +110,7 @@ struct ClusterBooks {
         charge.names.lazy.compactMap { payments[$0] }.first
     }
 
-    /// - Parameter reference: of money that a seller took.
+    /// - Parameter reference: the reference of a payment that a seller took.
     func hasPayment(_ reference: String) -> Bool { payments[reference]?.isExternal == true }
 
     /// Nil if the cluster doesn't have the event.
@@ -120,6 +120,6 @@ struct ClusterBooks {
         return sales[event]
     }
 
-    /// Somebody has bought seats since.
+    /// Drops the cached sale, because seats have been bought since.
     mutating func forgetSale(of event: String) { sales[event] = nil }
 }

@@ -2,17 +2,17 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Compares what a restored cluster knows with what the shop and the payment provider know. Money
-/// that is given back, and seats that are freed, are gone: in doubt it says what it doesn't know.
+/// Compares a restored cluster's records with those of the shop and the payment provider. Refunds
+/// and freed seats can't be undone, so when in doubt, it reports the uncertainty.
 struct Comparison {
     /// Something that the cluster lacks, and what to do about it.
     struct Finding {
-        /// What a payment by hand is to have as its reference.
+        /// The reference that a manual payment should have.
         var id: String
         var charge: Charge?
         var order: ShopRecords.Order?
         var advice: String
-        /// By which the seats' allotment opens.
+        /// The code that unlocks the seats' allotment.
         var code: String?
     }
 
@@ -20,12 +20,12 @@ struct Comparison {
     private let shop: ShopRecords
     private var books: ClusterBooks
     private let charges: [Charge]
-    /// Where seats are kept for those who have paid for them.
+    /// The allotment in which seats are kept for the buyers who paid for them.
     private let allotment: String?
     /// The allotment's codes, by event.
     private var codes: [String: String] = [:]
     private var findings: [Finding] = []
-    /// The cluster's orders that are to lose seats, or may have to.
+    /// The cluster's orders that must lose seats, or may have to.
     private var unsettled: Set<String> = []
 
     init(
@@ -39,7 +39,7 @@ struct Comparison {
         self.allotment = allotment
     }
 
-    /// First what is to make room, then who is to have it.
+    /// Reports the seats to free first, then the orders that should get them.
     mutating func run() throws(CommandFailure) -> [Finding] {
         let events = shop.events.sorted { $0.key < $1.key }
         for (event, orders) in events {
@@ -75,8 +75,8 @@ struct Comparison {
 
     // MARK: orders that the cluster has
 
-    /// What buyers have given back after the backup, they give back again. What they have got for
-    /// it is a lost order.
+    /// Repeats the returns that buyers made after the backup. Seats that they got in exchange count
+    /// as a lost order.
     private mutating func repeatLosses(_ orders: [ShopRecords.Order], in sale: ClusterBooks.Sale) {
         for order in orders {
             let seats = sale[order.id]?.seats ?? []
@@ -93,7 +93,7 @@ struct Comparison {
         }
     }
 
-    /// Money that went back though the cluster, and the shop's records, know of no lost seat.
+    /// Handles a refund for which neither the cluster nor the shop's records show a returned seat.
     private mutating func judgeReturned(_ charge: Charge) throws(CommandFailure) {
         guard let payment = books.payment(of: charge), charge.refunded > payment.refunded,
             let sale = try books.sale(of: payment.event)
@@ -116,9 +116,9 @@ struct Comparison {
             charge)
     }
 
-    // MARK: orders that it has lost
+    // MARK: orders that the cluster has lost
 
-    /// - Parameter charge: that has paid for it, if a provider's list has it.
+    /// - Parameter charge: the charge that paid for the order, if a provider's list has it.
     private mutating func judgeLost(
         _ order: ShopRecords.Order, _ charge: Charge?
     ) throws(CommandFailure) {
@@ -155,7 +155,7 @@ struct Comparison {
             case "seats_unavailable": break
             default: throw error
             }
-            // Somebody has bought them in the meantime, or is about to.
+            // Somebody has bought the seats in the meantime, or is about to.
             books.forgetSale(of: order.event)
             if let sale = try books.sale(of: order.event),
                 case .doubtful(let advice) = claim(on: order, in: sale)
@@ -173,19 +173,19 @@ struct Comparison {
 
     private enum Claim {
         case none
-        /// The buyer has his seats.
+        /// The buyer has their seats.
         case honoured
         case doubtful(String)
     }
 
-    /// What it means that somebody has an order's seats.
+    /// Classifies the current owner of an order's seats.
     private func claim(on order: ShopRecords.Order, in sale: ClusterBooks.Sale) -> Claim {
         let wanted = Set(order.seats)
         let owners = sale.owners(of: order.seats)
         if let former = owners.first(where: { unsettled.contains($0.id) }) {
             return .doubtful("unclear: settle \(former.id) first, then compare again")
         }
-        // Money that a seller took may be that of this order, whoever has the seats by now.
+        // Money that a seller took may be this order's, regardless of who has the seats now.
         guard let owner = owners.first(where: { $0.isExternal || $0.user == order.user }) else {
             return owners.isEmpty ? .none : .doubtful("refund: somebody else has the seats")
         }
@@ -200,7 +200,7 @@ struct Comparison {
             "unclear: \(owner.user) has \(seats) from \(owner.id). Does that honour this order?")
     }
 
-    /// Repeated, it changes nothing.
+    /// Idempotent.
     private mutating func keep(
         _ order: ShopRecords.Order, for allotment: String
     ) throws(CommandFailure) {
@@ -212,7 +212,7 @@ struct Comparison {
         _ = try client.sendWrite(.post, path("/events", order.event, "/blocks"), body)
     }
 
-    /// Buyers may guess an allotment's name: without its code they get nothing.
+    /// Buyers may guess an allotment's name, so it needs a code.
     private mutating func lock(_ allotment: String, of event: String) throws(CommandFailure) {
         guard codes[event] == nil else { return }
         let known = try client.list(path("/events", event, "/allotments"))

@@ -1,10 +1,10 @@
 import HTTPProtocol
 import SystemIO
 
-/// The shop's copy of `GET /changes`. It knows orders that a restored cluster has lost, and what
-/// has become of the others.
+/// The shop's copy of `GET /changes`. It has the orders that a restored cluster has lost, and the
+/// later changes to the others.
 struct ShopRecords {
-    /// An order as its last change has it.
+    /// An order as of its last change.
     struct Order {
         let id: String
         let event: String
@@ -14,11 +14,11 @@ struct ShopRecords {
         var currency = Currency("")
         /// Such as `cash R-17`.
         var payment = ""
-        /// That the buyer has now: none after a cancellation.
+        /// The seats that the buyer has now. Empty after a cancellation.
         var seats: [String] = []
-        /// What was given back for them.
+        /// The seats that were exchanged for these.
         var exchange: Exchange?
-        /// What the buyer had after each change, always less than before.
+        /// The buyer's seats after each change. Each set is smaller than the one before.
         fileprivate var holdings: [Set<String>] = []
 
         fileprivate mutating func note(_ order: JSONValue) {
@@ -38,7 +38,7 @@ struct ShopRecords {
         }
     }
 
-    /// Seats of an order that were given back for others.
+    /// An order's seats that were exchanged for others.
     struct Exchange {
         let order: String
         let seats: [String]
@@ -53,15 +53,14 @@ struct ShopRecords {
     }
 
     private var orders: [String: Order] = [:]
-    /// By our own id of the payment, and by the provider's.
+    /// By Holdfast's payment id, and by the provider's.
     private var ordersByPayment: [String: String] = [:]
-    /// Those that were bought with seats of an order.
+    /// For each order, the orders that its seats were exchanged for.
     private var successors: [String: Set<String>] = [:]
 
-    /// Nothing is known.
     init() {}
 
-    /// Reads a change a line, a list of them, or whole answers.
+    /// Reads one change per line, a list of changes, or whole answers.
     init(_ path: String) throws {
         let bytes = try readFile(path)
         let documents: [JSONValue]
@@ -103,7 +102,8 @@ struct ShopRecords {
 
     func knows(_ order: String) -> Bool { orders[order] != nil }
 
-    /// The order that the buyer has for this money: if he has exchanged all seats, the last one.
+    /// The order that this charge paid for. If the buyer exchanged all its seats, the last
+    /// successor.
     func order(paidBy charge: Charge) -> Order? {
         guard var id = charge.names.lazy.compactMap({ ordersByPayment[$0] }).first else {
             return nil
@@ -117,8 +117,8 @@ struct ShopRecords {
         return orders[id]
     }
 
-    /// What the buyer has given back of these seats, each time. A cancellation has to be repeated
-    /// in the same steps: by them the provider knows refunds that it has made already.
+    /// The seats that the buyer returned, step by step. A cancellation must be repeated in the same
+    /// steps, because the provider uses them to recognize refunds that it has already made.
     func losses(of order: String, having seats: [String]) -> [[String]] {
         var left = seats
         return (orders[order]?.holdings ?? []).compactMap { held in
@@ -128,7 +128,7 @@ struct ShopRecords {
         }
     }
 
-    /// Whether these seats were given back for others.
+    /// Whether these seats were exchanged for others.
     func wereExchanged(_ seats: [String], of order: String) -> Bool {
         (successors[order] ?? []).contains { id in
             orders[id]?.exchange.map { Set($0.seats) } == Set(seats)

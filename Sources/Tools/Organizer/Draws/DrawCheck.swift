@@ -4,7 +4,7 @@ import Primitives
 import SystemIO
 
 /// Recomputes a draw from its public data. Each line of the draw's list begins with an entry's
-/// hash, and may have more behind it.
+/// hash, and may continue after it.
 struct DrawCheck {
     struct Finding {
         enum Verdict {
@@ -63,7 +63,7 @@ struct DrawCheck {
 
     /// - Parameters:
     ///   - draw: as `GET /events/{id}/queue` shows it.
-    ///   - ticket: the id whose entry is looked for.
+    ///   - ticket: the id whose entry to look for.
     init(
         _ draw: JSONValue?, ticket: String?, evidence: DrawEvidence = DrawEvidence()
     ) throws(CommandFailure) {
@@ -169,7 +169,7 @@ struct DrawCheck {
 }
 
 extension [DrawCheck.Finding] {
-    /// Prints the findings and what follows from them.
+    /// Prints the findings and the conclusion.
     /// - Returns: the exit code, which is 3 if nothing is wrong but something is unproven.
     func report() -> Int32 {
         let (result, code): (String, Int32) =

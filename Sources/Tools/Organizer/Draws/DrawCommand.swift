@@ -63,7 +63,7 @@ enum DrawCommand {
     }
 
     /// A ticket ends with its position in the order of arrival. So it is a receipt for one line of
-    /// the list, or for a number behind the draw.
+    /// the list, or for a number after the drawn ones.
     private static func finding(
         of ticket: TicketID, shown: Int64?, in check: DrawCheck
     ) -> DrawCheck.Finding {

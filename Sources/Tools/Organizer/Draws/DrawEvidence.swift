@@ -2,8 +2,8 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// What the user knows about a draw from other sources than the cluster's present answers. A node
-/// that lies can make all of those answers agree with each other.
+/// The user's evidence about a draw, other than the cluster's current answers. A lying node can
+/// make all of those answers agree with each other.
 struct DrawEvidence {
     /// The beacon's real value.
     var value: [UInt8]?

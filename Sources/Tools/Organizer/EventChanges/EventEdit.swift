@@ -40,7 +40,8 @@ struct EventEdit {
         fields.append(.init("currency", .string(currency.code)))
         fields.append(.init("prices", .object(prices)))
         // A second request sets `off_sale_at`. The idempotency key comes from the first one's body,
-        // so it stays the same as in releases, and repeating the command finds the same event.
+        // so it stays the same as in earlier releases, and repeating the command finds the same
+        // event.
         let end = fields.firstIndex { $0.key == "off_sale_at" }.map { fields.remove(at: $0) }
         let client = try OrganizerClient(arguments)
         var answer = try client.create("/events", jsonBody(fields), key: arguments.value("--key"))

@@ -2,7 +2,7 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// Gives out a ballot's seats again, from its public record.
+/// Recomputes a ballot's allocation of seats from its public record.
 struct BallotCheck {
     private let draw: DrawCheck
     private let layout: Layout

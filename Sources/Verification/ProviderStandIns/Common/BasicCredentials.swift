@@ -3,7 +3,7 @@ enum BasicCredentials {
     private static let digits = Array(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
 
-    /// - Parameter pair: the two with a colon between them.
+    /// - Parameter pair: `user:password`.
     static func header(_ pair: String) -> String { "Basic \(base64(Array(pair.utf8)))" }
 
     /// RFC 4648 §4.

@@ -2,19 +2,19 @@ import HTTPProtocol
 
 /// Money that a payment took.
 package struct Charge: Hashable, Sendable {
-    /// Holdfast's id of the payment; nil when the provider was not told one.
+    /// Holdfast's payment id, or nil if the request didn't include one.
     package var attempt: String?
     /// The provider's id.
     package var payment: String
     /// In the provider's minor units.
     package var amount: Int64
     package var refunded: Int64
-    /// In capitals.
+    /// In uppercase.
     package var currency: String
 }
 
-/// `GET /charges`: the money taken and given back, for people and tests to count. No provider has
-/// such a page.
+/// `GET /charges`: lists the money taken and refunded, so that people and tests can count it. No
+/// real provider has this page.
 ///
 ///     {"totals":[{"currency":"EUR","count":2,"amount":900,"amount_refunded":450}],
 ///      "data":[{"attempt_id":"pay_…","payment_id":"pi_…","status":"succeeded",…},…]}

@@ -1,33 +1,33 @@
 import PaymentProviders
 import Primitives
 
-/// Answers by the keys of their requests, for a day.
+/// Stores each response for a day, by its request's idempotency key.
 struct IdempotencyKeys: Sendable {
     private struct Entry {
         let request: String
         let answer: WebResponse
         let time: WallTime
-        /// Until then the request is still under way, as far as others can see.
+        /// Until this time, the request appears to others to be in progress.
         let endsAt: WallTime
     }
 
-    /// What a key stands for when a request comes with it.
+    /// The result of looking up a request's key.
     enum Finding {
-        /// Nothing: the request is the first, or the first in a day.
+        /// The key is new, or was last used more than a day ago.
         case new
         case answered(WebResponse)
         case underWay
-        /// It belongs to another request.
+        /// The key belongs to a different request.
         case taken
     }
 
     private var entries: [String: Entry] = [:]
 
     private static let lifetime = Milliseconds.seconds(24 * 3_600)
-    /// How long a request is under way whose answer nobody waited for.
+    /// How long a request stays in progress after its client has timed out.
     static let slowness = Milliseconds.seconds(2)
 
-    /// - Parameter request: the same text for the same request, and only then.
+    /// - Parameter request: a fingerprint that is equal only for identical requests.
     mutating func find(_ key: String, _ request: String, at now: WallTime) -> Finding {
         guard let entry = entries[key] else { return .new }
         if now - entry.time >= Self.lifetime {

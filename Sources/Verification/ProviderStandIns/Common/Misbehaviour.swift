@@ -1,19 +1,18 @@
 import Primitives
 
-/// What can go wrong with a request.
+/// A fault that the stand-in can inject into a request.
 package enum Fault: Hashable, Sendable {
-    /// It never arrives.
+    /// The request never arrives.
     case requestLost
-    /// The provider acts on it, and nobody hears the answer.
+    /// The provider processes the request, but the response is lost.
     case answerLost
-    /// The provider acts on it, and something on the way answers 504 in its place.
+    /// The provider processes the request, but a proxy answers 504.
     case gatewayTimeout
-    /// The provider turns it away unread.
+    /// The provider rejects the request without reading it.
     case refused(Refusal)
-    /// Something breaks within the provider.
+    /// The provider fails internally.
     case failed(Failure)
 
-    /// Why a request is turned away.
     package enum Refusal: String, Hashable, Sendable, CaseIterable {
         /// 429.
         case tooManyRequests = "too_many_requests"
@@ -21,24 +20,22 @@ package enum Fault: Hashable, Sendable {
         case conflict
     }
 
-    /// What breaks.
     package enum Failure: String, Hashable, Sendable, CaseIterable {
-        /// 500, and nothing was done.
+        /// 500, and the request had no effect.
         case beforeEffect = "before_effect"
-        /// 500, though it was done.
+        /// 500, although the request took effect.
         case afterEffect = "after_effect"
-        /// It is done, and the answer takes longer than anybody waits. For some seconds the
-        /// request's key is in use.
+        /// The request takes effect, but the client times out. Its idempotency key stays in use for
+        /// a few seconds.
         case stillUnderWay = "still_under_way"
     }
 
-    /// Every fault.
     package static var all: [Fault] {
         [.requestLost, .answerLost, .gatewayTimeout] + Refusal.allCases.map(Fault.refused)
             + Failure.allCases.map(Fault.failed)
     }
 
-    /// As it is written down.
+    /// The fault's name in serialized form.
     var name: String {
         switch self {
         case .requestLost: "request_lost"
@@ -55,14 +52,14 @@ package enum Fault: Hashable, Sendable {
     }
 }
 
-/// What goes wrong, and when: by a list, by a seed, or not at all.
+/// Decides which faults occur: those in a list, those drawn from a seed, or none.
 package struct Misbehaviour: Hashable, Sendable {
-    /// What happens to the shop's next requests, in order; nil is nothing.
+    /// The faults of the shop's next requests, in order. Nil means no fault.
     package var nextFaults: [Fault?] = []
     private var seed: UInt64?
     private var drawn: UInt64 = 0
 
-    /// One request in so many has a fault.
+    /// One in this many requests has a fault.
     private static let requestsPerFault: UInt64 = 10
     private static let webhooksPerRepetition: UInt64 = 8
     private static let webhooksPerDelay: UInt64 = 4
@@ -73,10 +70,10 @@ package struct Misbehaviour: Hashable, Sendable {
 
     private init() {}
 
-    /// These faults, then none.
+    /// Injects these faults, then no more.
     package init(_ faults: Fault?...) { nextFaults = faults }
 
-    /// One request in ten has a fault, and webhooks come twice, late and out of order.
+    /// One request in ten has a fault, and webhooks arrive twice, late and out of order.
     package init(seed: UInt64) { self.seed = seed }
 
     mutating func nextFault() -> Fault? {
@@ -87,7 +84,7 @@ package struct Misbehaviour: Hashable, Sendable {
         return Fault.all[random.next(in: 0...Fault.all.count - 1)]
     }
 
-    /// When a webhook goes out, counted from its event: once for each time that it does.
+    /// The delay between an event and its webhook, one for each copy that is sent.
     mutating func nextDelays() -> [Milliseconds] {
         guard var random = draw() else { return [.zero] }
         let count = random.next(below: Self.webhooksPerRepetition) == 0 ? 2 : 1
@@ -97,8 +94,7 @@ package struct Misbehaviour: Hashable, Sendable {
         }
     }
 
-    /// A generator of its own for each decision, so that none depends on how many numbers others
-    /// took.
+    /// Each decision gets its own generator, so it doesn't depend on how many numbers others drew.
     private mutating func draw() -> PRNG? {
         guard let seed else { return nil }
         drawn += 1

@@ -1,51 +1,49 @@
 package import PaymentProviders
 package import Primitives
 
-/// A shop's account at a provider: all that must not be forgotten, and what follows from it. Its
-/// state depends on the requests that change it and on their times alone, so that these can be
-/// replayed.
+/// A shop's account at a provider: the durable state, and everything derived from it. The state
+/// depends only on the requests that change it and on their times, so they can be replayed.
 package protocol ProviderAccount: Sendable {
-    /// For how long the provider repeats a webhook that nobody takes.
+    /// How long the provider retries a webhook that isn't acknowledged.
     static var webhookPeriod: Milliseconds { get }
 
-    /// A page or a script that browsers load without a key, and that is always the same.
+    /// A static page or script that browsers load without a key.
     static func page(for request: WebRequest) -> WebResponse?
-    /// Whose request it is, and whether it may change the account.
+    /// Classifies a request by its sender, and by whether it may change the account.
     func kind(of request: WebRequest) -> RequestKind
-    /// Refuses a request for its key, or because there are too many. The account stays as it is.
-    /// - Parameter underWay: other requests of the shop that have no answer yet.
+    /// Rejects a request that has a bad key or exceeds a rate limit. Doesn't change the account.
+    /// - Parameter underWay: the number of the shop's other requests in progress.
     mutating func refusal(
         of request: WebRequest, underWay: Int, at now: WallTime
     ) -> WebResponse?
-    /// The answer to a request that the provider turns away unread.
+    /// The response to a request that the provider rejects without reading it.
     func refusal(for reason: Fault.Refusal) -> WebResponse
-    /// Acts on a request.
-    /// - Parameter failure: what goes wrong within the provider.
+    /// Processes a request.
+    /// - Parameter failure: the internal failure to inject.
     mutating func respond(
         to request: WebRequest, failure: Fault.Failure?, at now: WallTime
     ) -> WebResponse
-    /// Does what time brings about up to `now`, each thing as of its own time: it must not matter
+    /// Runs the tasks that are due by `now`, each at its own time. The result must not depend on
     /// how often this is called.
     mutating func advance(to now: WallTime)
 
-    /// What has happened since the last call and is to be told by webhook.
+    /// Returns the events since the last call that need a webhook.
     mutating func takeEvents() -> [ProviderEvent]
-    /// Learns that the receiver has taken an event.
+    /// Records that the receiver has acknowledged an event.
     mutating func noteDelivery(of event: String)
-    /// The webhook that tells of an event.
+    /// The webhook that reports an event.
     static func webhook(
         _ event: ProviderEvent, secrets: WebhookSecrets, at now: WallTime
     ) -> WebRequest
-    /// The id of the event that a webhook tells of.
+    /// The id of the event that a webhook reports.
     static func event(of webhook: WebRequest) -> String?
 
     /// Payments that took money, in the order in which they were made.
     var charges: [Charge] { get }
 }
 
-/// Whose request it is.
 package enum RequestKind: Hashable, Sendable {
-    /// The shop asks.
+    /// The shop reads something.
     case read
     /// The shop may change something.
     case write
@@ -53,15 +51,14 @@ package enum RequestKind: Hashable, Sendable {
     case buyer
 }
 
-/// Something that a provider tells by webhook.
+/// An event that a provider reports by webhook.
 package struct ProviderEvent: Hashable, Sendable {
-    /// The provider's id of it.
+    /// The provider's id.
     package let id: String
     /// The webhook's body, the same whenever it is sent.
     package let body: [UInt8]
-    /// When it happened.
     package let time: WallTime
-    /// Whether the secret of webhooks has changed since.
+    /// Whether the webhook secret has changed since the event.
     package var isOlderThanSecret = false
 
     package init(id: String, body: [UInt8], time: WallTime) {
@@ -71,10 +68,10 @@ package struct ProviderEvent: Hashable, Sendable {
     }
 }
 
-/// What webhooks are signed with.
+/// The secrets that sign webhooks.
 package struct WebhookSecrets: Hashable, Sendable {
     package var current: [UInt8]
-    /// The one before it, while receivers may still know no other.
+    /// The previous secret, kept while receivers may not know the current one.
     package var former: [UInt8]?
 
     package init(_ current: [UInt8], former: [UInt8]? = nil) {

@@ -1,18 +1,18 @@
 package import PaymentProviders
 package import Primitives
 
-/// A stand-in for a provider: the shop's account, the way to it, on which requests and answers get
-/// lost, and webhooks until somebody takes them.
+/// A stand-in for a provider: the shop's account, a network that can lose requests and responses,
+/// and webhooks that are retried until they are acknowledged.
 package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
     private var account: Account
     private var secrets: WebhookSecrets
-    /// What goes wrong from now on.
+    /// The faults to inject from now on.
     package var misbehaviour: Misbehaviour
     private var outbox = WebhookOutbox()
     private var inputs: [StandInInput] = []
-    /// The shop's calls since `takeInputs`: their answers go out together.
+    /// The shop's calls since `takeInputs`. Their responses are sent together.
     private var callsUnderWay = 0
-    /// The latest time that it has heard of: a clock that is set back changes nothing here.
+    /// The latest time seen so far, so that setting the clock back has no effect.
     private var time = WallTime.zero
 
     init(account: Account, secrets: WebhookSecrets, misbehaviour: Misbehaviour) {
@@ -38,7 +38,7 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
         switch fault {
         case .requestLost: return .lost
         case .refused(let reason):
-            // Nobody waits for a lock to read.
+            // Reads never wait for a lock.
             return account.refusal(for: kind == .read ? .tooManyRequests : reason)
         case nil, .answerLost, .gatewayTimeout, .failed: break
         }
@@ -84,7 +84,7 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
         }
     }
 
-    /// From now on webhooks are signed with another secret; the last one becomes the former.
+    /// Signs webhooks with a new secret from now on. The current secret becomes the former one.
     package mutating func changeWebhookSecret(to secret: String) {
         secrets = WebhookSecrets(Array(secret.utf8), former: secrets.current)
         outbox.noteChangedSecret()
@@ -96,15 +96,15 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
 
     // MARK: inputs
 
-    /// What has changed the account since the last call. `replay` makes the same account of it.
-    /// Call it before the answers to all requests so far go out.
+    /// Returns the inputs that changed the account since the last call, for `replay`. Call it
+    /// before you send the responses to the requests so far.
     package mutating func takeInputs() -> [StandInInput] {
         callsUnderWay = 0
         defer { inputs.removeAll(keepingCapacity: true) }
         return inputs
     }
 
-    /// Takes in what another value with the same key gave as its input.
+    /// Applies an input that was recorded by a stand-in with the same key.
     package mutating func replay(_ input: StandInInput) {
         time = max(time, input.time)
         account.advance(to: time)

@@ -1,6 +1,6 @@
 import Primitives
 
-/// Counts requests by name in windows that follow one another.
+/// Counts requests by name in consecutive fixed windows.
 struct RateLimits: Sendable {
     private struct Window {
         var number: Int64
@@ -9,7 +9,7 @@ struct RateLimits: Sendable {
 
     private var windows: [String: Window] = [:]
 
-    /// Counts one more, unless there were `max` in this window already: then it is false.
+    /// Counts a request. Returns false if this window already has `max` requests.
     mutating func admit(
         _ name: String, max: Int, each span: Milliseconds, at now: WallTime
     ) -> Bool {

@@ -1,6 +1,6 @@
 import Primitives
 
-/// Rows with ids, in the order in which they were made. None is removed.
+/// An append-only list of rows with ids, in order of creation.
 struct Records<Row: Identifiable & Sendable>: Sendable where Row.ID == String {
     private(set) var rows: [Row] = []
     private var slots: [String: Int] = [:]
@@ -20,11 +20,11 @@ struct Records<Row: Identifiable & Sendable>: Sendable where Row.ID == String {
     subscript(id: String) -> Row? { slots[id].map { rows[$0] } }
 }
 
-/// Makes ids as providers do: a word, then letters and digits that nobody else has. They follow
-/// from the number and the time, so that a replay makes the same ones, and a stand-in that begins
-/// again with nothing makes others.
+/// Generates ids in the providers' format: a prefix, then unique letters and digits. They are
+/// derived from a counter and the time, so a replay generates the same ids, and a stand-in that
+/// restarts empty generates new ones.
 struct IDMaker: Hashable, Sendable {
-    /// Characters behind the prefix.
+    /// The number of characters after the prefix.
     let length: Int
     private var count: UInt64 = 0
 
@@ -35,7 +35,7 @@ struct IDMaker: Hashable, Sendable {
         return Self.id(prefix, length: length, from: "\(count) \(now.rawValue)")
     }
 
-    /// The id that belongs to a text.
+    /// Derives an id from a text.
     static func id(_ prefix: String, length: Int, from text: String) -> String {
         let digest = SHA256.digest(Array("\(prefix) \(text)".utf8)).bytes
         return "\(prefix)_\(Base32.encode(digest).prefix(length))"

@@ -1,7 +1,6 @@
 import Primitives
 
-/// Things that are due at times to come, the earliest first, and of one time the one that was added
-/// first.
+/// Scheduled items, earliest first. Items with the same time stay in insertion order.
 struct Schedule<Item: Sendable>: Sendable {
     private struct Due: Comparable {
         var time: WallTime
@@ -20,7 +19,7 @@ struct Schedule<Item: Sendable>: Sendable {
         due.insert(Due(time: time, number: count))
     }
 
-    /// Takes the next one that is due by `now`, with its own time.
+    /// Removes and returns the next item that is due by `now`, with its scheduled time.
     mutating func next(by now: WallTime) -> (item: Item, time: WallTime)? {
         guard let first = due.min, first.time <= now,
             let item = items.removeValue(

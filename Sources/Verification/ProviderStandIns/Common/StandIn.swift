@@ -4,24 +4,23 @@ package import Primitives
 /// A payment provider as a value: requests go in, answers and webhooks come out, and equal inputs
 /// make equal states. So it can be driven by a test, or written to disk as its inputs.
 package protocol StandIn: Sendable {
-    /// Answers a request that arrives at `now`. An answer that `isLost` reaches nobody.
+    /// Answers a request that arrives at `now`. A response that `isLost` is never sent.
     mutating func respond(to request: WebRequest, at now: WallTime) -> WebResponse
-    /// What it tells by webhook, signed, since the last call: each is to be posted until a 2xx, to
-    /// the receiver's own target.
+    /// Returns the signed webhooks that became due since the last call. Post each to the receiver's
+    /// own target until it gets a 2xx.
     mutating func takeWebhooks(at now: WallTime) -> [WebRequest]
-    /// Hears how a webhook was answered; nil is no answer. Without a 2xx it is among the webhooks
-    /// again later, signed anew: so whoever tells this need not repeat them himself.
+    /// Records a webhook's response status, or nil for no response. Without a 2xx, the webhook is
+    /// signed again and reissued later, so the caller needn't retry it.
     mutating func noteWebhookResponse(_ status: Int?, to webhook: WebRequest, at now: WallTime)
 }
 
 extension WebResponse {
-    /// No answer: the connection breaks, and the client can't know what has become of its request.
+    /// No response. The connection breaks, so the client can't know the request's outcome.
     package static let lost = WebResponse(0)
 
-    /// Whether nobody hears it.
     package var isLost: Bool { status == 0 }
 
-    /// What a proxy says that has waited for too long. It is no JSON.
+    /// The response of a proxy that timed out. It isn't JSON.
     static let gatewayTimeout = WebResponse(
         504, headers: ["content-type": "text/html"], body: Array("<h1>504</h1>".utf8))
 
@@ -31,7 +30,6 @@ extension WebResponse {
         WebResponse(200, headers: ["content-type": "\(type); charset=utf-8"], body: content)
     }
 
-    /// An answer in JSON.
     static func json(_ status: Int, _ body: [UInt8]) -> WebResponse {
         WebResponse(status, headers: ["content-type": "application/json"], body: body)
     }

@@ -2,10 +2,10 @@ package import HTTPProtocol
 import PaymentProviders
 package import Primitives
 
-/// Something that changes a stand-in's account. All of them, in order, make the account again.
+/// An input that changes a stand-in's account. Replaying all inputs in order rebuilds the account.
 package enum StandInInput: Hashable, Sendable {
     case request(Request)
-    /// The receiver of webhooks has taken an event.
+    /// The webhook receiver has acknowledged an event.
     case delivered(event: String, at: WallTime)
 
     /// A request that reached the provider.
@@ -14,8 +14,8 @@ package enum StandInInput: Hashable, Sendable {
         let fault: Fault?
         let time: WallTime
 
-        /// Keeps of the headers what answers depend on, and so no key; of the body what is text
-        /// that can be read again from JSON.
+        /// Keeps only the headers that responses depend on, which excludes the API key. Keeps only
+        /// the body text that can be read back from JSON.
         init(_ request: WebRequest, fault: Fault?, time: WallTime) {
             var kept = WebRequest(request.method, request.target)
             for name in Self.headerNames { kept.headers[name] = request.headers[name] }
@@ -34,7 +34,6 @@ package enum StandInInput: Hashable, Sendable {
         private static let headerNames = ["host", "idempotency-key", "x-refund-idempotency"]
     }
 
-    /// When it happened.
     var time: WallTime {
         switch self {
         case .request(let input): input.time
@@ -44,7 +43,7 @@ package enum StandInInput: Hashable, Sendable {
 }
 
 extension StandInInput {
-    /// Writes the members of which `init(_:)` makes it again.
+    /// Writes the members that `init(_:)` reads back.
     package func writeRecord(to object: inout JSONObjectWriter) {
         object.field("at_ms", time.rawValue)
         switch self {
@@ -63,7 +62,7 @@ extension StandInInput {
         }
     }
 
-    /// Nil when a member is missing or means nothing.
+    /// Returns nil if a member is missing or invalid.
     package init?(_ value: JSONValue) {
         guard let time = value["at_ms"]?.integer.map({ WallTime($0) }) else { return nil }
         if let event = value["delivered"]?.text {

@@ -1,11 +1,11 @@
 import Primitives
 
-/// Events that nobody has taken yet. Some go out twice: then each copy is answered for itself.
+/// Unacknowledged events. Some are sent twice, and each copy gets its own response.
 struct WebhookOutbox: Sendable {
-    /// What has become of an event's copies.
+    /// The delivery state of an event's copies.
     private struct Delivery {
         var event: ProviderEvent
-        /// Copies that will go out, and those that went and were not answered.
+        /// Copies that are still to be sent, or still await a response.
         var waiting: Int
         var unanswered = 0
         var failures = 0
@@ -34,15 +34,15 @@ struct WebhookOutbox: Sendable {
         return events
     }
 
-    /// A copy was taken. Others that are still to go out do so.
+    /// Records that a copy was acknowledged. Any unsent copies are still sent.
     mutating func finish(_ id: String) {
         guard var delivery = deliveries[id] else { return }
         delivery.unanswered = max(0, delivery.unanswered - 1)
         deliveries[id] = delivery.unanswered + delivery.waiting > 0 ? delivery : nil
     }
 
-    /// A copy was not taken: it goes out again after 0.5 s, 1 s, 2 s, up to 68 min, for as long as
-    /// the provider cares.
+    /// Schedules a retry of an unacknowledged copy after 0.5 s, 1 s, 2 s, up to 68 min, until the
+    /// provider's retry period ends.
     mutating func postpone(_ id: String, at now: WallTime, period: Milliseconds) {
         guard var delivery = deliveries[id], delivery.unanswered > 0 else { return }
         delivery.unanswered -= 1
@@ -56,10 +56,10 @@ struct WebhookOutbox: Sendable {
         deliveries[id] = delivery.unanswered + delivery.waiting > 0 ? delivery : nil
     }
 
-    /// Nothing of the event goes out any more.
+    /// Stops all deliveries of the event.
     mutating func remove(_ id: String) { deliveries[id] = nil }
 
-    /// Events until now are older than the secret that later ones are signed with.
+    /// Marks all events so far as older than the new secret.
     mutating func noteChangedSecret() {
         deliveries = deliveries.mapValues { delivery in
             var delivery = delivery

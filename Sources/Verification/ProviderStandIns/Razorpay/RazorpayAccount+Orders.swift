@@ -40,8 +40,8 @@ extension RazorpayAccount {
         return order.json
     }
 
-    /// In the smallest unit, at least one rupee; dinars and rials have three decimals, of which the
-    /// last is unused (razorpay.com/docs/api/orders/create).
+    /// In the smallest unit, and at least one rupee. Dinars and rials have three decimals, of which
+    /// the last is unused (razorpay.com/docs/api/orders/create).
     private static func check(_ amount: Int64, _ currency: String) throws(RazorpayProblem) {
         guard currency.utf8.count == 3, currency.utf8.allSatisfy({ (0x41...0x5A).contains($0) })
         else { throw RazorpayProblem(field: "currency", "\(currency) is not supported.") }
@@ -71,7 +71,7 @@ extension RazorpayAccount {
         }
     }
 
-    /// Nothing else of an order can be changed (razorpay.com/docs/api/orders/update).
+    /// Only an order's notes can be changed (razorpay.com/docs/api/orders/update).
     mutating func note(
         _ id: String, _ fields: RazorpayFields
     ) throws(RazorpayProblem) -> JSONFragment {

@@ -2,9 +2,9 @@ import HTTPProtocol
 import PaymentProviders
 package import Primitives
 
-/// The buyer pays, the shop captures, and time does the rest.
+/// A payment's life: checkout, capture, and the steps that follow on a timer.
 extension RazorpayAccount {
-    /// How long a bank takes to say yes after all, and a refund to arrive. At Razorpay it is days.
+    /// The delay of a late authorization or a refund. At Razorpay, it is days.
     static let slowness = Milliseconds.seconds(5)
 
     func payment(_ id: String) throws(RazorpayProblem) -> RazorpayPayment {
@@ -14,11 +14,12 @@ extension RazorpayAccount {
 
     // MARK: the buyer
 
-    /// `POST /checkout {"order_id":"order_…","outcome":"success"}`: what the buyer does in the
-    /// provider's window, and what that hands to the shop's page. With `failure` the payment fails;
-    /// with `late` it does, and the bank says yes after all. `"refund":"failure"` makes refunds of
-    /// it fail. `"discount":500` is an offer that lowers what the buyer pays, `"fee":500` comes on
-    /// top of it. With `"dispute":"won"` or `"lost"` a dispute follows, which ends so.
+    /// `POST /checkout {"order_id":"order_…","outcome":"success"}` simulates the buyer in the
+    /// provider's window, and returns what that window passes to the shop's page. With `failure`,
+    /// the payment fails. With `late`, it fails and the bank authorizes it later.
+    /// `"refund":"failure"` makes its refunds fail. `"discount":500` is an offer that lowers what
+    /// the buyer pays, and `"fee":500` adds to it. `"dispute":"won"` or `"lost"` starts a dispute
+    /// with that result.
     mutating func checkout(
         _ request: WebRequest, at now: WallTime
     ) throws(RazorpayProblem) -> WebResponse {
@@ -80,7 +81,7 @@ extension RazorpayAccount {
         return body
     }
 
-    /// The bank says yes. Where the order has been paid by then, the money goes back at once
+    /// The bank authorizes the payment. If the order is already paid, the money is returned at once
     /// (razorpay.com/docs/payments/payments/late-authorisation).
     private mutating func authorize(_ id: String, at now: WallTime) {
         guard let slot = payments.slot(of: id), let order = orders[payments[slot].order] else {
@@ -97,8 +98,8 @@ extension RazorpayAccount {
         }
     }
 
-    /// Returns money that the shop has not captured. It is told as a refund of a payment whose
-    /// `captured` is false (razorpay.com/docs/webhooks/refunds).
+    /// Returns money that the shop has not captured. This is reported as a refund of a payment
+    /// whose `captured` is false (razorpay.com/docs/webhooks/refunds).
     private mutating func giveBack(_ slot: Int, at now: WallTime) {
         payments[slot].state = .returned
         let payment = payments[slot]
@@ -112,8 +113,8 @@ extension RazorpayAccount {
 
     // MARK: the shop
 
-    /// Takes the money of an authorised payment: all of it, once. The shop names the order's
-    /// amount, whatever the buyer has paid.
+    /// Captures an authorised payment, in full and only once. The shop must specify the order's
+    /// amount, regardless of what the buyer paid.
     mutating func capture(
         _ id: String, _ fields: RazorpayFields, at now: WallTime
     ) throws(RazorpayProblem) -> JSONFragment {

@@ -4,14 +4,14 @@ package import Primitives
 
 /// A shop's account at Razorpay.
 package struct RazorpayAccount: ProviderAccount {
-    /// What happens later, by itself.
+    /// Work that runs later, on a timer.
     enum Task: Sendable {
-        /// The bank says yes after all.
+        /// The bank authorizes a payment late.
         case authorize(payment: String)
-        /// Money that the shop did not ask for goes back.
+        /// Money that the shop didn't capture is returned.
         case giveBack(payment: String)
         case settleRefund(String, RazorpayRefund.State)
-        /// The cardholder asks his bank for the money.
+        /// The cardholder disputes the payment with their bank.
         case dispute(payment: String, end: String)
         case closeDispute(String, end: String)
     }
@@ -80,7 +80,7 @@ package struct RazorpayAccount: ProviderAccount {
         }
     }
 
-    /// Refunds have idempotency keys; nothing else has.
+    /// Only refunds have idempotency keys.
     private mutating func respond(
         to request: WebRequest, _ endpoint: RazorpayEndpoint, _ fields: RazorpayFields,
         key: String, _ failure: Fault.Failure?, at now: WallTime
@@ -156,8 +156,8 @@ package struct RazorpayAccount: ProviderAccount {
 
     // MARK: events
 
-    /// Tells of an event.
-    /// - Parameter entities: what it is about, by their kinds.
+    /// Emits an event.
+    /// - Parameter entities: the event's subjects, by kind.
     mutating func tell(
         _ event: StaticString, _ entities: [(kind: StaticString, json: JSONFragment)],
         at now: WallTime

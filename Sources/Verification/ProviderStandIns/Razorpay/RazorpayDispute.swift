@@ -1,8 +1,7 @@
 import HTTPProtocol
 import Primitives
 
-/// A cardholder has asked his bank for the money of a payment
-/// (razorpay.com/docs/api/disputes/entity).
+/// A cardholder's dispute of a payment (razorpay.com/docs/api/disputes/entity).
 struct RazorpayDispute: Identifiable, Hashable, Sendable {
     let id: String
     let payment: String
@@ -12,7 +11,7 @@ struct RazorpayDispute: Identifiable, Hashable, Sendable {
     /// `open`, then `won` or `lost`.
     var status = "open"
 
-    /// The entity as answers and events show it.
+    /// The entity as it appears in responses and events.
     var json: JSONFragment {
         var bytes: [UInt8] = []
         bytes.appendJSONObject { dispute in

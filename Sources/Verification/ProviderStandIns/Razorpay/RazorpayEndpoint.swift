@@ -1,7 +1,7 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// The calls that the stand-in knows, with the id that their path has.
+/// The endpoints that the stand-in supports, with the id from their path.
 enum RazorpayEndpoint: Hashable, Sendable {
     case createOrder
     case listOrders

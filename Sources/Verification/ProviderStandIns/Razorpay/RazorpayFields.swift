@@ -1,11 +1,11 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// The members of a request's JSON body, or of its query as texts.
+/// The members of a request's JSON body, or its query parameters as strings.
 struct RazorpayFields: Hashable, Sendable {
     private let value: JSONValue
 
-    /// - Parameter known: the names that the call takes; others are refused.
+    /// - Parameter known: the names that the call accepts. Others are rejected.
     init(of request: WebRequest, known: [String]) throws(RazorpayProblem) {
         do {
             if request.method == "GET" {
@@ -30,7 +30,7 @@ struct RazorpayFields: Hashable, Sendable {
 
     subscript(name: String) -> JSONValue? { value[name] }
 
-    /// A member that may be missing, and otherwise is a text.
+    /// Reads an optional string member.
     func text(_ name: String) throws(RazorpayProblem) -> String? {
         guard let member = value[name], member != .null else { return nil }
         guard let text = member.text else {
@@ -39,7 +39,7 @@ struct RazorpayFields: Hashable, Sendable {
         return text
     }
 
-    /// A member that may be missing, and otherwise is an integer.
+    /// Reads an optional integer member.
     func integer(_ name: String) throws(RazorpayProblem) -> Int64? {
         guard let member = value[name], member != .null else { return nil }
         guard let integer = member.integer ?? member.text.flatMap({ Int64($0) }) else {
@@ -48,14 +48,14 @@ struct RazorpayFields: Hashable, Sendable {
         return integer
     }
 
-    /// An object within, whose names are checked too.
+    /// Reads a nested object, and checks its member names too.
     func object(_ name: String, known: [String]) throws(RazorpayProblem) -> JSONValue? {
         guard let member = value[name] else { return nil }
         try Self.check(member, known: known)
         return member
     }
 
-    /// The shop's own remarks.
+    /// The shop's own key-value metadata.
     func notes() throws(RazorpayProblem) -> [Metadatum] {
         guard let value = value["notes"], value != .array([]) else { return [] }
         guard case .object(let members) = value, members.count <= 15 else {
@@ -71,7 +71,7 @@ struct RazorpayFields: Hashable, Sendable {
 }
 
 extension [Metadatum] {
-    /// Writes the member `notes`: an array when there are none, as Razorpay's is.
+    /// Writes the member `notes`. Like Razorpay, writes an array if there are none.
     func writeNotes(to object: inout JSONObjectWriter) {
         guard !isEmpty else { return object.array("notes") { _ in } }
         object.object("notes") { notes in

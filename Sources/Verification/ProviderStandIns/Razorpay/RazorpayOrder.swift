@@ -1,17 +1,16 @@
 import HTTPProtocol
 import Primitives
 
-/// An order: what a buyer may pay, with as many tries as he needs
-/// (razorpay.com/docs/api/orders).
+/// An order, which a buyer may try to pay any number of times (razorpay.com/docs/api/orders).
 struct RazorpayOrder: Identifiable, Hashable, Sendable {
     let id: String
     let amount: Int64
     let currency: String
     let receipt: String?
     var notes: [Metadatum]
-    /// The shop must ask for the money of an authorised payment.
+    /// Whether the shop must capture an authorised payment itself.
     let capturesManually: Bool
-    /// Until then; afterwards the money goes back.
+    /// A payment that isn't captured within this time is returned.
     let captureTimeout: Milliseconds
     let createdAt: WallTime
     var attempts: Int64 = 0
@@ -22,10 +21,10 @@ struct RazorpayOrder: Identifiable, Hashable, Sendable {
         payment != nil ? "paid" : attempts > 0 ? "attempted" : "created"
     }
 
-    /// The entity as answers and events show it.
+    /// The entity as it appears in responses and events.
     var json: JSONFragment { json(payments: nil) }
 
-    /// - Parameter payments: all that was tried, for a list that shows it.
+    /// - Parameter payments: all payment attempts, for lists that include them.
     func json(payments: JSONFragment?) -> JSONFragment {
         var bytes: [UInt8] = []
         bytes.appendJSONObject { order in

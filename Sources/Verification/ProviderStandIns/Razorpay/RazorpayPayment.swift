@@ -1,15 +1,15 @@
 import HTTPProtocol
 import Primitives
 
-/// A buyer's try to pay an order (razorpay.com/docs/payments/payments).
+/// A buyer's attempt to pay an order (razorpay.com/docs/payments/payments).
 struct RazorpayPayment: Identifiable, Hashable, Sendable {
     enum State: Hashable, Sendable {
-        /// → authorized, when the bank says yes after all
+        /// → authorized, if the bank authorizes it late
         case failed
-        /// The buyer has paid, and the shop has nothing yet. → captured, returned
+        /// The buyer has paid, but the shop hasn't captured the money. → captured, returned
         case authorized
         case captured
-        /// The shop did not want the money, which went back by itself.
+        /// The shop didn't capture the money, so it was returned automatically.
         case returned
     }
 
@@ -18,12 +18,12 @@ struct RazorpayPayment: Identifiable, Hashable, Sendable {
     let amount: Int64
     let currency: String
     let createdAt: WallTime
-    /// Whether refunds of it fail after a while.
+    /// Whether its refunds fail after a delay.
     let failsRefunds: Bool
-    /// How the dispute ends that follows its capture; nil when nobody disputes it.
+    /// The result of the dispute that follows the capture, or nil if there is no dispute.
     let disputeEnd: String?
     var state: State
-    /// By refunds of the shop.
+    /// The amount that the shop has refunded.
     var refunded: Int64 = 0
 
     var status: String {
@@ -35,7 +35,7 @@ struct RazorpayPayment: Identifiable, Hashable, Sendable {
         }
     }
 
-    /// The entity as answers and events show it.
+    /// The entity as it appears in responses and events.
     var json: JSONFragment {
         let returned = state == .returned ? amount : refunded
         var bytes: [UInt8] = []
@@ -79,7 +79,7 @@ struct RazorpayRefund: Identifiable, Hashable, Sendable {
     let createdAt: WallTime
     var state: State
 
-    /// The entity as answers and events show it.
+    /// The entity as it appears in responses and events.
     var json: JSONFragment {
         var bytes: [UInt8] = []
         bytes.appendJSONObject { refund in

@@ -1,8 +1,8 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// Why Razorpay does not do what it is asked for (razorpay.com/docs/errors). Nearly everything has
-/// the same code, so that status and reason must tell.
+/// A Razorpay error (razorpay.com/docs/errors). Nearly all errors have the same code, so only the
+/// status and reason distinguish them.
 struct RazorpayProblem: Error, Hashable, Sendable {
     enum Code: String, Hashable, Sendable {
         case badRequest = "BAD_REQUEST_ERROR"
@@ -15,7 +15,7 @@ struct RazorpayProblem: Error, Hashable, Sendable {
     /// The field that is wrong.
     var field: String?
     var reason: String
-    /// What it is about.
+    /// The payment that the error concerns.
     var payment: String?
     var order: String?
 

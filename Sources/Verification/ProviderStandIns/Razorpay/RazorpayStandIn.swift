@@ -1,5 +1,5 @@
-/// A stand-in for Razorpay, as far as an adapter of orders with manual capture needs it. The buyer
-/// pays by `POST /checkout`, as he would in Razorpay's window.
+/// A stand-in for the parts of Razorpay that an adapter needs for orders with manual capture.
+/// `POST /checkout` replaces the buyer's payment in Razorpay's window.
 package typealias RazorpayStandIn = ProviderStandIn<RazorpayAccount>
 
 extension ProviderStandIn where Account == RazorpayAccount {

@@ -3,13 +3,13 @@ package import HTTPProtocol
 /// Form-encoded parameters as Stripe reads them: `metadata[order]=7` is a member of an object,
 /// `types[]=card` (or `types[0]=card`) an element of an array. Every leaf is a string.
 package struct FormTree: Hashable, Sendable {
-    /// An object.
+    /// Always an object.
     package let value: JSONValue
 
     private static let countMax = 1_000
     private static let depthMax = 16
 
-    /// Reads a body or a query; nil is one without parameters.
+    /// Parses a body or a query. Nil means no parameters.
     package init(_ text: ArraySlice<UInt8>?) throws(FormError) {
         var tree = JSONValue.object([])
         let pairs: [QueryParameters.Parameter]
@@ -36,7 +36,7 @@ package struct FormTree: Hashable, Sendable {
         value = tree
     }
 
-    /// `a[b][]` is `a`, `b` and an empty text.
+    /// Splits `a[b][]` into `a`, `b` and an empty string.
     private static func path(_ name: String) -> ArraySlice<String>? {
         guard let bracket = name.firstIndex(of: "[") else { return [name] }
         guard name.last == "]", bracket != name.startIndex else { return nil }
@@ -46,7 +46,7 @@ package struct FormTree: Hashable, Sendable {
         return ([String(name[..<bracket])] + parts)[...]
     }
 
-    /// The tree with a leaf more; nil when there is something in its place.
+    /// Returns the tree with the leaf added, or nil if its place is taken.
     private static func insert(
         _ leaf: String, at path: ArraySlice<String>, in tree: JSONValue?
     ) -> JSONValue? {
@@ -80,12 +80,12 @@ package struct FormTree: Hashable, Sendable {
 /// A parameter that can't be read.
 package struct FormError: Error, Hashable, Sendable {
     package let parameter: String
-    /// In words that continue "the parameter …".
+    /// Completes the sentence "the parameter …".
     package let reason: String
 }
 
 extension JSONValue {
-    /// The elements of an array of a form, whichever way it was written; nil for anything else.
+    /// The elements of a form array in either notation, or nil for any other value.
     package var formElements: [JSONValue]? {
         switch self {
         case .array(let elements): return elements

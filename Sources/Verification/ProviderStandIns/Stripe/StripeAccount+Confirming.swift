@@ -2,14 +2,14 @@ import HTTPProtocol
 import PaymentProviders
 package import Primitives
 
-/// Taking money: confirms, the buyer's authentication, and what comes of them later.
+/// Taking money: confirmation, the buyer's authentication, and their delayed results.
 extension StripeAccount {
     /// How long a slow payment or refund takes. At Stripe it is days.
     static let slowness = Milliseconds.seconds(5)
     private static let authenticationLifetime = Milliseconds.seconds(3_600)
 
-    /// Asks for the money of an intent (docs.stripe.com/api/payment_intents/confirm). A decline is
-    /// thrown, after the intent has gone back to where it wants another payment method.
+    /// Confirms an intent (docs.stripe.com/api/payment_intents/confirm). On a decline, the intent
+    /// returns to requiring a payment method, and the decline is thrown.
     mutating func confirm(_ id: String, _ call: StripeCall) throws(StripeProblem) -> JSONFragment {
         let intent = try intent(id)
         let given = try givenMethod(call)
@@ -57,7 +57,7 @@ extension StripeAccount {
         case (.authenticates, false) where call.parameters.flag("error_on_requires_action") != true:
             let action = StripeIntent.NextAction(
                 page: "http://\(call.host)/act/\(id)", returnURL: returnURL,
-                // A ConfirmationToken says true, unless the request says something.
+                // With a ConfirmationToken, the default is true.
                 usesLibrary: call.parameters.flag("use_stripe_sdk")
                     ?? (token != nil || returnURL == nil))
             return change(
@@ -180,7 +180,7 @@ extension StripeTestMethod.Decline {
 }
 
 extension StripeProblem {
-    /// The buyer did not authenticate, or too long ago.
+    /// The buyer didn't authenticate, or the authentication has expired.
     fileprivate static let notAuthenticated = StripeProblem(
         code: "payment_intent_authentication_failure", "The buyer has not authenticated.")
 }

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Primitives
 
-/// Making and ending PaymentIntents.
+/// Creating and ending PaymentIntents.
 extension StripeAccount {
     func intent(_ id: String) throws(StripeProblem) -> StripeIntent {
         guard let intent = intents[id] else { throw .missing("PaymentIntent", id) }
@@ -51,7 +51,7 @@ extension StripeAccount {
                 ?? .requiresPaymentMethod(nil))
     }
 
-    /// The way to pay that the call names; nil when it names none.
+    /// The payment method that the call specifies, if any.
     func givenMethod(_ call: StripeCall) throws(StripeProblem) -> StripeTestMethod? {
         let parameters = call.parameters
         if let id = parameters.text("confirmation_token") {
@@ -69,7 +69,7 @@ extension StripeAccount {
         return method
     }
 
-    /// Makes a PaymentMethod of a legacy token, which a PaymentIntent does not take.
+    /// Converts a legacy token, which a PaymentIntent doesn't accept, to a PaymentMethod.
     mutating func createPaymentMethod(_ call: StripeCall) throws(StripeProblem) -> JSONFragment {
         guard let token = call.parameters["card"]?["token"]?.text else {
             throw StripeProblem(
@@ -112,7 +112,7 @@ extension StripeAccount {
         return problem
     }
 
-    /// Gives an intent its next state, and tells of it.
+    /// Moves an intent to its next state, and emits the event.
     @discardableResult
     mutating func change(
         _ id: String, to state: StripeIntent.State, because cause: StripeEvent.Cause?,
@@ -129,8 +129,8 @@ extension StripeAccount {
 }
 
 extension StripeIntent.State {
-    /// What tells that an intent has come to this state. Nothing tells of the step back to
-    /// `requires_confirmation`.
+    /// The event that reports a transition to this state. The step back to `requires_confirmation`
+    /// has no event.
     fileprivate var event: StripeEvent.Kind? {
         switch self {
         case .requiresPaymentMethod: .intentFailed

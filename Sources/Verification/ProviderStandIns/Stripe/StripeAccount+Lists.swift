@@ -4,8 +4,8 @@ import Primitives
 /// Lists, the newest first (docs.stripe.com/api/pagination).
 extension StripeAccount {
     private static let eventLifetime = Milliseconds.seconds(30 * 24 * 3_600)
-    /// How long a search does not find what is new. Usually it is less at Stripe, sometimes an
-    /// hour.
+    /// The delay before a search finds a new object. At Stripe, it is usually shorter, but
+    /// sometimes an hour.
     private static let searchLag = Milliseconds.seconds(60)
 
     func listIntents(_ parameters: StripeParameters) throws(StripeProblem) -> JSONFragment {
@@ -65,7 +65,7 @@ extension StripeAccount {
     }
 }
 
-/// The parameter `created`: a time, or limits of it, in seconds.
+/// The parameter `created`: a time or a range of times, in seconds.
 private struct StripePeriod {
     private enum Limit: String {
         case after = "gt"
@@ -119,7 +119,7 @@ private struct StripePage {
         endingBefore = parameters.text("ending_before")
     }
 
-    /// The page of those records that `show` has something to show of.
+    /// Returns one page of the records for which `show` returns a value.
     func json<Row>(
         _ records: Records<Row>, _ url: String, show: (Row) -> JSONFragment?
     ) throws(StripeProblem) -> JSONFragment {

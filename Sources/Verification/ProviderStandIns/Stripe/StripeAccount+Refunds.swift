@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Primitives
 
-/// Giving money back (docs.stripe.com/refunds).
+/// Refunds (docs.stripe.com/refunds).
 extension StripeAccount {
     func refund(_ id: String) throws(StripeProblem) -> StripeRefund {
         guard let refund = refunds[id] else { throw .missing("refund", id) }
@@ -74,8 +74,8 @@ extension StripeAccount {
         return intent
     }
 
-    /// A refund comes to its end, or fails after it seemed to have succeeded: then the money is
-    /// with the shop again.
+    /// Completes a refund, or fails one that seemed to have succeeded. A failed refund returns the
+    /// money to the shop.
     mutating func settleRefund(_ id: String, _ state: StripeRefund.State, at now: WallTime) {
         guard let slot = refunds.slot(of: id) else { return }
         refunds[slot].state = state

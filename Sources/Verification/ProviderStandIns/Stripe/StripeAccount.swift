@@ -4,14 +4,14 @@ package import Primitives
 
 /// A shop's account at Stripe.
 package struct StripeAccount: ProviderAccount {
-    /// What happens later, by itself.
+    /// Work that runs later, on a timer.
     enum Task: Sendable {
         case succeed(intent: String)
-        /// An authentication is of use for an hour.
+        /// An authentication is valid for an hour.
         case forgetAuthentication(intent: String)
         case succeedRefund(String)
         case failRefund(String)
-        /// The cardholder asks his bank for the money.
+        /// The cardholder disputes the payment with their bank.
         case dispute(intent: String)
     }
 
@@ -24,11 +24,11 @@ package struct StripeAccount: ProviderAccount {
     var refunds = Records<StripeRefund>()
     var events = Records<StripeEvent>()
     var disputes = Records<StripeDispute>()
-    /// Payment methods that were made of legacy tokens.
+    /// Payment methods that were created from legacy tokens.
     var methods: [String: StripeTestMethod] = [:]
-    /// What the shop's page has made with Stripe's form.
+    /// Tokens that the shop's page has created with Stripe's form.
     var confirmationTokens: [String: StripeConfirmationToken] = [:]
-    /// What refunds can be paid from; nil when there is enough.
+    /// The balance available for refunds. Nil means unlimited.
     var balance: Int64?
     var schedule = Schedule<Task>()
     private var untold: [ProviderEvent] = []
@@ -45,7 +45,7 @@ package struct StripeAccount: ProviderAccount {
 
     // MARK: before a request is read
 
-    /// Browsers see a page where they can choose; programs that open its link have chosen.
+    /// Browsers get a page with a choice. Programs have already chosen when they open the link.
     package static func page(for request: WebRequest) -> WebResponse? {
         guard request.method == "GET" else { return nil }
         switch request.path {
@@ -70,7 +70,7 @@ package struct StripeAccount: ProviderAccount {
         return isWrite ? .write : .read
     }
 
-    /// Stripe takes the key as a bearer's, and as a user without a password.
+    /// Stripe accepts the key as a bearer token, or as a user name without a password.
     private func accepts(_ authorization: String?) -> Bool {
         authorization == "Bearer \(key)" || authorization == BasicCredentials.header("\(key):")
     }
@@ -124,7 +124,7 @@ package struct StripeAccount: ProviderAccount {
             var response = try respond(to: call, failure: failure)
             response.headers["request-id"] = call.id
             response.headers["stripe-version"] = StripeEvent.version
-            // The shop's page makes these itself.
+            // The shop's page creates these tokens itself.
             if endpoint == .createConfirmationToken { response.allowAnyPage() }
             return response
         } catch {
@@ -134,7 +134,7 @@ package struct StripeAccount: ProviderAccount {
         }
     }
 
-    /// Answers from memory what comes again with its key (docs.stripe.com/api/idempotent_requests).
+    /// Replays the stored response to a repeated key (docs.stripe.com/api/idempotent_requests).
     private mutating func respond(
         to call: StripeCall, failure: Fault.Failure?
     ) throws(StripeProblem) -> WebResponse {
@@ -228,7 +228,7 @@ package struct StripeAccount: ProviderAccount {
         (try? JSONValue(parsing: webhook.body))?["id"]?.text
     }
 
-    /// `POST /dashboard/balance` with `available=0`: what a person sees to at Stripe's own pages.
+    /// `POST /dashboard/balance` with `available=0` simulates a change in Stripe's dashboard.
     private mutating func setBalance(
         _ request: WebRequest
     ) throws(StripeProblem) -> WebResponse {

@@ -1,4 +1,4 @@
-/// Which amounts Stripe takes, in a currency's minor unit as Stripe counts it
+/// The amounts that Stripe accepts, in a currency's minor unit as Stripe counts it
 /// (docs.stripe.com/currencies).
 enum StripeAmounts {
     private static let currencies = Set(
@@ -22,8 +22,8 @@ enum StripeAmounts {
     /// Cards take up to twelve digits.
     private static let largest: Int64 = 999_999_999_999
 
-    /// What the last digits must be where the unit is finer than the currency: ISK and UGX have no
-    /// decimals and are sent times a hundred, the others have three of which the last is unused.
+    /// The step between valid amounts, where the unit is finer than the currency. ISK and UGX have
+    /// no decimals and are sent times 100. The others have three decimals, and the last is unused.
     private static let steps: [String: Int64] = [
         "isk": 100, "ugx": 100, "bhd": 10, "jod": 10, "kwd": 10, "omr": 10, "tnd": 10,
     ]

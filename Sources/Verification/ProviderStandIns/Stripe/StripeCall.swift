@@ -2,7 +2,7 @@ import HTTPProtocol
 import PaymentProviders
 import Primitives
 
-/// A request that Stripe begins to carry out.
+/// A request that Stripe has begun to execute.
 struct StripeCall: Sendable {
     let endpoint: StripeEndpoint
     let parameters: StripeParameters
@@ -10,12 +10,12 @@ struct StripeCall: Sendable {
     let isWrite: Bool
     /// Its idempotency key.
     let key: String?
-    /// The request's id. It does not use up one of the account's, because requests that only read
-    /// are not replayed.
+    /// The request's id. It doesn't come from the account's id sequence, because read-only requests
+    /// aren't replayed.
     let id: String
-    /// The same for the same request, whichever way it was written.
+    /// Equal for equivalent requests, regardless of how they were encoded.
     let fingerprint: String
-    /// Where the stand-in was reached, for links to its pages.
+    /// The host that the request was sent to, for links to the stand-in's pages.
     let host: String
 
     init(
@@ -32,7 +32,7 @@ struct StripeCall: Sendable {
         host = request.headers["host"] ?? "localhost"
     }
 
-    /// Whether the answer is to have this object instead of its id.
+    /// Whether the response should contain this object instead of its id.
     func expands(_ name: String) -> Bool {
         parameters["expand"]?.formElements?.contains(.string(name)) ?? false
     }

@@ -1,20 +1,19 @@
 import HTTPProtocol
 import Primitives
 
-/// What a buyer has chosen in Stripe's form on the shop's page
-/// (docs.stripe.com/api/confirmation_tokens).
+/// A buyer's choice in Stripe's form on the shop's page (docs.stripe.com/api/confirmation_tokens).
 struct StripeConfirmationToken: Identifiable, Hashable, Sendable {
     let id: String
     let method: StripeTestMethod
-    /// The kinds of payment methods that the page has named; empty for those of the dashboard.
+    /// The payment method types that the page specified. Empty means the dashboard's types.
     var methodTypes: [String] = []
-    /// What the page has shown to the buyer; nil for a token that no page has made.
+    /// The amount that the page showed the buyer. Nil if no page created the token.
     var amount: Int64?
     var currency: String?
     var email: String?
     var returnURL: String?
     var createdAt: WallTime?
-    /// The PaymentIntent that was confirmed with it: there is only one.
+    /// The PaymentIntent that was confirmed with this single-use token.
     var intent: String?
 
     private static let lifetime = Milliseconds.seconds(12 * 3_600)
@@ -32,7 +31,7 @@ struct StripeConfirmationToken: Identifiable, Hashable, Sendable {
         self.method = method
     }
 
-    /// Whether an intent can be confirmed with it.
+    /// Throws if the intent can't be confirmed with this token.
     func check(for intent: StripeIntent, at now: WallTime) throws(StripeProblem) {
         guard !intent.confirmsManually else {
             throw .unfit(
@@ -52,7 +51,7 @@ struct StripeConfirmationToken: Identifiable, Hashable, Sendable {
         }
     }
 
-    /// The object as answers show it.
+    /// The object as it appears in responses.
     func json(at now: WallTime) -> JSONFragment {
         let createdAt = createdAt ?? now
         var bytes: [UInt8] = []
@@ -73,7 +72,7 @@ struct StripeConfirmationToken: Identifiable, Hashable, Sendable {
 }
 
 extension StripeAccount {
-    /// - Parameter parameter: that has the id; nil when the path does.
+    /// - Parameter parameter: the parameter that holds the id, or nil if the path holds it.
     func confirmationToken(
         _ id: String, parameter: String? = nil
     ) throws(StripeProblem) -> StripeConfirmationToken {
@@ -83,7 +82,7 @@ extension StripeAccount {
         return token
     }
 
-    /// A page makes it with the publishable key, which must be of the same mode.
+    /// A page creates the token with the publishable key, which must have the same mode.
     mutating func createConfirmationToken(
         _ call: StripeCall
     ) throws(StripeProblem) -> JSONFragment {

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Primitives
 
-/// A cardholder has asked his bank for the money of a payment (docs.stripe.com/disputes).
+/// A cardholder's dispute of a payment (docs.stripe.com/disputes).
 struct StripeDispute: Identifiable, Hashable, Sendable {
     enum State: String, Hashable, Sendable {
         /// → won, lost
@@ -18,10 +18,10 @@ struct StripeDispute: Identifiable, Hashable, Sendable {
     let createdAt: WallTime
     var state = State.needsResponse
 
-    /// Whether the bank has the money, or has given it back already.
+    /// Whether the bank holds the money, or has already returned it to the cardholder.
     var isRefundBarred: Bool { state != .won }
 
-    /// - Parameter intent: the whole object, where it is wanted instead of its id.
+    /// - Parameter intent: the expanded object, if it was requested instead of its id.
     func json(_ intent: JSONFragment? = nil) -> JSONFragment {
         var bytes: [UInt8] = []
         bytes.appendJSONObject { dispute in
@@ -62,7 +62,7 @@ extension StripeAccount {
         tell(.disputeCreated, dispute.json(), because: nil, at: now)
     }
 
-    /// The shop's evidence. Stripe's test words decide what the bank makes of it
+    /// Submits the shop's evidence. Stripe's test strings determine the bank's decision
     /// (docs.stripe.com/testing, "Evidence").
     mutating func defend(_ id: String, _ call: StripeCall) throws(StripeProblem) -> JSONFragment {
         let dispute = try dispute(id)

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// The calls that the stand-in knows, with the id that their path has.
+/// The endpoints that the stand-in supports, with the id from their path.
 enum StripeEndpoint: Hashable, Sendable {
     case createIntent
     case listIntents
@@ -48,7 +48,7 @@ enum StripeEndpoint: Hashable, Sendable {
         }
     }
 
-    /// The operation's name, the same for every id: limits count by it.
+    /// The operation's name, without the id. Rate limits are counted by this name.
     var name: String {
         switch self {
         case .createIntent: "create payment_intent"

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Primitives
 
-/// Something that happened, with the object as it was then (docs.stripe.com/api/events).
+/// An event, with a snapshot of its object (docs.stripe.com/api/events).
 struct StripeEvent: Identifiable, Hashable, Sendable {
     enum Kind: String, Hashable, Sendable {
         case intentCreated = "payment_intent.created"
@@ -16,7 +16,7 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
         case disputeCreated = "charge.dispute.created"
         case disputeClosed = "charge.dispute.closed"
 
-        /// Whether the shop's endpoint wants to hear of it.
+        /// Whether the shop's endpoint subscribes to this kind of event.
         var isWanted: Bool {
             switch self {
             case .intentCreated: false
@@ -28,7 +28,7 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
         }
     }
 
-    /// The request that brought it about.
+    /// The request that caused the event.
     struct Cause: Hashable, Sendable {
         var request: String
         var key: String?
@@ -39,15 +39,15 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
     let createdAt: WallTime
     let isLive: Bool
     let object: JSONFragment
-    /// Nil for what time brought about.
+    /// Nil if a timer caused the event.
     let cause: Cause?
-    /// Whether the shop's endpoint has still to take it.
+    /// Whether the shop's endpoint has yet to acknowledge the event.
     var isPending: Bool
 
-    /// The version of the objects in answers and events, whatever a request asks for.
+    /// The API version of all responses and events, regardless of the version requested.
     static let version = "2026-05-27.dahlia"
 
-    /// The event as lists and webhooks show it.
+    /// The event as it appears in lists and webhooks.
     var json: JSONFragment {
         var bytes: [UInt8] = []
         bytes.appendJSONObject { event in

@@ -4,28 +4,28 @@ import Primitives
 /// A PaymentIntent (docs.stripe.com/payments/paymentintents/lifecycle).
 struct StripeIntent: Identifiable, Hashable, Sendable {
     enum State: Hashable, Sendable {
-        /// Made, or declined. → requiresConfirmation, those of a confirm, canceled
+        /// New or declined. → requiresConfirmation, any result of a confirm, canceled
         case requiresPaymentMethod(StripeProblem?)
-        /// Has a way to pay, with which the buyer may have authenticated. → those of a confirm,
+        /// Has a payment method, which the buyer may have authenticated. → any result of a confirm,
         /// requiresPaymentMethod, canceled
         case requiresConfirmation(StripeTestMethod, authenticatedAt: WallTime?)
         /// → requiresConfirmation, succeeded, requiresPaymentMethod, canceled
         case requiresAction(StripeTestMethod, NextAction)
         /// → succeeded
         case processing(StripeTestMethod)
-        /// Stripe holds the money for the shop, which must ask for it. → canceled
+        /// Stripe holds the money until the shop captures it. → canceled
         case requiresCapture(StripeTestMethod)
         case succeeded(StripeTestMethod)
         case canceled(reason: String?, at: WallTime)
     }
 
-    /// What the buyer must do.
+    /// The action that the buyer must take.
     struct NextAction: Hashable, Sendable {
-        /// The page where he authenticates.
+        /// The page where the buyer authenticates.
         var page: String
-        /// Where he is sent afterwards.
+        /// Where the buyer is sent afterwards.
         var returnURL: String?
-        /// Whether the shop's page opens it with Stripe's library, or sends him there.
+        /// Whether the shop's page opens it with Stripe's library instead of redirecting the buyer.
         var usesLibrary: Bool
     }
 
@@ -36,15 +36,15 @@ struct StripeIntent: Identifiable, Hashable, Sendable {
     let metadata: [Metadatum]
     let createdAt: WallTime
     let isLive: Bool
-    /// The kinds of payment methods that the shop has named; empty for those of its dashboard.
+    /// The payment method types that the shop specified. Empty means the dashboard's types.
     let methodTypes: [String]
-    /// Whether the dashboard's may send the buyer to other pages.
+    /// Whether the dashboard's payment methods may redirect the buyer.
     let allowsRedirects: Bool
     /// Only the shop's server can confirm.
     let confirmsManually: Bool
     let capturesManually: Bool
     var state: State
-    /// Of the last try, and why it was declined.
+    /// The last attempt's charge, and why it was declined.
     var charge: String?
     var chargeProblem: StripeProblem?
     var refunded: Int64 = 0
@@ -61,7 +61,7 @@ struct StripeIntent: Identifiable, Hashable, Sendable {
         }
     }
 
-    /// The way to pay that it has now.
+    /// The current payment method.
     var method: StripeTestMethod? {
         switch state {
         case .requiresPaymentMethod, .canceled: nil
@@ -71,13 +71,12 @@ struct StripeIntent: Identifiable, Hashable, Sendable {
         }
     }
 
-    /// The money that it took.
     var received: Int64 {
         if case .succeeded = state { return amount }
         return 0
     }
 
-    /// The object as answers and events show it.
+    /// The object as it appears in responses and events.
     var json: JSONFragment { json(expandingCharge: false) }
 
     func json(expandingCharge isExpanded: Bool) -> JSONFragment {

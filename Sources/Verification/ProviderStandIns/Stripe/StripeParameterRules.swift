@@ -1,10 +1,10 @@
-/// What Stripe checks of a parameter before a call begins.
+/// The type that Stripe checks a parameter against before a call begins.
 enum StripeParameterKind: Hashable, Sendable {
     case text
     case integer
     case boolean
     case choice([String])
-    /// Objects, arrays, and what may be one thing or another.
+    /// Objects, arrays, and values that can have more than one type.
     case other
 }
 
@@ -13,7 +13,7 @@ struct StripeParameterRule: Hashable, Sendable {
     let kind: StripeParameterKind
     let names: Set<String>
 
-    /// - Parameter names: with blanks between them.
+    /// - Parameter names: separated by spaces.
     init(_ kind: StripeParameterKind, _ names: String) {
         self.kind = kind
         self.names = Set(names.split(separator: " ").map(String.init))
@@ -21,8 +21,8 @@ struct StripeParameterRule: Hashable, Sendable {
 }
 
 extension StripeEndpoint {
-    /// The parameters that the call takes, as Stripe's description of version 2026-05-27 has them
-    /// (github.com/stripe/openapi).
+    /// The parameters that the call accepts, according to Stripe's OpenAPI description of version
+    /// 2026-05-27 (github.com/stripe/openapi).
     var parameters: [StripeParameterRule] {
         switch self {
         case .createIntent: Self.createParameters
@@ -46,7 +46,7 @@ extension StripeEndpoint {
                 .init(.other, "expand metadata"),
             ]
         case .fetchIntent: [.init(.text, "client_secret"), .init(.other, "expand")]
-        // Stripe.js makes this call, whose parameters Stripe keeps to itself.
+        // Stripe.js makes this call, and its parameters are undocumented.
         case .createConfirmationToken:
             [
                 .init(.integer, "amount"), .init(.choice(["payment"]), "mode"),
@@ -78,7 +78,6 @@ extension StripeEndpoint {
         }
     }
 
-    /// Parameters without which the call does not begin.
     var requiredParameters: [String] {
         switch self {
         case .createIntent: ["amount", "currency"]

@@ -1,8 +1,8 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// The parameters of a call, checked before it begins: what is refused here is forgotten at once,
-/// also if it came with an idempotency key.
+/// The parameters of a call, validated before it begins. A rejection at this stage isn't stored,
+/// even if the request has an idempotency key.
 struct StripeParameters: Hashable, Sendable {
     private let tree: JSONValue
 
@@ -59,7 +59,7 @@ struct StripeParameters: Hashable, Sendable {
 
     func integer(_ name: String) -> Int64? { text(name).flatMap { Int64($0) } }
 
-    /// Nil when it is not given.
+    /// Nil if the parameter is absent.
     func flag(_ name: String) -> Bool? { text(name).map { $0 == "true" } }
 
     /// The members of `metadata`, in order.
@@ -78,7 +78,7 @@ struct StripeParameters: Hashable, Sendable {
         }
     }
 
-    /// The same text for the same parameters, in whatever order they came.
+    /// Equal for equal parameters, regardless of their order.
     var fingerprint: String { Self.sorted(tree) }
 
     private static func sorted(_ value: JSONValue) -> String {

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// Why Stripe does not do what it is asked for (docs.stripe.com/error-low-level).
+/// A Stripe error (docs.stripe.com/error-low-level).
 struct StripeProblem: Error, Hashable, Sendable {
     enum Kind: String, Hashable, Sendable {
         case api = "api_error"
@@ -54,15 +54,15 @@ struct StripeProblem: Error, Hashable, Sendable {
 }
 
 extension StripeProblem {
-    /// Nothing has this id.
-    /// - Parameter parameter: that has the id; nil when the path does.
+    /// No object has this id.
+    /// - Parameter parameter: the parameter that holds the id, or nil if the path holds it.
     static func missing(_ what: String, _ id: String, parameter: String? = nil) -> StripeProblem {
         StripeProblem(
             parameter == nil ? 404 : 400, code: "resource_missing", parameter: parameter ?? "id",
             "There is no \(what) \(id) in this account.")
     }
 
-    /// A parameter that is as it should be by itself, and does not fit.
+    /// A parameter that is well-formed, but invalid in this context.
     static func unfit(_ parameter: String, _ message: String) -> StripeProblem {
         StripeProblem(parameter: parameter, message)
     }

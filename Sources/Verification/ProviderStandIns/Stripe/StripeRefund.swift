@@ -22,7 +22,7 @@ struct StripeRefund: Identifiable, Hashable, Sendable {
     let createdAt: WallTime
     var state: State
 
-    /// The object as answers and events show it.
+    /// The object as it appears in responses and events.
     var json: JSONFragment {
         var bytes: [UInt8] = []
         bytes.appendJSONObject { object in

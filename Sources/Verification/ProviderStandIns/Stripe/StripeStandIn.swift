@@ -1,13 +1,11 @@
-/// A stand-in for Stripe, as far as an adapter of PaymentIntents needs it. Test names decide what
-/// comes of a payment (`StripeTestMethod`); `GET /act/{intent}` is the page where a buyer
-/// authenticates.
+/// A stand-in for the parts of Stripe that a PaymentIntents adapter needs. Test names determine a
+/// payment's outcome (`StripeTestMethod`). A buyer authenticates at `GET /act/{intent}`.
 package typealias StripeStandIn = ProviderStandIn<StripeAccount>
 
 extension ProviderStandIn where Account == StripeAccount {
     /// - Parameters:
-    ///   - key: the shop's API key; one that begins with `sk_live_` belongs to an account in live
-    ///     mode.
-    ///   - limits: nil for those that Stripe has for the key's mode.
+    ///   - key: the shop's API key. The prefix `sk_live_` selects live mode.
+    ///   - limits: nil means Stripe's limits for the key's mode.
     package init(
         key: String, webhookSecrets: WebhookSecrets, misbehaviour: Misbehaviour = .none,
         limits: StripeLimits? = nil
@@ -18,13 +16,13 @@ extension ProviderStandIn where Account == StripeAccount {
     }
 }
 
-/// How many requests Stripe takes (docs.stripe.com/rate-limits).
+/// Stripe's rate limits (docs.stripe.com/rate-limits).
 package struct StripeLimits: Hashable, Sendable {
-    /// In a second, all together.
+    /// Requests per second, in total.
     package var total: Int
-    /// In a second, of one operation, whatever its object.
+    /// Requests per second for one operation, regardless of its object.
     package var operation = 25
-    /// At once.
+    /// Concurrent requests.
     package var underWay = 50
     package init(total: Int) { self.total = total }
 
@@ -35,7 +33,7 @@ package struct StripeLimits: Hashable, Sendable {
         underWay = max(underWay, 2 * operation)
     }
 
-    /// Those of Stripe's two modes.
+    /// The limits of Stripe's two modes.
     package static let live = StripeLimits(total: 100)
     package static let sandbox = StripeLimits(total: 25)
 

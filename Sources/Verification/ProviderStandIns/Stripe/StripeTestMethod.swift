@@ -1,6 +1,6 @@
-/// What comes of a payment, by the way to pay. Stripe's test names end in a word that says it
-/// (docs.stripe.com/testing): `pm_card_visa_chargeDeclined` and `tok_chargeDeclined` do the same
-/// here, and so does a `ctoken_` with that ending, which a page in a browser would have made.
+/// A test payment method, which determines the payment's outcome. The last word of Stripe's test
+/// names selects it (docs.stripe.com/testing). Here, `pm_card_visa_chargeDeclined`,
+/// `tok_chargeDeclined` and a browser's `ctoken_` with that suffix all behave alike.
 struct StripeTestMethod: Hashable, Sendable {
     enum Behaviour: Hashable, Sendable {
         case pays(refunds: Refunds)
@@ -9,7 +9,7 @@ struct StripeTestMethod: Hashable, Sendable {
         case authenticates(then: Decline?)
         /// Takes some seconds. Stripe's sandbox has no card like that.
         case isSlow
-        /// Pays, and the cardholder asks his bank for the money some seconds later.
+        /// Succeeds, but the cardholder disputes the payment a few seconds later.
         case isDisputed
     }
 
@@ -31,7 +31,7 @@ struct StripeTestMethod: Hashable, Sendable {
     /// `card`, or another kind of payment method.
     let type: String
 
-    /// Nil when the name has no ending that Stripe knows.
+    /// Returns nil if Stripe doesn't know the name's suffix.
     init?(id: String) {
         guard let word = id.split(separator: "_").dropFirst().last,
             let behaviour = Self.behaviours[String(word)]
@@ -45,7 +45,7 @@ struct StripeTestMethod: Hashable, Sendable {
         self.type = type
     }
 
-    /// What comes of a card's number (docs.stripe.com/testing).
+    /// The behaviour of a test card number (docs.stripe.com/testing).
     static func behaviour(ofCard number: String) -> Behaviour? {
         numbers[number].flatMap { behaviours[$0] }
     }
@@ -77,7 +77,7 @@ struct StripeTestMethod: Hashable, Sendable {
         "refundFail": .pays(refunds: .failLater),
         "slow": .isSlow,
         "createDispute": .isDisputed,
-        // The buyer pays at his bank, which the shop learns as it learns of an authentication.
+        // The buyer pays at their bank, and the shop sees this as an authentication.
         "ideal": .authenticates(then: nil),
         "chargeDeclined": .declines(generic),
         "chargeDeclinedInsufficientFunds": .declines(

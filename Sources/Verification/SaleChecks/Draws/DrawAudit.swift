@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-// The rules of a draw, worked out the slow way.
+// The rules of a draw, in a slow reference implementation.
 extension EntryDraw {
     /// Whether a draw at this time didn't wait for the lobby to close, or for the public value.
     func isTooEarly(at drawnAt: WallTime, entries: Int) -> Bool {

@@ -1,16 +1,16 @@
 import Inventory
 import Primitives
 
-// What the audit reads off rows, by the words of the rules and not by the inventory's code.
+// Facts that the audit derives from rows, by the written rules instead of the inventory's code.
 
 extension EventRow {
-    /// Whether the organizer lets nobody hold seats then. The sale's end doesn't stop sellers.
+    /// Whether the organizer allows no holds at `time`. The end of the sale doesn't stop sellers.
     func isClosed(at time: WallTime, toSellers: Bool = false) -> Bool {
         guard let terms else { return false }
         return terms.status != .onSale || !toSellers && terms.offSaleAt.map { $0 <= time } ?? false
     }
 
-    /// What every seat of the hold costs, where sections don't differ.
+    /// The price of each of the hold's seats, if all sections cost the same.
     func onlyPrice(ofHold number: UInt64) -> SectionPrice? {
         let former = terms?.formerPrices.first { number <= $0.lastHold }
         let prices = former?.prices ?? content.prices
@@ -45,8 +45,8 @@ extension SeatState {
         }
     }
 
-    /// The steps that the rules of the sale know.
-    /// - Parameter isAllotted: a seat that is kept for some is blocked while nobody has it.
+    /// Whether the sale's rules allow this transition.
+    /// - Parameter isAllotted: an allotted seat is blocked while nobody holds it.
     func mayBecome(_ next: SeatState, isAllotted: Bool = false) -> Bool {
         switch (self, next) {
         case (.blocked, .blocked), (.blocked, .held), (.blocked, .booked), (.held, .blocked),
@@ -63,7 +63,7 @@ extension SeatState {
 }
 
 extension HoldStatus {
-    /// What a seat of such a hold is; nil for one that has ended.
+    /// The state of this hold's seats, or nil if the hold has ended.
     var seatState: SeatState? {
         switch self {
         case .held: .held

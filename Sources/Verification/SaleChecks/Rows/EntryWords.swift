@@ -1,25 +1,25 @@
 import Inventory
 import Primitives
 
-/// What an entry says that no row shows.
+/// Facts from an entry's commands that no row shows.
 struct EntryWords {
-    /// Of payments, on the provider's word.
+    /// The provider's reports on payments.
     var observed: [ObservePayment] = []
-    /// Payments of which their seller has said how they ended.
+    /// Payments whose result their seller has reported.
     var settled: [PaymentID] = []
-    /// How long ended holds are remembered; nil: it forgets none.
+    /// How long ended holds are remembered. Nil if the entry forgets none.
     var window: Milliseconds?
-    /// Whether changes of orders are told in the feed.
+    /// Whether the feed reports changes to orders.
     var hasFeed = false
-    /// Whether it is to outlive what is purged.
+    /// Whether the feed must outlive purged data.
     var keepsWhatIsTold = false
     /// The holds that commands ask for.
     var asked: Set<HoldID> = []
-    /// What holds asked for besides seats.
+    /// Each hold's requested options.
     var wishes: [HoldID: HoldWishes] = [:]
     /// Whether only an organizer exchanges one user's seats for another's.
     var keepsHolders = false
-    /// Holds that sellers ask for, or for more of.
+    /// Holds that sellers request or add seats to.
     var bySellers: Set<HoldID> = []
     /// New holds that sellers ask for, even with a buyer's ticket.
     var atTills: Set<HoldID> = []

@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-/// A hold that an entry has made or changed, and what it was before.
+/// A hold that an entry created or changed, with its previous row.
 struct HoldChange {
     var row: HoldRow
     var former: HoldRow?
@@ -10,14 +10,14 @@ struct HoldChange {
 /// When an event's terms were last changed, and whether it was closed before that.
 typealias TermsChange = (at: WallTime, wasClosed: Bool)
 
-/// A shard's rows as an entry leaves them, by their numbers. Seats are by their event's number.
+/// A shard's rows after an entry, by number. Seats are keyed by their event's number.
 struct RowsAfterEntry {
     var events: [UInt32: EventRow]
     var seats: [UInt32: [SeatImage]]
     var holds: [UInt64: HoldRow]
 }
 
-/// Judges what features add to a shard. Allotments are judged with the terms of holds.
+/// Audits the rows that features add to a shard. `TermsAudit` covers allotments.
 struct FeatureAudits {
     private var queues = QueueAudit()
     private var doors = DoorAudit()
@@ -34,6 +34,6 @@ struct FeatureAudits {
         ].flatMap { (found: [Violation]) in found }
     }
 
-    /// Work that needs no request, could be done at this time, and isn't done yet.
+    /// Reports background work that is due at this time, but isn't done.
     func unfinished(at clock: WallTime) -> [Violation] { wishes.unfinished(at: clock) }
 }

@@ -1,17 +1,17 @@
 package import Inventory
 
-/// A promise that the sale is known to break. The audit keeps quiet about it, so that nothing else
-/// is hidden by it; the tests of whole lives see to it that the fault is still there. Who mends it
-/// takes its entry out, or says at what level it is mended.
+/// A promise that the sale is known to break. The audit doesn't report it, so it can't hide other
+/// violations. The lifecycle tests check that the fault still exists. When you fix it, remove its
+/// entry or record the level of the fix.
 package struct KnownFault: Sendable {
     package var rule: Violation.Rule
-    /// What happens, in words.
+    /// A description of the fault.
     package var what: String
-    /// The beginnings of the violations' texts; empty: wherever the rule is broken.
+    /// Prefixes of the violations' texts. If empty, any violation of the rule matches.
     package var places: [String]
-    /// How the violations' texts end, if another fault has the same rule and places.
+    /// A suffix of the violations' texts, for faults that share a rule and prefixes.
     package var ending: String
-    /// From this level on the promise is kept; nil: it never is.
+    /// The promise is kept from this level on. Nil if the fault isn't fixed.
     package var mendedAt: FeatureLevel?
 
     init(
@@ -25,7 +25,6 @@ package struct KnownFault: Sendable {
         mendedAt = level
     }
 
-    /// All of them.
     package static let all: [KnownFault] = [
         KnownFault(
             .feedStays, "Changes go with their orders.", at: ["purgeEvent"], mendedAt: .wholeLives),
@@ -64,7 +63,7 @@ package struct KnownFault: Sendable {
         mendedAt.map { level < $0 } ?? true
     }
 
-    /// Whether it is what the violation tells of.
+    /// Whether this fault causes the violation.
     package func explains(_ violation: Violation, at level: FeatureLevel) -> Bool {
         rule == violation.rule && isPresent(at: level) && violation.what.hasSuffix(ending)
             && (places.isEmpty || places.contains { violation.what.hasPrefix($0) })

@@ -1,8 +1,8 @@
 import Inventory
 
 extension PaymentRow {
-    /// What the rules say to this row in place of another one.
-    /// - Parameter feed: what the same entry tells.
+    /// The rules that this row breaks by replacing `before`.
+    /// - Parameter feed: the feed rows of the same entry.
     func flaws(after before: PaymentRow?, told feed: [FeedRow]) -> [Violation] {
         var flaws: [Violation] = []
         if let before, !before.status.isOpen, cause != before.cause {

@@ -1,18 +1,18 @@
 package import Inventory
 package import Primitives
 
-/// The rules of a sale in all shards, judged entry by entry from the rows that each one changes.
+/// Checks the sale's rules in all shards, using the rows that each entry changes.
 package struct SaleAudit {
     private var shards: [ShardAudit]
-    /// Payments whose end is awaited, and whether it is their seller's to tell.
+    /// Open payments, and for each whether its seller reports the result.
     private var openPayments: [PaymentID: Bool] = [:]
-    /// A word on a payment is refused if it gives a new refund a former one's id.
+    /// A payment report is refused if it reuses an earlier refund's id for a new refund.
     private var refunds: Set<RefundID> = []
     private let tellsKnownFaults: Bool
 
     /// - Parameters:
-    ///   - inventory: an empty one. Its system shard sells nothing.
-    ///   - tellsKnownFaults: whether promises count that the sale is known to break.
+    ///   - inventory: an empty inventory. Its system shard sells nothing.
+    ///   - tellsKnownFaults: whether to report violations that a `KnownFault` explains.
     package init(_ inventory: Inventory, tellsKnownFaults: Bool = false) {
         shards = inventory.shards.dropLast().map { ShardAudit($0) }
         self.tellsKnownFaults = tellsKnownFaults
@@ -20,10 +20,10 @@ package struct SaleAudit {
 
     /// Judges an entry.
     /// - Parameters:
-    ///   - commands: what the entry asks for.
+    ///   - commands: the entry's commands.
     ///   - deltas: the rows that it changes.
-    ///   - inventory: after the entry; what it counts must be what the rows say.
-    ///   - level: the entry's.
+    ///   - inventory: the state after the entry. Its counts must match the rows.
+    ///   - level: the entry's feature level.
     /// - Returns: the rules that the entry breaks.
     package mutating func take(
         _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory,
@@ -82,7 +82,7 @@ package struct SaleAudit {
             }
     }
 
-    /// A payment is over with the last word on it, also where the word is refused.
+    /// A payment ends with its final report, even if that report is refused.
     private mutating func checkPayments(
         _ words: EntryWords, _ deltas: [ShardDelta]
     ) -> [Violation] {
@@ -99,13 +99,13 @@ package struct SaleAudit {
         return ended.map { Violation(.lastWordEnds, "\($0.text) is still open") }
     }
 
-    /// Work that needs no request, could be done at this time, and isn't done yet.
+    /// Reports background work that is due at this time, but isn't done.
     package func unfinished(at clock: WallTime) -> [Violation] {
         shards.flatMap { $0.features.unfinished(at: clock) }
     }
 
     /// Counts all seats again, the slow and obvious way.
-    /// - Parameter isOver: whether cancelled events must have been wound up.
+    /// - Parameter isOver: whether cancelled events must be fully settled.
     package func recount(isOver: Bool = true) -> [Violation] {
         shards.flatMap { $0.recount(isOver: isOver) }
     }

@@ -1,9 +1,9 @@
 import Inventory
 package import Primitives
 
-/// The rules of a sale for one shard, judged by its rows alone: each change is compared with what
-/// stood there, what changes together must fit together, and buyers get what the event's organizer
-/// has set. It knows nothing of how the inventory decides.
+/// Checks the sale's rules for one shard, using only its rows. Each change is compared with the
+/// previous row, related changes must be consistent, and buyers must get the organizer's terms. The
+/// audit knows nothing about how the inventory decides.
 package struct ShardAudit {
     private struct Key: Hashable {
         var eventNumber: UInt32
@@ -13,11 +13,11 @@ package struct ShardAudit {
 
     private let shard: ShardID
     private var events: [UInt32: EventRow] = [:]
-    /// By event number; archived events have none.
+    /// By event number. Archived events have no seats.
     private var seats: [UInt32: [SeatImage]] = [:]
     private var seatCounts: [UInt32: SeatCounts] = [:]
     private var lastEvent: UInt32 = 0
-    /// When the organizer changed an event last, and whether it was closed before that.
+    /// When the organizer last changed each event, and whether it was closed before that.
     private var changedEvents: [UInt32: TermsChange] = [:]
     /// Holds of events that limit a user's seats.
     private var limitedHolds: [UInt32: [UInt64]] = [:]
@@ -30,9 +30,9 @@ package struct ShardAudit {
     private var paymentsByKey: [Key: UInt64] = [:]
     private var refundsOfPayment: [UInt64: Set<UInt64>] = [:]
     private var holdPrices: [UInt64: HoldPricesRow] = [:]
-    /// What the provider says to have taken; it may be more or less than was asked for.
+    /// The amounts that the provider reports as taken, which may differ from those requested.
     private var amountsTaken: [PaymentID: Int64] = [:]
-    /// The first lengths of the holds that were offered to wishes.
+    /// The initial durations of the holds that were offered to wishes.
     private var offerLengths: [UInt64: Milliseconds] = [:]
     private(set) var features = FeatureAudits()
     private var terms = TermsAudit()
@@ -103,8 +103,8 @@ package struct ShardAudit {
 
     // MARK: rows
 
-    /// Whether the provider, or the seller, has spoken of a payment for the hold; or its seller was
-    /// to have spoken by now.
+    /// Whether the provider or the seller has reported on a payment for the hold, or the seller's
+    /// report is overdue.
     private func hasWord(_ words: EntryWords, onHold number: UInt64, at clock: WallTime) -> Bool {
         guard let order = holds[number]?.orderNumber else { return false }
         return paymentsOfOrder[order, default: []].contains { number in
@@ -147,7 +147,7 @@ package struct ShardAudit {
         checkTerms(of: row)
         let isPaymentKnown = hasWord(words, onHold: row.number, at: clock)
         if let before = holds[row.number] {
-            // A late payment may still book what has expired in the same entry.
+            // A late payment may still book a hold that expired in the same entry.
             let isOver = before.status == .held && before.expiresAt <= clock
             expect(
                 !isOver || row.status == .expired || isPaymentKnown && row.status != .held,
@@ -169,7 +169,7 @@ package struct ShardAudit {
         holds[row.number] = row
     }
 
-    /// Holds with an order go with their event, others once nobody may come again with their keys.
+    /// Holds with an order are removed with their event, others when their replay window ends.
     private mutating func forget(_ row: HoldRow, _ window: Milliseconds?, at clock: WallTime) {
         holds[row.number] = nil
         holdsByKey[Key(eventNumber: row.eventNumber, user: row.user, key: row.key)] = nil
@@ -189,7 +189,7 @@ package struct ShardAudit {
         }
     }
 
-    /// Commit keys are a user's at an event, whatever the hold.
+    /// Commit keys are scoped to user and event, regardless of the hold.
     private func key(of payment: PaymentRow) -> Key? {
         orders[payment.orderNumber].map {
             Key(eventNumber: $0.eventNumber, user: $0.user, key: payment.key)
@@ -205,7 +205,7 @@ package struct ShardAudit {
         refundsOfPayment[number, default: []].reduce(0) { $0 + (refunds[$1]?.amount ?? 0) }
     }
 
-    // MARK: what the organizer has set
+    // MARK: the organizer's terms
 
     private mutating func noteEventChanges(_ changes: RowChanges, at clock: WallTime) {
         for row in changes.events {
@@ -219,7 +219,7 @@ package struct ShardAudit {
         }
     }
 
-    /// Whoever looks at the seats of a revision again must see the same.
+    /// Two reads of the same revision must see the same seats.
     private mutating func checkRevisions(_ changes: RowChanges) {
         let former = Set(changes.seats.lazy.map(\.eventNumber)).map { ($0, events[$0]?.revision) }
         for row in changes.events { events[row.number] = row }
@@ -240,13 +240,13 @@ package struct ShardAudit {
                 .pricedSeats, "\(row) costs \(own)")
         }
         if let price = price(of: row), let exchanged = priceOfExchanged(by: row) {
-            // From the moment at which it is paid it costs what its seats do.
+            // Once a hold is paid for, it costs what its seats do.
             let isBought = row.orderNumber != nil && row.status != .paymentPending
             expect(
                 row.amount == price - exchanged || isBought && row.amount == price, .termsOfSale,
                 "\(row) costs \(row.amount), not \(price) less \(exchanged)")
         }
-        // The organizer may have set other times since.
+        // The organizer may have changed the times since then.
         if let change = changedEvents[row.eventNumber], row.createdAt <= change.at { return }
         let seconds = row.requestedTTLSeconds ?? event.ttl.defaultSeconds
         expect(
@@ -263,7 +263,7 @@ package struct ShardAudit {
             "\(row) ends at \(row.expiresAt) after \(row.extensions) extensions")
     }
 
-    /// Of its seats; nil where prices differ by section.
+    /// The price of the hold's seats, or nil if prices differ by section.
     private func price(of row: HoldRow) -> Int64? {
         if let fares = terms.holds[row.number]?.fares, !fares.isEmpty {
             return fares.price(of: row.seats)
@@ -289,13 +289,13 @@ package struct ShardAudit {
             }
     }
 
-    /// If the entry brings a provider's word, a late payment may give a user more seats than the
+    /// If the entry has a provider's report, a late payment may give a user more seats than the
     /// event allows.
     private mutating func checkSale(_ new: HoldRow, at clock: WallTime, _ words: EntryWords) {
         let (isPaidFor, isAtTill) = (words.speaksOfPayments, words.atTills.contains(new.id))
         guard let event = events[new.eventNumber]?.content else { return }
         let change = changedEvents[new.eventNumber]
-        // An entry may have both the hold and what the organizer has changed then.
+        // One entry may contain both the hold and a later change by the organizer.
         let isClosed =
             events[new.eventNumber]?.isClosed(at: new.createdAt, toSellers: isAtTill) ?? false
         expect(
@@ -313,7 +313,7 @@ package struct ShardAudit {
         var numbers = limitedHolds[new.eventNumber].take() ?? []
         numbers.removeAll { number in
             guard let row = holds[number], row.isLive(at: clock) else {
-                // A late payment may bring one with an order back.
+                // A late payment may revive a hold that has an order.
                 return holds[number]?.orderNumber == nil
             }
             if row.user == new.user { seats += terms.addedSeats(by: row) }
@@ -327,7 +327,7 @@ package struct ShardAudit {
 
     // MARK: past events
 
-    /// Nobody may still be about to buy, or to be paid.
+    /// An event may be archived only when no purchase or refund is pending.
     private mutating func archive(_ event: EventRow) {
         guard let archivedAt = event.archivedAt,
             let counts = seatCounts.removeValue(forKey: event.number)
@@ -341,8 +341,8 @@ package struct ShardAudit {
         }
     }
 
-    /// Whether the provider has said its last word on the order's money; on refunds that became due
-    /// before `time` only, since the entry that archives an event may go on to cancel its orders.
+    /// Whether the provider's reports on the order's money are final. Only refunds due before
+    /// `time` count, because the entry that archives an event may go on to cancel its orders.
     private func isSettled(_ order: UInt64, before time: WallTime = WallTime(.max)) -> Bool {
         paymentsOfOrder[order, default: []].allSatisfy { number in
             guard payments[number]?.status.isOpen == false else { return false }
@@ -378,7 +378,7 @@ package struct ShardAudit {
         }
     }
 
-    // MARK: what fits together
+    // MARK: consistency between rows
 
     private mutating func checkWhatFitsTogether(_ changes: RowChanges) {
         for change in changes.seats { checkClaim(change) }
@@ -393,7 +393,7 @@ package struct ShardAudit {
         }
     }
 
-    /// A claimed seat is its hold's, and the hold lives; who had it before counts on it no more.
+    /// A claimed seat belongs to a live hold, and its previous hold no longer claims it.
     private mutating func checkClaim(_ change: SeatChange) {
         guard let image = seats[change.eventNumber]?[Int(change.seat.rawValue)] else { return }
         if let former = holds[change.before.holdNumber], former.number != image.holdNumber {
@@ -409,7 +409,7 @@ package struct ShardAudit {
             .oneClaimASeat, "\(image) of \(change.seat) is claimed by \(hold as Any)")
     }
 
-    /// A live hold has all its seats; one that ended has none.
+    /// A live hold has all its seats, and an ended hold has none.
     private mutating func check(_ row: HoldRow) {
         guard let images = seats[row.eventNumber] else { return }
         if let state = row.status.seatState {
@@ -450,7 +450,7 @@ package struct ShardAudit {
             kept += amountsTaken[row.id] ?? row.amount
             kept -= amountGivenBack(ofPayment: payment)
         }
-        // Seats that were exchanged are paid with money of the order that had them.
+        // Exchanged seats are paid for with money from their previous order.
         kept += terms.credit(of: order) - terms.lent(by: paymentsOfOrder[number, default: []])
         let due = (isConfirmed ? order.amount : 0) + (order.terms?.retained ?? 0)
         expect(kept == due, .moneyBalances, "\(order) keeps \(kept) of \(due)")

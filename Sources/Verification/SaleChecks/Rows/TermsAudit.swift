@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-/// What the rules of a sale say of chosen seats and exchanged ones.
+/// Checks the sale's rules for picked and exchanged seats.
 struct TermsAudit {
     private var allotments = AllotmentAudit()
     /// By hold number.
@@ -9,12 +9,12 @@ struct TermsAudit {
     private var credits: [UInt64: [OrderCredit]] = [:]
     /// The money that has left each order for another event.
     private var moved: [UInt64: [OrderCredit]] = [:]
-    /// What payments have for orders that are not their own, by number.
+    /// The money that each payment contributes to other orders, by payment number.
     private var lent: [UInt64: Int64] = [:]
-    /// Who has bought each order, and who has it.
+    /// Each order's buyer and current holder.
     private var buyers: [UInt64: String] = [:]
     private var holders: [UInt64: String] = [:]
-    /// Who had those that the present entry has changed.
+    /// The previous holders of the orders that the current entry changed.
     private var formerHolders: [UInt64: String] = [:]
 
     mutating func note(_ changes: RowChanges) {
@@ -34,8 +34,8 @@ struct TermsAudit {
         }
     }
 
-    /// Whether the seats are for those who wait in no line: as many as go back for them, and those
-    /// of an allotment with a code or an opening of its own.
+    /// Whether the seats can be taken without a turn. That applies to as many seats as are given
+    /// back in exchange, and to an allotment with a code or its own opening time.
     func needsNoTurn(_ hold: HoldRow, _ seats: [SeatIndex]) -> Bool {
         guard let terms = holds[hold.number] else { return false }
         if !terms.exchangedSeats.isEmpty, hold.seats.count <= terms.exchangedSeats.count {
@@ -57,7 +57,7 @@ struct TermsAudit {
         return event.onSaleAt ?? .zero
     }
 
-    /// How many more seats its user has for it, once what it replaces has gone back.
+    /// The user's net gain in seats, after the seats that the hold replaces are returned.
     func addedSeats(by hold: HoldRow) -> Int {
         guard hold.status != .booked, let terms = holds[hold.number],
             [buyers, holders].contains(where: { $0[terms.exchangedOrder] == hold.user })
@@ -71,7 +71,7 @@ struct TermsAudit {
 
     func lent(by payments: [UInt64]) -> Int64 { payments.reduce(0) { $0 + (lent[$1] ?? 0) } }
 
-    /// Judges a new hold by what was asked for.
+    /// Checks a new hold against its request.
     func check(_ hold: HoldRow, _ words: EntryWords) -> [Violation] {
         var violations: [Violation] = []
         let wishes = words.wishes[hold.id]

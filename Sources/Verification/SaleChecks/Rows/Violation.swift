@@ -1,6 +1,6 @@
 package import Primitives
 
-/// A promise that was not kept.
+/// A broken promise.
 package struct Violation: Hashable, Sendable, CustomStringConvertible {
     /// The simulator prints the raw values. Raft's promises are those of the paper's figure 3.
     package enum Rule: String, Sendable {
@@ -70,12 +70,12 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case convergence = "convergence"
         case service = "requests are served once the faults end"
         case invariant = "the program's own invariants hold"
-        /// After minutes of real time, a run is taken to be in an endless loop.
+        /// After minutes of real time, a run is assumed to be in an endless loop.
         case ending = "every run ends"
     }
 
     package var rule: Rule
-    /// What happened instead, with the state.
+    /// What happened instead, including the state.
     package var what: String
     /// In virtual time. Nil if a whole run is judged.
     package var at: Milliseconds?

@@ -58,8 +58,7 @@ struct QueueAudit {
             return max(.zero, min(end, event.terms?.offSaleAt ?? end) - first)
         }
 
-        /// The time on the clock that ends admissions. It runs for at most 10 s without being
-        /// wound.
+        /// The time on the clock that ends admissions. It runs for at most 10 s unless advanced.
         private func turnTime(at clock: WallTime) -> WallTime {
             guard let turns = row.terms?.turns else { return clock }
             return turns.time + min(.seconds(10), openSpan(from: turns.at, to: clock))

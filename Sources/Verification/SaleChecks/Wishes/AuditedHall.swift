@@ -5,7 +5,7 @@ import Primitives
 struct AuditedHall {
     private struct Seat {
         var section: UInt32
-        /// Equal for the seats of a row that no aisle separates, and for standing places.
+        /// Equal for seats in one row with no aisle between them, and for standing places.
         var block: Int
         var isStanding: Bool
         var isAccessible: Bool
@@ -37,7 +37,7 @@ struct AuditedHall {
         hasSeating = seats.contains { !$0.isStanding }
     }
 
-    /// Whether these seats are what the pick asks for.
+    /// Whether these seats satisfy the pick.
     func suits(_ chosen: [SeatIndex], _ pick: SeatPick) -> Bool {
         let numbers = chosen.map { Int($0.rawValue) }.sorted()
         return numbers.count == pick.quantity && numbers.allSatisfy { accepts(pick, $0) }
@@ -45,7 +45,7 @@ struct AuditedHall {
             && (!pick.isTogether || areTogether(numbers[...]))
     }
 
-    /// Whether the pick has a right to some of the free seats.
+    /// Whether the pick is entitled to some of the free seats.
     func fits(_ pick: SeatPick, _ free: Set<SeatIndex>) -> Bool {
         let count = Int(pick.quantity)
         guard count <= free.count else { return false }

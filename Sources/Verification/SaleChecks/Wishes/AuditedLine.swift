@@ -1,9 +1,9 @@
 import Inventory
 import Primitives
 
-/// The rules for the wishes of one event. They know nothing of searches, summaries and budgets.
+/// The rules for the wishes of one event. They are independent of searches, summaries and budgets.
 struct AuditedLine {
-    /// An entry, and the rows as it leaves them.
+    /// An entry, and the rows after it.
     struct Entry {
         var delta: ShardDelta
         var event: EventRow
@@ -18,10 +18,10 @@ struct AuditedLine {
     }
 
     private struct Ballot {
-        /// With the prices at which the ballot began.
+        /// Has the prices from the start of the ballot.
         var hall: AuditedHall
         var left: Set<SeatIndex>
-        /// Whether the organizer or a late payment has given it a reason to stop early.
+        /// Whether the organizer or a late payment has given the ballot a reason to stop early.
         var isDisturbed: Bool
     }
 
@@ -30,7 +30,7 @@ struct AuditedLine {
     private var hall: AuditedHall
     /// By place. While an entry is judged, a wish counts as waiting until its seats are taken.
     private var wishes: [WishRow] = []
-    /// The places in the order of the lot. Empty until the draw.
+    /// The places in drawn order. Empty until the draw.
     private var drawn: [Int] = []
     /// The numbers of the offers' holds, by place.
     private var offered: [Int: UInt64] = [:]
@@ -129,7 +129,7 @@ struct AuditedLine {
     }
 
     /// A wish ends once, and only for a reason.
-    /// - Returns: false if the row doesn't follow from the former one.
+    /// - Returns: false if the row can't follow the previous one.
     private mutating func check(_ wish: WishRow, after former: WishRow?, _ entry: Entry) -> Bool {
         guard let former, former.status == .waiting || former.status == wish.status,
             (former.id, former.user, former.pick, former.validUntil)
@@ -157,7 +157,7 @@ struct AuditedLine {
         return true
     }
 
-    /// No fewer than the user had at any time during the entry.
+    /// An upper bound on the user's seats at any time during the entry.
     private func seatsAtMost(of user: String, _ entry: Entry) -> Int {
         let changed = entry.changedHolds.filter { [$0.row.user, $0.former?.user].contains(user) }
         let numbers = changed.map(\.row.number)
@@ -180,7 +180,7 @@ struct AuditedLine {
             "\(wish) after \(former)")
     }
 
-    // MARK: the lot
+    // MARK: the draw
 
     private mutating func checkLot(after former: WishListRow, _ formerCount: Int, _ entry: Entry) {
         let (before, now) = (former.lot, row.lot)
@@ -204,7 +204,7 @@ struct AuditedLine {
         drawn = lot.draw.order(of: entries, secret: lot.secret)
     }
 
-    /// Begins the ballot if its record is of the seats that are free at this moment.
+    /// Begins the ballot if its record matches the seats that are free at this moment.
     private mutating func beginBallot(
         _ record: inout HallRow?, _ free: Set<SeatIndex>, _ entry: Entry
     ) {
@@ -233,8 +233,8 @@ struct AuditedLine {
 
     // MARK: seats
 
-    /// Goes through the changes of seats in their order, and judges everybody who takes free ones.
-    /// - Parameter served: the wishes that the entry has made offers to. Those without seats stay.
+    /// Replays the seat changes in order, and checks each hold that takes free seats.
+    /// - Parameter served: the wishes that got offers in this entry. Those without seats remain.
     /// - Returns: the seats that are free afterwards.
     private mutating func followSeats(
         _ offers: [HoldRow], _ served: inout [Int: WishRow], _ formerCount: Int, _ entry: Entry
@@ -308,7 +308,7 @@ struct AuditedLine {
             expect(
                 row.lot.map { $0.endedAt != nil } ?? true, .firstWishServed,
                 "\(offer) before the ballot is through")
-            // A wish may fit at the entry's last prices only.
+            // A wish may fit only at the entry's final prices.
             guard entry.isSteady else { return }
             expectNoneFits(earlier, free, in: hall, at: entry.clock, "\(offer) came first")
         } else if let ballot, earlier.count < drawn.count, wish.won == offer.firstSeats,

@@ -2,9 +2,9 @@ package import Inventory
 import Primitives
 
 extension HistoryRecorder {
-    /// The offers in the feed, each as a request of its user that has made the hold.
+    /// The offers in the feed, each recorded as its user's request for the hold.
     /// - Parameters:
-    ///   - position: the last change that was read before.
+    ///   - position: the last change read so far.
     ///   - span: the times between which a change took effect.
     package func offers(
         in inventory: Inventory, after position: inout FeedPosition?,

@@ -5,7 +5,7 @@ import Primitives
 struct WishWords {
     var made: [MakeWish] = []
     var withdrawn: Set<WishID> = []
-    /// Of the events whose wishes it sets up.
+    /// The layouts of the events for which the entry sets up wishes.
     var layouts: [EventID: Layout] = [:]
     /// Events whose terms or wish settings may have changed between two of its commands. No row
     /// shows what they were in between.
@@ -65,7 +65,7 @@ struct WishAudit {
         return violations
     }
 
-    /// The draws, ballots and searches that could go on at this time, and haven't ended.
+    /// Reports draws, ballots and searches that could continue at this time, but haven't ended.
     func unfinished(at clock: WallTime) -> [Violation] {
         lines.keys.sorted().compactMap { number in
             guard let line = lines[number], line.hasWork(at: clock) else { return nil }

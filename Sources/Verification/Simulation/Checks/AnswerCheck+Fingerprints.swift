@@ -2,10 +2,10 @@ package import Inventory
 package import NodeCore
 package import Primitives
 
-// What of an answer has to be true: replays and first answers are alike.
+// Fingerprints the parts of an answer that must be true. A replay matches the first answer.
 
 extension Answer {
-    /// A fingerprint of what it says; nil for an answer that says nothing of the state.
+    /// Nil for an answer that says nothing about the state.
     var writeFingerprint: UInt64? {
         if case .outcome(let outcome) = self { return outcome.fingerprint }
         if case .paymentUnderWay = self { return AnswerKind.payment.fingerprint }
@@ -18,7 +18,7 @@ extension Answer {
         return outcome.fingerprint
     }
 
-    /// Whether it tells of a new hold, which only the call's own command can have made.
+    /// Whether the answer reports a new hold, which only the call's own command can have created.
     var isNewHold: Bool {
         if case .outcome(.hold(_, .first)) = self { true } else { false }
     }
@@ -30,7 +30,7 @@ extension Answer {
     }
 }
 
-/// Kinds of answers, each with a fingerprint that what it tells is mixed into.
+/// Kinds of answers. Each seeds the fingerprint that the answer's content is mixed into.
 enum AnswerKind: UInt64 {
     case done, venue, event, blocked, hold, released, payment, order, declined, refused
     case missing, keyReused, keyInProgress, pending, committed, holdExpired, holdReleased
@@ -41,7 +41,7 @@ enum AnswerKind: UInt64 {
 }
 
 extension Outcome {
-    /// A fingerprint of what has to be true in it.
+    /// A fingerprint of the parts that must be true.
     var fingerprint: UInt64 {
         switch self {
         case .done, .refundsDue: return AnswerKind.done.fingerprint
@@ -118,7 +118,7 @@ extension Refusal {
             .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .wishRefused,
             .fareInvalid, .refundTooHigh,
             .feature:
-            // Rare enough for words.
+            // Refusals are rare enough to hash as text.
             var hash = AnswerKind.refused.hash
             hash.combine("\(self)")
             return hash.value
@@ -147,7 +147,7 @@ extension Command {
 }
 
 extension WriteOperation {
-    /// The command that a node makes of it in a cluster that sells a `NodeSale`.
+    /// The command that a node creates for this operation, in a cluster that sells a `NodeSale`.
     package func command(paymentDeadline: Milliseconds) -> Command? {
         switch self {
         case .hold(let hold):
@@ -214,8 +214,8 @@ extension WriteOperation {
 }
 
 extension Command {
-    /// As `WriteOperation.command` has it. Whether the log has annotations depends on what all
-    /// members could read at that moment.
+    /// Matches `WriteOperation.command`. The log has annotations only if all members could read
+    /// them at that moment.
     var withoutAnnotations: Command {
         guard case .shard(let shard, .hold(var hold)) = self, hold.wishes?.annotations != nil else {
             return self
@@ -226,7 +226,7 @@ extension Command {
 }
 
 extension NewWishes {
-    /// Where there is one section.
+    /// Assumes a venue with one section.
     fileprivate var command: HoldWishes {
         HoldWishes(
             pick: pick, allotment: allotment,

@@ -5,19 +5,19 @@ package import Raft
 package import SaleChecks
 import Wire
 
-/// Judges clients' answers by the log: replays every committed entry, and asks of each answer
-/// whether some state between the call and its return would have given it. The states are the
-/// inventory's own; whether its rules are right, `SaleChecks` judge.
+/// Checks clients' answers against the log. It replays every committed entry, and looks for a state
+/// between each call and its return that would give the answer. The states come from the inventory
+/// itself. `SaleChecks` checks whether the inventory's rules are right.
 package struct AnswerCheck {
     private struct Open {
         var call: NodeHistory.Call
         var question: Question
-        /// A true answer knows everything up to here.
+        /// A correct answer reflects at least this index.
         var from: LogIndex
         var isExplained = false
     }
 
-    /// What a call asks, of any state.
+    /// A call's question, in a form that any state can answer.
     private enum Question {
         case command(Command, fingerprint: UInt64, Explanation)
         case hold(HoldID, fingerprint: UInt64)
@@ -26,48 +26,48 @@ package struct AnswerCheck {
         case orders(OrderQuery, fingerprint: [UInt64])
     }
 
-    /// What somebody sees who asks for an event's seats.
+    /// The answer to a read of an event's seats.
     private enum SeatSummary: Equatable {
         case seats(Revision, [SeatState])
         case fingerprint(UInt64)
     }
 
-    /// What can have given an answer.
+    /// The possible sources of an answer.
     private enum Explanation {
         /// The command itself, when its entry was applied.
         case application
-        /// Or any state in which it would change nothing.
+        /// Also any state in which the command would change nothing.
         case applicationOrState
     }
 
     /// Answers that no state explains.
     package private(set) var violations: [Violation] = []
-    /// The log so far, applied.
+    /// The result of applying the log so far.
     package private(set) var inventory: Inventory
-    /// Of the last entry that had commands.
+    /// The level of the last entry that had commands.
     private var level = FeatureLevel.first
     /// Answers that were compared with the log's states.
     package private(set) var judged = 0
     private var holdsByKey: [String: HoldID] = [:]
-    /// What was asked for by those who got a hold.
+    /// The request behind each hold that was granted.
     private var bodies: [HoldID: NewHold] = [:]
-    /// Changes of holds that came with a key, and the entries that made them.
+    /// Amendments that had a key, and the entries that applied them.
     private var amended: [AmendHold: LogIndex] = [:]
-    /// By event and user, in the order in which they were made.
+    /// By event and user, in order of creation.
     private var holdsByUser: [String: [HoldID]] = [:]
-    /// Notices that are kept because they fit nothing.
+    /// Notices that are kept because they match nothing.
     private var keptNotices: Set<UInt128> = []
     private var open: [Open] = []
     private var waiting: ArraySlice<Open> = []
-    /// Commands of calls that were told that nothing was appended.
+    /// Commands whose callers were told that nothing was appended.
     private var neverAppended: Set<UInt128> = []
-    /// Payments that the log began, and as what each was last seen before its event was purged.
+    /// Payments that the log began, and each one's last state before its event was purged.
     private(set) var begun: [PaymentID] = []
     private var paidOut: Set<RefundID> = []
     private var amountsPaidOut: [PaymentID: Int64] = [:]
     private var purged: [PaymentID: (payment: PaymentDetails, order: OrderView)] = [:]
 
-    /// - Parameter paymentDeadline: as the nodes are configured.
+    /// - Parameter paymentDeadline: the value in the nodes' configuration.
     package init(
         _ history: NodeHistory, log: [Entry], shardCount: Int, paymentDeadline: Milliseconds,
         stalenessMax: Milliseconds = .seconds(5)
@@ -98,7 +98,7 @@ package struct AnswerCheck {
         for open in open where !open.isExplained { violate(open) }
     }
 
-    /// Whoever asks again with the same key is told of the same hold.
+    /// A repeated request with the same key must get the same hold.
     private mutating func noteKey(of operation: Operation, _ answer: Answer) {
         guard case .write(.hold(let hold)) = operation,
             case .outcome(.hold(let view, _)) = answer
@@ -119,15 +119,15 @@ package struct AnswerCheck {
         }
     }
 
-    /// A local read may be old, and says how old: never older than the node may serve.
+    /// A local read may be stale, and reports its age. That age must be within the node's limit.
     private mutating func checkStaleness(of call: NodeHistory.Call, max: Milliseconds) {
-        // Who finds nothing asks the leader, which takes a moment.
+        // A node that finds nothing asks the leader, which takes a moment.
         let slack = Milliseconds(100)
         guard call.staleness.map({ $0 > max + slack }) ?? true else { return }
         violate("\(call.operation) was answered from a state \(call.staleness as Any) old")
     }
 
-    /// What is remembered for whoever comes again, and what a provider was told is kept.
+    /// Checks that records for repeated requests, and notices acknowledged to a provider, are kept.
     private mutating func checkRecords(
         of call: NodeHistory.Call, _ paymentDeadline: Milliseconds
     ) {
@@ -204,8 +204,8 @@ package struct AnswerCheck {
         }
     }
 
-    /// Calls that began when everything up to `index` was committed may see its state; those before
-    /// them were asked when its last command had been applied.
+    /// Opens the calls that began when everything up to `index` was committed, which may see its
+    /// state. Earlier calls were already checked after its last command was applied.
     private mutating func admit(upTo index: LogIndex) {
         let first = open.count
         while let next = waiting.first, next.from <= index {
@@ -277,7 +277,7 @@ package struct AnswerCheck {
         }
     }
 
-    /// Whether a user who was refused more seats had as many, counted hold by hold.
+    /// Whether a user who was refused more seats was really at the limit, counted hold by hold.
     private func isLimitReached(_ call: NodeHistory.Call, at now: WallTime) -> Bool {
         guard case .write(.hold(let hold)) = call.operation,
             case .outcome(.refused(.limitExceeded(.seatsPerUser(let max))))? = call.answer
@@ -312,7 +312,7 @@ package struct AnswerCheck {
         }
     }
 
-    /// What persons have given back of a payment, because its provider could not.
+    /// The amount of a payment that staff refunded by hand, because the provider couldn't.
     func amountPaidOut(of id: PaymentID) -> Int64 { amountsPaidOut[id] ?? 0 }
 
     /// The payment and its order as they are at the log's end, or were when they were purged.
@@ -322,7 +322,7 @@ package struct AnswerCheck {
         return (payment, order)
     }
 
-    /// Asks the present state the open questions, from `first` on.
+    /// Checks the open questions, from `first` on, against the current state.
     private mutating func explain(at now: WallTime, from first: Int = 0) {
         for slot in first..<open.count where !open[slot].isExplained {
             switch open[slot].question {

@@ -8,7 +8,7 @@ import Wire
 /// The committed log, applied once to an inventory that belongs to no node, and the audit of the
 /// rows that it changes.
 package struct CommittedSale {
-    /// The log so far, applied.
+    /// The result of applying the log so far.
     package private(set) var inventory: Inventory
     private var digests: [UInt64]
     private var audit: SaleAudit
@@ -25,7 +25,7 @@ package struct CommittedSale {
     /// The digest after the entry at `index`.
     func digest(at index: LogIndex) -> UInt64 { digests[Int(index.rawValue)] }
 
-    /// Whether the log has told of what the provider is asked.
+    /// Whether the log contains the payment or refund that the request is about.
     func hasSeen(_ request: ProviderCall.Request) -> Bool {
         switch request {
         case .create(let payment), .confirm(let payment), .fetch(let payment),
@@ -35,7 +35,7 @@ package struct CommittedSale {
         }
     }
 
-    /// Takes the next committed entry.
+    /// Applies the next committed entry.
     /// - Returns: the rules that it breaks.
     mutating func apply(_ entry: Entry) -> [Violation] {
         defer { digests.append(inventory.digest) }
@@ -69,7 +69,7 @@ package struct CommittedSale {
         return audit.take(batch.commands, deltas, inventory, by: batch.featureLevel)
     }
 
-    /// Work that needs no request, could be done by now, and isn't done yet.
+    /// Background work that is due by now, but isn't done.
     var unfinished: [Violation] { audit.unfinished(at: inventory.clock) }
 
     /// Counts all seats again.

@@ -1,6 +1,6 @@
 import Inventory
 
-// What has to be true of a feature's answers.
+// The parts of a feature's answers that must be true.
 
 extension FeatureOutcome {
     var fingerprint: UInt64 {
@@ -15,7 +15,7 @@ extension FeatureOutcome {
 }
 
 extension FeatureCommand {
-    /// Random bits that tell it from all others.
+    /// Random bits that distinguish this operation from all others.
     var ownBits: UInt128? {
         switch self {
         case .allotments, .door, .certificate: .none

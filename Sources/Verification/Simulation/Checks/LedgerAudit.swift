@@ -4,8 +4,8 @@ import PaymentProtocol
 import Primitives
 package import SaleChecks
 
-/// Compares the provider's ledger with the cluster's orders, once nothing is under way any more:
-/// what was captured and not given back is the price of exactly one confirmed order.
+/// Compares the provider's ledger with the cluster's orders, once nothing is in progress. All money
+/// that was captured and not refunded must be the price of exactly one confirmed order.
 package struct LedgerAudit {
     package private(set) var violations: [Violation] = []
 
@@ -25,8 +25,8 @@ package struct LedgerAudit {
                 continue
             }
             let isCaptured = charge.status == .succeeded
-            // The run may end before late money for a forgotten event is given back, or told to the
-            // operator as an unmatched webhook.
+            // The run may end before late money for a forgotten event is refunded, or reported to
+            // the operator as an unmatched webhook.
             let isForgotten = log.inventory.order(payment.order) == nil
             if isForgotten, isCaptured, payment.status != .succeeded { continue }
             orders[payment.order] = log.account(of: id)?.order
@@ -34,18 +34,18 @@ package struct LedgerAudit {
                 kept[payment.order, default: 0] +=
                     charge.amount - charge.refunded - log.amountPaidOut(of: id)
             }
-            // A payment that nobody asked after any more may have ended since.
+            // A payment that is no longer polled may have ended since.
             if isCaptured != (payment.status == .succeeded) {
                 violate("\(id.text) is \(charge.status) there, \(payment.status) here")
             }
         }
         for order in kept.keys.sorted() {
             guard let view = orders[order] else { continue }
-            // Where a seller took the money himself the provider keeps none.
+            // If a seller took the money directly, the provider has none.
             let isPaidHere = view.payments.contains {
                 $0.provider == PaymentRow.external && $0.status == .succeeded && !$0.isSurplus
             }
-            // Since seats were exchanged an order's money may be with another's.
+            // After an exchange of seats, an order's money may belong to another order's payment.
             let price = view.status == .confirmed ? view.amount : 0
             let due = isPaidHere ? 0 : price - view.paidElsewhere
             if kept[order] != due {

@@ -5,15 +5,14 @@ package import Raft
 package import SaleChecks
 import Wire
 
-/// What must hold in a cluster of nodes at every moment, checked after every input: the Raft
-/// paper's figure 3, the durability of promises, and, of each committed entry once, the rules of
-/// the sale. A step that changes little costs little.
+/// Checks a cluster's safety after every input: figure 3 of the Raft paper, the durability of
+/// promises, and the sale's rules (once per committed entry). A small step is cheap to check.
 package struct NodeSafety {
-    /// What went wrong; the first one counts.
+    /// Only the first violation counts.
     package private(set) var violations: [Violation] = []
-    /// Every entry that any node has known to be committed: entry 1 first.
+    /// Every entry that any node has known to be committed, starting with entry 1.
     package private(set) var committed: [Entry] = []
-    /// The rules of the sale, by the committed log alone.
+    /// Checks the sale's rules, using only the committed log.
     package private(set) var sale: CommittedSale
     private var leaders: [Term: NodeID] = [:]
     private var votes: [Ballot: NodeID] = [:]
@@ -22,12 +21,12 @@ package struct NodeSafety {
     private var lastStamp = WallTime.zero
     private var storedLevel = FeatureLevel.first
     private var members: ClusterMembership?
-    /// How far each node's wall clock has ever been ahead of the true time. What the log's clock
-    /// has run ahead by then it may keep, for it never goes back.
+    /// The furthest that each node's wall clock has been ahead of true time. The log's clock never
+    /// goes back, so it may keep a lead that it gained then.
     private var clockLeads: [NodeID: Milliseconds] = [:]
-    /// How far it has ever been behind.
+    /// The furthest that each wall clock has been behind.
     private var clockLags: [NodeID: Milliseconds] = [:]
-    /// What the members of a moment had shown to be right, whoever they are now.
+    /// A lead that an earlier membership justified, which stays valid when the members change.
     private var clockLeadKept = Milliseconds.zero
     private var now: UInt64 = 0
 
@@ -42,25 +41,24 @@ package struct NodeSafety {
     }
 
     private static let violationsMax = 10
-    /// What clocks that agree may differ by, and as much again for drift and delays.
+    /// The allowed difference between agreeing clocks, doubled for drift and delays.
     private static let clockLeadMax = Milliseconds(1_000)
-    /// A leader whose own clock runs slowly falls behind, and comes back by 1% only.
+    /// A leader whose clock runs slowly falls behind, and catches up at only 1%.
     private static let clockLagMax = Milliseconds(2_500)
 
     init(_ empty: Inventory) { sale = CommittedSale(empty) }
 
-    /// Notes a broken promise.
     package mutating func violate(_ rule: Violation.Rule, _ what: String) {
         guard violations.count < Self.violationsMax else { return }
         violations.append(Violation(rule, what, at: Milliseconds(Int64(now / 1_000_000))))
     }
 
-    /// The number of the last entry known to be committed by anybody.
+    /// The index of the last entry that any node knows to be committed.
     package var commitIndex: LogIndex { LogIndex(UInt64(committed.count)) }
 
     // MARK: steps
 
-    /// A process starts; what it knows to be committed must be.
+    /// Checks that everything a starting process considers committed really is.
     mutating func started(_ machine: NodeMachine, _ process: NodeProcess, _ log: RestoredLog) {
         if commitIndex < log.committed {
             violate(.commitment, "node \(machine.id) starts at \(log.committed)")
@@ -71,7 +69,7 @@ package struct NodeSafety {
         }
     }
 
-    /// After an input and its effects.
+    /// Runs after an input and its effects.
     mutating func check(
         _ machine: NodeMachine, _ process: NodeProcess, among machines: [NodeMachine],
         at time: UInt64
@@ -97,7 +95,7 @@ package struct NodeSafety {
         checkDigest(id, summary.applied, process.digest)
     }
 
-    /// What Raft takes to be durable is this log's, not that of entries since replaced.
+    /// Raft's durable index must refer to the current log, not to entries that were since replaced.
     private mutating func checkDurable(_ machine: NodeMachine, _ process: NodeProcess) {
         let index = process.summary.durable
         guard index > .zero, let term = process.term(at: index) else { return }
@@ -113,8 +111,8 @@ package struct NodeSafety {
         if let rival = leaders.updateValue(id, forKey: term), rival != id {
             violate(.electionSafety, "\(rival) and \(id) lead term \(term.rawValue)")
         }
-        // With log matching, the last committed entry stands for all before it. Whoever wins an
-        // earlier term late (seed 1226) need not have what a later leader has committed meanwhile.
+        // By log matching, the last committed entry implies all earlier ones. A node that wins an
+        // earlier term late (seed 1226) needn't have what a later leader committed meanwhile.
         if let last = committed.last, last.term <= term,
             process.term(at: last.index) != last.term
         {
@@ -155,7 +153,7 @@ package struct NodeSafety {
         if !isDurable { violate(.commitment, "\(last.position) is not on a majority's disks") }
     }
 
-    /// The first node to commit an entry tells what it is.
+    /// The first node to commit an entry defines it.
     private mutating func learn(
         _ index: LogIndex, _ machine: NodeMachine, _ process: NodeProcess
     ) {
@@ -179,8 +177,8 @@ package struct NodeSafety {
         for violation in sale.apply(entry) { violate(violation.rule, violation.what) }
     }
 
-    /// The members change one step at a time, each from the one before: only so do any two
-    /// majorities in a row share a node.
+    /// Membership changes one step at a time, each based on the previous one. Otherwise, two
+    /// consecutive majorities might not share a node.
     private mutating func checkMembers(_ entry: Entry) {
         guard entry.kind == .configuration, let next = ClusterMembership(decoding: entry.data)
         else { return }
@@ -199,7 +197,7 @@ package struct NodeSafety {
         }
     }
 
-    /// Clocks are about to change, or to be compared with.
+    /// Call this before clocks are changed or compared.
     mutating func noteClocks(of machines: [NodeMachine], at time: UInt64) {
         for machine in machines {
             let lead = machine.clock.instant(at: time).wall - Self.truth(at: time)
@@ -213,7 +211,7 @@ package struct NodeSafety {
         NodeCluster.epoch + Milliseconds(Int64(time / 1_000_000))
     }
 
-    /// One clock that is ahead must not take the log with it: holds would end early.
+    /// A single fast clock must not advance the log's clock, or holds would end early.
     private mutating func checkClock(_ machine: NodeMachine, _ machines: [NodeMachine]) {
         let lead = lastStamp - Self.truth(at: now)
         guard lead > clockLeadKept + Self.clockLeadMax else { return }
@@ -227,7 +225,7 @@ package struct NodeSafety {
         clockLeadKept = lead
     }
 
-    /// Nor may the log's clock stay behind when a new leader begins: holds would last longer.
+    /// The log's clock must not lag under a new leader either, or holds would last too long.
     private mutating func checkLag(of entry: Entry, _ process: NodeProcess) {
         guard process.isLeading, entry.kind == .commands, entry.term == process.term,
             let stamp = CommandBatch.head(of: entry.data)?.stamp
@@ -247,12 +245,12 @@ package struct NodeSafety {
         }
     }
 
-    /// The node is initialised again: what it voted before binds it to nothing.
+    /// A reinitialised node isn't bound by its earlier votes.
     mutating func wiped(_ id: NodeID) { votes = votes.filter { $0.key.voter != id } }
 
     // MARK: effects
 
-    /// Before a write goes to the log.
+    /// Runs before a write goes to the log.
     mutating func checkWrite(_ write: LogWrite, _ id: NodeID, _ process: NodeProcess) {
         if let from = write.truncateFrom {
             if process.isLeading {
@@ -271,7 +269,7 @@ package struct NodeSafety {
         }
     }
 
-    /// Log matching: two logs with an entry at one position agree there and just before.
+    /// Log matching: logs with an entry at the same position agree on it and the one before.
     private mutating func note(_ entry: Entry, _ id: NodeID, before: Term) {
         let slot = Int(entry.index.rawValue) - 1
         while written.count <= slot { written.append([]) }
@@ -284,7 +282,7 @@ package struct NodeSafety {
         }
     }
 
-    /// Before a message leaves: what it promises must be on the sender's disk.
+    /// Before a message is sent, everything that it promises must be on the sender's disk.
     mutating func checkSending(_ outbound: Outbound, _ machine: NodeMachine) {
         switch outbound.message {
         case .voteRequest(let request) where request.kind != .preVote:
@@ -308,7 +306,7 @@ package struct NodeSafety {
         }
     }
 
-    /// Whether the entry that a node tells its leader to have is on its disk.
+    /// Whether an entry that a node acknowledges to its leader is on the node's disk.
     private static func isDurable(
         _ match: LogIndex, acceptedIn term: Term, _ machine: NodeMachine
     ) -> Bool {
@@ -344,15 +342,15 @@ package struct NodeSafety {
             "rows at \(delta.appliedIndex) leave before node \(machine.id)'s log has them")
     }
 
-    /// The provider is asked only for what is in the log, whoever leads.
+    /// Every call to the provider must be backed by the log, regardless of which node leads.
     mutating func checkCall(_ call: ProviderCall) {
         if !sale.hasSeen(call.request) { violate(.commandBeforeCall, "\(call.request)") }
     }
 
-    /// Who the members are, the newest entry says that does; one that was truncated says nothing.
+    /// The newest membership entry defines the members. A truncated entry doesn't count.
     private mutating func checkMembership(_ machine: NodeMachine, _ raft: Raft) {
         let entries = machine.log.durable.entries
-        // Where memory is further on, a write is under way.
+        // If memory is ahead of the disk, a write is in progress.
         guard entries.last?.position == raft.lastPosition,
             let entry = entries.last(where: { $0.kind == .configuration }),
             ClusterMembership(decoding: entry.data) != raft.membership
@@ -364,11 +362,11 @@ package struct NodeSafety {
 
     // MARK: sweeps
 
-    /// Everything that each node holds, the slow and obvious way.
+    /// Checks each node's entire state, the slow and obvious way.
     package mutating func sweep(_ machines: [NodeMachine], isOver: Bool) {
         for machine in machines {
             let commit = machine.process?.summary.commit ?? .zero
-            // Where memory has another term, the write that replaces the entry is under way.
+            // If memory has another term, the write that replaces the entry is in progress.
             for entry in machine.log.durable.entries.prefix(committed.count)
             where entry.index <= commit && committed[Int(entry.index.rawValue) - 1] != entry
                 && machine.process?.term(at: entry.index) == entry.term

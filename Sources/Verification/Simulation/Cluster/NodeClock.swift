@@ -1,11 +1,11 @@
 import NodeCore
 package import Primitives
 
-/// A machine's two clocks: where they stand, and how fast they run, against the true time.
+/// A machine's two clocks, with their offsets and rates relative to true time.
 package struct NodeClock: Sendable {
-    /// How far its wall clock was set ahead of the true time; drift comes on top.
+    /// How far the wall clock was set ahead of true time, excluding drift.
     package var skew = Milliseconds.zero
-    /// Both clocks at `since`: the monotonic reading, and what drift has added to the wall clock.
+    /// Both clocks at `since`: the monotonic reading, and the wall clock's accumulated drift.
     private var monotonic: UInt64
     private var drifted: Int64 = 0
     private var since: UInt64 = 0
@@ -13,7 +13,7 @@ package struct NodeClock: Sendable {
 
     init(monotonic: UInt64) { self.monotonic = monotonic }
 
-    /// What the clocks say at `time`, in nanoseconds of true time since the beginning.
+    /// The clocks' readings at `time`, which is in nanoseconds of true time since the start.
     func instant(at time: UInt64) -> Instant {
         let drift = drifted + extra(at: time)
         let reading = Int64(monotonic) + Int64(time - since) + extra(at: time)
@@ -31,7 +31,7 @@ package struct NodeClock: Sendable {
         driftPPM = ppm
     }
 
-    /// Both clocks run right from `time` on, and what drift has made of the wall clock is undone.
+    /// Stops both clocks' drift at `time`, and removes the wall clock's accumulated drift.
     mutating func correct(at time: UInt64) {
         drift(ppm: 0, from: time)
         drifted = 0

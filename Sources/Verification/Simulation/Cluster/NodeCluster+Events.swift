@@ -4,7 +4,7 @@ package import Primitives
 import Raft
 import Storage
 
-// What a host does: it feeds a core its inputs and carries out what it asks for.
+// The host's job: feeding inputs to a core, and carrying out its effects.
 extension NodeCluster {
     mutating func happen(_ event: ScheduledEvent) {
         switch event {
@@ -18,7 +18,7 @@ extension NodeCluster {
         case .turn(let slot, let boot):
             guard isUp(slot, boot, event) else { return }
             machines[slot].hasTurnScheduled = false
-            // One that would do nothing is left out: most would.
+            // Skips turns that would do nothing, which is most of them.
             guard machines[slot].process?.needsTurn(at: instant(slot).monotonic) == true else {
                 return
             }
@@ -27,7 +27,7 @@ extension NodeCluster {
             let slot = slot(envelope.to)
             let isMeant = UInt64(envelope.toIncarnation) == machines[slot].incarnation.rawValue
             guard isMeant, isUp(slot, machines[slot].boot, event) else {
-                // Who is paused receives it later.
+                // A paused node receives the frame later.
                 if !isMeant || !machines[slot].isUp { frames.discard(envelope.frame) }
                 return
             }
@@ -90,7 +90,7 @@ extension NodeCluster {
             after: UInt64(interval.rawValue) * 1_000_000)
     }
 
-    /// A paused node misses what happens and sees it when it goes on.
+    /// A paused node misses the event, and gets it when it resumes.
     private mutating func isUp(_ slot: Int, _ boot: Int, _ event: ScheduledEvent) -> Bool {
         guard machines[slot].isUp, machines[slot].boot == boot else { return false }
         guard machines[slot].isPaused else { return true }
@@ -98,7 +98,7 @@ extension NodeCluster {
         return false
     }
 
-    /// An input, and the turn that follows a batch of them.
+    /// Handles an input, and schedules the turn that follows a batch of inputs.
     mutating func feed(_ input: Input, _ slot: Int) {
         handle(input, slot)
         scheduleTurn(slot, after: draw(timings.batchMicroseconds))
@@ -110,7 +110,7 @@ extension NodeCluster {
         schedule(.turn(slot: slot, boot: machines[slot].boot), after: nanoseconds)
     }
 
-    /// Hands a node that is up an input.
+    /// Passes an input to a node, if it is up.
     package mutating func handle(_ input: Input, at id: NodeID) {
         guard machines[slot(id)].isUp else { return }
         feed(input, slot(id))
@@ -142,7 +142,7 @@ extension NodeCluster {
         }
     }
 
-    /// A process that ended by itself.
+    /// Records that a process halted by itself.
     private mutating func end(_ slot: Int, _ reason: HaltReason) {
         machines[slot].halted = reason
         crash(machines[slot].id, .killed, because: "\(reason)")
@@ -163,7 +163,7 @@ extension NodeCluster {
             schedule(.fetched(slot: slot, boot: machine.boot, fetch), after: delay)
         }
         if !effects.messages.isEmpty || effects.gossip != nil { send(machine) }
-        // Afterwards: the messages were written for the members before.
+        // This comes last, because the messages were addressed to the previous members.
         if let membership = effects.membership { machine.membership = membership }
         if !effects.deltas.isEmpty || !effects.flushMarks.isEmpty { handOver(machine) }
         if effects.concernsSnapshots { carryOutSnapshots(machine) }

@@ -5,15 +5,15 @@ import Raft
 import SaleChecks
 import Storage
 
-// What a test does to the machines and between them.
+// Faults that a test can inject into the machines and the network.
 extension NodeCluster {
-    /// Starts a node on what its disk and files hold, in the steps of a real start. A log that
-    /// can't be opened keeps it down; `logFailure` says why.
+    /// Starts a node from its disk and files, in the same steps as a real start. If the log can't
+    /// be opened, the node stays down and `logFailure` says why.
     package mutating func start(_ id: NodeID, tailEntriesMax: Int = .max) {
         let slot = slot(id)
         let machine = machines[slot]
         invariant(!machine.isUp, "node \(id) is up")
-        // Whoever began with an earlier version comes back with this one.
+        // A node that began on an earlier version restarts on the current one.
         if machine.boot > 0 { machine.configuration.featureLevel = .current }
         machine.boot += 1
         if let snapshot = machine.arrived {
@@ -51,13 +51,13 @@ extension NodeCluster {
         if hasWipedNodes { introduce(slot) }
     }
 
-    /// A host looks only when its node wants to know.
+    /// A host checks the free space only if its node has a minimum.
     mutating func reportSpace(_ slot: Int) {
         guard machines[slot].configuration.freeBytesMin > 0 else { return }
         feed(.freeSpace(bytes: machines[slot].log.disk.medium.disk.freeBytes), slot)
     }
 
-    /// A disk that refuses may not do so the next time.
+    /// A disk error may not recur at the next start.
     private mutating func failStart(_ machine: NodeMachine, _ error: WALError) {
         machine.logFailure = error
         loseProcess(machine, machine.log.isPowerLost ? .powerLost : .killed)
@@ -85,8 +85,8 @@ extension NodeCluster {
         return log
     }
 
-    /// Entries up to the highest shard's index are known committed: the other shards take them
-    /// from the log at once.
+    /// Entries up to the highest shard's index are known to be committed, so the other shards apply
+    /// them from the log at once.
     private mutating func catchUp(
         _ inventory: inout Inventory, _ machine: NodeMachine
     ) throws(WALError) {
@@ -98,8 +98,8 @@ extension NodeCluster {
         }
     }
 
-    /// Ends a process at once: what was under way comes to nothing, what was not safe may be lost.
-    /// - Parameter reason: what the trace says; the manner of the end by default.
+    /// Ends a process at once. Work in progress is dropped, and unsynced data may be lost.
+    /// - Parameter reason: the text for the trace. Defaults to the kind of ending.
     package mutating func crash(
         _ id: NodeID, _ ending: NodeLog.Ending = .powerLost,
         because reason: @autoclosure () -> String? = nil
@@ -126,21 +126,20 @@ extension NodeCluster {
         }
     }
 
-    /// SIGSTOP: the process does nothing, its clocks go on, what is sent to it waits.
+    /// SIGSTOP: the process does nothing, its clocks keep running, and its messages wait.
     package mutating func pause(_ id: NodeID) { machines[slot(id)].isPaused = true }
 
-    /// Lets a paused node go on.
     package mutating func resume(_ id: NodeID) {
         let slot = slot(id)
         machines[slot].isPaused = false
         let missed = machines[slot].missed
         machines[slot].missed = []
-        // A host takes what its sockets hold before it looks at the clock again.
+        // A host reads its sockets before it checks the clock again.
         for event in missed where !event.isTick { schedule(event, after: 0) }
         for event in missed where event.isTick { schedule(event, after: 0) }
     }
 
-    /// Nothing that one node sends another arrives from now on.
+    /// Drops all messages from one node to another from now on.
     package mutating func cut(from: NodeID, to: NodeID) {
         network.cut(from: from, to: to)
         reportDisconnection(from: from, to: to)
@@ -154,13 +153,13 @@ extension NodeCluster {
         }
     }
 
-    /// Every link carries everything again.
+    /// Restores every link.
     package mutating func healNetwork() { network.heal() }
 
-    /// Makes safe what every shard's file has been written.
+    /// Makes the writes to every shard's file durable.
     package mutating func checkpoint(_ id: NodeID) { machines[slot(id)].store.checkpointAll() }
 
-    /// Makes one shard's file safe and leaves the others.
+    /// Makes only one shard's file durable.
     package mutating func checkpoint(_ id: NodeID, shardAt place: Int) {
         machines[slot(id)].store.checkpoint(place)
     }

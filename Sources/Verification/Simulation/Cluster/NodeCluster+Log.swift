@@ -3,11 +3,11 @@ package import Primitives
 import Raft
 import Storage
 
-// The log's thread: it takes all that waits, writes and syncs it once, and reports.
+// The log's thread. It takes all pending writes, writes them with one sync, and reports.
 extension NodeCluster {
-    /// How long nothing must come before the log uses the time for itself.
+    /// How long the log must be idle before it does background work.
     private static let logIdleNanoseconds: UInt64 = 20_000_000
-    /// How long the log leaves a disk alone that has no room.
+    /// How long the log waits before it retries a full disk.
     private static let refusalNanoseconds: UInt64 = 100_000_000
 
     mutating func beginSync(_ slot: Int) {
@@ -26,7 +26,7 @@ extension NodeCluster {
         let machine = machines[slot]
         guard let count = machine.writesTaken else { return }
         machine.writesTaken = nil
-        // A log that has since been given into the test's hands waits for them.
+        // If the test has since switched to manual syncing, the log waits for the test.
         guard machine.logSyncing == .delayed else { return }
         sync(slot, writes: count)
         beginSync(slot)
@@ -63,7 +63,7 @@ extension NodeCluster {
         }
     }
 
-    /// A log that failed ends its node.
+    /// A log failure stops the node.
     mutating func failLog(_ slot: Int, _ error: WALError) {
         machines[slot].logFailure = error
         crash(
@@ -79,7 +79,7 @@ extension NodeCluster {
         sync(slot, writes: count)
     }
 
-    /// From here on the node's writes become safe by themselves.
+    /// From now on, the node's writes are synced automatically.
     package mutating func syncByItself(_ id: NodeID) {
         machines[slot(id)].logSyncing = .delayed
         beginSync(slot(id))

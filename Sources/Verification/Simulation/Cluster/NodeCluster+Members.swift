@@ -3,15 +3,16 @@ import NodeCore
 package import Primitives
 import Raft
 
-// Nodes that lose their disks and begin again, and members that come and go.
+// Wiped nodes and membership changes.
 extension NodeCluster {
-    /// Asks the leader for other members, if there is one.
+    /// Sends a membership change to the leader, if there is one.
     mutating func change(_ change: MembershipChange) {
         guard let leader else { return }
         changes[submit(.administer(.changeMembers(change)), to: leader)] = change
     }
 
-    /// Asks whoever leads instead, as a node's front does: a leader that is to go hands over first.
+    /// Retries at the new leader, as a request handler does, because a leader hands over before it
+    /// is removed.
     mutating func pursue(_ reply: Reply) {
         guard let change = changes.removeValue(forKey: reply.id),
             case .notLeader(let hint) = reply.answer
@@ -27,9 +28,9 @@ extension NodeCluster {
         leader.map { core($0).raft.membership[id] == nil } ?? false
     }
 
-    /// Asks for a node to vote again, in the place of another one if that is named.
+    /// Asks to make a node a voter again, optionally replacing `other`.
     mutating func readmit(_ id: NodeID, inPlaceOf other: NodeID? = nil) {
-        // Whoever was away may have missed an upgrade: its operator sees to that first.
+        // An absent node may have missed an upgrade, so its operator upgrades it first.
         if self[id].isUp, self[id].configuration.featureLevel < .current {
             crash(id, .killed)
             start(id)
@@ -38,7 +39,7 @@ extension NodeCluster {
         change(.add(Member(id: id, incarnation: self[id].incarnation, prospect: prospect)))
     }
 
-    /// The same for the first that is no voter: one whose place another has taken stays a learner.
+    /// Readmits the first non-voter. A node whose place another has taken stays a learner.
     mutating func readmitAbsent() {
         guard let leader, let voterSets = self[leader].process?.voterSets,
             let absent = ids.first(where: { !voterSets.voters.contains($0) })
@@ -46,7 +47,7 @@ extension NodeCluster {
         readmit(absent)
     }
 
-    /// Asks for some change: a member goes, or one that has gone comes back, maybe in the place of
+    /// Requests a random change: a member leaves, or a former member returns, possibly replacing
     /// another.
     mutating func changeMembers(_ random: inout PRNG) {
         guard let leader, let voterSets = self[leader].process?.voterSets else { return }
@@ -73,8 +74,8 @@ extension NodeCluster {
         safety.wiped(id)
     }
 
-    /// Whether a node's disk may be lost: of the voters, more than half have all that is committed
-    /// without it.
+    /// Whether a node's disk may be lost, which requires that a majority of the voters have all
+    /// committed entries without it.
     package func canSpare(_ id: NodeID) -> Bool {
         guard let leader, leader != id, let last = safety.committed.last?.position else {
             return false
@@ -88,7 +89,7 @@ extension NodeCluster {
         return keepers.count * 2 > membership.voterSets.voters.count
     }
 
-    /// Connections tell who is there in which incarnation.
+    /// Connects the node to its peers, which tells each side the other's incarnation.
     mutating func introduce(_ slot: Int) {
         for other in machines.indices where other != slot && machines[other].isUp {
             feed(machines[slot].connection, other)

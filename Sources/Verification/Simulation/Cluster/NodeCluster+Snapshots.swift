@@ -4,24 +4,24 @@ import Primitives
 import Raft
 import Storage
 
-/// A node's shard files as they were at one moment, for members that come too late for its log.
+/// A copy of a node's shard files at one moment, for members that its log can't catch up.
 struct NodeSnapshot: Sendable {
     var position: LogPosition
     var store: NodeStore
 }
 
-// Logs that lose their oldest entries, and nodes that would need them.
+// Log compaction, and snapshots for nodes that need the removed entries.
 extension NodeCluster {
-    /// A checkpoint has made more of the files safe: the log may be cut.
+    /// After a checkpoint, more of the files is durable, so the log may be cut.
     mutating func reportCheckpoint(_ slot: Int) {
         guard timings.logBytesMax != nil else { return }
-        // Nobody takes a snapshot for ever.
+        // No snapshot is kept for ever.
         if happens(permille: timings.snapshotsLostPermille) { machines[slot].snapshot = nil }
         let (store, snapshot) = (machines[slot].store, machines[slot].snapshot)
         feed(.checkpointed(store.durableIndex, snapshot: snapshot?.position.index), slot)
     }
 
-    /// What a core asks of its host, after its rows were handed over.
+    /// Carries out a core's snapshot effects, after its rows were handed over.
     mutating func carryOutSnapshots(_ machine: NodeMachine) {
         let slot = slot(machine.id)
         if let position = effects.snapshot {
@@ -51,7 +51,7 @@ extension NodeCluster {
         }
     }
 
-    /// All of a snapshot arrives at once, or nothing. A source that has none makes one.
+    /// A snapshot arrives whole or not at all. If the source has none, it creates one.
     mutating func takeSnapshot(_ slot: Int, from source: NodeID) {
         let machine = machines[slot]
         machine.awaitsSnapshot = false
@@ -67,8 +67,9 @@ extension NodeCluster {
         feed(.snapshotArrived(snapshot.position), slot)
     }
 
-    /// What a start does first when a snapshot has arrived: it takes the place of log and files,
-    /// unless the log has come as far meanwhile. What was begun is finished by the next start.
+    /// The first step of a start after a snapshot has arrived. The snapshot replaces the log and
+    /// the files, unless the log has caught up meanwhile. The next start finishes an interrupted
+    /// install.
     func install(_ snapshot: NodeSnapshot, _ machine: NodeMachine) throws(WALError) {
         if machine.installation == nil {
             machine.installation = try machine.log.beginning(

@@ -4,12 +4,12 @@ package import Primitives
 package import Raft
 package import Storage
 
-/// A cluster of whole `NodeCore`s in one thread, over real logs on simulated disks, with clocks,
-/// files, a network and a payment provider that are models: the same seed gives the same run. Time
-/// moves only when the test says so. After every input `safety` checks what must hold.
+/// A cluster of complete `NodeCore`s in one thread, with real logs on simulated disks. The clocks,
+/// files, network and payment provider are models, so the same seed gives the same run. Time
+/// advances only when the test says so. `safety` checks the invariants after every input.
 package struct NodeCluster {
     package let voterSets: VoterSets
-    /// In the order of the members.
+    /// In member order.
     package let machines: [NodeMachine]
     package let shardCount: Int
     package var provider = NodeProvider()
@@ -23,7 +23,7 @@ package struct NodeCluster {
     package internal(set) var time: UInt64 = 0
 
     var queue = EventQueue()
-    /// What the core that is at work asks for; empty between steps, and used again and again.
+    /// The effects of the running core. Empty between steps, and reused.
     var effects = Effects()
     var frames = NodeFrames()
     var network: NodeNetwork
@@ -32,28 +32,28 @@ package struct NodeCluster {
     /// Whether any node has been wiped.
     var hasWipedNodes = false
     var lastRequest: UInt64 = 0
-    /// Changes of the members that wait for an answer.
+    /// Membership changes that await an answer.
     var changes: [RequestID: MembershipChange] = [:]
-    /// Of delays and losses; and of what a crash takes and a start begins with.
+    /// One generator draws delays and losses, the other the details of crashes and starts.
     var random: PRNG
     var crashRandom: PRNG
-    /// What the driver has not been told of yet, oldest first; empty unless there is a driver.
+    /// Events that the driver hasn't seen yet, oldest first. Empty if there is no driver.
     var driverEvents: [DriverEvent] = []
     private var isDriven = false
 
-    /// What whoever drives a cluster is told of.
+    /// An event that the cluster reports to its driver.
     package enum DriverEvent: Sendable {
-        /// A timer that it set has run out.
+        /// One of the driver's timers has fired.
         case timer(Int)
         case replied(RequestID)
-        /// A process ended by itself.
+        /// A process halted by itself.
         case ended(NodeID)
     }
 
     /// The true wall clock at the beginning.
     package static let epoch = WallTime(1_700_000_000_000)
 
-    /// All members, started on empty disks at the same moment.
+    /// Starts all members on empty disks at the same moment.
     package init(
         nodes count: Int, seed: UInt64 = 1, shardCount: Int = 2,
         log options: WALOptions = WALOptions(
@@ -88,7 +88,6 @@ package struct NodeCluster {
     /// All nodes, running or not.
     package var ids: [NodeID] { machines.map(\.id) }
 
-    /// One node's machine.
     package subscript(id: NodeID) -> NodeMachine { machines[slot(id)] }
 
     /// The core of a node that is up.
@@ -114,10 +113,10 @@ package struct NodeCluster {
     /// Milliseconds since the beginning.
     package var milliseconds: Int64 { Int64(time / 1_000_000) }
 
-    /// What the node's wall clock says.
+    /// The reading of the node's wall clock.
     package func wall(_ id: NodeID) -> WallTime { instant(slot(id)).wall }
 
-    /// What its monotonic clock says.
+    /// The reading of the node's monotonic clock.
     package func monotonic(_ id: NodeID) -> MonotonicTime { instant(slot(id)).monotonic }
 
     func instant(_ slot: Int) -> Instant { machines[slot].clock.instant(at: time) }
@@ -130,7 +129,7 @@ extension NodeCluster {
         queue.insert(event, at: time + nanoseconds)
     }
 
-    /// A span of the range, in nanoseconds.
+    /// Draws a duration from the range, and returns it in nanoseconds.
     mutating func draw(_ microseconds: ClosedRange<Int>) -> UInt64 {
         UInt64(random.next(in: microseconds)) * 1_000
     }
@@ -139,7 +138,7 @@ extension NodeCluster {
         permille > 0 && random.next(below: 1_000) < UInt64(permille)
     }
 
-    /// Lets everything happen that is due within `span`.
+    /// Runs all events that are due within `span`.
     package mutating func run(for span: Milliseconds) {
         let end = time + UInt64(span.rawValue) * 1_000_000
         while let next = queue.nextAt, next <= end { advance() }
@@ -147,7 +146,7 @@ extension NodeCluster {
     }
 
     /// Runs until the condition holds.
-    /// - Returns: false when it did not within `span`.
+    /// - Returns: false if the condition didn't hold within `span`.
     @discardableResult
     package mutating func run(
         atMost span: Milliseconds, until condition: (NodeCluster) -> Bool
@@ -163,7 +162,7 @@ extension NodeCluster {
         return true
     }
 
-    /// Runs until the driver is wanted, or until `end`, in nanoseconds since the beginning.
+    /// Runs until the next driver event, or until `end` (in nanoseconds since the start).
     package mutating func nextDriverEvent(before end: UInt64) -> DriverEvent? {
         isDriven = true
         while driverEvents.isEmpty, safety.violations.isEmpty {
@@ -176,7 +175,7 @@ extension NodeCluster {
         return driverEvents.isEmpty ? nil : driverEvents.removeFirst()
     }
 
-    /// Tells the driver when so much time has passed.
+    /// Notifies the driver after this delay.
     package mutating func setTimer(_ number: Int, after nanoseconds: UInt64) {
         schedule(.timer(number), after: nanoseconds)
     }
@@ -185,7 +184,7 @@ extension NodeCluster {
         if isDriven { driverEvents.append(event) }
     }
 
-    /// The next thing happens.
+    /// Runs the next event.
     private mutating func advance() {
         guard let (at, event) = queue.removeFirst() else { return }
         time = max(time, at)

@@ -3,9 +3,9 @@ import Primitives
 import Raft
 import Wire
 
-/// Messages between simulated nodes as the bytes of real frames, whose buffers are used again.
+/// Encodes messages between simulated nodes as real frames, in reusable buffers.
 struct NodeFrames {
-    /// Where a frame on its way is kept; good until it is discarded.
+    /// A handle to a frame in flight. It is valid until the frame is discarded.
     struct Place {
         fileprivate var slot: Int
     }
@@ -36,20 +36,19 @@ struct NodeFrames {
         return Place(slot: slot)
     }
 
-    /// Another copy of a frame.
     mutating func copy(_ frame: Place) -> Place {
         let slot = vacancy()
         buffers[slot] += buffers[frame.slot]
         return Place(slot: slot)
     }
 
-    /// The frame has arrived, or never will.
+    /// Frees a frame that has arrived or was lost.
     mutating func discard(_ frame: Place) {
         buffers[frame.slot].removeAll(keepingCapacity: true)
         vacant.append(frame.slot)
     }
 
-    /// What a node is fed when the frame arrives.
+    /// The input that a node gets when the frame arrives.
     mutating func decode(_ frame: Place, from peer: NodeInstance) -> Input {
         reader.feed(buffers[frame.slot])
         do {

@@ -4,18 +4,18 @@ package import Raft
 import Storage
 import Wire
 
-/// A node's log: the real `WriteAheadLog` over a simulated disk, and beside it a model of what was
-/// reported as synced, with which every reopened log is compared.
+/// A node's log: the real `WriteAheadLog` on a simulated disk, plus a model of everything that was
+/// reported as synced. Each reopened log is compared with the model.
 package struct NodeLog {
     /// How a process comes to an end.
     package enum Ending: Hashable, Sendable {
-        /// `kill -9`: what was written lives on in the page cache.
+        /// `kill -9`. Written data survives in the page cache.
         case killed
-        /// Of what was not synced, each sector is lost, kept or noise.
+        /// Each unsynced sector is lost, kept or garbled.
         case powerLost
     }
 
-    /// What must be on the disk: everything that a sync has reported.
+    /// Everything that a sync has reported, and that must therefore be on the disk.
     package private(set) var durable = RaftDisk()
     /// The medium, which outlives the process.
     package let disk = SharedDisk()
@@ -23,10 +23,10 @@ package struct NodeLog {
     private let options: WALOptions
     /// Nil while the process is down.
     private var log: WriteAheadLog<SharedDisk>?
-    /// Of `pending`, those that the log has and found no room for, and its bytes before them.
+    /// How many writes of `pending` the log took but found no room for, and its size before them.
     private(set) var refused: (count: Int, bytesBefore: Int)?
-    /// Bytes from the log's beginning that a later batch states to be synced: there damage is
-    /// found.
+    /// The length of the log's prefix that a later batch states to be synced. Damage there is
+    /// detected.
     private var statedBytes = 0
     private static let directory = "wal"
 
@@ -45,13 +45,13 @@ package struct NodeLog {
         }
     }
 
-    /// Asked for and not yet synced, in order.
+    /// Writes that were requested but not yet synced, in order.
     package var pending: [LogWrite] { durable.pending }
 
     mutating func enqueue(_ write: LogWrite) { durable.enqueue(write) }
 
     /// Writes the oldest `count` writes and syncs them.
-    /// - Returns: nil when nothing waits, or there is no room.
+    /// - Returns: nil if nothing is pending, or the disk is full.
     mutating func sync(_ count: Int) throws(WALError) -> DurabilityReport? {
         let before = refused?.bytesBefore ?? log?.bytes ?? 0
         let taken = pending.prefix(max(count, refused?.count ?? 0))
@@ -65,7 +65,7 @@ package struct NodeLog {
                 refused = (taken.count, before)
                 return nil
             }
-            // It takes no more calls.
+            // A failed log accepts no more calls.
             log = nil
             throw error
         }
@@ -76,7 +76,7 @@ package struct NodeLog {
         return report
     }
 
-    /// What the log does when nothing waits.
+    /// Does the log's background work.
     mutating func useIdleTime() throws(WALError) {
         guard pending.isEmpty, let before = log?.bytes else { return }
         do throws(WALError) {
@@ -85,12 +85,12 @@ package struct NodeLog {
             guard case .refused = error else { throw error }
             return
         }
-        // A refusal is no harm to a log, unless the whole machine is gone.
+        // A refusal doesn't harm the log, unless the whole machine has lost power.
         if case .refused(let error)? = try log?.prepareSpare(), isPowerLost { throw .disk(error) }
         if let after = log?.bytes, after > before { statedBytes = before }
     }
 
-    /// Entries from the medium.
+    /// Reads entries from the medium.
     mutating func read(_ fetch: LogFetch) throws(WALError) -> [Entry] {
         try log?.read(from: fetch.from, bytesMax: fetch.bytesMax) ?? []
     }
@@ -99,8 +99,8 @@ package struct NodeLog {
         try log?.read(from: index, bytesMax: .max) ?? []
     }
 
-    /// Removes what may go from the front.
-    /// - Returns: where the log begins now, if that is new.
+    /// Removes unneeded entries from the front.
+    /// - Returns: the log's new base, if it changed.
     mutating func cut(_ cut: LogCut, bytesMax: Int) throws(WALError) -> LogPosition? {
         guard let (base, bytes) = log.map({ ($0.base, $0.bytes) }) else { return nil }
         try log?.cut(shouldGo: cut.shouldGo, mayGo: cut.mayGo, bytesMax: bytesMax)
@@ -109,8 +109,8 @@ package struct NodeLog {
         return log.base
     }
 
-    /// Where the log goes on if a snapshot takes the place of its entries; nil when it holds what
-    /// that would bring.
+    /// Where the log continues if a snapshot replaces its entries. Nil if the log already has
+    /// everything in the snapshot.
     mutating func beginning(
         after snapshot: LogPosition, committed: LogIndex
     ) throws(WALError) -> LogBeginning? {
@@ -119,7 +119,7 @@ package struct NodeLog {
         return log?.beginning(after: snapshot)
     }
 
-    /// Puts an empty log in the place of this one; `history` is what its base stands for.
+    /// Replaces this log with an empty one. `history` has the entries up to its base.
     mutating func replace(by beginning: LogBeginning, _ history: [Entry]) throws(WALError) {
         var medium = disk
         try WriteAheadLog.replace(
@@ -135,7 +135,7 @@ package struct NodeLog {
         return faults.isPowerLost || faults.losesPowerNow
     }
 
-    /// The process ends. The log's thread may have been anywhere in its work.
+    /// Ends the process, with the log's thread at any point in its work.
     mutating func end(_ ending: Ending, _ random: inout PRNG) {
         if !pending.isEmpty, random.next(below: 4) > 0 {
             let taken = pending.prefix(random.next(in: 1...pending.count))
@@ -155,7 +155,7 @@ package struct NodeLog {
         disk.medium.disk.faults.capacityBytes = capacityBytes
     }
 
-    /// Opens the log as a start does. What it holds is compared with what was promised.
+    /// Opens the log as a start does, and compares its contents with what was promised.
     mutating func open(
         committed: LogIndex
     ) throws(WALError) -> (restored: RestoredLog, promise: Promise) {
@@ -173,9 +173,9 @@ package struct NodeLog {
         case broken
     }
 
-    // MARK: harm
+    // MARK: corruption
 
-    /// Flips a bit in what a later record states to be synced.
+    /// Flips a bit in the part that a later record states to be synced.
     /// - Returns: whether there was any such byte.
     mutating func rot(_ random: inout PRNG) -> Bool {
         guard let place = statedPlace(&random) else { return false }
@@ -183,7 +183,7 @@ package struct NodeLog {
         return true
     }
 
-    /// A sector's worth of bytes lands where older records are.
+    /// Overwrites older records with a sector's worth of bytes.
     mutating func misdirect(_ random: inout PRNG) -> Bool {
         guard let place = statedPlace(&random),
             let bytes = disk.medium.disk.contents(of: place.path)
@@ -202,7 +202,7 @@ package struct NodeLog {
     private struct Place {
         var path: String
         var offset: Int
-        /// Where what is stated to be synced ends in this file.
+        /// The end of the part of this file that is stated to be synced.
         var statedEnd: Int
     }
 

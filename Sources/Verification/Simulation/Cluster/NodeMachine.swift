@@ -8,19 +8,19 @@ package import Storage
 package final class NodeMachine {
     package let id: NodeID
     package internal(set) var configuration: NodeCoreConfiguration
-    /// Whom its host sends to.
+    /// The members that its host sends to.
     var membership = ClusterMembership.unknown
-    /// What its log held before it was wiped: others may still count on that.
+    /// Its log before it was wiped, which other nodes may still rely on.
     var lostLog: RaftDisk?
-    /// What it gives to members that come too late for its log.
+    /// Its snapshot for members that its log can't catch up.
     var snapshot: NodeSnapshot?
     /// A snapshot on its disk that its next start installs.
     var arrived: NodeSnapshot?
-    /// How that was begun: written down before anything is removed.
+    /// The record of a begun installation, written before anything is removed.
     var installation: LogBeginning?
-    /// While one is on its way here.
+    /// Whether a snapshot is on its way to this node.
     var awaitsSnapshot = false
-    /// What every step reads; private for the sake of speed, as `NodeProcess` explains.
+    /// The state that every step reads. It is private for speed, as `NodeProcess` explains.
     private struct HotState {
         var process: NodeProcess?
         var boot = 0
@@ -32,27 +32,27 @@ package final class NodeMachine {
     private var hot: HotState
     package internal(set) var log: NodeLog
     var store: NodeStore
-    /// Whether its log's writes become safe by themselves.
+    /// Whether its log's writes are synced automatically.
     package var logSyncing = NodeCluster.LogSyncing.delayed
-    /// While true nothing is written to the shards' files.
+    /// While true, nothing is written to the shards' files.
     package var isStoreStalled = false
-    /// How long a sync takes beyond what the timings say.
+    /// Extra time for each sync, on top of the timings.
     var syncDelayNanoseconds: UInt64 = 0
-    /// What came while it was paused, in order.
+    /// Events that arrived while it was paused, in order.
     var missed: [ScheduledEvent] = []
-    /// Of the process.
+    /// How often the process has started.
     package var starts: Int { boot }
-    /// Writes that the log's thread has taken and not yet synced; nil while it is idle.
+    /// Writes that the log's thread has taken but not yet synced. Nil while it is idle.
     var writesTaken: Int?
-    /// When the log's thread will have been idle for long enough to use the time.
+    /// When the log's thread will have been idle long enough for background work.
     var logIdleAt: UInt64 = 0
     var awaitsIdleTime = false
     var storeBusyUntil: UInt64 = 0
-    /// Calls to the provider that this process has made and that are not yet answered.
+    /// This process's unanswered calls to the provider.
     package internal(set) var callsUnderWay = 0
-    /// Everything that the node has told its operator, over all of its processes.
+    /// Everything that the node has reported to its operator, across restarts.
     package internal(set) var events: [NodeEvent] = []
-    /// Why its last process ended by itself.
+    /// Why its last process halted.
     package internal(set) var halted: HaltReason?
     /// Why its log ended its last process, or keeps it from starting.
     package internal(set) var logFailure: WALError?
@@ -62,10 +62,10 @@ package final class NodeMachine {
     }
     /// Requests to this process that it has not answered yet.
     package internal(set) var unanswered: Set<RequestID> = []
-    /// Transactions of all shards' files, over all of its processes.
+    /// Transactions in all shards' files, across restarts.
     package internal(set) var transactions = 0
     private var nextCheckpoint = 0
-    /// By its monotonic clock: everything that anybody had committed then.
+    /// The cluster's commit index over time, by this node's monotonic clock.
     private var commits: [(at: MonotonicTime, index: LogIndex)] = []
 
     init(
@@ -83,7 +83,7 @@ package final class NodeMachine {
         get { hot.process }
         set { hot.process = newValue }
     }
-    /// Rises with each start of the process: what was under way for an earlier one is lost.
+    /// Increases with each start of the process. Events for an earlier process are dropped.
     var boot: Int {
         get { hot.boot }
         set { hot.boot = newValue }
@@ -102,15 +102,15 @@ package final class NodeMachine {
         set { hot.clock = newValue }
     }
 
-    /// Rises when it is wiped.
+    /// Increases when the node is wiped.
     var incarnation: Incarnation { configuration.raft.incarnation }
 
-    /// What others learn by a connection with it.
+    /// The input that peers get when they connect to this node.
     var connection: Input {
         .connected(configuration.raft.instance, bootstrapNode: process?.core.raft.bootstrapNode)
     }
 
-    /// A copy of what runs on it; nil while the process is down.
+    /// A copy of its core, or nil while the process is down.
     package var core: NodeCore? { process?.core }
     package var isUp: Bool { process != nil }
 
@@ -120,30 +120,30 @@ package final class NodeMachine {
         set { clock.skew = newValue }
     }
 
-    /// What its shards' files would hold after a crash now that loses nothing, if they are a model.
+    /// The contents of its shards' files after a lossless crash now, if the files are a model.
     package var files: [RowTables] {
         var store = store
         store.writePending()
         return store.files.compactMap { $0 as? RowTables }
     }
 
-    /// Makes safe what the next shard in turn has been written.
+    /// Checkpoints the next shard in turn.
     func checkpointNext() {
         store.checkpoint(nextCheckpoint % store.shardCount)
         nextCheckpoint += 1
     }
 
-    /// Notes how far the cluster has come, to be compared with what this node says of its state.
+    /// Records the cluster's progress, to check what this node later says about its staleness.
     func noteCommitted(_ index: LogIndex, at now: MonotonicTime) {
         if commits.last?.index != index { commits.append((now, index)) }
     }
 
-    /// What was committed at that time, or a little before.
+    /// The commit index at that time, or slightly earlier.
     func committed(by time: MonotonicTime) -> LogIndex {
         commits.last { $0.at <= time }?.index ?? .zero
     }
 
-    /// Whatever belongs to a process goes with it.
+    /// Discards all state that belongs to the process.
     func forgetProcess() {
         process = nil
         missed = []

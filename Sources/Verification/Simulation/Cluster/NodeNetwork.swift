@@ -1,6 +1,6 @@
 import Primitives
 
-/// Which links between nodes carry anything.
+/// Tracks which links between nodes are cut.
 struct NodeNetwork {
     private let count: Int
     /// By sender, then receiver.

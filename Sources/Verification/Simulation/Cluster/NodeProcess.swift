@@ -3,12 +3,13 @@ import NodeCore
 import Primitives
 import Raft
 
-/// One process of a node: its core, which is large and never copied, and what the checks look at.
+/// One process of a node: its core, which is large and never copied, and the state that the checks
+/// read.
 ///
-/// Stored properties are private: then the compiler sees every access to them, and leaves out the
-/// checks that it makes at run time of a class's properties.
+/// Stored properties are private so that the compiler sees every access, and can omit its run-time
+/// exclusivity checks.
 final class NodeProcess {
-    /// What one input made of the core.
+    /// The core's state after one input.
     private struct Observed {
         var role: Role
         var present: NodeSummary
@@ -26,7 +27,6 @@ final class NodeProcess {
         state = core
     }
 
-    /// Feeds the core.
     func handle(_ input: Input, at now: Instant, _ effects: inout Effects) {
         observed = Self.handle(input, at: now, &state, &effects, observed)
     }
@@ -34,14 +34,14 @@ final class NodeProcess {
     /// Whether a turn would do anything but tick.
     func needsTurn(at now: MonotonicTime) -> Bool { Self.needsTurn(&state, at: now) }
 
-    // To read from a property of a class Swift copies all of it first, unless it is passed `inout`.
+    // Swift copies a class's whole property before reading from it, unless it is passed `inout`.
 
     private static func handle(
         _ input: Input, at now: Instant, _ core: inout NodeCore, _ effects: inout Effects,
         _ before: Observed
     ) -> Observed {
         core.handle(input, at: now, effects: &effects)
-        // Whatever can be told without a call into the core is.
+        // Avoids calls into the core wherever possible.
         let role = core.raft.role
         let name = role == before.role ? before.present.role : core.roleName
         let present = core.summary(as: name)
@@ -56,12 +56,12 @@ final class NodeProcess {
         core.needsTurn(at: now)
     }
 
-    /// As the step before the present one left it; the checks move it on.
+    /// The summary after the previous step. The checks update it.
     var summary: NodeSummary {
         get { seen }
         set { seen = newValue }
     }
-    /// As the core is now.
+    /// The core's current summary.
     var present: NodeSummary { observed.present }
     var digest: UInt64 { observed.digest }
     var hasWorkLeft: Bool { observed.hasWorkLeft }
@@ -77,7 +77,7 @@ final class NodeProcess {
         core.raft.term(at: index)
     }
 
-    /// An entry, while it is in memory.
+    /// Nil if the entry isn't in memory.
     func entry(at index: LogIndex) -> Entry? { Self.entry(at: index, &state) }
 
     private static func entry(at index: LogIndex, _ core: inout NodeCore) -> Entry? {

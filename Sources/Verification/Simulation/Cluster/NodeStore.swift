@@ -1,11 +1,11 @@
 import Inventory
 import Primitives
 
-/// A node's shard files: transactions are written in order, and a crash loses any suffix of each
-/// shard's since its last checkpoint, each shard on its own.
+/// A node's shard files. Transactions are written in order. In a crash, each shard independently
+/// loses any suffix of those since its last checkpoint.
 struct NodeStore: Sendable {
     private struct Shard {
-        /// As the last checkpoint left it.
+        /// The state at the last checkpoint.
         var durable: any ShardRows
         /// Written since then, one transaction each.
         var volatile: [ShardDelta] = []
@@ -39,14 +39,14 @@ struct NodeStore: Sendable {
         queuedRows = 0
     }
 
-    /// Makes what one shard has written safe.
+    /// Makes one shard's writes durable.
     mutating func checkpoint(_ slot: Int) {
         guard !shards[slot].volatile.isEmpty else { return }
         shards[slot].durable.storeDeltas(shards[slot].volatile)
         shards[slot].volatile = []
     }
 
-    /// What every file holds, whatever happens.
+    /// The index up to which every file is durable.
     var durableIndex: LogIndex {
         shards.reduce(shards[0].durable.appliedIndex) { min($0, $1.durable.appliedIndex) }
     }
@@ -55,13 +55,13 @@ struct NodeStore: Sendable {
         for slot in shards.indices { checkpoint(slot) }
     }
 
-    /// The process ends. What it has written is in the page cache.
+    /// Ends the process. Its writes survive in the page cache.
     mutating func kill() {
         queue = []
         queuedRows = 0
     }
 
-    /// A power loss: of each shard's unsafe transactions some of the oldest survive.
+    /// Simulates a power loss, in which a prefix of each shard's volatile transactions survives.
     mutating func crash(_ random: inout PRNG) {
         kill()
         for slot in shards.indices {
@@ -71,10 +71,10 @@ struct NodeStore: Sendable {
         }
     }
 
-    /// What did not fit into a file, as of each shard's checkpoint.
+    /// Changes that were inconsistent with a file, as of each shard's checkpoint.
     var faults: [String] { shards.flatMap(\.durable.faults) }
 
-    /// As a start finds them.
+    /// The files as a start would find them.
     var files: [any ShardRows] {
         shards.map { shard in
             guard !shard.volatile.isEmpty else { return shard.durable }
@@ -84,7 +84,7 @@ struct NodeStore: Sendable {
         }
     }
 
-    /// What some file has, unless power is lost.
+    /// The highest index in any file, unless power is lost.
     var largestIndex: LogIndex {
         shards.reduce(LogIndex.zero) {
             max($0, $1.volatile.last?.appliedIndex ?? $1.durable.appliedIndex)

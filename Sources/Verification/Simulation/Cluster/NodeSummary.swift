@@ -2,7 +2,7 @@ package import NodeCore
 package import Primitives
 package import Raft
 
-/// What the checks and traces look at in a node, taken out of its core at once.
+/// The parts of a node's state that checks and traces read, copied from its core in one go.
 package struct NodeSummary: Hashable, Sendable {
     package var role: RoleName
     package var term: Term
@@ -10,14 +10,14 @@ package struct NodeSummary: Hashable, Sendable {
     package var commit: LogIndex
     package var applied: LogIndex
     package var last: LogPosition
-    /// What Raft takes to be on this node's disk.
+    /// The index that Raft considers durable on this node.
     package var durable: LogIndex
 }
 
 extension NodeCore {
     var summary: NodeSummary { summary(as: roleName) }
 
-    /// Inlined, for the sake of speed: a call would copy the core.
+    /// Inlined for speed, because a call would copy the core.
     @inline(__always) func summary(as role: RoleName) -> NodeSummary {
         NodeSummary(
             role: role, term: raft.hardState.term, vote: raft.hardState.vote,

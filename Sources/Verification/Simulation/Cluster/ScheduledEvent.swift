@@ -2,35 +2,35 @@ import NodeCore
 import Primitives
 import Raft
 
-/// Something that will happen at its time. Small: what is large stands elsewhere.
+/// An event in the simulation's queue. Large payloads are stored elsewhere to keep it small.
 enum ScheduledEvent: Sendable {
-    /// A tick of the host's loop; the next one follows it.
+    /// A tick of the host's loop, which schedules the next tick.
     case tick(slot: Int, boot: Int)
     /// A turn after other inputs, or because work is left.
     case turn(slot: Int, boot: Int)
     case delivery(NodeEnvelope)
     indirect case requested(slot: Int, boot: Int, ClientRequest)
-    /// The log's thread has done what it took on.
+    /// The log's thread has finished its writes.
     case synced(slot: Int, boot: Int)
     /// The log's thread has had nothing to do for a while.
     case logIdle(slot: Int, boot: Int)
     indirect case stored(slot: Int, boot: Int, flushes: [RequestID])
-    /// One shard's file is checkpointed; the next follows.
+    /// Checkpoints one shard's file, and schedules the next.
     case checkpoint(slot: Int, boot: Int)
     indirect case fetched(slot: Int, boot: Int, LogFetch)
-    /// The log's thread comes to remove what is not needed.
+    /// The log's thread removes unneeded entries.
     indirect case cut(slot: Int, boot: Int, LogCut)
-    /// A snapshot arrives, if its source still can send it.
+    /// A snapshot arrives, if its source can still send it.
     case snapshot(slot: Int, boot: Int, from: NodeID)
     /// The call reaches the provider.
     indirect case called(slot: Int, boot: Int, ProviderCall)
     /// It reaches the provider after its caller has given up.
     indirect case calledLate(ProviderCall)
     indirect case answered(slot: Int, boot: Int, ProviderCallID, ProviderResult)
-    /// A timer of whoever drives the cluster.
+    /// A timer set by the cluster's driver.
     case timer(Int)
 
-    /// Whether the node looks at the clock.
+    /// Whether the event makes the node check its clock.
     var isTick: Bool {
         switch self {
         case .tick, .turn: true
@@ -41,18 +41,17 @@ enum ScheduledEvent: Sendable {
     }
 }
 
-/// One frame between nodes, on its way.
+/// A frame in flight between nodes.
 struct NodeEnvelope: Sendable {
     var from: NodeID
     var to: NodeID
-    /// Of both ends: a connection ends with either.
+    /// The incarnations of both ends. A connection ends when either changes.
     var fromIncarnation: UInt8
     var toIncarnation: UInt8
     var frame: NodeFrames.Place
 }
 
-/// What is going to happen, in the order of time; what is due at one moment, in that in which it
-/// was scheduled.
+/// Future events in chronological order. Simultaneous events keep their scheduling order.
 struct EventQueue {
     /// Small, so that the heap's moves are cheap.
     private struct Entry: Comparable {
@@ -65,8 +64,8 @@ struct EventQueue {
         static func == (a: Entry, b: Entry) -> Bool { a.sequence == b.sequence }
     }
 
-    /// What was scheduled for the very moment, oldest first: turns, mostly. It comes after all that
-    /// was scheduled for this moment before, and has no need of the heap.
+    /// Events scheduled for the current moment (mostly turns), oldest first. They follow everything
+    /// scheduled for this moment earlier, so they don't need the heap.
     private var immediate: [(at: UInt64, event: ScheduledEvent)] = []
     private var firstImmediate = 0
     private var heap = BinaryHeap<Entry>()
@@ -74,13 +73,13 @@ struct EventQueue {
     private var free: [Int] = []
     private var lastSequence: UInt64 = 0
 
-    /// When the next thing happens.
+    /// The time of the next event.
     var nextAt: UInt64? {
         guard firstImmediate < immediate.count else { return heap.min?.at }
         return min(immediate[firstImmediate].at, heap.min?.at ?? .max)
     }
 
-    /// What is due at this very moment. No later call may name an earlier time.
+    /// Inserts an event that is due right now. No later call may pass an earlier time.
     mutating func insert(_ event: ScheduledEvent, now time: UInt64) {
         immediate.append((time, event))
     }
@@ -96,7 +95,7 @@ struct EventQueue {
         return first
     }
 
-    /// For later.
+    /// Inserts a future event.
     mutating func insert(_ event: ScheduledEvent, at time: UInt64) {
         lastSequence += 1
         let slot: Int

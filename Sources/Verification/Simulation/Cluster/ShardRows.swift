@@ -1,17 +1,17 @@
 package import Inventory
 package import Primitives
 
-/// A shard's file on a simulated node: transactions go in, and a start reads what they have left.
-/// `RowTables` are a model of it. Whoever runs a simulation may bring files of another kind.
+/// A shard's file on a simulated node. Transactions write to it, and a start reads the result.
+/// `RowTables` is a model of it, but a simulation may supply another kind of file.
 package protocol ShardRows: Sendable {
     var shard: ShardID { get }
     /// The last entry whose rows it has.
     var appliedIndex: LogIndex { get }
-    /// What did not fit when it was written.
+    /// Changes that were inconsistent with the file when they were written.
     var faults: [String] { get }
     /// Writes the deltas in one transaction.
     mutating func storeDeltas(_ deltas: [ShardDelta])
-    /// What a start reads. Throws what would keep the node from starting.
+    /// Reads the file as a start does. Throws any error that would keep the node from starting.
     func image() throws -> ShardImage
 }
 
@@ -22,7 +22,7 @@ extension RowTables: ShardRows {
     }
 }
 
-/// Makes the empty file of a shard, among so many event shards.
+/// Creates a shard's empty file, given the number of event shards.
 package struct ShardRowsMaker: Sendable {
     package var make: @Sendable (_ shard: ShardID, _ shardCount: Int) -> any ShardRows
     package init(_ make: @escaping @Sendable (_ shard: ShardID, _ shardCount: Int) -> any ShardRows)
@@ -30,7 +30,7 @@ package struct ShardRowsMaker: Sendable {
         self.make = make
     }
 
-    /// What is no more than values.
+    /// Creates in-memory files.
     package static let model = ShardRowsMaker { shard, shardCount in
         let empty = Inventory(shardCount: shardCount)
         return RowTables(shard, emptyDigest: empty.position(of: shard).digest)

@@ -1,21 +1,20 @@
 package import Primitives
 package import Raft
 
-/// One node's log files as Raft sees them: what is safe, and what was asked for and may be lost.
+/// One node's log as Raft sees it: the durable part, and the pending writes that may be lost.
 package struct RaftDisk: Sendable {
     package private(set) var hardState = HardState.initial
-    /// Entry 1 first; also those that the real log no longer has, or never had because a snapshot
-    /// took their place.
+    /// Starts with entry 1. Includes entries that the real log has dropped, or never had because a
+    /// snapshot replaced them.
     package private(set) var entries: [Entry] = []
-    /// Asked for and not synced, in order.
+    /// Writes that were requested but not yet synced, in order.
     package private(set) var pending: [LogWrite] = []
 
     package init() {}
 
-    /// Asks for a write.
     package mutating func enqueue(_ write: LogWrite) { pending.append(write) }
 
-    /// Carries out the oldest `count` writes; nil when there is nothing to do.
+    /// Carries out the oldest `count` writes. Returns nil if there are none.
     package mutating func sync(_ count: Int) -> DurabilityReport? {
         let done = pending.prefix(count)
         guard let last = done.last else { return nil }
@@ -35,17 +34,17 @@ package struct RaftDisk: Sendable {
         return DurabilityReport(syncedUpTo: last.id)
     }
 
-    /// A crash: the oldest `surviving` of the unsynced writes made it, unreported.
+    /// Simulates a crash in which the oldest `surviving` unsynced writes survive, unreported.
     package mutating func crash(surviving: Int) {
         _ = sync(surviving)
         pending = []
     }
 
-    /// A snapshot takes the place of the entries: these are what it stands for.
+    /// Replaces the entries with those that a snapshot covers.
     mutating func replaceEntries(by history: [Entry]) { entries = history }
 
-    /// What a start finds. At most `tailEntriesMax` entries come along, the others must be fetched;
-    /// memberships that are not known to be committed do in any case.
+    /// The log that a start finds. It includes at most `tailEntriesMax` entries, and the others
+    /// must be fetched. Memberships that aren't known to be committed are always included.
     package func restored(committed: LogIndex, tailEntriesMax: Int) -> RestoredLog {
         let known = Int(committed.rawValue)
         let doubtful = entries.dropFirst(known).firstIndex { $0.kind == .configuration }
@@ -58,8 +57,8 @@ package struct RaftDisk: Sendable {
         return log
     }
 
-    /// Takes over what a reopened log holds: all that was synced, and any first part of the rest.
-    /// - Returns: whether it is just that.
+    /// Adopts a reopened log, which must hold all synced writes and any prefix of the rest.
+    /// - Returns: whether the log holds exactly that.
     mutating func adopt(_ restored: RestoredLog) -> Bool {
         let unreported = pending
         pending = []

@@ -1,15 +1,13 @@
 package import Primitives
 
-/// A simulated disk that outlives the process that uses it, and can be harmed meanwhile.
+/// A simulated disk that outlives the process that uses it, and can be corrupted between processes.
 package struct SharedDisk: Disk {
-    /// What all copies of a `SharedDisk` share.
+    /// The state that all copies of a `SharedDisk` share.
     package final class Medium {
-        /// The disk itself.
         package var disk: SimulatedDisk
         init(_ disk: SimulatedDisk) { self.disk = disk }
     }
 
-    /// What it shares with its copies.
     package let medium: Medium
 
     package init(_ disk: SimulatedDisk = SimulatedDisk()) { medium = Medium(disk) }

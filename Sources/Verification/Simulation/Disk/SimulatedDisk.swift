@@ -1,24 +1,22 @@
 package import Primitives
 
-/// A disk in memory that can do to its files what power loss does to real ones. What was written
-/// lies in a volatile layer until it is synced; a crash keeps any part of it, sector by sector, and
-/// any of the directory changes that were not synced. It is a value: a copy is a snapshot.
+/// An in-memory disk that simulates the effects of power loss. Writes stay in a volatile layer
+/// until they are synced. A crash keeps any subset of the unsynced sectors and directory changes.
+/// The disk is a value, so a copy is a snapshot.
 ///
 /// A failed sync behaves as Linux does (Rebello et al., ATC 2020): the data stays readable, is
 /// never written, and the next sync succeeds.
 package struct SimulatedDisk: Disk, Sendable {
     package static let sectorBytes = 512
 
-    /// Files by number, to which names refer; nil for those that are gone.
+    /// Files by number, which names refer to. Nil for deleted files.
     var files: [SimulatedFile?] = []
     var names = SimulatedDirectory()
-    /// What goes wrong, and when.
     package var faults: SimulatedFaults
 
-    /// An empty disk.
     package init(faults: SimulatedFaults = SimulatedFaults()) { self.faults = faults }
 
-    /// Operations that change something, or make it durable, so far.
+    /// The number of operations so far that changed or synced something.
     package var operations: Int { faults.operations }
 
     package mutating func list(directory: String) throws(DiskError) -> [String] {
@@ -104,7 +102,7 @@ package struct SimulatedDisk: Disk, Sendable {
             if !faults.isPowerLost { files[file.slot]?.forgetUnsynced() }
             throw error
         }
-        // Power that fails during a sync leaves it to the crash what was saved.
+        // If power fails during a sync, the crash decides what was saved.
         if !faults.losesPowerNow { files[file.slot]?.sync() }
         try faults.finish("sync", path)
     }

@@ -1,6 +1,6 @@
 package import Primitives
 
-/// The numbers of `errno(3)` that a simulated disk answers, as Linux has them.
+/// The Linux `errno(3)` values that a simulated disk returns.
 enum Errno {
     static let noEntry: Int32 = 2
     static let inputOutput: Int32 = 5
@@ -8,10 +8,10 @@ enum Errno {
     static let noSpace: Int32 = 28
 }
 
-/// What goes wrong on a simulated disk, planned ahead. Operations that change something or make it
-/// durable are counted from 1.
+/// The planned faults of a simulated disk. Operations that change or sync something are counted
+/// from 1.
 package struct SimulatedFaults: Sendable {
-    /// The operation that fails with this number instead of being done.
+    /// Makes one operation fail with an error number, without any effect.
     package struct Failure: Sendable {
         package var operation: Int
         package var errno: Int32
@@ -21,25 +21,26 @@ package struct SimulatedFaults: Sendable {
         }
     }
 
-    /// The most bytes in all files; a write beyond is cut short and fails with ENOSPC.
+    /// The limit on the total size of all files. A write beyond it is cut short with ENOSPC.
     package var capacityBytes: Int?
     package var failures: [Failure] = []
-    /// The next sync of a file fails with this number. What it should have written stays readable
-    /// and is never written.
+    /// The next sync of a file fails with this error number. Its data stays readable, but is never
+    /// written.
     package var nextSyncFails: Int32?
-    /// During this operation the power fails: it may be done, in part, or not; all later ones fail.
+    /// The power fails during this operation, which may take full, partial or no effect. All later
+    /// operations fail.
     package var losesPowerAt: Int?
-    /// Whatever reads this byte of a file is refused.
+    /// Any read of this byte of a file fails.
     package var unreadable: (path: String, offset: Int)?
     package private(set) var operations = 0
 
     package init() {}
 
-    /// Whether the power has failed; for the operation during which it does, see `losesPowerNow`.
+    /// Whether the power has failed. For the operation during which it fails, see `losesPowerNow`.
     var isPowerLost: Bool { losesPowerAt.map { operations > $0 } ?? false }
     var losesPowerNow: Bool { operations == losesPowerAt }
 
-    /// Counts an operation and refuses it when the plan says so.
+    /// Counts an operation, and fails it if the plan says so.
     mutating func step(_ operation: String, _ path: String) throws(DiskError) {
         operations += 1
         if isPowerLost {
@@ -50,7 +51,7 @@ package struct SimulatedFaults: Sendable {
         }
     }
 
-    /// Refuses a sync of a file, once, when the plan says so.
+    /// Fails one sync of a file, if the plan says so.
     mutating func stepSync(_ path: String) throws(DiskError) {
         try step("sync", path)
         if let errno = nextSyncFails.take() {
@@ -65,24 +66,23 @@ package struct SimulatedFaults: Sendable {
         }
     }
 
-    /// Of `growth` bytes, those for which there is space.
+    /// How many of `growth` bytes fit on the disk.
     func room(for growth: Int, used: Int) -> Int {
         guard let capacityBytes else { return growth }
         return max(0, min(growth, capacityBytes - used))
     }
 }
 
-/// What a power loss makes of sectors that were not synced.
+/// The effect of a power loss on unsynced sectors.
 package enum SectorLoss: Sendable {
-    /// Each is as before the write, or as after it.
+    /// Each sector has either its old or its new contents.
     case oldOrNew
-    /// Or neither: the drive was writing it, and its bytes of that write are noise.
+    /// A sector may also be torn, with noise in place of the bytes that were being written.
     case oldNewOrNoise
 }
 
-/// One crash: which unsynced sectors and names survive it.
+/// Decides which unsynced sectors and names survive one crash.
 struct SimulatedCrash {
-    /// What becomes of one sector.
     enum SectorOutcome {
         case kept
         case lost
@@ -112,8 +112,8 @@ struct SimulatedCrash {
 }
 
 extension SimulatedDisk {
-    /// Power loss and return: of what was not synced a random part survives, in any order; planned
-    /// faults are forgotten.
+    /// Simulates a power cycle. A random part of the unsynced data survives, in any order. Clears
+    /// the planned faults.
     package mutating func crash(random: inout PRNG, loss: SectorLoss = .oldOrNew) {
         var crash = SimulatedCrash(random: &random, loss: loss)
         for number in files.indices { files[number]?.crash(&crash) }
@@ -123,13 +123,13 @@ extension SimulatedDisk {
         faults = SimulatedFaults()
     }
 
-    /// Bit rot: flips one bit of what is on the medium, and of what is read.
+    /// Simulates bit rot by flipping one bit, both on the medium and in what reads return.
     package mutating func flip(bit: Int, of path: String) {
         guard let number = names.files[path] else { invariantFailure("no file \(path)") }
         files[number]?.flip(bit: bit)
     }
 
-    /// A write that was meant for another place landed here: the medium and what is read change.
+    /// Simulates a misdirected write, which changes both the medium and what reads return.
     package mutating func misdirect(_ bytes: [UInt8], to path: String, at offset: Int) {
         guard let number = names.files[path] else { invariantFailure("no file \(path)") }
         files[number]?.misdirect(bytes, at: offset)
@@ -143,7 +143,7 @@ extension SimulatedDisk {
     /// Bytes that may still be written.
     package var freeBytes: Int { faults.capacityBytes.map { max(0, $0 - usedBytes) } ?? .max }
 
-    /// All bytes of a file; nil when there is none.
+    /// A file's bytes, or nil if it doesn't exist.
     package func contents(of path: String) -> [UInt8]? {
         names.files[path].flatMap { files[$0]?.content }
     }

@@ -1,13 +1,13 @@
 import Primitives
 
-/// A file's bytes: what reads see, what a crash can't take, and the writes in between.
+/// A file's bytes: the visible contents, the durable contents, and the writes in between.
 struct SimulatedFile: Sendable {
     private struct Write: Sendable {
         var offset: Int
         var bytes: ArraySlice<UInt8>
     }
 
-    /// The name it was created by, for error messages.
+    /// Its original name, for error messages.
     let path: String
     private(set) var content: [UInt8] = []
     private var durable: [UInt8] = []
@@ -26,7 +26,7 @@ struct SimulatedFile: Sendable {
         unsynced.removeAll()
     }
 
-    /// A failed sync: the pages are marked clean and will not be written.
+    /// Simulates a failed sync, which marks the pages clean without writing them.
     mutating func forgetUnsynced() { unsynced.removeAll() }
 
     mutating func flip(bit: Int) {
@@ -40,7 +40,7 @@ struct SimulatedFile: Sendable {
         Self.apply(bytes, at: offset, to: &durable)
     }
 
-    /// Keeps of each unsynced write those sectors that the crash chooses.
+    /// Keeps the sectors of each unsynced write that the crash chooses.
     mutating func crash(_ crash: inout SimulatedCrash) {
         let sectorBytes = SimulatedDisk.sectorBytes
         for write in unsynced {
@@ -80,7 +80,7 @@ struct SimulatedFile: Sendable {
     }
 }
 
-/// The names on the disk: what is seen, what a crash can't take, and the changes in between.
+/// The disk's names: the visible ones, the durable ones, and the changes in between.
 struct SimulatedDirectory: Sendable {
     private enum Change: Sendable {
         case directory(String)
@@ -102,7 +102,7 @@ struct SimulatedDirectory: Sendable {
         var files: [String: Int] = [:]
         var directories: [String] = ["."]
 
-        /// Whether the directory and all above it are there.
+        /// Whether the directory and all its ancestors exist.
         func reaches(_ directory: String) -> Bool {
             var path = directory
             while path != "." {
@@ -163,7 +163,7 @@ struct SimulatedDirectory: Sendable {
         unsynced.removeAll { $0.directory == directory }
     }
 
-    /// Keeps those unsynced changes that the crash chooses; what lies in a lost directory is lost.
+    /// Keeps the unsynced changes that the crash chooses. A lost directory loses its contents.
     mutating func crash(_ crash: inout SimulatedCrash) {
         for change in unsynced where crash.keeps() { durable.apply(change) }
         unsynced.removeAll()

@@ -1,77 +1,76 @@
 package import Primitives
 
-/// Whom a fault hits.
+/// The node that a fault hits.
 package enum FaultTarget: Hashable, Sendable {
     case node(NodeID)
-    /// Whoever leads when it begins; else the first node that is up.
+    /// The leader when the fault begins, or else the first node that is up.
     case leader
 }
 
-/// Something that goes wrong. Those with a length end by themselves; what they did to a node's
-/// process ends with its restart. To add one: a case here, its words in `FaultPlan+Text`, its draw
-/// in `FaultPlan+Draw`, its effect in `FaultRun`.
+/// A fault in a plan. Faults with a duration end by themselves, and a restart undoes their effect
+/// on a process. To add one, add a case here, its syntax in `FaultPlan+Text`, its draw in
+/// `FaultPlan+Draw`, and its effect in `FaultRun`.
 package enum Fault: Hashable, Sendable {
-    /// SIGKILL; the process starts again when the fault ends.
+    /// SIGKILL. The process restarts when the fault ends.
     case kill(FaultTarget)
-    /// The machine loses its power and gets it back when the fault ends.
+    /// The machine loses power until the fault ends.
     case powerLoss(FaultTarget)
-    /// The same in the middle of a disk operation: the so-manieth from now.
+    /// A power loss during the nth disk operation from now.
     case powerLossDuring(FaultTarget, operation: Int)
-    /// SIGSTOP until the end.
+    /// SIGSTOP until the fault ends.
     case pause(FaultTarget)
-    /// Members of different groups don't reach each other; one in no group reaches all (a bridge).
+    /// Partitions the groups from each other. A node in no group reaches all of them (a bridge).
     case split([[NodeID]])
-    /// The same, on and off.
+    /// A partition that switches on and off.
     case flap([[NodeID]], every: Milliseconds)
-    /// Nothing gets from the first nodes to the others; the way back is open.
+    /// Drops messages from the first nodes to the others, but not in the other direction.
     case oneWay(from: [NodeID], to: [NodeID])
-    /// Of a thousand messages so many are lost.
+    /// Drops this share of the messages.
     case loss(permille: Int)
-    /// Of a thousand messages so many come twice.
+    /// Delivers this share of the messages twice.
     case repetition(permille: Int)
-    /// Each message takes up to so much longer, so that later ones overtake it.
+    /// Delays each message by up to this much, so that later ones can overtake it.
     case delay(Milliseconds)
-    /// Each sync of the log takes so much longer.
+    /// Each sync of the log takes this much longer.
     case slowDisk(FaultTarget, Milliseconds)
-    /// Syncs of the log don't end before the fault does.
+    /// Syncs of the log block until the fault ends.
     case stalledDisk(FaultTarget)
-    /// No room but for so many bytes: writes fail, and with them the node, until the end.
+    /// Only this many bytes are free until the fault ends. Writes fail, and so does the node.
     case fullDisk(FaultTarget, bytesFree: Int)
-    /// The next operation on the log's disk fails, and with it the node.
+    /// The next operation on the log's disk fails, and so does the node.
     case failedOperation(FaultTarget)
-    /// The log's next sync fails, and with it the node; what it should have saved stays readable
-    /// and is never written.
+    /// The log's next sync fails, and so does the node. The sync's data stays readable, but is
+    /// never written.
     case failedSync(FaultTarget)
-    /// A bit of the log's older bytes turns.
+    /// Flips a bit in the log's older bytes.
     case rot(NodeID)
     /// A write meant for elsewhere lands on the log's older bytes.
     case misdirectedWrite(NodeID)
-    /// The node loses its disk, if the others can do without it, and is initialised again: another
-    /// member in the place of the old one.
+    /// If the others can spare it, the node loses its disk and is reinitialised, as a new member
+    /// that replaces the old one.
     case wipe(NodeID)
-    /// The node is no member until the end, when it comes back: in the place of the other one, if
+    /// The node leaves the cluster until the fault ends. It returns in place of the other node, if
     /// one is named.
     case absence(NodeID, successorOf: NodeID?)
-    /// Rows are not written behind.
+    /// Write-behind stalls.
     case stalledStore(FaultTarget)
-    /// The wall clock is set ahead, or back, and right again at the end.
+    /// The wall clock jumps ahead or back, and is corrected when the fault ends.
     case clockJump(FaultTarget, Milliseconds)
-    /// Both clocks run too fast, or too slow, by so many parts per million.
+    /// Both clocks run fast or slow by this many parts per million.
     case clockDrift(FaultTarget, ppm: Int)
     /// The leader is asked to hand over.
     case transfer
-    /// The payment provider answers nobody.
+    /// The payment provider doesn't answer.
     case providerDown
-    /// Of a thousand calls to it so many are lost, and of a thousand answers.
+    /// Drops this share of the calls to the provider, and of its answers.
     case providerLoss(permille: Int)
 }
 
-/// One fault of a plan.
 package struct PlannedFault: Hashable, Sendable {
-    /// From the moment when the sale is open.
+    /// Counted from the opening of the sale.
     package var at: Milliseconds
     package var fault: Fault
-    /// Zero for what happens at once.
+    /// Zero for an instantaneous fault.
     package var span: Milliseconds
 
     package init(at: Milliseconds, fault: Fault, span: Milliseconds = .zero) {
@@ -81,10 +80,9 @@ package struct PlannedFault: Hashable, Sendable {
     }
 }
 
-/// What is going to go wrong in a run, and when: a value that can be printed, read back, and made
-/// smaller.
+/// A run's faults and their times, as a value that can be printed, parsed and shrunk.
 package struct FaultPlan: Hashable, Sendable {
-    /// By rising time.
+    /// In chronological order.
     package var faults: [PlannedFault]
 
     package init(_ faults: [PlannedFault] = []) {

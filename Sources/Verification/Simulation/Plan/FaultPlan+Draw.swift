@@ -1,11 +1,11 @@
 package import Primitives
 
 extension FaultPlan {
-    /// A plan for so many nodes, all of which begins within `span`. At most a minority's disks are
-    /// damaged: what remains can do without them.
+    /// Draws a plan for `count` nodes, whose faults all begin within `span`. It damages at most a
+    /// minority of the disks, so the rest can carry on.
     package init(nodes count: Int, within span: Milliseconds, _ random: inout PRNG) {
         let nodes = (1...count).map { NodeID(UInt16($0)) }
-        // Calm seeds let long leaderships happen; wild ones hardly let anybody lead.
+        // Calm seeds allow long leaderships. Wild ones hardly let any node lead.
         let pause = [400, 1_500, 4_000, 15_000].pick(&random)
         var draw = FaultDraw(nodes: nodes, random: random)
         var faults: [PlannedFault] = []
@@ -20,7 +20,7 @@ extension FaultPlan {
 }
 
 extension FaultPlan {
-    /// Adds a wiped node. With those whose disks are damaged they stay a minority.
+    /// Adds a wiped node. Wiped and damaged nodes together stay a minority.
     mutating func addWipe(nodes count: Int, within span: Milliseconds, _ random: inout PRNG) {
         let damaged = damagedNodes.sorted()
         let all = (1...count).map { NodeID(UInt16($0)) }
@@ -30,8 +30,8 @@ extension FaultPlan {
         self = FaultPlan(faults + [PlannedFault(at: at, fault: .wipe(node), span: length)])
     }
 
-    /// Members that go and come back. Their disks must be sound: a member that is gone can't stand
-    /// in for a damaged one.
+    /// Adds members that leave and return. Their disks must be intact, because an absent member
+    /// can't stand in for a damaged one.
     mutating func addAbsences(nodes count: Int, within span: Milliseconds, _ random: inout PRNG) {
         let all = (1...count).map { NodeID(UInt16($0)) }
         let absences = (0...random.next(in: 0...3)).map { _ in
@@ -45,18 +45,17 @@ extension FaultPlan {
         self = FaultPlan(faults + absences)
     }
 
-    /// Whether some node's disk does not last.
+    /// Whether any node loses its disk.
     var losesDisks: Bool {
         !damagedNodes.isEmpty
             || faults.contains { if case .wipe = $0.fault { true } else { false } }
     }
 }
 
-/// Draws faults.
 private struct FaultDraw {
     let nodes: [NodeID]
     var random: PRNG
-    /// Those whose disks may be damaged.
+    /// The nodes whose disks may be damaged.
     private let damageable: ArraySlice<NodeID>
 
     init(nodes: [NodeID], random: PRNG) {
@@ -77,7 +76,7 @@ private struct FaultDraw {
         }
     }
 
-    /// Whoever is elected next knows what time it is from few others, and one of them is wrong.
+    /// The next leader learns the time from only a few peers, and one of them is wrong.
     private mutating func wrongClockAtElection(_ at: Milliseconds) -> [PlannedFault] {
         let spans = [300, 1_500, 6_000]
         let jump = Fault.clockJump(.node(nodes.pick(&random)), jump())
@@ -91,8 +90,8 @@ private struct FaultDraw {
         ]
     }
 
-    /// Cut off from all others with a clock at half its speed: if it led it believes that it still
-    /// does, long after another was elected, and its clients still reach it.
+    /// Isolates a node whose clock runs at half speed. If it was the leader, it believes that it
+    /// still is, long after another was elected, and its clients still reach it.
     private mutating func strandedNode(_ at: Milliseconds) -> [PlannedFault] {
         let node = nodes.pick(&random)
         let span = Milliseconds(Int64(random.next(in: 200...2_000)))
@@ -102,7 +101,7 @@ private struct FaultDraw {
         ]
     }
 
-    /// Cut off while its disk hangs: when that goes on, others may have replaced what it writes.
+    /// Isolates a node while its disk hangs. When the disk resumes, its entries may be outdated.
     private mutating func outdatedWrites(_ at: Milliseconds) -> [PlannedFault] {
         let node = nodes.pick(&random)
         let cut = random.next(in: 300...2_000)
@@ -172,7 +171,7 @@ private struct FaultDraw {
         return Milliseconds(random.next(below: 2) == 0 ? size : -size)
     }
 
-    /// Two sides, and now and then a node in between that reaches both.
+    /// Two sides, and occasionally a node in between that reaches both.
     private mutating func groups() -> [[NodeID]] {
         var order = shuffled()
         if order.count > 2, random.next(below: 4) == 0 { order.removeLast() }

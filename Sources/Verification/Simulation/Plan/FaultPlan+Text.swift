@@ -1,13 +1,13 @@
 import Primitives
 
-// A plan in words: one fault a line, or separated by semicolons. What is printed can be read back.
+// A plan's text form, with faults separated by newlines or semicolons. It round-trips.
 //
 //     at 1200 kill leader for 600; at 1500 split 1|2,3 for 900; at 2000 rot 3
 
 extension FaultPlan: CustomStringConvertible {
     package var description: String { faults.map { "\($0)" }.joined(separator: "; ") }
 
-    /// Reads a plan. Empty lines and what follows a `#` don't count.
+    /// Parses a plan. Ignores empty lines, and anything after a `#`.
     package init(parsing text: String) throws(FaultPlanError) {
         var faults: [PlannedFault] = []
         for line in text.split(separator: "\n") {
@@ -20,7 +20,7 @@ extension FaultPlan: CustomStringConvertible {
     }
 }
 
-/// The words that are not a fault.
+/// Text that doesn't parse as a fault.
 package struct FaultPlanError: Error, CustomStringConvertible {
     package var text: String
     package var description: String { "not a fault: '\(text)'" }

@@ -4,24 +4,23 @@ package import Primitives
 import Raft
 package import Storage
 
-/// Everything that a run is made of: a value drawn from one seed, of which each part can be
-/// replaced. Whoever wants to tell a run something more (a planted bug, say) adds it here.
+/// All parameters of a run, drawn from one seed. Each part can be replaced. If a run needs another
+/// parameter (a planted bug, say), add it here.
 package struct Scenario: Sendable {
-    /// Of the streams of chance that are drawn from while it runs, too.
+    /// Also seeds the generators that are used during the run.
     package var seed: UInt64
     package var nodes: Int
     package var shardCount: Int
-    /// From the opening of the sale to the end of all faults.
+    /// The time from the opening of the sale to the end of all faults.
     package var span: Milliseconds
     package var limits: NodeLimits
     package var log: WALOptions
     package var timings: NodeTimings
     package var clientLoad: ClientLoad
     package var plan: FaultPlan
-    /// How often machines are lost, one or several at once, when all else has ceased.
+    /// How often machines are lost, one or several at once, after all other activity has ceased.
     package var losses = 3
 
-    /// The scenario of a seed.
     package init(seed: UInt64) {
         var random = PRNG(seed: seed)
         self.seed = seed
@@ -60,10 +59,10 @@ package struct Scenario: Sendable {
         }
         if random.next(below: 3) == 0 {
             limits.featureLevelAtFirst = .replayWindow
-            // Such nodes ask again and again, until all know what that is.
+            // At this level, nodes keep retrying a failed refund until all are upgraded.
             clientLoad.hasFailingRefunds = false
         }
-        // No draw of its own: the other seeds stay what they were.
+        // Draws no random number, so that other seeds are unaffected.
         if [9, 15].contains(seed % 16) {
             clientLoad.hasCrowds = true
             limits.featureLevelAtFirst = .current
@@ -82,7 +81,7 @@ package struct Scenario: Sendable {
         if seed % 4 == 0 { keepToTheRules() }
     }
 
-    /// Steps are small, so that a ballot takes many.
+    /// Uses small steps, so that a ballot needs many of them.
     private mutating func addWishes() {
         clientLoad.hasWishes = true
         clientLoad.hasBoxOffice = seed % 64 == 50
@@ -92,15 +91,15 @@ package struct Scenario: Sendable {
         limits.featureLevelAtFirst = .current
     }
 
-    /// What clients are told is then judged by a checker that knows nothing of archives, forgotten
-    /// keys and seats that are off sale.
+    /// Restricts the run so that its answers can be judged by the linearizability checker, which
+    /// knows nothing about archives, forgotten keys and seats that are off sale.
     private mutating func keepToTheRules() {
         limits.replayWindowSeconds = ExpireDue.replayWindowSecondsDefault
         limits.retirement = nil
         clientLoad.blocksSeats = false
     }
 
-    /// Whether that checker may judge.
+    /// Whether the linearizability checker can judge this run.
     package var isByTheRules: Bool {
         limits.replayWindowSeconds == ExpireDue.replayWindowSecondsDefault
             && limits.retirement == nil && !clientLoad.blocksSeats
@@ -116,8 +115,8 @@ package struct Scenario: Sendable {
         }
     }
 
-    /// Slow disks and links: much is under way at once. Timeouts grow with them, so that somebody
-    /// is elected.
+    /// Slows disks and links, so that much is in flight at once. Timeouts grow to match, so that
+    /// elections still succeed.
     private mutating func slowDown(_ random: inout PRNG) {
         timings.logSyncMicroseconds = [
             200...1_000, 200...20_000, 10_000...60_000, 50_000...300_000,
@@ -129,8 +128,8 @@ package struct Scenario: Sendable {
         limits.logStallMax = .seconds(1)
     }
 
-    /// Three nodes as they are configured by default, which nothing befalls, under 50 operations a
-    /// second: what speed is measured with.
+    /// The scenario for measuring speed: three nodes with the default configuration, no faults, and
+    /// 50 operations a second.
     package static func calm(seed: UInt64, span: Milliseconds) -> Scenario {
         var scenario = Scenario(seed: seed)
         scenario.nodes = 3
@@ -149,7 +148,7 @@ package struct Scenario: Sendable {
     }
 }
 
-/// The limits and spans of a node's core that a scenario chooses.
+/// The limits and durations of a node's core that a scenario chooses.
 package struct NodeLimits: Hashable, Sendable {
     package var heartbeatTicks = 5
     package var electionTicksMin = 30
@@ -166,15 +165,15 @@ package struct NodeLimits: Hashable, Sendable {
     package var logRetention = Milliseconds(600_000)
     package var freeBytesMin = 0
     package var expiryStepMax: UInt32 = 1_024
-    /// Of the first node; each next one would remember for a second more.
+    /// The first node's value. Each further node has one second more.
     package var replayWindowSeconds = ExpireDue.replayWindowSecondsDefault
     package var freshnessInterval = Milliseconds(500)
     package var stalenessMax = Milliseconds.seconds(5)
-    /// Nil: no event grows old enough.
+    /// If nil, no event is retired.
     package var retirement: Retirement?
-    /// What nodes can do until they are started again: then all have the present version.
+    /// The nodes' feature level until they restart, after which they have the current version.
     package var featureLevelAtFirst = FeatureLevel.current
-    /// Of a thousand choices that the core may take either way, so many are the rare one.
+    /// The chance that the core takes the rare path where it has a free choice.
     package var buggifyPermille = 0
 
     package init() {}
@@ -196,7 +195,7 @@ package struct NodeLimits: Hashable, Sendable {
         freshnessInterval = Milliseconds([50, 100, 300].pick(&random))
         buggifyPermille = [0, 0, 5, 50].pick(&random)
         replayWindowSeconds = [3_600, 10].pick(&random)
-        // No draw of its own: the seeds stay what they were.
+        // Draws no random number, so that existing seeds are unaffected.
         stalenessMax = max(timeout, Milliseconds(freshnessInterval.rawValue * 10))
     }
 
@@ -230,33 +229,33 @@ package struct NodeLimits: Hashable, Sendable {
     }
 }
 
-/// Who buys, and how often.
+/// The buyers' workload.
 package struct ClientLoad: Hashable, Sendable {
     package var clients = 10
-    /// Of all clients together, while everything is answered.
+    /// The total for all clients, as long as every request is answered.
     package var operationsPerSecond = 50
-    /// A new event goes on sale each time this has passed.
+    /// A new event goes on sale at this interval.
     package var saleInterval = Milliseconds(2_000)
     package var ttlSeconds: UInt32 = 5
-    /// Of a thousand requests so many go to any node, the others to who leads.
+    /// The share of requests that go to a random node instead of the leader.
     package var misroutedPermille = 250
     /// Whether seats are taken off sale and back.
     package var blocksSeats = true
-    /// Whether some payments can't be given back by their provider.
+    /// Whether the provider fails to refund some payments.
     package var hasFailingRefunds = true
     /// Whether some events have waiting rooms.
     package var hasCrowds = false
     /// Whether organizers change events while they are sold.
     package var changesEvents = false
-    /// Whether seats are chosen, kept for some, and exchanged.
+    /// Whether seats are picked, allotted and exchanged.
     package var hasBoxOffice = false
     /// Whether the box office's tickets are scanned.
     package var hasDoor = false
     /// Whether events have waiting lists and ballots.
     package var hasWishes = false
-    /// The provider tells some node of some payment each time this has passed.
+    /// At this interval, the provider reports a random payment to a random node.
     package var webhookInterval = Milliseconds(500)
-    /// Of a thousand times so often the provider first finds that it has the money after all.
+    /// The chance per webhook that the provider first reverses a decline or a cancellation.
     package var reversalPermille = 0
 
     package init() {}
@@ -273,7 +272,7 @@ package struct ClientLoad: Hashable, Sendable {
 }
 
 extension Retirement {
-    /// Events live for seconds, and are remembered for as long again, or for good.
+    /// Events live for seconds, and are then remembered for as long again, or for ever.
     fileprivate init(drawnFrom random: inout PRNG) {
         let archiveAge = Milliseconds([1_000, 3_000, 8_000].pick(&random))
         self.init(
@@ -284,7 +283,7 @@ extension Retirement {
 }
 
 extension RandomAccessCollection where Index == Int {
-    /// One of them, each equally likely; there must be one.
+    /// A uniformly random element. The collection must not be empty.
     func pick(_ random: inout PRNG) -> Element {
         self[random.next(in: startIndex...(endIndex - 1))]
     }

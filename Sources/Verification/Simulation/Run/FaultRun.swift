@@ -4,23 +4,23 @@ import Raft
 import SaleChecks
 import Storage
 
-/// Carries out a plan: what goes wrong at a moment follows from the faults that are under way then,
-/// so that they may overlap and end in any order.
+/// Carries out a plan. The conditions at any moment are derived from the active faults, so faults
+/// may overlap and end in any order.
 struct FaultRun {
     private struct Active {
         var fault: Fault
-        /// Whom it hits; nil for those that hit no node of their own.
+        /// The node that the fault hits, or nil if it has no single target.
         var node: NodeID?
-        /// Of a flapping partition.
+        /// The state of a flapping partition.
         var isOpen = false
     }
 
     private var plan: FaultPlan
     private let calm: NodeTimings
-    /// By the place in the plan; nil before and after.
+    /// By index in the plan. Nil before a fault begins and after it ends.
     private var active: [Active?]
     private var random: PRNG
-    /// Nodes that ended by themselves and wait for their supervisor.
+    /// Nodes that halted, and wait for their supervisor.
     private var awaitingRestart: Set<NodeID> = []
 
     init(_ plan: FaultPlan, _ calm: NodeTimings, _ random: PRNG) {
@@ -32,7 +32,7 @@ struct FaultRun {
 
     // MARK: beginnings and ends
 
-    /// - Returns: when it flaps next, for one that does.
+    /// - Returns: the delay until the next flap, if the fault flaps.
     mutating func begin(_ place: Int, _ cluster: inout NodeCluster) -> Milliseconds? {
         let planned = plan.faults[place]
         let node = Self.target(of: planned.fault, cluster)
@@ -48,8 +48,8 @@ struct FaultRun {
         return nil
     }
 
-    /// Begins a fault that was not planned, and that has no end of its own.
-    /// - Returns: its place, to end it with.
+    /// Begins an unplanned fault that doesn't end by itself.
+    /// - Returns: its index, which you need to end it.
     mutating func beginUnplanned(_ fault: Fault, _ cluster: inout NodeCluster) -> Int {
         plan.faults.append(PlannedFault(at: .zero, fault: fault, span: Milliseconds(.max)))
         active.append(nil)
@@ -71,14 +71,14 @@ struct FaultRun {
         reconcile(&cluster)
     }
 
-    /// Everything that is under way ends.
+    /// Ends all active faults.
     mutating func endAll(_ cluster: inout NodeCluster) {
         for place in active.indices { end(place, &cluster) }
         awaitingRestart = []
         reconcile(&cluster)
     }
 
-    /// A process has ended by itself: its supervisor starts it again after a while.
+    /// Marks a halted process, which its supervisor restarts after a delay.
     mutating func awaitRestart(of node: NodeID) { awaitingRestart.insert(node) }
 
     mutating func restart(_ node: NodeID, _ cluster: inout NodeCluster) {
@@ -106,7 +106,7 @@ struct FaultRun {
         }
     }
 
-    /// What a fault does when it begins.
+    /// Applies a fault's initial effect.
     private mutating func apply(_ fault: Active, _ cluster: inout NodeCluster) {
         if case .transfer = fault.fault, let leader = cluster.leader {
             cluster.submit(.administer(.transferLeadership(to: nil)), to: leader)
@@ -142,14 +142,14 @@ struct FaultRun {
         }
     }
 
-    /// What doesn't end by itself.
+    /// Undoes the effects that don't end by themselves.
     private func undo(_ fault: Active, _ cluster: inout NodeCluster) {
         guard let node = fault.node else { return }
         cluster.noteClocks()
         let machine = cluster[node]
         switch fault.fault {
         case .powerLossDuring: machine.log.disk.medium.disk.faults.losesPowerAt = nil
-        // One that no operation has met.
+        // Clears a failure that no operation has hit.
         case .failedOperation: machine.log.disk.medium.disk.faults.failures = []
         case .failedSync: machine.log.disk.medium.disk.faults.nextSyncFails = nil
         case .fullDisk: machine.log.disk.medium.disk.faults.capacityBytes = nil
@@ -163,9 +163,9 @@ struct FaultRun {
         }
     }
 
-    // MARK: what is under way
+    // MARK: active faults
 
-    /// Makes network and machines what the faults under way say.
+    /// Updates the network and the machines to match the active faults.
     private mutating func reconcile(_ cluster: inout NodeCluster) {
         reconcileNetwork(&cluster)
         for id in cluster.ids { reconcile(id, &cluster) }
@@ -231,13 +231,13 @@ struct FaultRun {
         if isPaused { cluster.pause(id) } else { cluster.resume(id) }
     }
 
-    /// A log that can't be read may only be one that the plan has damaged.
+    /// A log may be unreadable only if the plan has damaged it.
     private func start(_ id: NodeID, _ cluster: inout NodeCluster) {
         cluster.start(id)
         guard !cluster[id].isUp, let failure = cluster[id].logFailure,
             !plan.damagedNodes.contains(id)
         else { return }
-        // It will be tried again.
+        // The start will be retried.
         switch failure {
         case .disk, .refused: return
         case .stopped, .unreadable, .missing, .exists, .damaged, .unsupportedFormat, .wrongCluster,
@@ -248,7 +248,7 @@ struct FaultRun {
 }
 
 extension NodeCluster {
-    /// Members of different groups don't reach each other.
+    /// Partitions the groups from each other.
     fileprivate mutating func split(_ groups: [[NodeID]]) {
         for (place, group) in groups.enumerated() {
             for other in groups[(place + 1)...] {
@@ -262,7 +262,7 @@ extension NodeCluster {
         }
     }
 
-    /// A plan may be of a larger cluster.
+    /// A plan may have been written for a larger cluster.
     fileprivate mutating func cutIfThere(from: NodeID, to: NodeID) {
         guard ids.contains(from), ids.contains(to) else { return }
         cut(from: from, to: to)

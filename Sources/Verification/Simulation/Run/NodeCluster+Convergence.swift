@@ -3,20 +3,20 @@ import NodeCore
 import Primitives
 import Raft
 
-// Whether everybody agrees and nobody waits.
+// Convergence: all nodes agree, and no request is waiting.
 extension NodeCluster {
-    /// - Parameter isOver: whether everything that was begun must have ended.
+    /// - Parameter isOver: whether all begun work must have ended.
     mutating func sweep(isOver: Bool = false) { safety.sweep(machines, isOver: isOver) }
 
     mutating func noteClocks() { safety.noteClocks(of: machines, at: time) }
 
-    /// Whether somebody leads who can commit.
+    /// Whether there is a leader that can commit.
     var isLed: Bool {
         leader.flatMap { self[$0].process?.core.raft.hasCommittedInTerm } ?? false
     }
 
-    /// Whether those who are up can elect somebody: they are more than half of each set of voters
-    /// that the log names, or that one who may lead goes by.
+    /// Whether the running nodes can elect a leader. They must be a majority of each set of voters
+    /// that the log names, or that a possible leader uses.
     var canElect: Bool {
         let present = machines.filter(\.isUp)
         let instances = present.map { NodeInstance($0.id, $0.incarnation) }
@@ -49,7 +49,7 @@ extension NodeCluster {
         }
     }
 
-    /// Whether a cancelled event is still to be wound up. It may be archived meanwhile.
+    /// Whether a cancelled event is still being settled. It may be archived meanwhile.
     static func hasCancellations(_ inventory: Inventory) -> Bool {
         var inventory = inventory
         return inventory.shards.dropLast().contains { shard in
@@ -57,7 +57,7 @@ extension NodeCluster {
         }
     }
 
-    /// Who is how far, for a report.
+    /// Each node's progress, for a report.
     var disagreement: String {
         let nodes = machines.map { machine in
             guard let node = machine.process?.core else {

@@ -1,9 +1,9 @@
 import Primitives
 package import SaleChecks
 
-/// Makes a failing scenario smaller: fewer faults, and a shorter run, as long as it still breaks
-/// the same rule. Delta debugging (Zeller and Hildebrandt, "Simplifying and isolating
-/// failure-inducing input", 2002) over the plan's list.
+/// Shrinks a failing scenario to fewer faults and a shorter run, as long as it still breaks the
+/// same rule. Uses delta debugging (Zeller and Hildebrandt, "Simplifying and isolating
+/// failure-inducing input", 2002) on the plan's list.
 package struct Shrinker {
     /// The smallest scenario so far that fails.
     package private(set) var smallest: Scenario
@@ -14,8 +14,8 @@ package struct Shrinker {
 
     private static let spanMin = Milliseconds(250)
 
-    /// - Parameter failure: runs a scenario and gives the promise that it broke first.
-    /// - Returns: nil when the scenario doesn't fail.
+    /// - Parameter failure: runs a scenario and returns its first violation.
+    /// - Returns: nil if the scenario doesn't fail.
     package init?(_ scenario: Scenario, failure: @escaping (Scenario) -> Violation?) {
         guard let violation = failure(scenario) else { return nil }
         smallest = scenario
@@ -23,7 +23,7 @@ package struct Shrinker {
         self.failure = failure
     }
 
-    /// Goes on until nothing can be left out any more.
+    /// Shrinks until nothing more can be removed.
     package mutating func shrink() {
         var before: Scenario
         repeat {
@@ -33,7 +33,7 @@ package struct Shrinker {
         } while smallest.plan != before.plan || smallest.span != before.span
     }
 
-    /// Runs that end early also leave out the faults behind their end.
+    /// Shortening a run also drops the faults after its end.
     private mutating func shorten() {
         var step = Milliseconds(smallest.span.rawValue / 2)
         while step >= Self.spanMin {

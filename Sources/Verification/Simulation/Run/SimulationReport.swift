@@ -2,7 +2,7 @@ import NodeCore
 package import Primitives
 package import SaleChecks
 
-/// What came of a run.
+/// The result of a run.
 package struct SimulationReport: Sendable {
     package let seed: UInt64
     /// Empty when every promise was kept.
@@ -11,7 +11,7 @@ package struct SimulationReport: Sendable {
     package let hash: UInt64
     /// Virtual time.
     package let span: Milliseconds
-    /// Inputs of all nodes.
+    /// The number of inputs to all nodes.
     package let steps: UInt64
     /// Answers that clients waited for.
     package let served: Int

@@ -5,24 +5,24 @@ import Primitives
 import Raft
 import SaleChecks
 
-/// One run of a scenario: a sale is opened, things go wrong while clients buy, then all faults end
-/// and everybody must come to agree. It stops at the first broken promise.
+/// One run of a scenario. A sale opens, faults occur while clients buy, and then all faults end and
+/// the nodes must converge. The run stops at the first violation.
 package struct SimulationRun {
     package let scenario: Scenario
     package private(set) var cluster: NodeCluster
     private var faults: FaultRun
     private var clients: [NodeClient]
-    /// Besides the clients.
+    /// The participants other than the clients.
     private var people: [any Participant]
     private var sales: [NodeSale] = []
     private var random: PRNG
-    /// By number: the cluster knows only numbers.
+    /// Indexed by number, because the cluster knows timers only by number.
     private var timers: [Timer] = []
-    /// By client: timers with a lower serial number have been overtaken by answers.
+    /// By client. An answer supersedes the timers with a lower serial number.
     private var serials: [Int]
     private var openingSale: RequestID?
-    /// Payments that the provider has the money of after all, and of which no node has yet
-    /// confirmed to know; and the notice of one of them that is under way.
+    /// Reversed payments that no node has acknowledged yet, and the notice in flight for one of
+    /// them.
     private var reversals: [PaymentID] = []
     private var notice: (request: RequestID, payment: PaymentID)?
     private var served = 0
@@ -39,16 +39,16 @@ package struct SimulationRun {
         case participant(Int)
     }
 
-    /// How long a supervisor waits before it starts a process again.
+    /// How long a supervisor waits before it restarts a process.
     private static let restartDelay = Milliseconds(500)
-    /// How long the cluster may take, once nothing goes wrong any more, until everybody agrees.
+    /// How long the cluster may take to converge after the last fault.
     private static let convergenceMax = Milliseconds.seconds(60)
     private static let serviceMax = Milliseconds.seconds(5)
-    /// How long the last client waits for an answer before it asks again.
+    /// How long the last client waits for an answer before it retries.
     private static let timeout = Milliseconds(900)
     private static let sweepInterval = Milliseconds.seconds(20)
 
-    /// - Parameter files: what the nodes have in place of SQLite's.
+    /// - Parameter files: the nodes' substitute for SQLite files.
     package init(_ scenario: Scenario, files: ShardRowsMaker = .model) {
         self.scenario = scenario
         cluster = NodeCluster(
@@ -56,7 +56,7 @@ package struct SimulationRun {
             log: scenario.log, files: files
         ) { scenario.limits.configure(&$0, seed: scenario.seed) }
         cluster.timings = scenario.timings
-        // Streams of their own: what a fault draws changes nothing for the clients.
+        // Separate generators, so that a fault's draws don't affect the clients.
         var random = PRNG(seed: ~scenario.seed)
         faults = FaultRun(scenario.plan, scenario.timings, PRNG(seed: random.next()))
         clients = (0..<scenario.clientLoad.clients).map {
@@ -67,12 +67,11 @@ package struct SimulationRun {
         self.random = random
     }
 
-    /// Lines of the trace go to `print`.
+    /// Sends the trace's lines to `print`.
     package mutating func trace(_ form: NodeTrace.Form, to print: @escaping (String) -> Void) {
         cluster.trace.startWriting(form, to: print)
     }
 
-    /// All of it.
     package mutating func run() -> SimulationReport {
         let load = scenario.clientLoad
         let sections = load.hasWishes ? WishOrganizer.sections : NodeSale.sections
@@ -87,7 +86,7 @@ package struct SimulationRun {
         return SimulationReport(scenario, cluster, served: served)
     }
 
-    // MARK: while things go wrong
+    // MARK: during the faults
 
     private mutating func setTimers() {
         for client in clients.indices {
@@ -134,7 +133,7 @@ package struct SimulationRun {
         }
     }
 
-    /// A process has ended by itself: its supervisor starts it again.
+    /// Has the supervisor restart a process that halted.
     private mutating func awaitRestart(of node: NodeID) {
         switch cluster[node].halted {
         case .entryLost(let index)?:
@@ -194,7 +193,7 @@ package struct SimulationRun {
 
     private mutating func openSale() {
         let sale = NodeSale(shardCount: scenario.shardCount, key: "event \(sales.count)")
-        // Every third is on sale a little later, every fourth limits its buyers.
+        // Every third event goes on sale a little later, and every fourth limits its buyers.
         let opening = NodeCluster.epoch + Milliseconds(Int64(cluster.time / 1_000_000) + 300)
         openingSale = cluster.submit(
             NodeSale.newEvent(
@@ -205,9 +204,9 @@ package struct SimulationRun {
         set(.newSale, after: scenario.clientLoad.saleInterval)
     }
 
-    /// What the provider would tell of a recent payment, sent to any node. Now and then it has the
-    /// money after all of one that it called declined or cancelled: that it tells until somebody
-    /// has heard it.
+    /// Sends the provider's webhook about a recent payment to a random node. Occasionally, the
+    /// provider has the money for a payment that it reported as declined or cancelled. It repeats
+    /// that notice until a node acknowledges it.
     private mutating func deliverWebhook() {
         set(.webhook, after: scenario.clientLoad.webhookInterval)
         let recent = cluster.provider.created.suffix(10)
@@ -235,8 +234,8 @@ package struct SimulationRun {
         return cluster.submit(.webhook(notice), to: node)
     }
 
-    /// What the provider tells besides: of a refund that it has made, or of a part of one that it
-    /// has not; and of something that is none of ours.
+    /// Sends the provider's other notices: about a refund that it made, about part of a refund that
+    /// it didn't make, and about something that isn't ours.
     private mutating func tellOfOthers(to node: NodeID) {
         notices += 1
         var subject = ProviderNotice.Subject.unmatched
@@ -255,27 +254,27 @@ package struct SimulationRun {
             to: node)
     }
 
-    /// Closed before it is opened, and then opened twice.
+    /// The dispute is closed before it is opened, and then opened twice.
     private func dispute(about payment: PaymentID) -> ProviderDispute {
         ProviderDispute(
             reference: "d\(notices / 8)", payment: payment.text, paymentReference: "p",
             status: notices % 8 == 2 ? .lost : .open, amount: 1, currency: "EUR")
     }
 
-    /// Sends a notice that nobody has confirmed again.
+    /// Resends an unacknowledged notice.
     private mutating func repeatNotice(at node: NodeID) {
         if let notice, let answer = cluster.replies[notice.request]?.answer {
             if case .outcome = answer { reversals.removeAll { $0 == notice.payment } }
             self.notice = nil
         }
-        // One that went to a node that ended is never answered.
+        // A request to a node that has stopped is never answered.
         guard let payment = reversals.first, let request = tell(of: payment, to: node) else {
             return
         }
         notice = (request, payment)
     }
 
-    /// A person gives back what no provider can.
+    /// Staff refund by hand what the provider can't.
     private mutating func payOutRefunds() {
         for refund in cluster.safety.sale.inventory.dueRefunds() where refund.isByHand {
             cluster.submit(
@@ -285,18 +284,18 @@ package struct SimulationRun {
 
     // MARK: afterwards
 
-    /// One thing still goes wrong: machines don't come back, maybe while the members were being
-    /// changed, or after a power cut of all. If the others can elect a leader, they must.
+    /// Injects one last fault: machines are lost for good, possibly during a membership change or
+    /// after a total power cut. If the others can elect a leader, they must.
     private mutating func loseMachines() {
         faults.endAll(&cluster)
         for _ in 0..<scenario.losses where cluster.safety.violations.isEmpty {
             runWithoutClients(for: Milliseconds(300))
-            // Not everybody may hear of the change.
+            // Some nodes may not learn of the change.
             let leader = cluster.leader ?? NodeID(1)
             let isAlone = random.next(below: 3) == 0
             let others = isAlone ? cluster.ids.filter { $0 != leader } : [cluster.ids.pick(&random)]
             let cut = faults.beginUnplanned(.split([[leader], others]), &cluster)
-            // Whoever is in a hurry asks for the next change before this one is done.
+            // An impatient operator requests the next change before this one is done.
             let changes = scenario.plan.losesDisks ? 0 : random.next(in: 1...3)
             for _ in 0..<changes { cluster.changeMembers(&random) }
             runWithoutClients(for: Milliseconds([0, 1, 3, 10, 30, 100, 2_000].pick(&random)))
@@ -307,13 +306,13 @@ package struct SimulationRun {
             faults.end(cut, &cluster)
             awaitLeader(without: gone)
             for loss in losses { faults.end(loss, &cluster) }
-            // Time for those who were away to hear what has changed.
+            // Gives absent nodes time to learn of the changes.
             runWithoutClients(for: Milliseconds(300))
             cluster.sweep()
         }
     }
 
-    /// What was under way to them may still leave them unable to elect somebody.
+    /// Messages in flight may still leave the remaining nodes unable to elect a leader.
     private mutating func awaitLeader(without gone: [NodeID]) {
         let end = cluster.time + UInt64(Self.convergenceMax.rawValue) * 1_000_000
         while cluster.canElect, cluster.safety.violations.isEmpty {
@@ -326,8 +325,7 @@ package struct SimulationRun {
         }
     }
 
-    /// An operator takes out the machine that leads, and asks until it is gone. `heal` brings it
-    /// back.
+    /// An operator removes the leader, and retries until it is gone. `heal` brings it back.
     private mutating func replaceLeader() {
         guard scenario.losses > 0, scenario.nodes > 2, !scenario.plan.losesDisks else { return }
         let end = cluster.time + UInt64(Self.convergenceMax.rawValue) * 1_000_000
@@ -337,7 +335,7 @@ package struct SimulationRun {
             guard let leader = cluster.leader, let membership = cluster[leader].process?.voterSets
             else { continue }
             if let leaver, !membership.contains(leaver) { return }
-            // Only once all vote again may one of them go.
+            // A node may be removed only after all are voters again.
             let isWhole = cluster.isLed && membership.voters.count == scenario.nodes
             if isWhole { leaver = leaver ?? leader }
             guard cluster.time < end else {
@@ -352,13 +350,12 @@ package struct SimulationRun {
         }
     }
 
-    /// Holds, ballots and searches end by themselves, and past events leave, though nobody asks for
-    /// anything.
+    /// Holds, ballots and searches must end, and past events must be retired, without any requests.
     private mutating func awaitEnds() {
         let patience = scenario.clientLoad.hasWishes ? EntryDraw.beaconPatience : .zero
         let end = cluster.time + UInt64((Self.convergenceMax + patience).rawValue) * 1_000_000
-        // Whoever is down may come back with a program that knows no archive, and an event that was
-        // made while the clock was an hour ahead is old an hour later.
+        // A node that is down may return on a version without archiving. An event that was created
+        // while the clock was an hour ahead becomes old an hour later.
         let isRetiring =
             scenario.limits.retirement != nil && cluster.machines.allSatisfy(\.isUp)
             && scenario.clockTolerance < Self.convergenceMax
@@ -386,8 +383,7 @@ package struct SimulationRun {
         }
     }
 
-    /// Nothing goes wrong any more, and nobody asks for anything: everybody must come to agree,
-    /// and a request must be served.
+    /// With no faults and no requests, all nodes must converge, and then serve a request.
     private mutating func heal() {
         let end = cluster.time + UInt64(Self.convergenceMax.rawValue) * 1_000_000
         var readmitsAt = cluster.time
@@ -411,9 +407,8 @@ package struct SimulationRun {
         }
     }
 
-    /// What somebody is told who asks for an event, and with the same key again when he can't know
-    /// what became of it: a sync that a slow disk began before the faults ended may still cost its
-    /// leader the term.
+    /// Requests a new event, and retries with the same key if the outcome is unknown. A slow sync
+    /// that began before the faults ended may still cost the leader its term.
     private mutating func answerAfterwards() -> Answer? {
         let sale = NodeSale(shardCount: scenario.shardCount, key: "the last event")
         let end = cluster.time + UInt64(Self.serviceMax.rawValue) * 1_000_000
@@ -422,7 +417,8 @@ package struct SimulationRun {
             let request = cluster.submit(
                 NodeSale.newEvent(sale.event, ttlSeconds: 60), to: cluster.leader ?? NodeID(1))
             let timeout = cluster.time + UInt64(Self.timeout.rawValue) * 1_000_000
-            // At least once: who is refused at once waits before asking again.
+            // Runs at least once, so that a client that is refused immediately waits before it
+            // retries.
             repeat {
                 runWithoutClients(for: Milliseconds(20))
             } while cluster.replies[request] == nil && cluster.time < min(end, timeout)
@@ -432,7 +428,7 @@ package struct SimulationRun {
         return answer
     }
 
-    /// Clients rest; processes that end are still started again.
+    /// Clients are idle, but halted processes are still restarted.
     private mutating func runWithoutClients(for span: Milliseconds) {
         let end = cluster.time + UInt64(span.rawValue) * 1_000_000
         while let event = cluster.nextDriverEvent(before: end) {
@@ -445,7 +441,7 @@ package struct SimulationRun {
         }
     }
 
-    /// Everything that clients were told, and the money.
+    /// Checks the clients' answers and the money.
     private mutating func judge() {
         for id in cluster.ids { cluster.checkpoint(id) }
         cluster.sweep(isOver: true)

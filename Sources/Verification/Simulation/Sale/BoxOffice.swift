@@ -2,8 +2,8 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// A seller who lets seats be chosen, keeps some for a presale, adds seats to holds, exchanges
-/// paid seats and hands orders over. It asks any node, and doesn't wait for answers.
+/// A seller that requests picked seats, reserves seats for a presale, adds seats to holds,
+/// exchanges paid seats and transfers orders. It asks any node, and doesn't wait for answers.
 struct BoxOffice: Participant {
     let interval = Milliseconds(50)
     private static let salesMax = 3
@@ -68,8 +68,8 @@ struct BoxOffice: Participant {
         return wishes
     }
 
-    /// Some seats of an order for others, dearer or cheaper, or for more of them. Now and then they
-    /// are to be somebody else's, which he may not ask for.
+    /// Exchanges some of an order's seats for dearer, cheaper or more seats. Occasionally the new
+    /// seats are for another user, which this seller isn't allowed to request.
     private mutating func exchange(_ order: OrderView, _ cluster: inout NodeCluster) {
         var wishes = wishes()
         let seats = order.seats.prefix(random.next(in: 1...3))
@@ -102,7 +102,7 @@ struct BoxOffice: Participant {
             &cluster)
     }
 
-    /// Far from those of other clients.
+    /// Far from the bits that other clients use.
     private var bits: UInt128 { NodeSale.bits(1 << 41 + lastBits) }
 
     private mutating func submit(_ operation: WriteOperation, _ cluster: inout NodeCluster) {
@@ -116,7 +116,7 @@ struct BoxOffice: Participant {
             if case .outcome(.order(let order, _)) = answer { orders.append(order) }
             return true
         }
-        // One that went to a node that ended is never answered.
+        // A request to a node that has stopped is never answered.
         awaited.removeFirst(max(0, awaited.count - 64))
         holds.removeFirst(max(0, holds.count - 8))
         orders.removeFirst(max(0, orders.count - 8))

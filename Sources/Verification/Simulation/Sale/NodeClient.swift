@@ -2,10 +2,10 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// A buyer: asks for one thing at a time of any node, and asks again with the same key when it
-/// can't know what became of it.
+/// A buyer that sends one request at a time to any node. If the outcome is unknown, it retries with
+/// the same key.
 struct NodeClient {
-    /// What it asks for; each try carries random bits of its own.
+    /// A request that the client wants to make. Each attempt has its own random bits.
     private enum Intent {
         case hold(NodeSale, seats: [Int], key: String, ttlSeconds: UInt32)
         case purchase(HoldID, key: String, PurchaseForm)
@@ -15,7 +15,7 @@ struct NodeClient {
         case seatMap(NodeSale)
         case ownOrders
         case cancel(OrderID)
-        /// What sellers and organizers do.
+        /// Requests of sellers and organizers.
         case settle(PaymentID, isPaid: Bool)
         case cancelSeat(OrderID, Int)
         case setBlocked(NodeSale, seat: Int, SetBlocked.Target)
@@ -38,13 +38,12 @@ struct NodeClient {
 
     private static let triesMax = 6
     private static let timeout = Milliseconds(900)
-    /// Where it asks, besides the leader.
     private static let salesMax = 3
     private static let tokens = [
         "tok_visa", "tok_visa", "tok_visa", "tok_declined", "tok_slow_100", "tok_slow_1000",
         "tok_never", "tok_invalid",
     ]
-    /// What only a simulator's provider of the present version plays.
+    /// Tokens that need the simulator's provider and the current version.
     private static let newTokens = ["tok_refund_fails", "tok_3ds_30", "tok_3ds_1500", "tok_3ds_"]
 
     private let number: Int
@@ -60,11 +59,11 @@ struct NodeClient {
     private var lastBits = 0
     private var holds: [HoldID] = []
     private var orders: [OrderID] = []
-    /// What its holds cost, as it was last told.
+    /// The last known prices of its holds.
     private var amounts: [HoldID: Int64] = [:]
-    /// Whose money it takes itself.
+    /// Payments that it collects itself.
     private var ownPayments: [PaymentID] = []
-    /// What it looks at next, to see whether everybody knows what it was just told.
+    /// The hold that it reads next, to check that every node reflects the last answer.
     private var readBack: HoldID?
 
     init(_ number: Int, _ clientLoad: ClientLoad, _ random: PRNG) {
@@ -78,11 +77,10 @@ struct NodeClient {
         self.random = random
     }
 
-    /// Whether it waits for this answer.
     func awaits(_ request: RequestID) -> Bool { pending?.request == request }
 
-    /// Acts: it has thought long enough, or waited in vain.
-    /// - Returns: how long it rests now, in nanoseconds, unless an answer comes.
+    /// Acts after its think time or a timeout.
+    /// - Returns: the nanoseconds until it acts again, unless an answer arrives first.
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) -> UInt64 {
         if let unanswered = pending.take() {
             guard unanswered.count < Self.triesMax else { return think() }
@@ -93,13 +91,13 @@ struct NodeClient {
         return UInt64(Self.timeout.rawValue) * 1_000_000
     }
 
-    /// Takes the answer that it waited for.
+    /// Handles the answer that it was waiting for.
     mutating func learn(_ answer: Answer, _ cluster: inout NodeCluster) -> UInt64 {
         guard let answered = pending.take() else { return think() }
         switch answer {
         case .outcomeUnknown, .notLeader, .unavailable:
             pending = answered
-            // Sooner than its timeout, later than at once.
+            // A short delay, well below its timeout.
             return UInt64(random.next(in: 5...60)) * 1_000_000
         case .outcome(.hold(let hold, _)):
             if case .hold = answered.intent, !holds.contains(hold.id) { holds.append(hold.id) }
@@ -113,7 +111,7 @@ struct NodeClient {
             if orders.count > 8 { orders.removeFirst() }
         case .paymentAwaits(let order, let step):
             if case .seller(let payment, _) = step { ownPayments.append(payment) }
-            // A buyer who comes back asks with the same key.
+            // A returning buyer retries with the same key.
             if case .buyer = step, random.next(below: 3) == 0 { pending = answered }
             if !orders.contains(order.id) { orders.append(order.id) }
         case .outcome, .events, .layout, .seatMap, .orders, .eventOrders, .changes,
@@ -130,7 +128,7 @@ struct NodeClient {
 
     private mutating func send(_ intent: Intent, _ count: Int, _ cluster: inout NodeCluster) {
         let any = NodeID(UInt16(random.next(in: 1...cluster.machines.count)))
-        // Mostly whom a redirect would name; sometimes one that only believes to lead.
+        // Usually the node that a redirect would name, but sometimes a deposed leader.
         let isMisrouted = intent.isRead || random.next(below: 1_000) < misroutedPermille
         let node = isMisrouted ? any : cluster.leader ?? any
         lastBits += 1
@@ -229,7 +227,7 @@ struct NodeClient {
 
     private mutating func anySeat() -> Int { random.next(in: 0...(NodeSale.seatCount - 1)) }
 
-    /// Now and then it forgets to draw a new one.
+    /// Occasionally reuses the last key by mistake.
     private mutating func nextKey() -> String {
         if lastKey == 0 || random.next(below: 12) > 0 { lastKey += 1 }
         return "\(number).\(lastKey)"

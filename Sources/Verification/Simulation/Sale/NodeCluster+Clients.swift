@@ -3,9 +3,9 @@ package import NodeCore
 package import Primitives
 import Raft
 
-// What clients do.
+// Client requests.
 extension NodeCluster {
-    /// Sends a request to a node; its answer will be in `replies`, unless the node ends first.
+    /// Sends a request to a node. The answer appears in `replies`, unless the node stops first.
     @discardableResult
     package mutating func submit(_ operation: Operation, to id: NodeID) -> RequestID {
         let (request, event) = request(operation, to: id)
@@ -13,7 +13,7 @@ extension NodeCluster {
         return request
     }
 
-    /// A request that is yet to reach its node.
+    /// Creates a request that hasn't reached its node yet.
     mutating func request(_ operation: Operation, to id: NodeID) -> (RequestID, ScheduledEvent) {
         lastRequest += 1
         let request = RequestID(lastRequest)
@@ -34,7 +34,7 @@ extension NodeCluster {
     }
 
     /// Sends a request and waits for its answer.
-    /// - Returns: nil when none came within `span`.
+    /// - Returns: nil if no answer arrives within `span`.
     package mutating func answer(
         to operation: Operation, at id: NodeID, within span: Milliseconds = .seconds(10)
     ) -> Answer? {
@@ -52,7 +52,7 @@ extension NodeCluster {
     }
 
     /// Runs until a leader has committed in its term.
-    /// - Returns: nil when there is none within `span`.
+    /// - Returns: nil if there is no such leader within `span`.
     @discardableResult
     package mutating func elect(within span: Milliseconds = .seconds(5)) -> NodeID? {
         run(atMost: span) { cluster in
@@ -61,7 +61,7 @@ extension NodeCluster {
         return leader
     }
 
-    /// Asks for another event, which always succeeds: something for the log.
+    /// Requests a new event, which always succeeds. Use it to add an entry to the log.
     @discardableResult
     package mutating func submitEvent(_ number: Int, to id: NodeID) -> RequestID {
         let event = NodeSale(shardCount: shardCount, key: "extra \(number)").event

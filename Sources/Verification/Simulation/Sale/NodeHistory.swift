@@ -1,28 +1,28 @@
 package import NodeCore
 package import Primitives
 
-/// What clients asked and were told, with what was committed meanwhile: the raw material of
-/// `AnswerCheck`.
+/// The clients' requests and answers, with the commit index at each. `AnswerCheck` reads it.
 package struct NodeHistory {
-    /// One request and what it was told.
+    /// One request and its answer.
     package struct Call {
         package let request: RequestID
         package let operation: Operation
-        /// Everything committed by anybody when the call began. A true answer knows as much.
+        /// The cluster's commit index when the call began. A correct answer is at least this
+        /// recent.
         package let from: LogIndex
         /// Nanoseconds since the beginning.
         package let calledAt: UInt64
         package fileprivate(set) var endedAt: UInt64 = 0
-        /// Everything committed by anybody when it ended. A true answer knows no more.
+        /// The cluster's commit index when the call ended. A correct answer is no more recent.
         package fileprivate(set) var through: LogIndex?
         package fileprivate(set) var answer: Answer?
-        /// Everything committed when the answer says that its node was last up to date.
+        /// The commit index at the time when the answer says that its node was last up to date.
         package fileprivate(set) var freshThrough = LogIndex.zero
-        /// How long ago that was, by the node's clock; nil: never.
+        /// How long ago that was, by the node's clock. Nil means never.
         package fileprivate(set) var staleness: Milliseconds?
     }
 
-    /// By their start.
+    /// In order of their start.
     package private(set) var calls: [Call] = []
     private var slots: [RequestID: Int] = [:]
 

@@ -3,15 +3,15 @@ package import NodeCore
 package import PaymentProtocol
 import Primitives
 
-/// A payment provider outside of the cluster, with a ledger of its own: what it has charged and
-/// given back is the truth that the cluster's orders are compared with.
+/// A payment provider outside the cluster, with its own ledger. Its charges and refunds are the
+/// truth that the cluster's orders are compared with.
 ///
-/// Tokens decide as those of the simulated provider do: `tok_declined` is declined for want of
-/// money, `tok_slow_MS` succeeds after that time, `tok_never` is never decided, `tok_invalid` makes
-/// no payment, `tok_3ds_MS` wants the buyer to act, which he does after that time,
-/// `tok_refund_fails` is never given back; any other succeeds.
+/// Tokens work as with the simulated provider. `tok_declined` is declined for insufficient funds,
+/// `tok_slow_MS` succeeds after that time, `tok_never` is never decided, and `tok_invalid` creates
+/// no payment. `tok_3ds_MS` requires an action, which the buyer takes after that time.
+/// `tok_refund_fails` can't be refunded. Any other token succeeds.
 package struct NodeProvider: Sendable {
-    /// A payment as the provider keeps it.
+    /// The provider's record of a payment.
     package struct Payment: Sendable {
         package let reference: String
         package let token: String
@@ -19,28 +19,27 @@ package struct NodeProvider: Sendable {
         package let currency: String
         /// When processing ends.
         var decidedAt: UInt64?
-        /// When the buyer has done what he was asked to.
+        /// When the buyer completes the required action.
         var actsAt: UInt64?
         package fileprivate(set) var status = ProviderPayment.Status.requiresConfirmation
         package fileprivate(set) var refunded: Int64 = 0
     }
 
-    /// What it knows of each payment.
     package private(set) var payments: [PaymentID: Payment] = [:]
     /// In the order of creation.
     package private(set) var created: [PaymentID] = []
     /// By refund, in the order of creation.
     package private(set) var refunds: [RefundID: Int64] = [:]
-    /// Calls by what they asked, in order.
+    /// All calls, in order.
     package private(set) var log: [ProviderCall] = []
-    /// Confirmations that took money: more than one for a payment is a double charge.
+    /// Confirmations that took money. Two for one payment are a double charge.
     package private(set) var charges: [PaymentID] = []
-    /// While true every call is lost on its way.
+    /// While true, every call is lost.
     package var isDown = false
 
     package init() {}
 
-    /// What the provider answers to a call that reaches it at `now`, in nanoseconds.
+    /// Answers a call that arrives at `now`, in nanoseconds.
     package mutating func perform(_ call: ProviderCall, at now: UInt64) -> ProviderResult {
         log.append(call)
         switch call.request {
@@ -71,7 +70,7 @@ package struct NodeProvider: Sendable {
         }
     }
 
-    /// A payment that somebody else has made under a payment's id, in place of any before it.
+    /// Stores a foreign payment under this id, replacing any existing one.
     package mutating func plant(
         _ payment: PaymentID, amount: Int64, currency: String, status: ProviderPayment.Status
     ) {
@@ -80,7 +79,7 @@ package struct NodeProvider: Sendable {
             status: status)
     }
 
-    /// Payments are found by their reference, as the shell's paths name them.
+    /// Payments are looked up by their reference, as in the shell's paths.
     private func knows(_ payment: PaymentDetails) -> Bool {
         payments[payment.id].map { $0.reference == payment.reference } ?? false
     }
@@ -105,7 +104,7 @@ package struct NodeProvider: Sendable {
         settle(id, at: now)
     }
 
-    /// Ends what is processed by now.
+    /// Completes the payment if its processing is over by now.
     private mutating func settle(_ id: PaymentID, at now: UInt64) {
         if let payment = payments[id], payment.status == .requiresAction,
             let actsAt = payment.actsAt, actsAt <= now
@@ -138,9 +137,8 @@ package struct NodeProvider: Sendable {
         return .refunded(reference: "r\(refunds.count)")
     }
 
-    /// The provider has the money after all of a payment that it called declined or cancelled, as
-    /// some payment methods do.
-    /// - Returns: false when it was neither.
+    /// Makes a declined or cancelled payment succeed after all, as some payment methods can.
+    /// - Returns: false if the payment was neither declined nor cancelled.
     @discardableResult
     package mutating func reverse(_ id: PaymentID) -> Bool {
         switch payments[id]?.status {
@@ -153,7 +151,7 @@ package struct NodeProvider: Sendable {
         }
     }
 
-    /// The payment as a webhook would tell it now.
+    /// The payment as a webhook would report it now.
     package mutating func payment(_ id: PaymentID, at now: UInt64) -> ProviderPayment? {
         settle(id, at: now)
         return payments[id]?.shown(id)
@@ -167,7 +165,7 @@ extension NodeProvider.Payment {
         return UInt64(UInt32(token.dropFirst(9)) ?? 0) * 1_000_000
     }
 
-    /// Nil where he need not.
+    /// Nil if the buyer needn't act.
     fileprivate var nanosecondsToAct: UInt64? {
         guard token.hasPrefix("tok_3ds_") else { return nil }
         return (UInt32(token.dropFirst(8)).map { UInt64($0) } ?? .max / 4_000_000) * 1_000_000

@@ -2,7 +2,7 @@ package import Inventory
 package import NodeCore
 package import Primitives
 
-/// A venue and an event to sell, and the requests of those who buy.
+/// A venue and an event to sell, and the buyers' requests.
 package struct NodeSale: Sendable {
     package let event: EventID
     package static let venue = VenueID.derived(owner: "organizer", key: "venue")
@@ -17,7 +17,6 @@ package struct NodeSale: Sendable {
             })
     ]
 
-    /// A seat's name.
     package static func seat(_ number: Int) -> String {
         "\(["A", "B", "C"][number / 10])-\(number % 10 + 1)"
     }
@@ -30,7 +29,7 @@ package struct NodeSale: Sendable {
     private static let numbers = Dictionary(
         uniqueKeysWithValues: (0..<seatCount).map { (seat($0), $0) })
 
-    /// What a node's own configuration says by default.
+    /// The default in a node's configuration.
     static let provider = "simulated"
 
     /// The venue of every sale.
@@ -64,7 +63,7 @@ package struct NodeSale: Sendable {
         event = EventID.derived(owner: "organizer", key: key, shardCount: shardCount)
     }
 
-    /// A hold's id follows from `number`, so that a test can name it.
+    /// The hold's id is derived from `number`, so that a test can refer to it.
     package func hold(
         _ seats: [Int], user: String = "u", key: String, ttlSeconds: UInt32? = nil,
         ticket: TicketID? = nil, number: Int

@@ -1,8 +1,8 @@
 import NodeCore
 import Primitives
 
-/// Somebody who takes part in a sale besides its clients, acts at regular intervals, and never
-/// waits for an answer.
+/// A participant in a sale, other than a client. It acts at regular intervals, and never waits for
+/// an answer.
 protocol Participant {
     var interval: Milliseconds { get }
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>)
@@ -18,7 +18,7 @@ extension NodeCluster {
 }
 
 extension ClientLoad {
-    /// Each has random numbers of their own, so that one changes nothing for the others.
+    /// Each has its own generator, so that they don't affect each other.
     func participants(seed: UInt64) -> [any Participant] {
         let usher = hasDoor ? Usher(PRNG(seed: mix64(seed ^ 0xD002))) : nil
         let all: [(isThere: Bool, person: any Participant)] = [

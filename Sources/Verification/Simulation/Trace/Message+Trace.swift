@@ -1,7 +1,7 @@
 import Primitives
 import Raft
 
-// A message in a trace: for people, and for programs.
+// Formats a message for a trace, as text or as JSON.
 
 extension Message {
     var column: String {

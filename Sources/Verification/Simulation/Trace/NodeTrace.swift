@@ -2,19 +2,19 @@ import NodeCore
 import Primitives
 import Raft
 
-/// What a run looks like from outside: a hash of every step, by which two runs are compared, and,
-/// when somebody wants to read them, a line for each of Raft's transitions.
+/// A run's trace. It has a hash of every step, for comparing runs, and optionally a line for each
+/// of Raft's transitions.
 package struct NodeTrace {
-    /// How lines look.
+    /// The format of the lines.
     package enum Form: Hashable, Sendable {
         case none
         /// For people: fixed columns.
         case column
-        /// For programs: one JSON object a line.
+        /// For programs: one JSON object per line.
         case json
     }
 
-    /// Inputs of all nodes so far.
+    /// The number of inputs to all nodes so far.
     package private(set) var steps: UInt64 = 0
     private var fingerprint = StableHash()
     private var form = Form.none
@@ -22,7 +22,7 @@ package struct NodeTrace {
 
     package init() {}
 
-    /// Lines go to `print` from now on.
+    /// Sends lines to `print` from now on.
     package mutating func startWriting(_ form: Form, to print: @escaping (String) -> Void) {
         self.form = form
         self.print = print
@@ -31,8 +31,8 @@ package struct NodeTrace {
     /// Equal for equal runs.
     package var hash: UInt64 { fingerprint.value }
 
-    /// After a core has taken an input, before its effects are carried out. The process's summary
-    /// is still the one before.
+    /// Call this after a core has handled an input, but before its effects are carried out. The
+    /// process's summary is still the previous one.
     mutating func note(
         _ input: Input, _ effects: Effects, _ node: NodeID, _ process: NodeProcess,
         at time: UInt64
@@ -67,7 +67,7 @@ package struct NodeTrace {
         writeTraceLine(.end(because: reason()), node, process.summary, process.voterSets, at: time)
     }
 
-    /// A fault that the cluster suffers, in words.
+    /// Records the description of a fault.
     package mutating func noteFault(_ words: String, at time: UInt64) {
         fingerprint.combine(time)
         fingerprint.combine(words)
@@ -99,7 +99,7 @@ enum NodeTraceEvent {
     case receive(Message, from: NodeID)
     /// Writes up to here are on this node's disk.
     case durable(WriteID)
-    /// A term was entered, or a vote given in it.
+    /// The node entered a term, or voted in it.
     case term
     case role
     case truncate(from: LogIndex)
@@ -107,7 +107,7 @@ enum NodeTraceEvent {
     case commit(from: LogIndex)
     case send(Message, to: NodeID)
 
-    /// What one input brought about, cause first.
+    /// The transitions that one input caused, in causal order.
     static func events(
         _ input: Input, _ effects: Effects, _ before: NodeSummary, _ after: NodeSummary
     ) -> [NodeTraceEvent] {

@@ -28,7 +28,7 @@ extension WishID {
 }
 
 extension Inventory {
-    /// The fingerprint of the answer to somebody who reads the wish.
+    /// The fingerprint of the answer to a read of the wish.
     func fingerprint(of id: WishID, at event: EventID) -> UInt64 {
         do {
             return WishOutcome.wish(try wish(id, of: event), .first).fingerprint

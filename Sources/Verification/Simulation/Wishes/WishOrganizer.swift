@@ -32,7 +32,7 @@ struct WishOrganizer: Participant {
     init(_ random: PRNG) { self.random = random }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
-        // It goes by the log's clock, which may be far from the true time.
+        // Uses the log's clock, which may be far from true time.
         let now = cluster.safety.sale.inventory.clock
         let event = sales.suffix(Self.salesMax).pick(&random).event
         guard let list = try? cluster.safety.sale.inventory.wishes(of: event) else {

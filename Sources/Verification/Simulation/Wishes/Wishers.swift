@@ -2,8 +2,8 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// People who make wishes and look after them. They pay for offers, extend or decline them, or let
-/// them lapse. Some of them are also ordinary buyers.
+/// People who make wishes and manage them. They pay for offers, extend or decline them, or let them
+/// lapse. Some of them are also ordinary buyers.
 struct Wishers: Participant {
     let interval = Milliseconds(30)
     private static let salesMax = 3
@@ -11,7 +11,7 @@ struct Wishers: Participant {
 
     private var random: PRNG
     private var awaited: [RequestID] = []
-    /// Those that aren't known to be over, as they were last seen.
+    /// The last known state of the wishes that aren't known to be over.
     private var wishes: [WishView] = []
     private var lastBits = 0
 
@@ -95,7 +95,7 @@ struct Wishers: Participant {
         }
     }
 
-    /// Far from those of other clients.
+    /// Far from the bits that other clients use.
     private mutating func bits() -> UInt128 {
         lastBits += 1
         return NodeSale.bits(1 << 42 + lastBits)

@@ -1,8 +1,8 @@
 import Primitives
 import SystemIO
 
-/// Reads everything that the nodes and the payment provider say of a sale, again and again
-/// until it fits or the time is up: refunds take a while, and are tried again when they fail.
+/// Reads everything that the nodes and the payment provider know about a sale, and repeats until it
+/// is consistent or time runs out. Refunds take a while, and are retried when they fail.
 struct Auditor {
     let loop: EventLoop
     let nodes: ClusterNodes
@@ -10,13 +10,13 @@ struct Auditor {
     let key: AdminKey
     let hall: Stadium
     let eventID: String
-    /// Attempts that were charged before: another's.
+    /// Attempts that were charged before this run, and so aren't ours.
     let earlierCharges: Set<String>
     let progress: Progress
 
     private static var callersMax: Int { 64 }
 
-    /// What is off after `settlingMax`, or at `deadline`, stays so.
+    /// Any mismatch that remains after `settlingMax`, or at `deadline`, is final.
     func audit(
         _ promises: [Promise], of users: [String], settlingMax: Milliseconds,
         until deadline: MonotonicTime
@@ -35,7 +35,7 @@ struct Auditor {
         }
     }
 
-    /// Of each user from one node, and of the next one from the next.
+    /// Reads each user's orders from one node, rotating through the nodes.
     private func readOrders(of users: [String], until deadline: MonotonicTime) -> Evidence {
         var evidence = Evidence()
         let round = ReadRound(loop: loop, nodes: nodes, callers: min(users.count, Self.callersMax))

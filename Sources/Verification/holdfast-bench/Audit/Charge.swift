@@ -3,7 +3,7 @@ import SystemIO
 
 /// A payment that took money, as the provider lists it.
 struct Charge: Hashable, Sendable {
-    /// The attempt that it was made for: our own id of it.
+    /// Holdfast's id of the payment attempt.
     var attemptID: String
     var amount: Int64
     var amountRefunded: Int64
@@ -21,7 +21,7 @@ struct Charge: Hashable, Sendable {
         return list
     }
 
-    /// The answer to `GET /charges`; nil if it is none.
+    /// Parses the answer to `GET /charges`. Returns nil if it is malformed.
     static func list(_ body: [UInt8]) -> [Charge]? {
         guard let data = (try? JSONValue(parsing: body))?["data"]?.elements else { return nil }
         let charges = data.compactMap { charge -> Charge? in

@@ -1,7 +1,7 @@
 import Primitives
 import SystemIO
 
-/// Many reads, a number of them at the same time, spread over all nodes.
+/// Runs many reads, several at a time, spread over all nodes.
 final class ReadRound {
     private let loop: EventLoop
     private let nodes: ClusterNodes
@@ -15,8 +15,8 @@ final class ReadRound {
         callers = (0..<count).map { _ in Caller(loop: loop, nodes: nodes) }
     }
 
-    /// Makes `count` reads; `write` appends the request of one, `read` takes its answer. Returns
-    /// when all are answered, or at `deadline` with fewer `finished`.
+    /// Makes `count` reads. `write` appends a read's request, and `read` handles its answer.
+    /// Returns when all are answered, or at `deadline` with fewer `finished`.
     func run(
         _ count: Int, until deadline: MonotonicTime, progress: Progress, _ what: String,
         write: (Int, inout [UInt8]) -> Void, read: (Int, UInt16, [UInt8]) -> Void

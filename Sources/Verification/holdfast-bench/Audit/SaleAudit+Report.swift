@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-// The figures of an audit in a report. What is off has its own place there.
+// An audit's figures in a report. Findings are reported separately.
 
 extension SaleAudit {
     /// For people.

@@ -1,12 +1,12 @@
-/// An order that somebody was told is confirmed. The cluster is held to it afterwards.
+/// An order that was confirmed to a buyer. The audit checks that the cluster still has it.
 struct Promise: Hashable, Sendable {
     var order: OrderReceipt
     var ending: Ending
 
-    /// What has become of it since.
+    /// What has happened to the order since.
     enum Ending: Hashable, Sendable {
         case confirmed
-        /// The organizer has taken it back.
+        /// The organizer has cancelled it.
         case cancelled
     }
 
@@ -18,34 +18,33 @@ struct Promise: Hashable, Sendable {
     }
 }
 
-/// Everything that the cluster and its payment provider say of a sale.
+/// Everything that the cluster and its payment provider report about a sale.
 struct Evidence: Sendable {
     /// By user, as the nodes list them.
     var orders: [(user: String, orders: [OrderReceipt])] = []
-    /// Node by node.
+    /// One for each node.
     var maps: [SeatMap] = []
     /// Money that the provider took.
     var charges: [Charge] = []
-    /// What could not be read.
+    /// Reads that failed.
     var failures = Findings()
 }
 
-/// Compares all that is said of a sale, once nothing is under way any more: each order with
-/// its acknowledgement, its price and its charge, and the seats of all orders with every node's
-/// seat map.
+/// Audits a finished sale. Compares each order with its acknowledgement, its price and its charge,
+/// and the seats of all orders with every node's seat map.
 struct SaleAudit: Sendable {
     private(set) var findings: Findings
     private(set) var ordersConfirmed = 0
     private(set) var ordersCancelled = 0
-    /// What the confirmed orders cost together.
+    /// The total price of the confirmed orders.
     private(set) var amountOfOrders: Int64 = 0
     private(set) var charges = 0
     private(set) var refunds = 0
-    /// Charged and not given back, in minor units.
+    /// Charged and not refunded, in minor units.
     private(set) var amountKept: Int64 = 0
-    /// The order that has a seat.
+    /// The order that owns each seat.
     private var owners: [SeatNumber: String] = [:]
-    /// By attempt. What is left at the end belongs to no order.
+    /// By attempt. Any charge left at the end belongs to no order.
     private var chargeByAttempt: [String: Charge] = [:]
     private let hall: Stadium
 
@@ -53,7 +52,7 @@ struct SaleAudit: Sendable {
         self.hall = hall
         findings = evidence.failures
         for charge in evidence.charges { take(charge) }
-        // Whoever repeats a call is told of the same order again.
+        // A repeated call returns the same order again.
         var promised = Dictionary(promises.map { ($0.order.orderID, $0) }) { first, _ in first }
         var listed: Set<String> = []
         for (user, orders) in evidence.orders {
@@ -67,7 +66,7 @@ struct SaleAudit: Sendable {
                 check(order, promised.removeValue(forKey: order.orderID))
             }
         }
-        // Sorted, so that a report says the same each time.
+        // Sorted, so that the report is deterministic.
         for order in promised.keys.sorted() {
             findings.add("an acknowledged order is missing", order)
         }
@@ -94,7 +93,7 @@ struct SaleAudit: Sendable {
         let paid = order.payments.filter { $0.status == "succeeded" }
         switch order.status {
         case "failed" where promise == nil: return
-        // Somebody cancelled it after its payment was declined.
+        // The order was cancelled after its payment was declined.
         case "cancelled" where promise == nil && paid.isEmpty: return
         case "confirmed": ordersConfirmed += 1
         case "cancelled": ordersCancelled += 1
@@ -123,7 +122,7 @@ struct SaleAudit: Sendable {
         }
     }
 
-    /// One charge of the order's amount, which went back if the order was cancelled.
+    /// Expects one charge of the order's amount, refunded if the order was cancelled.
     private mutating func check(_ order: OrderReceipt, chargedAs attempt: String) {
         guard let charge = chargeByAttempt.removeValue(forKey: attempt) else {
             return findings.add("an order was never charged", "\(order)")
@@ -137,7 +136,7 @@ struct SaleAudit: Sendable {
     private mutating func compare(_ map: SeatMap, ofNode node: Int) {
         for (number, state) in map.states.enumerated() {
             let seat = SeatNumber(number)
-            // No client is left, so whoever holds a seat still will hold it for ever.
+            // No client is left, so a seat that is still held would stay held for ever.
             guard state == .held || (state == .booked) != (owners[seat] != nil) else { continue }
             findings.add(
                 "a seat map and the orders differ",

@@ -2,8 +2,7 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Makes calls one after the other, each waited for while the loop turns: for what comes before
-/// and after the load.
+/// Makes calls one at a time, and runs the loop while it waits. Used before and after the load.
 final class BlockingClient {
     private let loop: EventLoop
     private let nodes: ClusterNodes
@@ -59,7 +58,7 @@ final class BlockingClient {
 }
 
 extension [UInt8] {
-    /// The bytes of a span, which may not be kept itself.
+    /// Copies the bytes of a span, which can't be stored itself.
     init(copying span: Span<UInt8>) {
         self = span.withUnsafeBufferPointer { Array($0) }
     }

@@ -1,30 +1,30 @@
 import Primitives
 
-/// What one attempt of a call came to.
+/// The result of one attempt of a call.
 enum TryResult: Hashable, Sendable {
     case status(UInt16)
-    /// No connection: nothing was sent.
+    /// The connection failed, so nothing was sent.
     case unreachable
-    /// Sent, and no answer came: whether it was done is not known.
+    /// The request was sent but not answered, so its outcome is unknown.
     case lost
 }
 
-/// What to do about it. Every call of this program carries an idempotency key or is idempotent by
-/// its nature, so it is repeated, with the same bytes, until there is a definite answer.
+/// The next step after an attempt. Every call is idempotent or has an idempotency key, so it is
+/// retried with the same bytes until there is a definite answer.
 enum CallOutcome: Hashable, Sendable {
-    /// The answer stands.
+    /// The answer is final.
     case definite
     /// Ask the node that `Location` names.
     case redirected
-    /// Ask again, and somebody else if there is a choice.
+    /// Retry, at another node if possible.
     case elsewhere
-    /// Ask the same node again.
+    /// Retry at the same node.
     case again
 
     init(_ result: TryResult) {
         switch result {
         case .status(307): self = .redirected
-        // A leader that is overloaded says 503 too; after a round it is asked again.
+        // An overloaded leader also answers 503. It is retried after a round of the other nodes.
         case .status(503): self = .elsewhere
         case .status(504), .status(429): self = .again
         case .status: self = .definite
@@ -32,8 +32,8 @@ enum CallOutcome: Hashable, Sendable {
         }
     }
 
-    /// How long to wait before the next attempt, when this was attempt number `attempt`, from 1:
-    /// a redirect is followed at once unless nodes keep pointing at each other.
+    /// The delay after attempt number `attempt`, counted from 1. A redirect is followed at once,
+    /// unless nodes keep pointing at each other.
     func pause(afterAttempt attempt: Int) -> Milliseconds {
         switch self {
         case .definite: .zero
@@ -44,6 +44,6 @@ enum CallOutcome: Hashable, Sendable {
     }
 
     private static var pauseMin: Int64 { 5 }
-    /// Longer pauses would show in the gaps that are measured.
+    /// Longer pauses would distort the measured gaps.
     private static var pauseMax: Int64 { 20 }
 }

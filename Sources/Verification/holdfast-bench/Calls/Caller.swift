@@ -1,16 +1,16 @@
 import Primitives
 import SystemIO
 
-/// Whom a call is for.
+/// The node that a call is sent to.
 enum Destination: Hashable, Sendable {
-    /// Whoever leads, now or when it is asked again.
+    /// The current leader, looked up for each attempt.
     case leader
     /// This node and no other.
     case node(NodePlace)
 }
 
-/// One keep-alive connection and the call that is under way on it: one request, or several that are
-/// sent at once and answered in their order.
+/// One keep-alive connection and its current call. A call is one request, or several pipelined
+/// ones.
 final class Caller {
     /// Called with the status and the body of a definite answer. It may begin the next call.
     typealias Handler = (_ status: UInt16, _ body: Span<UInt8>) -> Void
@@ -26,7 +26,7 @@ final class Caller {
     private enum Phase {
         /// → attempting
         case idle
-        /// Waits for a connection or for an answer, lost at `until`. → pausing, idle
+        /// Waits for a connection or an answer, and times out at `until`. → pausing, idle
         case attempting(until: MonotonicTime)
         /// Waits for its next attempt. → attempting, idle
         case pausing(TimerID)
@@ -39,7 +39,7 @@ final class Caller {
     private var phase = Phase.idle
     private var destination = Destination.leader
     private var requests: [UInt8] = []
-    /// Where in `requests` those begin that have no answer yet, and where each of them ends.
+    /// The offset in `requests` of the first unanswered request, and the end of each.
     private var unansweredFrom = 0
     private var ends: ArraySlice<Int> = []
     private var attempt = 0
@@ -53,7 +53,7 @@ final class Caller {
     /// When the call began.
     private(set) var startedAt = MonotonicTime.zero
 
-    /// - Parameter timeout: how long a node may take for one answer.
+    /// - Parameter timeout: how long a node may take to answer.
     init(
         loop: EventLoop, nodes: ClusterNodes, timeout: Milliseconds = .seconds(5)
     ) {
@@ -67,7 +67,6 @@ final class Caller {
         disconnect()
     }
 
-    /// Whether a call is under way.
     var isCalling: Bool {
         switch phase {
         case .idle: false
@@ -75,9 +74,8 @@ final class Caller {
         }
     }
 
-    /// Begins a call; `write` appends the bytes of the request, or of several. The handler is
-    /// called for each.
-    /// - Parameter ends: where each request ends; nil: there is one.
+    /// Begins a call. `write` appends one or more requests, and the handler is called for each.
+    /// - Parameter ends: where each request ends, or nil for a single request.
     func call(
         _ destination: Destination, endingAt ends: [Int]? = nil, _ write: (inout [UInt8]) -> Void
     ) {
@@ -92,7 +90,7 @@ final class Caller {
         tryOnce()
     }
 
-    /// Ends the call without an answer, and the connection with it.
+    /// Ends the call without an answer, and closes the connection.
     func abandon() {
         if case .pausing(let timer) = phase { loop.cancel(timer) }
         phase = .idle
@@ -111,7 +109,7 @@ final class Caller {
         connect(to: target)
     }
 
-    /// One timer for all calls of a busy caller: a timer for each call would cost more than it.
+    /// A busy caller shares one timer between its calls, because a timer costs more than a call.
     private func watchTimeout() {
         guard watch == nil else { return }
         watch = loop.schedule(after: Self.watchInterval) { [weak self] in
@@ -222,7 +220,7 @@ final class Caller {
         guard case .attempting = phase,
             ends.count > 1 || response.byteCount == connection.unread.count
         else {
-            // More than was asked for: there is no telling what answers what.
+            // With more responses than requests, they can't be matched up.
             return fail(.lost)
         }
         let bytes = connection.input
@@ -244,7 +242,7 @@ final class Caller {
         case .elsewhere: nodes.suspect(connection.node)
         }
         guard outcome == .definite else {
-            // The answers behind this one are asked for again, too.
+            // The requests after this one are retried too.
             if ends.count > 1 { disconnect() }
             return retry(outcome, result)
         }
@@ -252,11 +250,11 @@ final class Caller {
         if ends.isEmpty { phase = .idle }
         let body = (start + response.headBytes)..<(start + response.byteCount)
         handler(response.status, bytes.span.extracting(body))
-        // Whoever closes in the middle has not read the rest.
+        // A node that closes midway hasn't read the remaining requests.
         if !ends.isEmpty, case .none = link { tryOnce() }
     }
 
-    /// The connection is of no use any more; neither is what was asked on it.
+    /// Gives up on the connection and on its pending requests.
     private func fail(_ result: TryResult) {
         let node =
             switch link {
@@ -264,7 +262,7 @@ final class Caller {
             case .connecting(let connection), .open(let connection): connection.node
             }
         disconnect()
-        // Between calls a node may close as it likes.
+        // A node is free to close an idle connection.
         guard case .attempting = phase else { return }
         nodes.suspect(node)
         retry(CallOutcome(result), result)

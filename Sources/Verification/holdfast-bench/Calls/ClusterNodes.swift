@@ -1,20 +1,20 @@
 import Primitives
 import SystemIO
 
-/// Which node, by its place in the list that the program was given.
+/// A node's index in the list that the program was given.
 struct NodePlace: Hashable, Sendable {
     var rawValue: Int
     init(_ rawValue: Int) { self.rawValue = rawValue }
 }
 
-/// The nodes and who seems to lead them. Every caller learns from what one of them was told.
+/// The nodes and their presumed leader. All callers share what any of them learns.
 final class ClusterNodes {
     let addresses: [SocketAddress]
     /// Where writes go now.
     private(set) var leader = NodePlace(0)
-    /// Who leads as the newest `Location` has it, if that is none of `addresses`.
+    /// The leader according to the latest `Location`, if it isn't in `addresses`.
     private(set) var unknownLeader: SocketAddress?
-    /// How often calls did not get their answer at the first try.
+    /// Counts the attempts that had to be retried.
     var tally = CallTally()
 
     init(_ addresses: [SocketAddress]) {
@@ -22,17 +22,14 @@ final class ClusterNodes {
         self.addresses = addresses
     }
 
-    /// Where `scripts/cluster up` puts three nodes unless it is told otherwise.
+    /// The default addresses of the three nodes of `scripts/cluster up`.
     static var local: [SocketAddress] { (8_101...8_103).map { .ipv4(0x7F00_0001, port: $0) } }
 
-    /// Every node.
     var places: [NodePlace] { addresses.indices.map(NodePlace.init) }
 
-    /// A node's address.
     func address(of node: NodePlace) -> SocketAddress { addresses[node.rawValue] }
 
-    /// A node gave this `Location`. One that names no node of ours changes nothing of where writes
-    /// go.
+    /// Follows a redirect. A `Location` that names an unknown node doesn't change where writes go.
     func follow(location: String) {
         let scheme = "http://"
         guard location.hasPrefix(scheme) else { return }
@@ -43,28 +40,28 @@ final class ClusterNodes {
         if let place { leader = NodePlace(place) }
     }
 
-    /// The node did not lead when it was asked: the next one is asked from now on, unless somebody
-    /// has found out better meanwhile.
+    /// Moves on from a node that wasn't the leader to the next one, unless another caller has found
+    /// the leader meanwhile.
     func suspect(_ node: NodePlace) {
         guard leader == node else { return }
         leader = NodePlace((node.rawValue + 1) % addresses.count)
     }
 }
 
-/// How often calls did not get their answer at the first try, by reason.
+/// Counts the attempts that had to be retried, by reason.
 struct CallTally: Hashable, Sendable {
     /// 307: another node leads.
     var redirected = 0
     /// 503 or 429: nothing was done.
     var unavailable = 0
-    /// 504: whether it was done is not known.
+    /// 504: the outcome is unknown.
     var outcomeUnknown = 0
-    /// The connection broke, or no answer came in time: not known either.
+    /// The connection broke or timed out, so the outcome is unknown.
     var lost = 0
-    /// There was no connection to be had.
+    /// The connection couldn't be opened.
     var refused = 0
 
-    /// Takes note of an attempt that was not the last.
+    /// Counts an attempt that is retried.
     mutating func count(_ result: TryResult) {
         switch result {
         case .status(307): redirected += 1

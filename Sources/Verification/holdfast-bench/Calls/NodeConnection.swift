@@ -1,16 +1,16 @@
 import SystemIO
 
-/// A connection to one node, with the bytes on their way in both directions.
+/// A connection to one node, with its input and output buffers.
 final class NodeConnection {
     let node: NodePlace
     let socket: StreamSocket
     var registration: Registration?
     var output = OutputBuffer(byteLimit: 1 << 20)
-    /// Room for responses, of which the bytes in `unread` are there.
+    /// The response buffer. The bytes in `unread` are valid.
     private(set) var input = [UInt8](repeating: 0, count: inputBytesUsual)
     private(set) var unread = 0..<0
 
-    /// More than an answer to a hold or an order takes.
+    /// Larger than the answer to a hold or an order.
     private static let inputBytesUsual = 4_096
 
     init(node: NodePlace, socket: consuming StreamSocket) {
@@ -18,7 +18,7 @@ final class NodeConnection {
         self.socket = socket
     }
 
-    /// Receives once, behind what is there.
+    /// Reads from the socket once, and appends to the buffer.
     func readSocket() throws(SystemError) -> Received {
         if unread.upperBound == input.count {
             input.append(contentsOf: repeatElement(0, count: input.count))
@@ -30,14 +30,14 @@ final class NodeConnection {
         return received
     }
 
-    /// Looks at the first response that has not been read.
+    /// Scans the first unread response.
     func scan() -> ResponseScan {
-        // A span may not outlive the access to a class's property; one to a variable may.
+        // A span can outlive an access to a local variable, but not one to a class's property.
         let bytes = input
         return ResponseScan(bytes.span.extracting(unread))
     }
 
-    /// These bytes have been read.
+    /// Marks `count` bytes as read.
     func drop(_ count: Int) {
         unread = unread.dropFirst(count)
         if unread.isEmpty { unread = 0..<0 }

@@ -1,8 +1,8 @@
 import Primitives
 import SystemIO
 
-/// Requests in wire form, written by hand. No node cares what `Host` names, so one text serves
-/// all of them and a request can be sent again, elsewhere, as it is.
+/// Hand-written HTTP requests. Nodes ignore the value of `Host`, so a request can be resent to
+/// another node unchanged.
 extension [UInt8] {
     /// Appends a request without a body.
     mutating func appendRequest(_ method: StaticString, _ path: String, key: AdminKey? = nil) {
@@ -43,14 +43,14 @@ extension [UInt8] {
     }
 }
 
-/// What lets its bearer create venues and events, cancel orders and list a user's orders.
+/// A key for creating venues and events, cancelling orders and listing a user's orders.
 struct AdminKey: Hashable, Sendable {
     let text: String
 
-    /// Where `scripts/cluster up` puts it unless it is told otherwise.
+    /// The default path that `scripts/cluster up` writes the key to.
     static var localFile: String { ".holdfast/admin-key" }
 
-    /// The first line of a key file. Nil when it is empty or could not stand in a header.
+    /// Takes the first line of a key file. Returns nil if it is empty or isn't valid in a header.
     init?(file: [UInt8]) {
         let line = (file.decodedText ?? file).prefix {
             $0 != UInt8(ascii: "\n") && $0 != UInt8(ascii: "\r")
@@ -61,7 +61,6 @@ struct AdminKey: Hashable, Sendable {
         }
     }
 
-    /// Reads a key file.
     static func read(_ path: String) throws(BenchError) -> AdminKey {
         let bytes: [UInt8]
         do throws(SystemError) {

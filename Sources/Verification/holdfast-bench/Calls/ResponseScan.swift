@@ -1,9 +1,9 @@
-/// One look at the bytes of a response: only what a client of a known server needs, for a tenth of
-/// what a whole parser costs. The body is never copied or decoded here.
+/// A quick scan of a response. It extracts only what a client of a known server needs, for a tenth
+/// of a full parser's cost. It never copies or decodes the body.
 enum ResponseScan: Hashable {
-    /// The response goes on beyond these bytes.
+    /// More bytes are needed.
     case incomplete
-    /// Not a response with a stated length: the connection is of no use.
+    /// Not a response with a stated length, so the connection is unusable.
     case malformed
     case whole(ScannedResponse)
 
@@ -53,7 +53,7 @@ enum ResponseScan: Hashable {
     }
 }
 
-/// Where the parts of a response lie.
+/// The positions of a response's parts.
 struct ScannedResponse: Hashable {
     var status: UInt16 = 0
     var headBytes = 0
@@ -77,9 +77,9 @@ struct ScannedResponse: Hashable {
         return whole.byteCount <= available ? .whole(whole) : .incomplete
     }
 
-    /// Takes note of a field. False: it makes the length unknowable.
+    /// Records a header field. Returns false if the field makes the length unknown.
     fileprivate mutating func take(line: Range<Int>, of bytes: Span<UInt8>) -> Bool {
-        // The first letter is enough to pass over most fields.
+        // The first letter is enough to skip most fields.
         switch bytes[line.lowerBound] | 0x20 {
         case UInt8(ascii: "c"):
             if let value = fieldValue(line, of: bytes, named: "content-length") {
@@ -101,7 +101,7 @@ struct ScannedResponse: Hashable {
     }
 }
 
-/// The field's value without the blanks around it; nil when the field has another name.
+/// The field's trimmed value, or nil if the field has another name.
 private func fieldValue(
     _ line: Range<Int>, of bytes: Span<UInt8>, named name: StaticString
 ) -> Range<Int>? {
@@ -116,14 +116,14 @@ private func fieldValue(
     return start..<end
 }
 
-/// Whether the bytes are `lowercase`, whatever the case of their letters.
+/// Compares the bytes with `lowercase`, ignoring case.
 private func equals(
     _ range: Range<Int>, of bytes: Span<UInt8>, _ lowercase: StaticString
 ) -> Bool {
     guard range.count == lowercase.utf8CodeUnitCount else { return false }
     var expected = lowercase.utf8Start
     for index in range {
-        // A capital differs from its letter by one bit; `-` has that bit set already.
+        // Uppercase and lowercase differ by one bit, which `-` already has set.
         guard bytes[index] | 0x20 == expected.pointee else { return false }
         expected += 1
     }

@@ -5,7 +5,7 @@ extension BenchError: CommandLineFailure {}
 typealias Arguments = CommandLineReader<BenchError>
 
 extension Arguments {
-    /// The option's value as numbers of processes, separated by commas.
+    /// The option's value as comma-separated process ids.
     mutating func processes() throws(BenchError) -> [ProcessNumber] {
         let text = try value()
         return try text.split(separator: ",", omittingEmptySubsequences: false).map {
@@ -24,7 +24,7 @@ extension Arguments {
         return all[0]
     }
 
-    /// The option's value as `host:port`, several of them separated by commas.
+    /// The option's value as a comma-separated list of `host:port`.
     mutating func addresses() throws(BenchError) -> [SocketAddress] {
         let text = try value()
         return try text.split(separator: ",", omittingEmptySubsequences: false).map {
@@ -41,6 +41,6 @@ extension Arguments {
 enum ReportForm: Hashable, Sendable {
     /// For people, on standard output.
     case text
-    /// One line of JSON on standard output; what people read goes to standard error.
+    /// One line of JSON on standard output. The text for people goes to standard error.
     case json
 }

@@ -20,8 +20,7 @@ enum BenchProgram {
 
         """
 
-    /// Runs the command that the arguments name, without the program's own name, and returns the
-    /// exit code.
+    /// Runs the command in the arguments, which exclude the program's name. Returns the exit code.
     static func run(_ arguments: [String]) -> Int32 {
         let rest = arguments.dropFirst()
         if asksForHelp(rest) {
@@ -64,7 +63,6 @@ enum BenchProgram {
         return ExitCode.success
     }
 
-    /// Prints a report in the form that was asked for.
     static func print(_ form: ReportForm, text: String, json: String) {
         switch form {
         case .text:
@@ -77,7 +75,7 @@ enum BenchProgram {
 
     private static func complain(_ text: String) { writeToStandardError(text) }
 
-    /// A loop on this thread.
+    /// Creates an event loop on this thread.
     static func loop() throws(BenchError) -> EventLoop {
         do throws(SystemError) {
             return try EventLoop(wakeup: try Wakeup())
@@ -86,7 +84,7 @@ enum BenchProgram {
         }
     }
 
-    /// Tells the keys of one run from those of any other.
+    /// A random name that makes this run's keys unique.
     static func drawRunName() -> String {
         var random = SecureRandom()
         return String(random.nextUInt64() >> 32, radix: 36)
@@ -94,7 +92,7 @@ enum BenchProgram {
 }
 
 extension WorkloadKind {
-    /// In the list of commands.
+    /// Its line in the list of commands.
     fileprivate var line: String {
         "  \(rawValue)\(String(repeating: " ", count: 12 - rawValue.count))\(summary), and measure"
     }

@@ -1,7 +1,7 @@
 import Primitives
 import SystemIO
 
-/// `holdfast-bench holds` and its like: one kind of request, or a mixture, measured.
+/// `holdfast-bench holds` and similar commands, which measure one kind of request or a mixture.
 enum LoadCommand {
     static func help(_ kind: WorkloadKind) -> String {
         """
@@ -42,7 +42,7 @@ enum LoadCommand {
         """
     }
 
-    /// - Returns: whether nothing was off.
+    /// - Returns: whether the run found no problems.
     static func run(
         _ kind: WorkloadKind, _ arguments: ArraySlice<String>
     ) throws(BenchError) -> Bool {
@@ -110,7 +110,7 @@ enum LoadCommand {
 }
 
 extension WorkloadKind {
-    /// What it does, in a line.
+    /// A one-line description.
     var summary: String {
         switch self {
         case .holds: "hold free seats"

@@ -34,7 +34,7 @@ enum SaleCommand {
 
         """
 
-    /// - Returns: whether nothing was off.
+    /// - Returns: whether the run found no problems.
     static func run(_ arguments: ArraySlice<String>) throws(BenchError) -> Bool {
         let (options, form) = try parse(arguments)
         let report = try run(
@@ -46,7 +46,7 @@ enum SaleCommand {
     }
 
     /// Sells and audits.
-    /// - Parameter name: tells this run's keys from those of any other.
+    /// - Parameter name: makes this run's keys unique.
     static func run(
         _ options: SaleOptions, key: AdminKey, name: String, loop: EventLoop, progress: Progress
     ) throws(BenchError) -> SaleReport {

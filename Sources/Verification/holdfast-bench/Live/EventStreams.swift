@@ -1,8 +1,8 @@
 import HTTPProtocol
 import SystemIO
 
-/// Connections that follow one event. They speak HTTP/1.0, so what comes is the stream alone and
-/// not in chunks.
+/// Connections that follow one event. They use HTTP/1.0, so the stream arrives without chunked
+/// encoding.
 final class EventStreams {
     private final class Connection {
         let socket: StreamSocket
@@ -12,13 +12,13 @@ final class EventStreams {
 
     private let loop: EventLoop
     private let request: [UInt8]
-    /// By follower; nil for one that is not connected.
+    /// By follower. Nil if the follower isn't connected.
     private var connections: [Connection?]
     private var buffer = [UInt8](repeating: 0, count: 256 * 1_024)
 
-    /// Called with what a follower hears.
+    /// Called with the bytes that a follower receives.
     var handler: (_ follower: Int, _ bytes: Span<UInt8>) -> Void = { _, _ in }
-    /// Called when his connection has ended, or was never had.
+    /// Called when a follower's connection ends or can't be opened.
     var lossHandler: (_ follower: Int) -> Void = { _ in }
 
     init(loop: EventLoop, event: String, followers: Int) {
@@ -40,7 +40,7 @@ final class EventStreams {
             guard readiness.intersects(.write) else { return readStream(follower, connection) }
             var output = OutputBuffer(byteLimit: 1 << 16)
             output.append(request)
-            // So short a request fits a fresh connection.
+            // A request this short always fits in a new connection's buffer.
             guard (try? output.flush(to: connection.socket)) == .everything,
                 let registration = connection.registration
             else { return lose(follower) }

@@ -1,20 +1,21 @@
 import Primitives
 import SystemIO
 
-/// Follows the seats of one event on many connections, and measures when each hears something.
+/// Follows the seats of one event on many connections, and measures when each receives data.
 final class FollowRun {
     struct Figures {
         var connections = 0
-        /// Ended or refused by a node.
+        /// Connections that a node closed or refused.
         var lost = 0
         var bytes = 0
-        /// Between two arrivals on one connection.
+        /// The times between arrivals on one connection.
         var pauses = LatencyHistogram()
     }
 
     private let loop: EventLoop
     private let streams: EventStreams
-    /// By follower: when something came last, or that he was lost; nil before the first piece.
+    /// By follower: when data last arrived, or when the connection was lost. Nil before the first
+    /// data.
     private var heardAt: [MonotonicTime?]
     private var figures = Figures()
     private var isMeasuring = false
@@ -36,7 +37,7 @@ final class FollowRun {
     ) throws(SystemError) -> Figures {
         var opened = 0
         while opened < heardAt.count {
-            // A server's backlog is not endless.
+            // Connects in groups, because a server's backlog is limited.
             let group = opened..<min(heardAt.count, opened + 500)
             for follower in group { try streams.open(follower, at: nodes[follower % nodes.count]) }
             opened = group.upperBound

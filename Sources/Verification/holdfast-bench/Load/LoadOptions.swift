@@ -1,48 +1,48 @@
 import Primitives
 import SystemIO
 
-/// What the commands that measure one kind of request are told.
+/// The options of the commands that measure one kind of request.
 struct LoadOptions: Hashable, Sendable {
     enum Length: Hashable, Sendable {
-        /// So many seconds, after a second that warms up and is not counted.
+        /// This many seconds, after one uncounted second of warm-up.
         case seconds(Int)
-        /// So many answers, from the first request to the last of them.
+        /// This many answers, timed from the first request to the last answer.
         case count(Int)
     }
 
-    /// When requests leave.
+    /// When requests are sent.
     enum Pace: Hashable, Sendable {
-        /// Each connection's next one when the last was answered.
+        /// Each connection sends its next request when the last one is answered.
         case asAnswered
-        /// So many a second, whatever becomes of them.
+        /// A fixed rate, regardless of the answers.
         case perSecond(Int)
     }
 
     var kind = WorkloadKind.holds
     var nodes = ClusterNodes.local
-    /// Holds an organizer's key.
+    /// The file with an organizer's key.
     var keyFile = AdminKey.localFile
     var connections = 64
-    /// Connections that have asked once, stay open, and ask nothing more.
+    /// Connections that send one request and then stay open and idle.
     var idleConnections = 0
     /// Requests that each connection sends at once.
     var pipelined = 1
     var length = Length.seconds(10)
-    /// How often it is measured, one time right after the other.
+    /// The number of back-to-back measurements.
     var spans = 1
     var pace = Pace.asAnswered
     var offer = Offer()
     /// How long holds last.
     var ttlSeconds = 600
 
-    /// Processes whose use of the processor is measured along, such as the nodes.
+    /// Processes whose CPU time is also measured, such as the nodes.
     var watched: [ProcessNumber] = []
 
     static var warmUpSeconds: Int { 1 }
-    /// What seats are kept ready for: faster than the machine that this was written on.
+    /// The rate that seats are prepared for. It exceeds what the development machine reaches.
     static var holdsPerSecondMax: Int { 60_000 }
 
-    /// The holds to keep seats ready for.
+    /// The number of holds to prepare seats for.
     var holdsMax: Int {
         switch (length, pace) {
         case (.count(let count), _): count

@@ -1,29 +1,29 @@
 import HTTPProtocol
 import Primitives
 
-/// What was counted while a load was measured.
+/// The counts from one measurement.
 struct LoadFigures: Sendable {
     var startedAt = MonotonicTime.zero
     var endedAt = MonotonicTime.zero
-    /// Processor time of this program meanwhile.
+    /// This program's CPU time during the measurement.
     var generatorCPU = Nanoseconds.zero
-    /// The same of the processes that were watched.
+    /// The CPU time of the watched processes.
     var watched: [(process: ProcessNumber, time: Nanoseconds)] = []
     private(set) var good = 0
-    /// Good answers that came when the time was over.
+    /// Good answers that arrived after the measurement ended.
     private(set) var late = 0
     private(set) var refused = 0
-    /// Definite answers that are neither, by status.
+    /// Definite answers that are neither good nor refusals, by status.
     private(set) var errors: [UInt16: Int] = [:]
-    /// Calls that had no definite answer when the program lost its timeout.
+    /// Calls that had no definite answer when the program gave up.
     private(set) var unanswered = 0
-    /// Requests whose time had come when the run ended, and that no connection was free for.
+    /// Requests that were due when the run ended, but had no free connection.
     var unasked = 0
-    /// Of good answers, and of calls that had none as long as they waited: from the time when the
-    /// request was to leave, its retries included.
+    /// Covers good answers, and the waits of unanswered calls. Measured from when each request was
+    /// due, including retries.
     private(set) var latency = LatencyHistogram()
 
-    /// Takes note of a definite answer.
+    /// Records a definite answer.
     mutating func record(_ judgement: Judgement, _ status: UInt16, _ span: Nanoseconds) {
         switch judgement {
         case .good:
@@ -35,8 +35,8 @@ struct LoadFigures: Sendable {
         }
     }
 
-    /// Takes note of one that came when the time was over: it is no part of the rate, but what
-    /// keeps a request waiting until then must not make the figures better.
+    /// Records an answer that arrived after the end. It doesn't count towards the rate, but
+    /// omitting its latency would flatter the figures.
     mutating func recordLate(_ judgement: Judgement, _ status: UInt16, _ span: Nanoseconds) {
         guard judgement == .good else { return record(judgement, status, span) }
         late += 1
@@ -52,9 +52,9 @@ struct LoadFigures: Sendable {
     var answers: Int { good + refused + errorCount }
 }
 
-/// What a load's command prints.
+/// The report that a load command prints.
 struct LoadReport: Sendable {
-    /// What good answers are called, such as `holds accepted`.
+    /// The label for good answers, such as `holds accepted`.
     let goal: String
     let figures: LoadFigures
     let connections: Int
@@ -72,19 +72,19 @@ struct LoadReport: Sendable {
     var span: Nanoseconds { Nanoseconds(from: figures.startedAt, to: figures.endedAt) }
     var perSecond: Int { rate(figures.good, in: span) }
 
-    /// This program's own processor time for each answer.
+    /// This program's CPU time per answer.
     var generatorCPUPerRequest: Nanoseconds {
         Nanoseconds(figures.generatorCPU.rawValue / UInt64(max(figures.answers, 1)))
     }
 
-    /// The same of the processes that were watched, for each good answer.
+    /// The watched processes' CPU time per good answer.
     var watchedCPUPerAnswer: [(process: ProcessNumber, time: Nanoseconds)] {
         figures.watched.map {
             ($0.process, Nanoseconds($0.time.rawValue / UInt64(max(figures.good, 1))))
         }
     }
 
-    /// Whether every request left in time and had the answer that the load wants.
+    /// Whether every request was sent in time and got the expected answer.
     var isClean: Bool {
         figures.good > 0 && figures.refused == 0 && figures.errors.isEmpty
             && figures.unanswered == 0 && figures.unasked == 0

@@ -1,21 +1,21 @@
 import Primitives
 import SystemIO
 
-/// Makes one kind of request on many connections and measures the answers.
+/// Sends one kind of request on many connections, and measures the answers.
 final class LoadRun {
     private enum Phase {
         /// → measuring
         case warmingUp
         /// → draining
         case measuring
-        /// Nothing new is asked for. Answers that were due before count, but for the rate.
+        /// No new requests are sent. Outstanding answers still count, except towards the rate.
         case draining
     }
 
     /// A connection, and what it is doing.
     private final class Client {
         let caller: Caller
-        /// When the request under way was to leave.
+        /// When the current request was due.
         var dueAt = MonotonicTime.zero
         /// How long it had to wait for a connection.
         var waited = Nanoseconds.zero
@@ -29,17 +29,17 @@ final class LoadRun {
     private let progress: Progress
     private var clients: [Client] = []
     private var idleCallers: [Caller] = []
-    /// Paced: connections that wait for the next request's time.
+    /// In a paced run, the connections that wait for the next request to be due.
     private var idle: [Int] = []
     private var schedule: ArrivalSchedule?
     private var phase = Phase.warmingUp
     private var figures = LoadFigures()
     private var requests: [UInt8] = []
-    /// Where each of them ends.
+    /// Where each request ends.
     private var ends: [Int] = []
     private var cpuAtStart: UInt64 = 0
     private var watchedAtStart: [Nanoseconds?] = []
-    /// Spans that are still to be measured, this one among them.
+    /// The spans left to measure, including this one.
     private var spansLeft: Int
     private var reports: [LoadReport] = []
 
@@ -87,7 +87,7 @@ final class LoadRun {
             tally: nodes.tally)
     }
 
-    /// A thousand at a time: a server's backlog is not endless.
+    /// Opens a thousand at a time, because a server's backlog is limited.
     private func openIdleConnections() {
         while idleCallers.count < options.idleConnections {
             let missing = options.idleConnections - idleCallers.count
@@ -165,7 +165,7 @@ final class LoadRun {
         guard case .measuring = phase else { return }
         let now = SystemClock.monotonicNow()
         askWhatIsDue(at: now)
-        // Unless nothing was left for it: then all this has been done.
+        // If the load ran out of requests, all this has been done already.
         guard case .measuring = phase else { return }
         phase = .draining
         figures.unasked = schedule?.countDue(at: now) ?? 0
@@ -181,8 +181,8 @@ final class LoadRun {
         }
     }
 
-    /// Requests whose time has come leave on free connections; the others wait for one, and their
-    /// waiting counts.
+    /// Sends the due requests on free connections. The rest wait for a connection, and that wait
+    /// counts as latency.
     private func askWhatIsDue(at now: MonotonicTime) {
         guard isAsking, schedule != nil else { return }
         while !idle.isEmpty, let dueAt = schedule?.next(at: now), let number = idle.popLast() {
@@ -202,7 +202,7 @@ final class LoadRun {
             ends.append(requests.count)
         }
         guard let destination else {
-            // Nothing is left, so nothing is due: that ends a timed run early, and a counted one
+            // With nothing left, nothing is due. A timed run ends early, and a counted run ends
             // with its last answer.
             schedule = nil
             if case .seconds = options.length { stopMeasuring() }
@@ -216,9 +216,9 @@ final class LoadRun {
         let now = SystemClock.monotonicNow()
         let judgement = workload.judge(status, body, on: number)
         if judgement == .preparation {
-            // Without a pace nothing was due that has not been asked for.
+            // In an unpaced run, every due request has been sent.
             guard isAsking || schedule != nil else { return }
-            // What waited for a connection is no less late for it.
+            // Time spent waiting for a connection counts as latency.
             let waited = clients[number].waited.rawValue
             return ask(number, dueAt: MonotonicTime(nanoseconds: now.nanoseconds - waited))
         }
@@ -237,8 +237,8 @@ final class LoadRun {
     }
 }
 
-/// When requests are to leave that come at a fixed rate, whatever becomes of them: what a slow
-/// answer holds up counts as late, and is not left out (coordinated omission).
+/// The send times of requests at a fixed rate, regardless of their answers. A request that a slow
+/// answer delays counts as late instead of being left out (coordinated omission).
 struct ArrivalSchedule: Sendable {
     private let perSecond: UInt64
     private let startedAt: MonotonicTime
@@ -249,7 +249,7 @@ struct ArrivalSchedule: Sendable {
         startedAt = start
     }
 
-    /// The oldest request that is due by now and has not been taken; nil: none is.
+    /// Takes the oldest request that is due by now, if there is one.
     mutating func next(at now: MonotonicTime) -> MonotonicTime? {
         guard countDue(at: now) > 0 else { return nil }
         taken += 1
@@ -257,7 +257,7 @@ struct ArrivalSchedule: Sendable {
             nanoseconds: startedAt.nanoseconds + taken * 1_000_000_000 / perSecond)
     }
 
-    /// How many are.
+    /// The number of requests that are due.
     func countDue(at now: MonotonicTime) -> Int {
         let span = now.nanoseconds - startedAt.nanoseconds
         return Int(span / 1_000_000 * perSecond / 1_000) - Int(taken)

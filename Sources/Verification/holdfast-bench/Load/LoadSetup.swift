@@ -1,7 +1,7 @@
 import Primitives
 import SystemIO
 
-/// Makes what a load needs: a venue, events, and for some loads holds that are there before it.
+/// Creates what a load needs: a venue, events and, for some loads, existing holds.
 struct LoadSetup {
     private let nodes: ClusterNodes
     private let options: LoadOptions
@@ -10,10 +10,10 @@ struct LoadSetup {
     private let progress: Progress
     let client: BlockingClient
 
-    /// Holds that refusals are about.
+    /// The number of existing holds that refused requests collide with.
     private static var holdsTaken: Int { 1_000 }
 
-    /// - Parameter run: makes the keys of this run different from those of any other.
+    /// - Parameter run: makes this run's keys unique.
     init(
         loop: EventLoop, nodes: ClusterNodes, options: LoadOptions, key: AdminKey, run: String,
         progress: Progress
@@ -26,7 +26,7 @@ struct LoadSetup {
         client = BlockingClient(loop: loop, nodes: nodes)
     }
 
-    /// The load, with everything there that it asks for.
+    /// Creates everything that the load needs, and returns the load.
     func prepare() throws(BenchError) -> any Workload {
         let events = try createEvents(
             count: options.kind.takesSeats
@@ -47,7 +47,7 @@ struct LoadSetup {
                     (6, ReadWorkload.knownSeatMaps(eventID: events[0], nodes: nodes)),
                     (3, ReadWorkload.browsing(nodes: nodes)), (1, holds))
             }
-        // Their rows are work that the measurement should not find waiting.
+        // Waits for their rows to be written, so that this work doesn't distort the measurement.
         progress.show("writing their rows")
         for place in nodes.places where answers(place) {
             _ = try client.perform("POST /cluster/flush", .node(place)) {
@@ -57,7 +57,7 @@ struct LoadSetup {
         return load
     }
 
-    /// A cluster sells without some of its nodes, too.
+    /// A cluster can sell even if some of its nodes are down.
     private func answers(_ node: NodePlace) -> Bool {
         do throws(BenchError) {
             _ = try client.perform("GET /healthz", .node(node), within: .seconds(2)) {
@@ -112,7 +112,7 @@ struct LoadSetup {
 }
 
 extension WorkloadKind {
-    /// Whether each request needs seats that nobody has.
+    /// Whether each request needs free seats.
     fileprivate var takesSeats: Bool {
         switch self {
         case .holds, .purchase, .sellout, .mixed: true

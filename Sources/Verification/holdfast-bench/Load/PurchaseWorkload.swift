@@ -1,10 +1,10 @@
 import HTTPProtocol
 
-/// Payments: each connection holds seats and pays for them, and what is measured is the payment.
+/// Each connection holds seats and pays for them. Only the payment is measured.
 final class PurchaseWorkload: Workload {
     let goal = "holds paid"
     private let holds: HoldWorkload
-    /// By connection: what is to be paid next.
+    /// By connection: the hold to pay for next.
     private var holdIDs: [Int: String] = [:]
 
     init(_ holds: HoldWorkload) { self.holds = holds }

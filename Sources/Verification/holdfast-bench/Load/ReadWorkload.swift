@@ -1,4 +1,4 @@
-/// One read again and again, from every node in turn.
+/// Repeats one read, on every node in turn.
 final class ReadWorkload: Workload {
     let goal: String
     private let request: [UInt8]
@@ -15,14 +15,14 @@ final class ReadWorkload: Workload {
         self.expected = expected
     }
 
-    /// An event's binary seat map, whole.
+    /// Reads an event's whole binary seat map.
     static func seatMaps(eventID: String, nodes: ClusterNodes) -> ReadWorkload {
         ReadWorkload(
             "seat maps read", seatMap(of: eventID), "Accept: application/octet-stream",
             nodes: nodes)
     }
 
-    /// The question whether a seat map that the client has is still good.
+    /// Asks whether the client's cached seat map is still current.
     static func knownSeatMaps(eventID: String, nodes: ClusterNodes) -> ReadWorkload {
         ReadWorkload(
             "seat maps known", seatMap(of: eventID),

@@ -1,11 +1,11 @@
-/// Holds of seats that are taken: what a sold-out event is asked for.
+/// Requests holds on seats that are taken, as buyers do at a sold-out event.
 final class RefusedWorkload: Workload {
     let goal = "holds refused"
     private var writer: HoldWriter
     private let seats: [SeatNumber]
     private var asked = 0
 
-    /// - Parameter seats: the first seat of each group, all of which somebody holds.
+    /// - Parameter seats: the first seat of each group. All groups are already held.
     init(_ offer: Offer, eventID: String, run: String, seats: [SeatNumber]) {
         writer = HoldWriter(offer, eventIDs: [eventID], run: run)
         self.seats = seats

@@ -1,27 +1,26 @@
 import Primitives
 
-/// What is on sale during a load.
+/// The seats on sale during a load.
 struct Offer: Hashable, Sendable {
-    /// Where every event takes place.
+    /// The venue of every event.
     var stadium = Stadium(sections: 40, rowsPerSection: 40, seatsPerRow: 50)
     /// Events that are sold at the same time.
     var eventsAtOnce = 1
-    /// What comes once all their seats have been asked for.
+    /// What happens after all their seats have been requested.
     var whenSoldOut = WhenSoldOut.nextEvents
-    /// Seats of each hold.
     var seatsPerHold = 2
-    /// Whether the cluster chooses them.
+    /// Whether the cluster picks the seats.
     var arePicked = false
 
     enum WhenSoldOut: Hashable, Sendable {
         case nextEvents
-        /// The same seats once more: the first holds of them must have ended by then.
+        /// Reuses the same seats. Their first holds must have ended by then.
         case sameSeats
     }
 
     var holdsPerEvent: Int { stadium.seatCount / seatsPerHold }
 
-    /// How many events so many holds need: a multiple of those that are sold at once.
+    /// The number of events that `holds` holds need, as a multiple of `eventsAtOnce`.
     func eventsNeeded(holds: Int) -> Int {
         if case .sameSeats = whenSoldOut { return eventsAtOnce }
         let perGroup = holdsPerEvent * eventsAtOnce
@@ -29,13 +28,13 @@ struct Offer: Hashable, Sendable {
     }
 }
 
-/// Groups of neighbouring seats that nobody has asked for yet: within an event scattered, as
-/// buyers are, so that no store can profit from seats in a row.
+/// Supplies groups of neighbouring seats that haven't been requested yet. Like real buyers, it
+/// scatters them over the event, so that no store profits from sequential access.
 struct SeatSupply: Sendable {
     private let offer: Offer
     private let eventCount: Int
-    /// A step through the groups that is coprime to their number, and near its golden section:
-    /// each group comes once, and neighbours come far apart.
+    /// The step through the groups. It is coprime to their number and near its golden section, so
+    /// each group comes up once, and neighbours come up far apart.
     private let stride: Int
     private(set) var taken = 0
 
@@ -53,7 +52,7 @@ struct SeatSupply: Sendable {
         return a == 1
     }
 
-    /// The next event and the first seat of a group; nil when everything has been taken.
+    /// The next event and the first seat of a group, or nil if none is left.
     mutating func next() -> (event: Int, seat: SeatNumber)? {
         let (groups, atOnce) = (offer.holdsPerEvent, offer.eventsAtOnce)
         let (round, place) = taken.quotientAndRemainder(dividingBy: groups * atOnce)
@@ -66,14 +65,14 @@ struct SeatSupply: Sendable {
     }
 }
 
-/// Writes hold requests: everything that is the same for all of an event is made once.
+/// Writes hold requests. The parts that are constant for an event are built once.
 struct HoldWriter {
     private let heads: [[UInt8]]
     private let run: [UInt8]
     private let offer: Offer
     private var body: [UInt8] = []
 
-    /// - Parameter run: makes the keys of this run different from those of any other.
+    /// - Parameter run: makes this run's keys unique.
     init(_ offer: Offer, eventIDs: [String], run: String) {
         heads = eventIDs.map { id in
             Array(
@@ -88,7 +87,7 @@ struct HoldWriter {
         self.offer = offer
     }
 
-    /// Appends the request number `number` of the run, for the seats from `seat` on.
+    /// Appends request `number` of the run, for the seats from `seat` on.
     mutating func append(number: Int, event: Int, seat: SeatNumber, to bytes: inout [UInt8]) {
         body.removeAll(keepingCapacity: true)
         body.append("{\"client_reservation_id\":\"")

@@ -13,27 +13,28 @@ enum WorkloadKind: String, Hashable, CaseIterable, Sendable {
     case mixed
 }
 
-/// One kind of load: what each connection asks for next, and what the answers are.
+/// One kind of load. It generates each connection's requests, and classifies the answers.
 protocol Workload: AnyObject {
-    /// What a good answer is called in a report.
+    /// The label for good answers in a report.
     var goal: String { get }
 
-    /// Appends the next request of a connection and says who gets it; nil: there is nothing left
-    /// to ask for.
+    /// Appends a connection's next request, and returns its destination. Returns nil if no requests
+    /// are left.
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination?
 
-    /// What a definite answer is.
+    /// Classifies a definite answer.
     func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement
 }
 
-/// What an answer is to a load.
+/// A load's classification of an answer.
 enum Judgement: Hashable, Sendable {
-    /// What the load wants.
+    /// The expected answer.
     case good
-    /// A lawful no.
+    /// A legitimate refusal.
     case refused
     case wrong
-    /// One that had to come first, and is not measured: the connection goes on at once.
+    /// The answer to a preparatory request. It isn't measured, and the connection continues at
+    /// once.
     case preparation
 }
 

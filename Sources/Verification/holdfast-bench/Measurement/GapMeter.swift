@@ -1,13 +1,13 @@
 import Primitives
 
-/// The longest time without a successful write while somebody wanted one: what buyers feel of a
-/// dead leader. Time in which nobody asks, and the tail of a sale in which nearly every answer is
-/// a refusal, do not count.
+/// Measures the longest time without a successful write while one was pending, which is how buyers
+/// experience a dead leader. Idle time doesn't count, nor does the tail of a sale, where nearly
+/// every answer is a refusal.
 struct GapMeter: Sendable {
     private enum Phase {
-        /// Nobody waits. → waiting
+        /// No write is pending. → waiting
         case idle
-        /// Somebody has waited since `since`, or since the last success. → idle, closed
+        /// A write has been pending since `since`, or since the last success. → idle, closed
         case waiting(since: MonotonicTime)
         /// The measurement has ended.
         case closed
@@ -17,13 +17,13 @@ struct GapMeter: Sendable {
     private var askersWaiting = 0
     private(set) var longest = Nanoseconds.zero
 
-    /// Somebody asks for a write that depends on the cluster alone.
+    /// Records the start of a write that depends only on the cluster.
     mutating func ask(at now: MonotonicTime) {
         askersWaiting += 1
         if case .idle = phase { phase = .waiting(since: now) }
     }
 
-    /// Such a write was answered, whatever the answer.
+    /// Records any answer to such a write.
     mutating func answer(at now: MonotonicTime) {
         invariant(askersWaiting > 0, "an answer without a question")
         askersWaiting -= 1
@@ -32,14 +32,13 @@ struct GapMeter: Sendable {
         phase = .idle
     }
 
-    /// Any write succeeded, one that waits for others included.
+    /// Records any successful write, including one that waits for a third party.
     mutating func success(at now: MonotonicTime) {
         guard case .waiting = phase else { return }
         end(at: now)
         phase = .waiting(since: now)
     }
 
-    /// Ends the measurement.
     mutating func close(at now: MonotonicTime) {
         end(at: now)
         phase = .closed

@@ -1,16 +1,15 @@
 import Primitives
 
-/// How spans of time are spread, at a fixed relative precision: buckets as wide as 1/128 of their
-/// values, in a table that is small enough for the cache where latencies fall. The layout is that
-/// of HdrHistogram (Tene): linear up to 256 ns, then 128 buckets for each doubling.
+/// A histogram of durations with fixed relative precision. Each bucket is 1/128 as wide as its
+/// values, so the range where latencies fall fits in the cache. The layout is HdrHistogram's
+/// (Tene): linear up to 256 ns, then 128 buckets for each doubling.
 struct LatencyHistogram: Sendable {
     private static let stepBits = 7
     private static let steps = 1 << stepBits
 
     private var counts = [UInt64](repeating: 0, count: (64 - stepBits + 1) * steps)
-    /// How many spans were recorded.
     private(set) var count: UInt64 = 0
-    /// The longest of them, exactly.
+    /// The exact maximum.
     private(set) var longest = Nanoseconds.zero
 
     mutating func record(_ span: Nanoseconds) {
@@ -19,11 +18,11 @@ struct LatencyHistogram: Sendable {
         if span > longest { longest = span }
     }
 
-    /// The span that `perMille` of 1,000 do not exceed, to within a bucket's width and never below
-    /// the truth; zero when nothing was recorded.
+    /// The duration that `perMille` of 1,000 samples don't exceed, rounded up by at most a bucket's
+    /// width. Zero if nothing was recorded.
     func quantile(perMille: UInt64) -> Nanoseconds {
         invariant((1...1_000).contains(perMille), "a quantile of \(perMille)/1,000")
-        // The rank of the span that is asked for, from 1 on, rounded up.
+        // The requested sample's rank, counted from 1 and rounded up.
         let rank = (count * perMille + 999) / 1_000
         var seen: UInt64 = 0
         for (bucket, inBucket) in counts.enumerated() where inBucket > 0 {
@@ -33,8 +32,8 @@ struct LatencyHistogram: Sendable {
         return .zero
     }
 
-    /// Values below two rows of steps have buckets of their own; after that each doubling has
-    /// `steps` of them.
+    /// Values below `2 * steps` each have their own bucket. After that, each doubling has `steps`
+    /// buckets.
     static func bucket(of span: Nanoseconds) -> Int {
         let value = span.rawValue
         guard value >= UInt64(2 * steps) else { return Int(value) }

@@ -1,6 +1,6 @@
 import Primitives
 
-/// A span of time as it was measured, in nanoseconds.
+/// A measured duration.
 struct Nanoseconds: Hashable, Comparable, Sendable {
     var rawValue: UInt64
     init(_ rawValue: UInt64) { self.rawValue = rawValue }
@@ -8,7 +8,7 @@ struct Nanoseconds: Hashable, Comparable, Sendable {
     static var zero: Nanoseconds { Nanoseconds(0) }
     static func < (a: Nanoseconds, b: Nanoseconds) -> Bool { a.rawValue < b.rawValue }
 
-    /// From `start` to `end`; zero when they are the other way round.
+    /// The time from `start` to `end`, or zero if `end` is earlier.
     init(from start: MonotonicTime, to end: MonotonicTime) {
         rawValue = end > start ? end.nanoseconds - start.nanoseconds : 0
     }
@@ -23,7 +23,7 @@ struct Nanoseconds: Hashable, Comparable, Sendable {
     var secondsText: String { decimal(microseconds, unit: 1_000_000, places: 1) }
 }
 
-/// `value / unit` with so many decimal places, rounded half up. `value` must not be negative.
+/// `value / unit` with `places` decimal places, rounded half up. `value` must not be negative.
 func decimal(_ value: Int, unit: Int, places: Int) -> String {
     let scale = (0..<places).reduce(1) { product, _ in product * 10 }
     let scaled = (value * scale + unit / 2) / unit
@@ -44,7 +44,7 @@ func grouped(_ value: Int) -> String {
     return text
 }
 
-/// How many of something in a second, rounded down; zero when no time has passed.
+/// The count per second, rounded down. Zero if no time has passed.
 func rate(_ count: Int, in span: Nanoseconds) -> Int {
     guard span > .zero else { return 0 }
     return Int(UInt128(count) * 1_000_000_000 / UInt128(span.rawValue))

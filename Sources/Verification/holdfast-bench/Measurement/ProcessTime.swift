@@ -1,12 +1,11 @@
 import SystemIO
 
-/// The number of a process, as the system knows it.
+/// A process id.
 struct ProcessNumber: Hashable, Sendable {
     var rawValue: Int
     init(_ rawValue: Int) { self.rawValue = rawValue }
 
-    /// The processor time that it has used, all of its threads, user and system. Nil when it is
-    /// not there.
+    /// The user and system CPU time of all its threads, or nil if the process doesn't exist.
     var processorTime: Nanoseconds? {
         ProcessStat(of: "\(rawValue)").map { Nanoseconds($0.processorNanoseconds) }
     }

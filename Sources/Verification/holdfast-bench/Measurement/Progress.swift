@@ -1,21 +1,21 @@
 import Primitives
 import SystemIO
 
-/// Tells on standard error how a run goes, so that nobody wonders whether it still does.
+/// Reports a run's progress on standard error, to show that it is still alive.
 final class Progress {
     private let write: (String) -> Void
     private let startedAt: MonotonicTime
     private var lastAt: MonotonicTime
     private var lastCount = 0
 
-    /// - Parameter write: takes whole lines; standard error by default.
+    /// - Parameter write: receives whole lines. Writes to standard error by default.
     init(write: @escaping (String) -> Void = { writeToStandardError($0) }) {
         self.write = write
         startedAt = SystemClock.monotonicNow()
         lastAt = startedAt
     }
 
-    /// What a line of the running count is made from.
+    /// The data for one progress line.
     struct Tick {
         fileprivate let span: Nanoseconds
         fileprivate let lastCount: Int
@@ -28,13 +28,13 @@ final class Progress {
         }
     }
 
-    /// Says something now.
+    /// Prints a line now.
     func show(_ text: String) {
         let seconds = Nanoseconds(from: startedAt, to: SystemClock.monotonicNow()).rawValue
         write("\(seconds / 1_000_000_000) s  \(text)\n")
     }
 
-    /// To be called often: once a second it says what `text` makes of the tick.
+    /// Call this often. Once a second, it prints the line that `text` returns.
     func tick(_ text: (inout Tick) -> String) {
         let now = SystemClock.monotonicNow()
         let span = Nanoseconds(from: lastAt, to: now)

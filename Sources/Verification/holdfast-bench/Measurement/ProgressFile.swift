@@ -1,14 +1,14 @@
 import Primitives
 import SystemIO
 
-/// Tells another program how far a run is: a file of one line, always of the same length, which is
-/// written over in one piece.
+/// Reports a run's progress to another program, in a file of one fixed-length line that is
+/// overwritten in a single write.
 final class ProgressFile {
     private var disk = PosixDisk()
     private let file: FileHandle
     private var shown: Int?
 
-    /// Makes the file, or takes over one that is there.
+    /// Creates the file, or reuses an existing one.
     init(_ path: String) throws(BenchError) {
         do throws(DiskError) {
             do throws(DiskError) {
@@ -22,8 +22,8 @@ final class ProgressFile {
         }
     }
 
-    /// Shows the done share in thousandths, when it has changed. A line that can't be written is
-    /// dropped: the run is more important.
+    /// Writes the progress in thousandths, if it has changed. Write errors are ignored, because the
+    /// run matters more.
     func show(perMille: Int) {
         guard perMille != shown else { return }
         shown = perMille

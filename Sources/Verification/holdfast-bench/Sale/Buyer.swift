@@ -1,12 +1,12 @@
 import Primitives
 import SystemIO
 
-/// One of the buyers that are at the sale at the same time: a connection, and one session after the
-/// other. What to do is the session's to say; this does it.
+/// One of the sale's concurrent buyers. It has a connection, and runs one session after another.
+/// The session decides what to do, and the buyer does it.
 final class Buyer {
     private let loop: EventLoop
     private let caller: Caller
-    /// Opens the pages of the provider's.
+    /// Opens the provider's pages.
     private let browser: Caller
     private unowned let sale: SaleRun
     private var session: BuyerSession?
@@ -23,10 +23,9 @@ final class Buyer {
         browser.handler = caller.handler
     }
 
-    /// Whether a session is under way.
     var isInSession: Bool { session != nil }
 
-    /// Goes to the sale as soon as there seems to be something to have, again and again.
+    /// Starts a session whenever seats seem to be available.
     func enter() {
         switch sale.admit() {
         case .over:
@@ -39,7 +38,7 @@ final class Buyer {
         }
     }
 
-    /// Leaves everything as it is.
+    /// Stops without cleaning up.
     func stop() {
         session = nil
         caller.abandon()

@@ -1,11 +1,11 @@
 import Primitives
 
-/// One call that a buyer makes; its keys follow from the session's number and from this.
+/// One call that a buyer makes. Its keys are derived from the call and the session's number.
 enum SaleCall: Hashable, Sendable {
     case hold
     /// The first or second payment of the session.
     case purchase(PaymentMethod, attempt: Int)
-    /// The buyer opens this page of his bank's.
+    /// The buyer opens this page at their bank.
     case authenticate(path: String)
     /// The shop has taken the money for this payment.
     case reportPaid(String)
@@ -17,14 +17,14 @@ enum SaleCall: Hashable, Sendable {
 
 /// How a session ended.
 enum SessionResult: Hashable, Sendable {
-    /// Another buyer had a seat of these.
+    /// Another buyer had one of the seats.
     case refused
     case released
     case lapsed
     case booked(OrderReceipt)
     /// Booked, and cancelled by the organizer.
     case cancelled(OrderReceipt)
-    /// The cluster did what it must not.
+    /// The cluster misbehaved.
     case wrong(String)
 }
 
@@ -35,8 +35,8 @@ enum SessionStep: Hashable, Sendable {
     case leave(SessionResult)
 }
 
-/// One buyer's way through the sale, from the seats that are wanted to its end. It checks every
-/// answer against what was asked and promised before.
+/// One buyer's path through the sale, starting with the seats that they want. It checks every
+/// answer against earlier requests and promises.
 struct BuyerSession: Sendable {
     private enum State {
         /// → deciding
@@ -52,7 +52,7 @@ struct BuyerSession: Sendable {
         /// → paying
         case dropping(SeatNumber)
         case releasing
-        /// Has looked so often whether the hold has lapsed.
+        /// Has checked `looks` times whether the hold has lapsed.
         case lapsing(looks: Int)
         case cancelling(OrderReceipt)
     }
@@ -65,10 +65,10 @@ struct BuyerSession: Sendable {
     private var state = State.arriving
     /// Nil until a hold is promised.
     private(set) var holdID: String?
-    /// What was promised and not given back.
+    /// The seats that were promised and not released.
     private(set) var seats: [SeatNumber] = []
 
-    /// Until a lapsed hold is looked at: its end is written within a second.
+    /// The wait before a lapsed hold is checked. Its expiry is recorded within a second.
     private var lapseSpan: Milliseconds { Milliseconds(ttl.rawValue / 4 * 5) }
     private static var lookInterval: Milliseconds { Milliseconds(500) }
     private static var looksMax: Int { 20 }
@@ -90,7 +90,7 @@ struct BuyerSession: Sendable {
     /// How every session begins.
     var firstStep: SessionStep { .call(.hold) }
 
-    /// A pause is over.
+    /// Continues after a pause.
     mutating func resume() -> SessionStep {
         switch state {
         case .deciding:
@@ -105,7 +105,7 @@ struct BuyerSession: Sendable {
         }
     }
 
-    /// The answer to the call of the last step.
+    /// Handles the answer to the last step's call.
     mutating func takeAnswer(_ answer: SaleAnswer, at now: MonotonicTime) -> SessionStep {
         switch state {
         case .arriving: receiveHold(answer)
@@ -133,7 +133,7 @@ struct BuyerSession: Sendable {
         case .problem(409, "seats_unavailable"):
             return leave(.refused)
         case .problem(410, "hold_expired"):
-            // Promised by an answer that got lost, and lapsed before the call was repeated.
+            // The first answer was lost, and the hold lapsed before the retry.
             return leave(.lapsed)
         case .order, .done, .problem, .unreadable:
             return wrong("a hold was answered with \(answer)")
@@ -243,7 +243,7 @@ struct BuyerSession: Sendable {
         return leave(.cancelled(order))
     }
 
-    /// A hold may lapse under its buyer's hands, but not before its time.
+    /// A hold may lapse while its buyer is using it, but not before its deadline.
     private mutating func expired(_ now: MonotonicTime) -> SessionStep {
         let age = now.milliseconds(since: startedAt)
         guard age + Self.clockSlack >= ttl else {
@@ -257,7 +257,7 @@ struct BuyerSession: Sendable {
         return .leave(ending)
     }
 
-    /// The seats stay with the session: what became of them is not known.
+    /// The session keeps the seats, because their state is unknown.
     private func wrong(_ what: String) -> SessionStep {
         .leave(.wrong("session \(plan.number): \(what)"))
     }

@@ -2,24 +2,24 @@
 enum PaymentMethod: Hashable, Sendable {
     case visa
     case declined
-    /// The bank takes its time.
+    /// The bank is slow to answer.
     case slow
-    /// The charge succeeds while the provider's answer is lost.
+    /// The charge succeeds, but the provider's answer is lost.
     case answerLost
-    /// The bank wants to see the buyer first.
+    /// The bank requires the buyer to authenticate.
     case authenticated
-    /// At the shop's till, before Holdfast hears of it.
+    /// At the shop's till, before Holdfast is told.
     case cash
     /// In the shop's own checkout, while Holdfast keeps the seats.
     case ownCheckout
 }
 
-/// Who takes cards, and what stands for a card there.
+/// The card provider, which determines the card tokens.
 enum CardProvider: Hashable, Sendable {
     case simulated
     case stripe
 
-    /// Nil for what is no card.
+    /// Nil if the method isn't a card.
     func token(for method: PaymentMethod) -> String? {
         switch (method, self) {
         case (.visa, .simulated): "tok_visa"
@@ -27,7 +27,7 @@ enum CardProvider: Hashable, Sendable {
         case (.slow, .simulated): "tok_slow_300"
         case (.answerLost, .simulated): "tok_unknown"
         case (.authenticated, .simulated): "tok_3ds"
-        // The stand-in loses answers by itself, when it is told to misbehave.
+        // The stand-in loses answers by itself if it is set to misbehave.
         case (.visa, .stripe), (.answerLost, .stripe): "pm_card_visa"
         case (.declined, .stripe): "pm_card_chargeDeclined"
         case (.slow, .stripe): "pm_card_slow"

@@ -16,7 +16,7 @@ struct OrderReceipt: Hashable, Sendable {
         var paymentID: String
         var status: String
         var amount: Int64
-        /// No provider took the money, but the shop itself.
+        /// Whether the shop took the money itself, instead of a provider.
         var isExternal = false
     }
 
@@ -26,11 +26,11 @@ struct OrderReceipt: Hashable, Sendable {
     var seats: [SeatNumber]
     var status: String
     var amount: Int64
-    /// Every attempt; empty in the answer to a commit, which shows only the one that decided.
+    /// Every attempt. Empty in the answer to a commit, which shows only the deciding one.
     var payments: [Payment] = []
-    /// Where the buyer must go before his payment can end.
+    /// The page that the buyer must visit to complete the payment.
     var bankPath: String?
-    /// What the shop must say the end of.
+    /// The payment whose result the shop must report.
     var openPayment: String?
 }
 
@@ -56,13 +56,13 @@ extension OrderReceipt {
         self.init(
             orderID: id, holdID: hold, userID: user, seats: seats, status: status,
             amount: amount, payments: (order["payments"]?.elements ?? []).compactMap(Payment.init))
-        // What comes behind `http://host:port`.
+        // The part after `http://host:port`.
         bankPath = order["action"]?["url"]?.text?.split(separator: "/", maxSplits: 2).last
             .map { "/\($0)" }
         openPayment = order["payment_id"]?.text
     }
 
-    /// The answer to `GET /users/{id}/orders`; nil if it is none.
+    /// Parses the answer to `GET /users/{id}/orders`. Returns nil if it is malformed.
     static func list(_ body: [UInt8], _ stadium: Stadium) -> [OrderReceipt]? {
         guard let data = (try? JSONValue(parsing: body))?["data"]?.elements else { return nil }
         let orders = data.compactMap { OrderReceipt($0, stadium) }
@@ -82,8 +82,7 @@ extension OrderReceipt.Payment {
 }
 
 extension Stadium {
-    /// A seat that the stadium does not have becomes a number beyond all of them, so that it equals
-    /// no seat that was asked for.
+    /// An unknown seat gets an out-of-range number, so that it matches no requested seat.
     fileprivate func seats(named names: JSONValue?) -> [SeatNumber]? {
         names?.elements?.map { name in
             name.text.flatMap(seat(named:)) ?? SeatNumber(seatCount)

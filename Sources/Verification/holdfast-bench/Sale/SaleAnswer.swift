@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-/// What a buyer is told, in the terms that decide what to do next.
+/// An answer to a buyer, reduced to what decides the next step.
 enum SaleAnswer: Hashable, Sendable {
     case hold(HoldReceipt)
     case order(OrderReceipt)
@@ -8,14 +8,14 @@ enum SaleAnswer: Hashable, Sendable {
     case done
     /// A problem document.
     case problem(status: UInt16, code: String)
-    /// Not what the contract says.
+    /// An answer that violates the contract.
     case unreadable(status: UInt16)
 
     /// Which document a success carries.
     enum Form: Hashable, Sendable {
         case hold
         case order
-        /// None that matters.
+        /// The body doesn't matter.
         case none
     }
 
@@ -35,7 +35,6 @@ enum SaleAnswer: Hashable, Sendable {
         self = answer ?? .unreadable(status: status)
     }
 
-    /// Whether a write did what it was asked for.
     var isSuccess: Bool {
         switch self {
         case .hold, .order, .done: true

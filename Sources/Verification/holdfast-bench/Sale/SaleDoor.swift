@@ -1,19 +1,19 @@
-/// Somebody who comes to buy.
+/// A prospective buyer.
 struct Visitor: Hashable, Sendable {
     var user: String
     /// For an event with a waiting room.
     var ticket: String?
 }
 
-/// Who comes to a sale, one after the other.
+/// Supplies a sale's visitors, one at a time.
 protocol SaleDoor: AnyObject {
     /// Everybody who may have orders.
     var users: [String] { get }
 
-    /// Nil: nobody may buy now.
+    /// Returns nil if nobody may buy now.
     func next() -> Visitor?
 
-    /// He leaves with his order; nil: with nothing, and would like to try again.
+    /// The visitor leaves with their order. Nil means that they got nothing, and want to try again.
     func leave(_ visitor: Visitor, with order: OrderReceipt?)
 }
 

@@ -1,6 +1,6 @@
 import Primitives
 
-/// What a sale counts as it goes.
+/// A sale's running counts.
 struct SaleFigures: Sendable {
     var startedAt = MonotonicTime.zero
     /// When the last seat was booked, or the sale was given up.
@@ -14,13 +14,13 @@ struct SaleFigures: Sendable {
     private(set) var paymentsDeclined = 0
     /// 202: the provider had not answered in time.
     private(set) var paymentsPending = 0
-    /// Of accepted holds, from the first attempt to the answer.
+    /// The latency of accepted holds, from the first attempt to the answer.
     private(set) var holdLatency = LatencyHistogram()
-    /// Of orders confirmed at once, likewise, the provider's time included.
+    /// The latency of orders that were confirmed at once, including the provider's time.
     private(set) var purchaseLatency = LatencyHistogram()
     var gaps = GapMeter()
 
-    /// Takes note of an answer and how long it took.
+    /// Records an answer and its latency.
     mutating func record(_ call: SaleCall, _ answer: SaleAnswer, _ span: Nanoseconds) {
         switch (call, answer) {
         case (.hold, .hold):

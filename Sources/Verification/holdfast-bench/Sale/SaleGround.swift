@@ -1,7 +1,7 @@
 import Primitives
 import SystemIO
 
-/// A stadium and an event of its own, to sell and to audit.
+/// A dedicated stadium and event, to sell and to audit.
 struct SaleGround {
     let loop: EventLoop
     let nodes: ClusterNodes
@@ -10,13 +10,13 @@ struct SaleGround {
     private let options: SaleOptions
     private let progress: Progress
     private let venueID: String
-    /// Another's.
+    /// Attempts that were charged before this run, and so aren't ours.
     private let earlierCharges: Set<String>
 
-    /// Creates both at the cluster.
+    /// Creates both in the cluster.
     /// - Parameters:
-    ///   - name: tells this run's keys from those of any other.
-    ///   - onSaleAt: when the sale begins; nil: now.
+    ///   - name: makes this run's keys unique.
+    ///   - onSaleAt: when the sale begins. Nil means now.
     init(
         _ options: SaleOptions, key: AdminKey, name: String, onSaleAt: WallTime? = nil,
         loop: EventLoop, progress: Progress
@@ -43,9 +43,8 @@ struct SaleGround {
             cards: options.tillFile == nil ? .simulated : .stripe)
     }
 
-    /// Sells every seat to those whom the door lets in, then compares each promise with what is
-    /// there.
-    /// - Parameter front: where buyers call.
+    /// Sells every seat to the visitors that the door admits, then audits each promise.
+    /// - Parameter front: the addresses that buyers call.
     func sell(
         at front: ClusterNodes, to door: any SaleDoor
     ) throws(BenchError) -> SaleReport {

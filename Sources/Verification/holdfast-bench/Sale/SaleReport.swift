@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Primitives
 
-/// What `holdfast-bench sale` prints.
+/// The report that `holdfast-bench sale` prints.
 struct SaleReport: Sendable {
     let stadium: Stadium
     let venueID: String
@@ -38,7 +38,7 @@ struct SaleReport: Sendable {
     /// For people.
     var text: String { textWithoutFindings + findings.text }
 
-    /// The same, for a report that has more of them.
+    /// For use in a larger report, which has more findings.
     var textWithoutFindings: String {
         """
         sold             \(grouped(figures.seatsBooked)) of \(grouped(stadium.seatCount)) \
@@ -68,7 +68,7 @@ struct SaleReport: Sendable {
         return String(decoding: bytes, as: UTF8.self) + "\n"
     }
 
-    /// All but the findings.
+    /// Writes everything except the findings.
     func writeFields(to report: inout JSONObjectWriter) {
         report.field("venue_id", venueID)
         report.field("event_id", eventID)

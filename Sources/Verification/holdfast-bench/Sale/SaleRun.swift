@@ -4,7 +4,7 @@ import SystemIO
 /// Sells the stadium out: buyers come and go until every seat is booked, whatever happens to the
 /// cluster meanwhile.
 final class SaleRun {
-    /// What a buyer who wants to enter is told.
+    /// The answer to a buyer who wants to enter.
     enum Admission {
         case session(BuyerSession)
         /// Every seat is booked or promised, as far as is known.
@@ -38,7 +38,7 @@ final class SaleRun {
     private(set) var findings = Findings()
 
     private static var sweepInterval: Milliseconds { Milliseconds(500) }
-    /// A sale that is wrong this often is given up.
+    /// The sale is abandoned after this many findings.
     private static var findingsMax: Int { 100 }
 
     init(
@@ -99,7 +99,7 @@ final class SaleRun {
         figures.gaps.close(at: figures.endedAt)
     }
 
-    // MARK: what buyers tell
+    // MARK: reports from buyers
 
     func admit() -> Admission {
         guard phase == .selling else { return .over }
@@ -131,7 +131,7 @@ final class SaleRun {
         if call.demand == .write { figures.gaps.answer(at: now) }
     }
 
-    /// A session has other seats than before.
+    /// Records a change in a session's seats.
     func noteSeats(of session: BuyerSession, from before: [SeatNumber]) {
         let after = session.seats
         guard before != after else { return }
@@ -184,8 +184,8 @@ final class SaleRun {
 
     // MARK: the last seats
 
-    /// When nobody has anything in hand and yet seats are missing, the map knows better: an answer
-    /// that was lost for good, or a hold that lapsed unseen.
+    /// If no buyer has seats pending but some seats are unaccounted for, reads the map. An answer
+    /// may have been lost for good, or a hold may have lapsed unseen.
     private func lookForForgottenSeats() {
         guard pool.count == 0, !buyers.contains(where: \.isInSession), !mapReader.isCalling,
             loop.now >= nextSweepAt

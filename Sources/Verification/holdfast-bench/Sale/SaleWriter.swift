@@ -8,7 +8,7 @@ struct SaleWriter: Sendable {
     let key: AdminKey
     var cards = CardProvider.simulated
 
-    /// Appends a call of this session. Repeating it repeats its key.
+    /// Appends a call of this session. A repeated call has the same key.
     func append(_ call: SaleCall, of session: BuyerSession, to bytes: inout [UInt8]) {
         let number = session.plan.number
         let hold = "/reservations/\(session.holdID ?? "")"
@@ -49,7 +49,7 @@ struct SaleWriter: Sendable {
         }
     }
 
-    /// What the shop's own books call a session's payment.
+    /// The reference of a session's payment in the shop's own books.
     func reference(of session: Int) -> String { "\(run)-\(session)" }
 
     private func writeCall(
@@ -97,7 +97,7 @@ extension SaleCall {
         }
     }
 
-    /// What it is to the measurement of gaps.
+    /// How a call counts in the measurement of gaps.
     enum Demand: Hashable, Sendable {
         /// A write that depends on the cluster alone.
         case write

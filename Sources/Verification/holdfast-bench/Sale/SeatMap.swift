@@ -12,8 +12,8 @@ struct SeatMap: Hashable, Sendable {
     /// By seat number.
     let states: [State]
 
-    /// Revision (u64) and seat count (u32), little-endian, then two bits a seat, the first seat in
-    /// the lowest bits. Nil when the bytes are not a map of so many seats.
+    /// Parses a revision (u64) and a seat count (u32), little-endian, then two bits per seat, with
+    /// the first seat in the lowest bits. Returns nil unless the map has `seatCount` seats.
     init?(_ bytes: [UInt8], seatCount: Int) {
         let headBytes = 12
         guard bytes.count == headBytes + (seatCount + 3) / 4 else { return nil }
@@ -29,7 +29,7 @@ struct SeatMap: Hashable, Sendable {
 }
 
 extension [UInt8] {
-    /// Appends a request for the map as it is now, on whatever node it is read.
+    /// Appends a request for the current map, which any node can answer.
     mutating func appendSeatMapRequest(eventID: String) {
         append("GET /events/")
         append(contentsOf: eventID.utf8)

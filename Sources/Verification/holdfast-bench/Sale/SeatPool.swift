@@ -1,11 +1,11 @@
 import Primitives
 
-/// The seats that are thought to be free: what the sale has been told, without asking anybody. A
-/// seat that a buyer has been promised or has given back is known at once; nothing is set aside for
-/// a buyer who only asks, so buyers do run into each other.
+/// The seats that are believed to be free, judging only by the answers so far. Promised and
+/// released seats are recorded at once. Seats that are merely requested aren't set aside, so buyers
+/// do collide.
 struct SeatPool: Sendable {
     private var free: [SeatNumber]
-    /// By seat: where it stands in `free`, or who was promised it.
+    /// By seat: its index in `free`, or the session that it was promised to.
     private var places: [Place]
 
     private enum Place {
@@ -13,7 +13,7 @@ struct SeatPool: Sendable {
         case promised(session: Int)
     }
 
-    /// All seats of a venue, free.
+    /// Starts with all seats free.
     init(seatCount: Int) {
         free = (0..<seatCount).map(SeatNumber.init)
         places = (0..<seatCount).map { .free($0) }
@@ -28,12 +28,12 @@ struct SeatPool: Sendable {
         }
     }
 
-    /// One of the free seats, each equally likely; nil when there is none.
+    /// A uniformly random free seat, or nil if there is none.
     func any(_ random: inout PRNG) -> SeatNumber? {
         free.isEmpty ? nil : free[Int(random.next(below: UInt64(free.count)))]
     }
 
-    /// The session was promised the seat.
+    /// Records that the seat was promised to the session.
     mutating func take(_ seat: SeatNumber, for session: Int) {
         let before = places[seat.rawValue]
         places[seat.rawValue] = .promised(session: session)
@@ -44,14 +44,14 @@ struct SeatPool: Sendable {
         places[last.rawValue] = .free(place)
     }
 
-    /// The session does not have the seat any more. It may be another's by now: a buyer whose hold
-    /// lapses learns of it later than the buyer who is quick to take the seat.
+    /// Records that the session has lost the seat. Another session may have it already, because a
+    /// quick buyer can take a seat before its former holder learns of the lapse.
     mutating func giveBack(_ seat: SeatNumber, from session: Int) {
         guard case .promised(session) = places[seat.rawValue] else { return }
         release(seat)
     }
 
-    /// The cluster says that nobody has the seat.
+    /// Records that the cluster shows the seat as free.
     mutating func release(_ seat: SeatNumber) {
         guard !contains(seat) else { return }
         places[seat.rawValue] = .free(free.count)

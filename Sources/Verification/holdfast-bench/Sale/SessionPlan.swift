@@ -1,12 +1,12 @@
 import Primitives
 
-/// What a buyer means to do with the seats, should they be had.
+/// What a buyer intends to do with the seats, if they get them.
 enum Intent: Hashable, Sendable, CaseIterable {
     /// Pays at once.
     case buy
     /// Pays with a card whose bank takes 300 ms.
     case buySlowly
-    /// Pays with a card whose charge succeeds while the provider's answer is lost.
+    /// Pays with a card whose charge succeeds although the provider's answer is lost.
     case buyWithLostAnswer
     /// Is declined, then pays with another card under another key.
     case buyAfterDecline
@@ -14,12 +14,12 @@ enum Intent: Hashable, Sendable, CaseIterable {
     case buyFewer
     /// Pays, and the organizer cancels the order.
     case buyThenCancel
-    /// Gives the hold back.
+    /// Releases the hold.
     case cancel
     /// Goes away and lets the hold lapse.
     case lapse
 
-    /// How often in a thousand sessions; together they are 1,000.
+    /// The frequency per thousand sessions. The values add up to 1,000.
     var perMille: Int {
         switch self {
         case .buy: 695
@@ -33,7 +33,7 @@ enum Intent: Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// How they pay first; nil for those who never do.
+    /// The first payment method, or nil if the buyer never pays.
     var firstMethod: PaymentMethod? {
         switch self {
         case .buy, .buyFewer, .buyThenCancel: .visa
@@ -56,29 +56,28 @@ enum Intent: Hashable, Sendable, CaseIterable {
 
 /// One session of a buyer at the sale.
 struct SessionPlan: Hashable, Sendable {
-    /// From 1 on, each of the run once: keys are made from it.
+    /// Unique within the run, counted from 1. Keys are derived from it.
     var number: Int
     var seats: [SeatNumber]
     var intent: Intent
-    /// How long the buyer looks at what was promised before going on.
+    /// How long the buyer thinks after getting a hold.
     var think: Milliseconds
-    /// Whether any card may be declined: a provider that fails in the middle of a payment says so.
+    /// Whether any card may be declined. A provider that fails during a payment reports a decline.
     var declinesAnything = false
-    /// How a shop's buyer pays who would else do so at once and by card.
+    /// In a shop, the method that replaces an immediate card payment.
     var shopMethod: PaymentMethod?
 
-    /// How the buyer pays first.
     var firstMethod: PaymentMethod { shopMethod ?? intent.firstMethod ?? .visa }
 
-    /// What a shop's buyers choose from, each as often as the others.
+    /// The methods that a shop's buyers choose from, with equal probability.
     private static let shopMethods: [PaymentMethod] = [
         .visa, .visa, .authenticated, .cash, .ownCheckout,
     ]
     static var seatsMax: Int { 4 }
-    /// One buyer in so many looks at an old seat map and wants any seats, free or not.
+    /// One buyer in this many uses a stale seat map, and requests seats that may be taken.
     private static var blindOneIn: UInt64 { 12 }
 
-    /// Draws a session; nil when no seat is thought to be free.
+    /// Draws a session. Returns nil if no seat is believed to be free.
     static func draw(
         number: Int, _ pool: SeatPool, _ stadium: Stadium, thinkMax: Milliseconds,
         in shop: Bool = false, _ random: inout PRNG

@@ -1,8 +1,8 @@
 import Primitives
 import SystemIO
 
-/// What a shop takes by itself, in books of its own: a file with a line for each movement of money,
-/// `reference,amount`, which is below zero for what was given back.
+/// The shop's own record of the money that it collects. The file has a line `reference,amount` for
+/// each transaction, and refunds are negative.
 final class Till {
     private var disk = PosixDisk()
     private let path: String
@@ -11,7 +11,7 @@ final class Till {
     /// By session: its reference and what it paid.
     private var taken: [Int: (reference: String, amount: Int64)] = [:]
 
-    /// Begins a file; one that is there is an error.
+    /// Creates the file. Fails if it already exists.
     init(_ path: String) throws(BenchError) {
         self.path = path
         do throws(DiskError) {

@@ -1,4 +1,4 @@
-/// An outcome without its success's form.
+/// An outcome without the payload of a success.
 enum Ending: Hashable {
     case ok
     case refused(History.Refusal)

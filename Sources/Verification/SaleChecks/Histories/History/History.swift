@@ -1,11 +1,11 @@
 package import Primitives
 
-/// What clients asked a cluster and what it told them, with the times at which they did.
+/// The clients' requests to a cluster and its answers, with their times.
 ///
-/// It must be complete: every write of every client on the events it names, those without an answer
-/// too, from before the first one. Nobody takes seats off sale meanwhile, and it lasts no longer
-/// than `replay_window_seconds`, after which the cluster may forget. A wish's offer counts as
-/// a request for its hold. As a file it is what `HistoryReader` reads.
+/// A history must be complete. It has every write by every client to the events that it names, from
+/// the first write on, including unanswered ones. No seats are taken off sale during it. It lasts
+/// no longer than `replay_window_seconds`, after which the cluster may forget. A wish's offer
+/// counts as a request for its hold. `HistoryReader` reads the file format.
 package struct History: Hashable, Sendable {
     /// How far the log's clock may be from the recorder's.
     package var clockTolerance: Milliseconds
@@ -23,9 +23,9 @@ package struct History: Hashable, Sendable {
         package static func < (a: Instant, b: Instant) -> Bool { a.nanoseconds < b.nanoseconds }
     }
 
-    /// One request of one client and what came of it. Each payment is an operation of its own.
+    /// One client's request and its outcome. Each payment is a separate operation.
     package struct Operation: Hashable, Sendable {
-        /// Who asked. Said in findings, of no other meaning.
+        /// The client that sent the request. Used only in findings.
         package var process: Int64
         package var call: Instant
         package var action: Action
@@ -40,11 +40,12 @@ package struct History: Hashable, Sendable {
     package enum Outcome<Success: Hashable & Sendable>: Hashable, Sendable {
         case ok(Success, at: Instant)
         case refused(Refusal, at: Instant)
-        /// No answer, or one that says so: it may take effect at any time after its call, or never.
+        /// No answer, or an answer that says the outcome is unknown. The operation may take effect
+        /// at any time after its call, or never.
         case unknown
     }
 
-    /// What was asked, and the outcome, whose form depends on it.
+    /// A request and its outcome, whose type depends on the request.
     package enum Action: Hashable, Sendable {
         case hold(HoldRequest, Outcome<HoldAnswer>)
         case purchase(PurchaseRequest, Outcome<OrderAnswer>)
@@ -65,8 +66,8 @@ package struct History: Hashable, Sendable {
 // MARK: requests
 
 extension History {
-    /// `POST /events/{id}/reservations`. Without a `ttl` the deadline of a hold whose answer was
-    /// lost is not known, and it may lapse at once.
+    /// `POST /events/{id}/reservations`. Without a `ttl`, a hold whose answer was lost has an
+    /// unknown deadline, and may lapse at once.
     package struct HoldRequest: Hashable, Sendable {
         package var event: String
         package var user: String
@@ -94,7 +95,7 @@ extension History {
         }
     }
 
-    /// `PATCH /reservations/{id}`. An empty list of seats is refused for itself; none is not.
+    /// `PATCH /reservations/{id}`. An empty list of seats is invalid, but an absent list is valid.
     package struct AmendRequest: Hashable, Sendable {
         package var hold: String
         package var extend: Milliseconds?
@@ -112,12 +113,12 @@ extension History {
 // MARK: answers
 
 extension History {
-    /// A success that says nothing more.
+    /// A success without a payload.
     package struct Done: Hashable, Sendable {
         package init() {}
     }
 
-    /// A hold as it was shown. What is nil was not recorded.
+    /// A hold as an answer showed it. Nil fields were not recorded.
     package struct HoldView: Hashable, Sendable {
         package var hold: String
         package var status: Status
@@ -145,7 +146,7 @@ extension History {
         case expired
     }
 
-    /// The answer to a hold. Nil: it was not recorded whether the answer was a replay.
+    /// The answer to a hold. Nil means that the replay header was not recorded.
     package struct HoldAnswer: Hashable, Sendable {
         package var view: HoldView
         package var isReplayed: Bool?
@@ -155,8 +156,8 @@ extension History {
         }
     }
 
-    /// The answer to a commit: 200 when the order is confirmed, 202 while it is pending. What is
-    /// nil was not recorded.
+    /// The answer to a commit: 200 when the order is confirmed, 202 while it is pending. Nil fields
+    /// were not recorded.
     package struct OrderAnswer: Hashable, Sendable {
         package var order: String
         package var status: OrderStatus
@@ -195,16 +196,16 @@ extension History {
         case booked
     }
 
-    /// Why a request was refused, by the `code` of the problem document. A refused request has had
-    /// no effect, but that a commit may have begun, and ended, a payment.
+    /// Why a request was refused, by the `code` of the problem document. A refused request had no
+    /// effect, except that a commit may have begun and ended a payment.
     package enum Refusal: Hashable, Sendable {
-        /// Every seat that was not available; the others were.
+        /// Lists every unavailable seat. The other seats were available.
         case seatsUnavailable([SeatView])
         case said(Code)
-        /// Claims nothing that this checker knows of.
+        /// A code that implies nothing for this checker.
         case other(code: String)
 
-        /// Codes that say something of a hold's state.
+        /// Codes that imply something about a hold's state.
         package enum Code: String, Hashable, Sendable, CaseIterable {
             case holdExpired = "hold_expired"
             case holdReleased = "hold_released"

@@ -3,7 +3,7 @@ import Primitives
 
 /// The two kinds of lines.
 extension HistoryLine {
-    /// The first line's.
+    /// Parses the header line.
     func clockTolerance() throws(Fault) -> Milliseconds {
         guard object["history"]?.text == "holdfast" else {
             throw Fault(message: "the first line must say \"history\": \"holdfast\"")
@@ -12,13 +12,13 @@ extension HistoryLine {
         guard version == 1 else {
             throw Fault(message: "version is \(version); this program reads 1")
         }
-        // A day: beyond it nothing is left of what deadlines say.
+        // At most a day, because a larger tolerance makes deadlines meaningless.
         return try required("clock_tolerance_ms") { value in
             value.integer.flatMap { 0...86_400_000 ~= $0 ? Milliseconds($0) : nil }
         }
     }
 
-    /// Any other line's.
+    /// Parses any line after the header.
     func operation() throws(Fault) -> History.Operation {
         History.Operation(
             process: try required("process", \.integer), call: try required("call", \.instant),
@@ -89,7 +89,7 @@ extension HistoryLine {
         guard returned >= (try required("call", \.instant)) else {
             throw Fault(message: "return is before call")
         }
-        // A response without a body has one without fields.
+        // A missing body is treated as a body without fields.
         let answer = HistoryLine(object["answer"] ?? .null)
         if kind == .ok { return .ok(try success(answer), at: returned) }
         return .refused(try answer.refusal(), at: returned)
@@ -126,7 +126,7 @@ extension HistoryLine {
         }
     }
 
-    /// The words for `op`.
+    /// The values of `op`.
     private enum Kind: String {
         case hold
         case purchase = "commit"
@@ -137,7 +137,7 @@ extension HistoryLine {
         case readSeats = "read_seats"
     }
 
-    /// The words for `outcome`.
+    /// The values of `outcome`.
     private enum Ending: String {
         case ok
         case refused

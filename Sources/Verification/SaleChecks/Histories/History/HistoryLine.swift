@@ -1,9 +1,8 @@
 import HTTPProtocol
 import Primitives
 
-/// A line's object, or one inside of it: fields by name, with errors that say which is wrong.
+/// A line's object, or a nested one. Reads fields by name, and its errors name the invalid field.
 struct HistoryLine {
-    /// What is wrong with a line.
     struct Fault: Error {
         var message: String
     }
@@ -52,7 +51,7 @@ extension JSONValue {
         }
     }
 
-    /// A span given in whole seconds, of at most ten years: beyond it somebody mistook the unit.
+    /// A duration in whole seconds. More than ten years is rejected as a mistaken unit.
     var seconds: Milliseconds? {
         integer.flatMap { 0...315_360_000 ~= $0 ? .seconds($0) : nil }
     }
@@ -64,7 +63,7 @@ extension JSONValue {
 
     var time: WallTime? { text.flatMap { WallTime(rfc3339: $0.utf8) } }
 
-    /// Different strings, no more than a hold can have seats.
+    /// Distinct strings, at most as many as a hold can have seats.
     var strings: [String]? {
         guard case .array(let elements) = self else { return nil }
         let strings = elements.compactMap(\.text)
@@ -72,6 +71,6 @@ extension JSONValue {
         return isSound && Set(strings).count == strings.count ? strings : nil
     }
 
-    /// One of the words of an enumeration.
+    /// Parses one of an enum's raw values.
     func word<Word: RawRepresentable<String>>() -> Word? { text.flatMap(Word.init(rawValue:)) }
 }

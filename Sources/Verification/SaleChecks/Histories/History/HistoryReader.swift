@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Primitives
 
-/// Reads a history file as it comes, in pieces of any size.
+/// Reads a history file incrementally, in chunks of any size.
 ///
 /// The file is UTF-8 text, a JSON object on each line, none of them blank. Unknown fields are
 /// ignored, so that a recorder can keep whatever else it likes. The first line is
@@ -54,7 +54,7 @@ package struct HistoryReader {
         partial += rest
     }
 
-    /// The whole history, when the file has ended.
+    /// Returns the history. Call it at the end of the file.
     package mutating func finish() throws(HistoryError) -> History {
         if !partial.isEmpty { try readLine() }
         guard let history else {
@@ -86,11 +86,10 @@ package struct HistoryReader {
     }
 }
 
-/// Why a file is not a history.
+/// Explains why a file isn't a valid history.
 package struct HistoryError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// From 1.
+    /// Starts at 1.
     package let line: Int
-    /// What is wrong there.
     package let message: String
     package init(line: Int, message: String) {
         self.line = line

@@ -1,11 +1,11 @@
-/// What the sale knows of one key: nothing, or the hold that it made.
+/// The sale's state for one key: absent, or the hold that the key created.
 struct HoldState: Hashable {
     var status = Status.absent
     /// Which of the key's bodies was accepted.
     var body: UInt8 = 0
     /// Whether its one extension has been used.
     var isExtended = false
-    /// Whether its order was cancelled: nothing books it any more.
+    /// Whether its order was cancelled, after which nothing can book it.
     var isCancelled = false
     /// A bit for each seat of the body that has not been dropped.
     var kept: UInt64 = 0
@@ -13,23 +13,23 @@ struct HoldState: Hashable {
     var amended: UInt64 = 0
     /// By commit key.
     var payments = Payments()
-    /// The earliest time at which it can have been made, in nanoseconds.
+    /// The earliest time at which the hold can have been created, in nanoseconds.
     var since: Int64 = 0
 
     enum Status: UInt8, CaseIterable {
         case absent
         case held
-        /// Its seats are locked for payment until the provider has spoken.
+        /// Its seats are locked for payment until the provider reports.
         case paying
         case booked
         case released
-        /// Expired by the log's clock, which nothing has written down yet: its seats can be had,
-        /// and seat maps still show them as held.
+        /// Expired by the log's clock, but the expiry isn't recorded yet. Its seats can be taken,
+        /// although seat maps still show them as held.
         case lapsed
         case expired
     }
 
-    /// Payments of a hold, one for each key that was committed with.
+    /// A hold's payments, one for each commit key.
     struct Payments: Hashable {
         /// Sixteen to a word, four bits for each.
         private var words = SIMD4<UInt64>.zero
@@ -53,7 +53,7 @@ struct HoldState: Hashable {
 
         var isEmpty: Bool { words == .zero }
 
-        /// - Parameter some: a bit for each that is asked about.
+        /// - Parameter some: a bit for each payment to check.
         func haveBegun(_ some: UInt64) -> Bool {
             some == 0
                 || (0..<UInt8(Self.countMax)).allSatisfy {
@@ -64,11 +64,11 @@ struct HoldState: Hashable {
 
     enum Payment: UInt8 {
         case none
-        /// The provider has not spoken.
+        /// The provider hasn't reported yet.
         case open
         case declined
         case cancelled
-        /// Money came; whether it bought the seats is the hold's to say.
+        /// The money arrived. The hold's status says whether it bought the seats.
         case paid
     }
 }
@@ -82,11 +82,10 @@ extension HoldState.Status {
         }
     }
 
-    /// Whether its seats are not shown as available.
+    /// Whether seat maps show its seats as taken.
     var isShown: Bool { isLive || self == .lapsed }
 }
 
-/// A set of statuses.
 struct StatusSet: OptionSet, Hashable {
     var rawValue: UInt8
     init(rawValue: UInt8) { self.rawValue = rawValue }
@@ -97,18 +96,18 @@ struct StatusSet: OptionSet, Hashable {
     static let booked = StatusSet(.booked)
     static let released = StatusSet(.released)
     static let live: StatusSet = [held, paying, booked]
-    /// Written down or not.
+    /// Expired, whether or not the expiry is recorded.
     static let expired: StatusSet = [StatusSet(.lapsed), StatusSet(.expired)]
 
     func contains(_ status: HoldState.Status) -> Bool { contains(StatusSet(status)) }
 }
 
-/// How a seat can be: one of four ways, or, while alternatives differ, several.
+/// A seat's possible states: one of four, or several while alternatives differ.
 struct SeatKinds: OptionSet, Hashable {
     var rawValue: UInt8
 
     static let free = SeatKinds(rawValue: 1)
-    /// Of a hold that has lapsed: for sale, and held to seat maps.
+    /// Belongs to a lapsed hold. It is for sale, but seat maps show it as held.
     static let lapsed = SeatKinds(rawValue: 2)
     static let held = SeatKinds(rawValue: 4)
     static let booked = SeatKinds(rawValue: 8)
@@ -116,7 +115,7 @@ struct SeatKinds: OptionSet, Hashable {
 
     init(rawValue: UInt8) { self.rawValue = rawValue }
 
-    /// How a seat is that belongs to a hold of this status.
+    /// The state of a seat whose hold has this status.
     init(ownedBy status: HoldState.Status) {
         switch status {
         case .held, .paying: self = .held

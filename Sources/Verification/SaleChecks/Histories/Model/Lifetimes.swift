@@ -1,10 +1,10 @@
-/// Between which times each hold may have had its seats, as answers have it.
+/// The interval in which each hold may have had its seats, according to the answers.
 struct Lifetimes {
     private let lookahead: Lookahead
     private var made: [Int64]
-    /// Some answer proves that it had been made by then.
+    /// An answer proves that the hold existed by this time.
     private var sureBy: [Int64]
-    /// Some answer proves that it had ended for good by then.
+    /// An answer proves that the hold had ended for good by this time.
     private var endedBy: [Int64]
     private var onSeat: [[Int32]]
 
@@ -32,10 +32,10 @@ struct Lifetimes {
     /// Every hold that may have had the seat.
     func holds(on seat: Int32) -> [Int32] { onSeat[Int(seat)] }
 
-    /// Whether the hold may be why the step's answer shows the seat as it does.
+    /// Whether the hold may explain the seat's state in the step's answer.
     func mayExplain(_ observed: ObservedSeat, of step: Step, _ hold: Int32) -> Bool {
         guard made[Int(hold)] <= step.returned else { return false }
-        // How long a lapsed hold stays on seat maps nobody knows.
+        // A lapsed hold stays on seat maps for an unknown time.
         guard !observed.kinds.contains(.lapsed), lookahead.firstPayment[Int(hold)] == .max else {
             return true
         }

@@ -1,10 +1,10 @@
-// Parts of a problem, and weaker forms of it. Each of them has a linearization if the whole one
-// does: from the whole one's, leave out what the part has left out. So a part without one refutes
-// the whole.
+// Parts and weaker forms of a problem. If the whole has a linearization, so does each part: take
+// the whole's, and omit what the part omits. A part without a linearization therefore refutes the
+// whole.
 
 extension Problem {
-    /// The parts that share no seat and no hold: each is linearizable on its own or not at all, for
-    /// events of different parts commute, and nothing that any of them asks or tells is about two.
+    /// The parts that share no seat and no hold. Each can be checked alone, because events of
+    /// different parts commute, and no request or answer concerns two parts.
     var components: [Problem] {
         var groups = DisjointSets(count: seats.count + holds.count)
         for (hold, facts) in holds.enumerated() {
@@ -44,14 +44,14 @@ extension Problem {
         return components.filter { !$0.steps.isEmpty }
     }
 
-    /// What it says of some seats. Holds keep their other seats, but nobody looks at those.
+    /// The problem restricted to some seats. Holds keep their other seats, which are ignored.
     func restricted(toSeats kept: Set<Int32>) -> Problem {
         let isKept = holds.map { facts in facts.allSeats.contains { kept.contains($0) } }
         return part(holds: isKept, seats: seats.indices.map { kept.contains(Int32($0)) }, steps)
     }
 
-    /// What it says without some holds. What others were told of taken seats goes, too, where one
-    /// of these holds may have been the reason.
+    /// The problem without some holds. Also drops observations of taken seats that one of those
+    /// holds may explain.
     func without(holds dropped: Set<Int32>, _ lifetimes: Lifetimes) -> Problem {
         var steps = steps
         for index in steps.indices {
@@ -68,7 +68,7 @@ extension Problem {
             seats: seats.map { _ in true }, steps)
     }
 
-    /// The same with only some of the answers: the other operations have none.
+    /// The problem with only these answers. The other operations become unanswered.
     func answering(only steps: Set<Int32>) -> Problem {
         var problem = self
         for index in problem.steps.indices
@@ -79,7 +79,7 @@ extension Problem {
         return problem
     }
 
-    /// What was known at a time: later calls did not happen yet, later answers are not there.
+    /// The problem as it was known at `time`, without later calls and answers.
     func until(_ time: Int64) -> Problem {
         var problem = self
         problem.steps.removeAll { $0.call > time }
@@ -126,7 +126,7 @@ extension HoldFacts {
 }
 
 extension Step {
-    /// Whether it neither does nor says anything.
+    /// Whether the step has no effect, claim or observation.
     fileprivate var isIdle: Bool { effect == nil && claim == nil && observedSeats.isEmpty }
 
     fileprivate mutating func forgetAnswer() {
@@ -147,7 +147,7 @@ extension Step {
     }
 }
 
-/// Numbers in groups that only grow together (union-find with path halving).
+/// Union-find with path halving.
 struct DisjointSets {
     private var parents: [Int]
 

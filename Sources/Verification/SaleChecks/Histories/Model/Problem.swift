@@ -1,23 +1,24 @@
-/// A history, or a part of it, in numbers: what the search works on.
+/// A history, or part of one, in the numeric form that the search works on.
 struct Problem {
-    /// Places in the table of seat names.
+    /// Indexes into the table of seat names.
     var seats: [Int32] = []
     var holds: [HoldFacts] = []
-    /// By rising call.
+    /// Sorted by call time.
     var steps: [Step] = []
 }
 
-/// What is known of a key, all along.
+/// The facts about a key that are true throughout the history.
 struct HoldFacts: Hashable {
-    /// Its place in the table of keys.
+    /// Its index in the table of keys.
     var key: Int32
-    /// One for each different request that came with it.
+    /// One for each distinct request that used the key.
     var bodies: [Body]
-    /// Before and after its extension, nanoseconds, the clock tolerance taken off; nil: not known.
+    /// The deadlines before and after the extension, in nanoseconds, minus the clock tolerance. Nil
+    /// if unknown.
     var lapsesFrom: Int64?
     var extendedLapsesFrom: Int64?
-    /// Whoever asks later can't change it any more, before and after its extension: nanoseconds,
-    /// the clock tolerance added.
+    /// Later requests can't change the hold. The times before and after the extension, in
+    /// nanoseconds, plus the clock tolerance.
     var usableUntil = Step.never
     var extendedUsableUntil = Step.never
     var paymentCount: UInt8 = 0
@@ -25,11 +26,11 @@ struct HoldFacts: Hashable {
     var begunPayments: UInt64 = 0
 }
 
-/// What a request for a hold asks for.
+/// The body of a request for a hold.
 struct Body: Hashable {
-    /// Seats beyond those looked at are `Body.elsewhere`.
+    /// Seats outside this problem are `Body.elsewhere`.
     var seats: [Int32]
-    /// Nanoseconds, the clock tolerance taken off twice. Zero when it isn't known.
+    /// In nanoseconds, minus twice the clock tolerance. Zero if unknown.
     var ttl: Int64
 
     static let elsewhere: Int32 = -1
@@ -40,7 +41,7 @@ struct Body: Hashable {
 }
 
 extension HoldFacts {
-    /// The seats of one of its states, of those looked at.
+    /// The hold's seats in this state, limited to those in this problem.
     func seats(of state: HoldState) -> [Int32] {
         guard state.status != .absent else { return [] }
         let all = bodies[Int(state.body)].seats
@@ -49,9 +50,9 @@ extension HoldFacts {
         }
     }
 
-    /// Whether the hold may end so. One whose second deadline was seen had been extended before,
-    /// and a payment that was declined had begun, though nobody may have been told: without this
-    /// the search would learn so at the very end.
+    /// Whether the hold may end in this state. A hold whose second deadline was seen must have been
+    /// extended, and a declined payment must have begun, even if no answer said so. Without this
+    /// check, the search would only find that out at the very end.
     func mayEnd(_ state: HoldState) -> Bool {
         (state.isExtended || extendedLapsesFrom == nil)
             && state.payments.haveBegun(begunPayments)
@@ -64,12 +65,12 @@ extension HoldFacts {
         return state.isExtended ? extendedLapsesFrom ?? first : first
     }
 
-    /// Whether a request that was made then can find the hold still held.
+    /// Whether a request sent at `call` can find the hold still held.
     func isUsable(_ state: HoldState, at call: Int64) -> Bool {
         call <= (state.isExtended ? extendedUsableUntil : usableUntil)
     }
 
-    /// Every seat that a request with the key names, of those looked at, each once.
+    /// The distinct seats in this problem that any request with the key names.
     var allSeats: [Int32] {
         var seats: [Int32] = []
         for body in bodies {

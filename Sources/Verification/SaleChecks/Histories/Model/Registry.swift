@@ -1,7 +1,7 @@
 import Primitives
 
-/// Names in a history and the numbers that stand for them, with what all answers together say of
-/// each hold: which key made it, by which request, until when it lasts, what its order is.
+/// Maps a history's names to numbers, and collects what all answers say about each hold: its key,
+/// its request, its deadline and its order.
 struct Registry {
     /// Keys are scoped to event and user, seats to their event.
     struct KeyName: Hashable {
@@ -14,8 +14,8 @@ struct Registry {
         var seat: String
     }
 
-    /// One of the changes that a hold is asked to undergo. Without an idempotency key each request
-    /// is one of its own.
+    /// Identifies a requested change to a hold. Without an idempotency key, each request is a
+    /// separate change.
     struct AmendmentName: Hashable {
         var request: History.AmendRequest
         var operation: Int?
@@ -26,25 +26,25 @@ struct Registry {
         var requests: [History.HoldRequest] = []
         var bodies: [Body] = []
         var holdID: (id: String, operation: Int)?
-        /// By the first answer with a hold.
+        /// Taken from the first answer that shows a hold.
         var acceptedBody: UInt8 = 0
-        /// The operation that was told that it made the hold.
+        /// The operation whose answer says that it created the hold.
         var maker: Int?
         /// Whether that answer showed the deadline.
         var isMakerTimed = false
-        /// Distinct deadlines that were shown, with an operation that was shown them.
+        /// The distinct deadlines in answers, each with an operation that saw it.
         var deadlines: [(time: WallTime, operation: Int)] = []
         var isAmendedInTime = false
         var order: (id: String, operation: Int)?
         var purchaseKeys: [String] = []
         var amendments: [AmendmentName] = []
-        /// Why what became of it is more than can be judged.
+        /// The reason, if any, why this key's history exceeds the checker's limits.
         var excess: String?
     }
 
     private(set) var seats: [SeatName] = []
     var keys: [Key] = []
-    /// What can't be true, whatever the order.
+    /// Answers that can't be true in any order.
     private(set) var contradictions: [Contradiction] = []
     private var seatNumbers: [SeatName: Int32] = [:]
     private var keyNumbers: [KeyName: Int] = [:]
@@ -129,7 +129,7 @@ struct Registry {
         }
         let seats = request.seats.map { enterSeat($0, of: request.event) }
         guard count < Int(UInt8.max) else {
-            // Others who ask for these seats can't be judged either.
+            // Other requests for these seats can't be judged either.
             keys[key].bodies[0].seats += seats
             return 0
         }
@@ -149,10 +149,10 @@ struct Registry {
         return number
     }
 
-    // MARK: what answers say of holds
+    // MARK: what answers say about holds
 
     private mutating func enter(_ action: History.Action, _ operation: Int) {
-        // It has done nothing, and says nothing of the hold.
+        // The request had no effect, and says nothing about the hold.
         if case .refused(.other) = action.ending { return }
         switch action {
         case .hold(_, .ok(let answer, _)):
@@ -163,7 +163,7 @@ struct Registry {
         case .readHold(let hold, .linearizable, .ok(let view, _)):
             enter(view, asked: hold, operation)
         case .readHold(let hold, .local, .ok(let view, _)):
-            // It may be old, but what it names is there.
+            // The view may be stale, but the order that it names exists.
             if let key = keyOfHold[hold], let order = view.order {
                 enterOrder(order, of: key, operation)
             }
@@ -255,7 +255,7 @@ extension Registry.Key {
         }
     }
 
-    /// Whether a deadline that was shown is that of the extended hold; nil when it could be both.
+    /// Whether an observed deadline is the extended one. Nil if it could be either.
     func isExtended(at time: WallTime?) -> Bool? {
         guard let time, let extended = terms.extended else { return nil }
         return time == extended

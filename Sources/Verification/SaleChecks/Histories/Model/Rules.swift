@@ -1,6 +1,6 @@
-/// The rules of the sale for one hold. Whether seats are free is `SaleState`'s to say.
+/// The sale's rules for one hold. `SaleState` decides whether seats are free.
 extension HoldState {
-    /// What a request of that time makes of the hold; nil when it makes nothing of it.
+    /// The hold's state after a request sent at `call`, or nil if the request has no effect.
     func after(_ effect: Effect, of facts: HoldFacts, askedAt call: Int64) -> HoldState? {
         var state = self
         if status == .held, !facts.isUsable(self, at: call) { return nil }
@@ -40,8 +40,8 @@ extension HoldState {
         return state
     }
 
-    /// What the provider's report on a payment makes of the hold; nil when it can't report that, or
-    /// changes nothing.
+    /// The hold's state after the provider's report on a payment. Nil if the report is impossible
+    /// or changes nothing.
     func after(_ report: ProviderReport, on payment: UInt8) -> HoldState? {
         var state = self
         let isOpen = payments[payment] == .open
@@ -94,14 +94,15 @@ extension HoldState {
         }
     }
 
-    /// A commit is answered by its own payment, if there is one, and the hold's state.
+    /// A commit's answer depends on its own payment, if any, and on the hold's state.
     private func fulfils(_ claim: PaymentClaim, _ payment: Payment) -> Bool {
         let isSettled = payment == .cancelled || payment == .paid
         switch claim {
         case .booked: return status == .booked && payment != .declined
         case .underWay: return status == .paying && payment == .open
         case .declined:
-            // Paid in vain, while the hold stands (or nobody has written yet that it lapsed).
+            // The payment bought nothing, and the hold is still live (or its expiry isn't
+            // recorded).
             let stands = status == .held || status == .paying || status == .lapsed
             return payment == .declined || isSettled && stands
         case .otherUnderWay: return status == .paying && payment == .none
@@ -113,12 +114,12 @@ extension HoldState {
     }
 }
 
-/// What a payment provider may say of a payment, when it will.
+/// A report that a payment provider may send about a payment at any time.
 enum ProviderReport: CaseIterable {
     case declined
     case cancelled
-    /// It succeeded, and the seats are the hold's.
+    /// The payment succeeded, and the hold is booked.
     case booked
-    /// It succeeded, and the money is given back.
+    /// The payment succeeded, and is refunded.
     case givenBack
 }

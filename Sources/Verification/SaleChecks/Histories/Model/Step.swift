@@ -1,16 +1,16 @@
 /// An operation as the search sees it: what it may do to its hold, and what its answer claims.
 struct Step: Hashable {
-    /// Its place in the history.
+    /// Its index in the history.
     var operation: Int32
-    /// In nanoseconds. An operation without an answer never returns: `Step.never`.
+    /// In nanoseconds. An unanswered operation returns at `Step.never`.
     var call: Int64
     var returned: Int64
-    /// The hold that it is about, or that its key would make; nil for a seat map.
+    /// The hold that the step concerns, or that its key would create. Nil for a seat map.
     var hold: Int32?
     var effect: Effect?
-    /// What its answer says of the hold; nil when it says nothing, or there is none.
+    /// The answer's claim about the hold. Nil if there is no answer or no claim.
     var claim: Claim?
-    /// What its answer says of seats, all at the same moment as the claim.
+    /// The seat states in the answer, all observed at the same moment as the claim.
     var observedSeats: [ObservedSeat] = []
 
     static let never = Int64.max
@@ -18,7 +18,7 @@ struct Step: Hashable {
     /// Whether the answer must be explained.
     var isAnswered: Bool { returned != Step.never }
 
-    /// Whether the effect happens when the answer is formed: a commit's payment begins before.
+    /// Whether the effect coincides with the answer. A commit's payment begins earlier.
     var actsAsItAnswers: Bool {
         guard isAnswered, let effect else { return false }
         if case .pay = effect { return false }
@@ -26,13 +26,13 @@ struct Step: Hashable {
     }
 }
 
-/// How an answer says that a seat is.
+/// A seat's state according to an answer.
 struct ObservedSeat: Hashable {
     var seat: Int32
     var kinds: SeatKinds
 }
 
-/// What a request does to its hold, if the hold's state allows.
+/// A request's effect on its hold, if the hold's state allows it.
 enum Effect: Hashable {
     case accept(body: UInt8)
     case release
@@ -46,39 +46,39 @@ enum Effect: Hashable {
 struct Amendment: Hashable {
     /// Its bit in `HoldState.amended`.
     var bit: UInt64
-    /// The bits of all with its idempotency key, its own included: one of them at most is made.
+    /// The bits of all amendments with its idempotency key, including its own. At most one applies.
     var ofKey: UInt64
     var extends: Bool
     var dropped: UInt64
 }
 
-/// What an answer says of its hold.
+/// An answer's claim about its hold.
 enum Claim: Hashable {
-    /// The hold as it was shown, or as a refusal has it.
+    /// The hold as an answer showed it, or as a refusal implies.
     case seen(ObservedHold)
-    /// Nothing was known of its key.
+    /// The key was unknown.
     case absent
     /// Another body was accepted with the same key.
     case otherBody(than: UInt8)
     /// The one extension had been used, and the hold was held.
     case extended
-    /// Nobody had begun to pay for it.
+    /// No payment had begun.
     case unordered
     /// The order had been cancelled.
     case cancelled
-    /// With the seats of the order, if it was shown.
+    /// Includes the order's seats, if the answer showed them.
     case payment(PaymentClaim, payment: UInt8, kept: UInt64?)
 }
 
-/// A hold as an answer shows it; what is nil it doesn't say.
+/// A hold as an answer shows it. Nil fields aren't shown.
 struct ObservedHold: Hashable {
     var statuses: StatusSet
     var kept: UInt64?
-    /// Nil: either; a deadline tells whether the hold was extended.
+    /// Nil if unknown. The deadline reveals whether the hold was extended.
     var isExtended: Bool?
     /// An amendment that was made before.
     var amendment: UInt64 = 0
-    /// Amendments none of which had been made.
+    /// Amendments that had not been made.
     var notAmended: UInt64 = 0
     /// The body that was accepted.
     var body: UInt8?

@@ -1,11 +1,11 @@
 import Primitives
 
-/// Makes a problem of a history: each answer becomes a claim, each write a possible effect.
+/// Translates a history into a problem. Each answer becomes a claim, each write a possible effect.
 struct Translation {
     private(set) var registry: Registry
     private(set) var problem = Problem()
-    /// Operations that claim nothing and do nothing: refusals for reasons that are not looked at,
-    /// and requests about holds that nobody was ever told of.
+    /// Counts operations without a claim or an effect: refusals for reasons that aren't checked,
+    /// and requests about holds that appear in no answer.
     private(set) var idleCount = 0
     private(set) var localReadCount = 0
     private let clockTolerance: Milliseconds
@@ -36,7 +36,7 @@ struct Translation {
                 claim == .declined || claim == .underWay
             else { continue }
             problem.holds[hold].begunPayments |= 1 << UInt64(payment)
-            // A user's commit key means one payment of an event, whatever the hold.
+            // A user's commit key identifies one payment per event, regardless of the hold.
             var name = registry.keys[hold].name
             name.key = registry.keys[hold].purchaseKeys[Int(payment)]
             let first = payers[name, default: (hold, Int(step.operation))]
@@ -51,7 +51,7 @@ struct Translation {
     private func facts(_ number: Int) -> HoldFacts {
         let key = registry.keys[number]
         let terms = key.terms
-        // Of an extension that nobody was shown only the longest that was asked for is known.
+        // If no answer shows the extension, only the longest requested one is known.
         let longest = key.amendments.compactMap(\.request.extend).max() ?? .zero
         let lastDeadline = terms.extended ?? terms.first.map { $0 + longest }
         return HoldFacts(
@@ -67,7 +67,7 @@ struct Translation {
         nanoseconds(deadline.rawValue - clockTolerance.rawValue)
     }
 
-    /// Or behind.
+    /// The log's clock may also be behind by the tolerance.
     private func lastUse(_ deadline: WallTime) -> Int64 {
         nanoseconds(deadline.rawValue + clockTolerance.rawValue)
     }
@@ -119,7 +119,7 @@ struct Translation {
         expectKnown(hold, ending, step)
     }
 
-    /// Nobody can act on a hold or an order whose id nobody was told.
+    /// No client can act on a hold or an order whose id was never returned.
     private mutating func expectKnown(_ id: String, _ ending: Ending, _ step: Step) {
         guard step.hold == nil else { return }
         switch ending {
@@ -144,7 +144,7 @@ struct Translation {
         case .ok(let answer, _):
             var observed = observed(answer.view, key, Int(step.operation))
             observed.body = body
-            // One that has ended is answered 410.
+            // A hold that has ended gets a 410.
             observed.statuses.formIntersection(.live)
             step.claim = .seen(observed)
             let mayHaveMade =
@@ -211,11 +211,11 @@ struct Translation {
         }
         step.claim = claim(outcome.ending, ok: seen)
         if case .seen(var observed) = step.claim, outcome.success == nil {
-            // Otherwise the key would have been answered before the hold was looked at.
+            // Otherwise, the key's answer would have been replayed before the hold was checked.
             observed.notAmended = amendment.ofKey
             step.claim = .seen(observed)
         }
-        // Else it may be the list of seats that is refused, or one amendment too many.
+        // Otherwise, the refusal may be about the list of seats, or too many amendments.
         if case .refused(.said(.limitExceeded), _) = outcome, request.extend != nil,
             request.key == nil, request.releases == nil
         {
@@ -245,7 +245,7 @@ struct Translation {
 
     // MARK: parts
 
-    /// What a refusal says of the hold that a request names.
+    /// The claim that a refusal makes about the request's hold.
     private func claim(_ ending: Ending, ok: Claim?) -> Claim? {
         switch ending {
         case .ok: ok
@@ -290,7 +290,7 @@ struct Translation {
 
     private func unrequested(among seats: [String], _ hold: Int) -> String? {
         let key = registry.keys[hold]
-        // It may have been accepted with a request that isn't looked at.
+        // The key may have been accepted with a request that isn't checked.
         guard key.excess == nil else { return nil }
         let requested = key.requests[Int(key.acceptedBody)].seats
         return seats.first { !requested.contains($0) }
@@ -305,7 +305,7 @@ struct Translation {
         }
     }
 
-    /// The seats that a refusal names were taken, the others were for sale.
+    /// The seats that a refusal names were taken, and the others were for sale.
     private mutating func observedSeats(
         _ conflicts: [History.SeatView], _ request: History.HoldRequest, _ operation: Int
     ) -> [ObservedSeat] {
@@ -354,7 +354,7 @@ extension History.Outcome {
 }
 
 extension PaymentClaim {
-    /// What the refusal of a commit says.
+    /// The claim that a commit's refusal makes.
     fileprivate init?(_ code: History.Refusal.Code) {
         switch code {
         case .holdExpired: self = .expired
@@ -366,7 +366,7 @@ extension PaymentClaim {
         }
     }
 
-    /// Whether the commit that is answered so may have begun the payment itself.
+    /// Whether a commit with this answer may have begun the payment itself.
     fileprivate var canFollowItsOwnAttempt: Bool {
         switch self {
         case .booked, .underWay, .declined, .released, .expired: true
@@ -396,7 +396,7 @@ extension SeatKinds {
         }
     }
 
-    /// Nil: the refusal doesn't name the seat.
+    /// Nil means that the refusal doesn't name the seat.
     fileprivate init(inRefusal state: History.SeatState?) {
         switch state {
         case nil, .available: self = .forSale

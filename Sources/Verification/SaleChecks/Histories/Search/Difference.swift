@@ -1,4 +1,4 @@
-/// What an alternative changes in the sale that it is an alternative of, in a fixed order.
+/// An alternative's changes to the base state of the sale, in a fixed order.
 struct Difference: Hashable {
     struct HoldEntry: Hashable {
         var hold: Int32
@@ -18,7 +18,7 @@ struct Difference: Hashable {
         done.sort()
     }
 
-    /// Leaves out what all of `others` say, too.
+    /// The entries that all of `others` have too.
     func shared(by others: [Difference]) -> Difference {
         Difference(
             holds: holds.filter { entry in others.allSatisfy { $0.holds.contains(entry) } },
@@ -37,8 +37,8 @@ struct Difference: Hashable {
 }
 
 extension Difference {
-    /// Leaves out those that differ from another one only in that something happened later: the
-    /// earlier a seat was free, the earlier who takes it can lapse, and that is all it matters for.
+    /// Drops differences that match another one except for later times. Times matter only because
+    /// the earlier a seat was free, the earlier the next hold on it can lapse.
     static func undominated(_ differences: [Difference]) -> [Difference] {
         var groups: [Difference: [Difference]] = [:]
         var order: [Difference] = []
@@ -61,11 +61,11 @@ extension Difference {
             }, done: done)
     }
 
-    /// Of two that are equal but for times.
+    /// Compares two differences that are equal except for their times.
     private func isNowhereLater(than other: Difference) -> Bool {
         zip(holds, other.holds).allSatisfy { $0.state.since <= $1.state.since }
             && freeSince.allSatisfy { entry in
-                // A seat without an entry has been free since before.
+                // A seat without an entry was already free.
                 other.freeSince.contains { $0.seat == entry.seat && $0.time >= entry.time }
             }
     }

@@ -1,28 +1,28 @@
-/// What can happen next in a linearization.
+/// A possible next event in a linearization.
 enum Event: Hashable {
     /// An answered operation takes effect as its answer says.
     case answer(Int32)
-    /// An operation takes effect whose answer does not tell: it is lost, or is a commit's.
+    /// An operation takes effect apart from its answer, which is lost or is a commit's.
     case effect(Int32)
     /// The log's clock passes a hold's deadline.
     case lapse(Int32)
-    /// The end of a lapsed hold is written down, which changes seat maps only.
+    /// A lapsed hold's expiry is recorded, which changes only seat maps.
     case write(Int32)
-    /// The provider speaks.
+    /// The provider reports on a payment.
     case provider(ProviderReport, payment: UInt8, Int32)
 }
 
 /// Whether an event can happen now.
 enum Possibility {
     case changes(HoldState)
-    /// Not before the hold's state, or the seat's, has changed.
+    /// Not until the state of the hold or seat changes.
     case blocked(Place)
     case impossible
     /// The alternatives of a subproblem that has not been joined disagree.
     case depends(on: Int32)
 }
 
-/// Where something has to change before something else can happen.
+/// A hold or seat that must change before an event can happen.
 enum Place: Hashable {
     case hold(Int32)
     case seat(Int32)
@@ -35,8 +35,7 @@ enum Truth: Equatable {
     case depends(on: Int32)
 }
 
-/// The events to try at a return, while they are gathered: from an answer back to what may bring it
-/// about.
+/// Collects the events to try at a return, working backwards from an answer to its possible causes.
 struct CandidateEvents {
     private(set) var events: [Event] = []
     private var steps: [Int32]
@@ -45,7 +44,7 @@ struct CandidateEvents {
 
     init(goal: Int32) { steps = [goal] }
 
-    /// The next answer to be brought about.
+    /// The next answer to explain.
     mutating func popStep() -> Int32? {
         guard nextStep < steps.count else { return nil }
         nextStep += 1
@@ -56,14 +55,14 @@ struct CandidateEvents {
         if !steps.contains(step) { steps.append(step) }
     }
 
-    /// False if it is there already.
+    /// Returns false if the event is already a candidate.
     mutating func add(event: Event) -> Bool {
         guard !events.contains(event) else { return false }
         events.append(event)
         return true
     }
 
-    /// False if it is there already.
+    /// Returns false if the place was already added.
     mutating func add(place: Place) -> Bool {
         guard !places.contains(place) else { return false }
         places.append(place)

@@ -1,10 +1,10 @@
-/// What later answers already say while the search is at an earlier one.
+/// Facts from later answers that the search can use at an earlier one.
 struct Lookahead {
-    /// Holds that no answer tells of: all that is known are requests that got none.
+    /// Holds that appear in no answer, only in unanswered requests.
     let isUnanswered: [Bool]
-    /// Unanswered holds that ask for the same seats for as long, by the number of the first one;
-    /// each list in the order of calls. One is as good as another, and the earliest is the best: it
-    /// can lapse first.
+    /// Unanswered holds with the same seats and duration, keyed by the first one's number and
+    /// listed in call order. They are interchangeable, and the earliest is best because it can
+    /// lapse first.
     let duplicates: [Int32: [Int32]]
     let firstDuplicate: [Int32]
     /// Seats that a seat map shows.
@@ -15,9 +15,9 @@ struct Lookahead {
     let firstPayment: [Int64]
     /// The earliest call of anything that can end the hold or drop seats, by hold.
     private let firstEnder: [Int64]
-    /// No answer tells of the hold after this time.
+    /// No answer mentions the hold after this time.
     let lastReturn: [Int64]
-    /// By seat: operations that found it free at some moment, by rising call.
+    /// For each seat, the operations that found it free at some moment, in call order.
     private let findings: [[Finding]]
 
     private struct Finding {
@@ -95,7 +95,7 @@ struct Lookahead {
         var findings: [[Finding]] = Array(repeating: [], count: problem.seats.count)
         for step in problem.steps where step.isAnswered {
             var seats = step.observedSeats.filter { $0.kinds.isSubset(of: .forSale) }.map(\.seat)
-            // Only this operation can have made the hold that it shows: the seats were free.
+            // Only this operation can have created the hold, so the seats were free.
             if let hold = step.hold, case .accept = step.effect, makers[Int(hold)] == 1 {
                 seats += problem.seats(of: step)
             }
@@ -113,7 +113,7 @@ struct Lookahead {
         return findings
     }
 
-    /// When somebody called after `time` has found the seat free, at the latest.
+    /// The earliest return of an operation that was called after `time` and found the seat free.
     func nextFreeReturn(of seat: Int32, calledAfter time: Int64) -> Int64 {
         let findings = findings[Int(seat)]
         var (low, high) = (0, findings.count)

@@ -1,12 +1,12 @@
-/// Steps that have been called, by what they wait for.
+/// Steps that have been called, indexed by what they wait for.
 struct PendingSteps {
     /// Answered steps whose answer has not been explained for certain, by hold and by seat.
     private(set) var ofHold: [[Int32]]
     private(set) var ofSeat: [[Int32]]
     private(set) var all: [Int32] = []
-    /// Steps that may still take effect without telling, by hold, in the order of their calls.
+    /// Steps that may still take effect silently, by hold, in call order.
     private(set) var effects: [[Int32]]
-    /// Those of them that would make a hold, by seat.
+    /// The subset of `effects` that would create a hold, by seat.
     private(set) var takers: [[Int32]]
 
     init(_ problem: Problem) {
@@ -16,7 +16,7 @@ struct PendingSteps {
         takers = ofSeat
     }
 
-    /// The step is called, and its answer is not true yet.
+    /// Adds a called step whose answer isn't true yet.
     mutating func add(_ number: Int, _ problem: Problem) {
         let step = problem.steps[number]
         all.append(Int32(number))
@@ -24,7 +24,7 @@ struct PendingSteps {
         for seat in problem.seats(of: step) { ofSeat[Int(seat)].append(Int32(number)) }
     }
 
-    /// The step is called, and may take effect.
+    /// Adds a called step that may take effect.
     mutating func openEffect(_ number: Int, _ problem: Problem) {
         let step = problem.steps[number]
         guard let hold = step.hold, let effect = step.effect, !step.actsAsItAnswers else { return }
@@ -34,7 +34,7 @@ struct PendingSteps {
         }
     }
 
-    /// The step returns: it is explained, and does nothing more.
+    /// Removes a step when it returns. It is explained, and has no further effect.
     mutating func close(_ number: Int, _ problem: Problem) {
         let step = problem.steps[number]
         all.remove(Int32(number))
@@ -52,7 +52,7 @@ extension [Int32] {
 }
 
 extension Problem {
-    /// The seats that a step is about: those that it asks for and those of which its answer tells.
+    /// The seats that a step requests, and those that its answer mentions.
     func seats(of step: Step) -> [Int32] {
         if let hold = step.hold, case .accept(let body) = step.effect {
             return holds[Int(hold)].bodies[Int(body)].seats.filter { $0 != Body.elsewhere }

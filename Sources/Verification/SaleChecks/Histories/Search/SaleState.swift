@@ -1,14 +1,14 @@
 import Primitives
 
-/// The sale at one moment of a linearization under construction. Every change can be taken back.
+/// The sale at one moment of a linearization under construction. Every change can be undone.
 struct SaleState {
     private let facts: [HoldFacts]
     private(set) var holds: [HoldState]
-    /// Who a seat belongs to, lapsed holds included; -1: nobody.
+    /// Each seat's hold, including lapsed holds, or -1 for none.
     private(set) var owners: [Int32]
     /// The earliest time at which the seat can have become free, in nanoseconds.
     private(set) var freeSince: [Int64]
-    /// Answers that have found their moment.
+    /// Answers that have a linearization point.
     private(set) var isDone: [Bool]
     private var undoLog: [Change] = []
 
@@ -42,8 +42,8 @@ struct SaleState {
         isDone[step] = true
     }
 
-    /// Gives the hold its next state and its seats their owner. Whoever has lapsed on a seat that
-    /// is taken is written down as expired.
+    /// Sets the hold's next state and the owner of its seats. A lapsed hold on any of those seats
+    /// is recorded as expired.
     mutating func put(_ hold: Int32, _ state: HoldState) {
         let before = seatsShown(hold)
         setState(of: hold, state)
@@ -82,9 +82,9 @@ struct SaleState {
         owners[Int(seat)] = owner
     }
 
-    // MARK: going back
+    // MARK: undoing
 
-    /// A point to which changes can be taken back.
+    /// A position in the undo log to return to.
     var mark: Int { undoLog.count }
 
     mutating func rewind(to mark: Int = 0) {
@@ -103,7 +103,7 @@ struct SaleState {
 
     // MARK: alternatives
 
-    /// What the changes that are not final come to.
+    /// The net effect of the changes that aren't final.
     func difference() -> Difference {
         var difference = Difference()
         var seen: Set<Int32> = []
@@ -124,9 +124,9 @@ struct SaleState {
         return difference
     }
 
-    /// Makes this the state that differs by `difference` from the present one.
+    /// Applies `difference` to the current state.
     mutating func install(_ difference: Difference) {
-        // First everybody leaves, then everybody enters: no one is displaced on the way.
+        // Free all old seats before assigning new ones, so that no hold is displaced.
         for entry in difference.holds {
             for seat in seatsShown(entry.hold) where owners[Int(seat)] == entry.hold {
                 setOwner(of: seat, SaleState.nobody)

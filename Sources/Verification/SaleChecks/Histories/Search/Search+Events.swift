@@ -1,4 +1,4 @@
-// Which events to try next.
+// Chooses the events to try next.
 
 extension Search {
     /// Everything that can happen.
@@ -10,7 +10,7 @@ extension Search {
         return events
     }
 
-    /// Those of the hold that no answer waits for.
+    /// The hold's events that no answer waits for.
     func silentEvents(of hold: Int32) -> [Event] {
         guard isResolved(hold: hold) else {
             missing = subproblems.ofHold[Int(hold)]
@@ -40,8 +40,8 @@ extension Search {
         }
     }
 
-    /// The earliest of the lost requests that would make the hold, one for each body; of duplicates
-    /// only the first that is not there yet.
+    /// The earliest lost request that would create the hold, for each body. Among duplicates, only
+    /// the first one that doesn't exist yet counts.
     private func firstAccepts(of hold: Int32) -> [Event] {
         let first = lookahead.firstDuplicate[Int(hold)]
         if first >= 0 {

@@ -1,7 +1,7 @@
-// Carrying out an event.
+// Executes events.
 
 extension Search {
-    /// Makes the event happen, if it can. False when it can't, or leads nowhere.
+    /// Executes the event. Returns false if it is impossible or leads to a dead end.
     func execute(_ event: Event) -> Bool {
         guard let hold = hold(of: event) else { return false }
         let before = sale.holds[Int(hold)]
@@ -10,8 +10,7 @@ extension Search {
         return spoiledAnswers(by: hold).isEmpty && !isInTheWay(hold)
     }
 
-    /// Makes the event happen, if it can; answers that are true before or after it find their
-    /// moment.
+    /// Applies the event if possible, and linearizes the answers that are true before or after it.
     func carryOut(_ event: Event) -> Bool {
         guard case .changes(let next) = possibility(of: event), let hold = hold(of: event) else {
             return false
@@ -36,7 +35,7 @@ extension Search {
         return missing == Subproblems.none
     }
 
-    /// The hold's seats, and those of lapsed holds whose end is thereby written down.
+    /// The hold's seats, and those of lapsed holds whose expiry the change records.
     func seatsTouched(_ hold: Int32, _ next: HoldState) -> [Int32] {
         var seats = problem.holds[Int(hold)].seats(of: sale.holds[Int(hold)])
         for seat in problem.holds[Int(hold)].seats(of: next) where !seats.contains(seat) {
@@ -67,8 +66,8 @@ extension Search {
         }
     }
 
-    /// A hold that has ended and that no later answer tells of: how it ended makes no difference,
-    /// so alternatives that differ in nothing else become one.
+    /// Normalizes an ended hold that no later answer mentions. How it ended doesn't matter, so
+    /// alternatives that differ only in that are merged.
     private func forgotten(_ state: HoldState, _ hold: Int32) -> HoldState {
         guard state.status == .released || state.status == .expired, state.payments.isEmpty,
             lookahead.lastReturn[Int(hold)] < now
@@ -83,8 +82,8 @@ extension Search {
         lookahead.earliestEnd(of: hold, sale.holds[Int(hold)], problem.holds[Int(hold)])
     }
 
-    /// Answers still to be explained that find a seat free which the hold has, and return too early
-    /// for the hold to have left it.
+    /// Unexplained answers that find one of the hold's seats free, but return before the hold can
+    /// have released it.
     func spoiledAnswers(by hold: Int32) -> [Int32] {
         guard sale.holds[Int(hold)].status.isLive else { return [] }
         let end = earliestEnd(of: hold)
@@ -97,7 +96,7 @@ extension Search {
         }
     }
 
-    /// Whether somebody who is not there yet will find one of the hold's seats free too early.
+    /// Whether an operation that isn't called yet will find one of the hold's seats free too early.
     private func isInTheWay(_ hold: Int32) -> Bool {
         guard sale.holds[Int(hold)].status.isLive else { return false }
         let end = earliestEnd(of: hold)
@@ -108,7 +107,7 @@ extension Search {
 
     private func needsFree(_ step: Step, _ seat: Int32) -> Bool {
         if case .accept = step.effect {
-            // A hold that is there already has taken its seats.
+            // A hold that already exists has taken its seats.
             return step.hold.map { sale.holds[Int($0)].status == .absent } ?? false
         }
         return step.observedSeats.contains { $0.seat == seat && $0.kinds.isSubset(of: .forSale) }

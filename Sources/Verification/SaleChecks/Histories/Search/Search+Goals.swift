@@ -1,8 +1,8 @@
-// The directed search: from an answer that is not true back to what may make it so.
+// The directed search, which works backwards from an untrue answer to events that may make it true.
 
 extension Search {
-    /// What may have to happen before the goal's answer is true, this included. What doesn't help
-    /// can as well happen later.
+    /// The events that may be needed to make the goal's answer true, including the answer itself.
+    /// Other events can just as well happen later.
     func events(toward goal: Int) -> [Event] {
         var candidates = CandidateEvents(goal: Int32(goal))
         while missing == Subproblems.none, let step = candidates.popStep() {
@@ -56,7 +56,7 @@ extension Search {
         }
     }
 
-    /// Adds an event that nobody waits for, or what it waits for itself.
+    /// Adds an event that no answer waits for, or the events that it depends on.
     private func propose(_ event: Event, _ candidates: inout CandidateEvents) {
         switch possibility(of: event) {
         case .changes(let next): consider(event, next, &candidates)
@@ -101,7 +101,7 @@ extension Search {
         var place: Place
     }
 
-    /// Answers still to be explained, each with the places that are as it needs them.
+    /// Unexplained answers, each with the places that are already in the state it needs.
     private func satisfiedNeeds(_ hold: Int32, _ seats: [Int32], but event: Event) -> [Need] {
         var needs: [Need] = []
         for step in pending.ofHold[Int(hold)] where !sale.isDone[Int(step)] {
@@ -127,7 +127,7 @@ extension Search {
         guard let effect = step.effect,
             let next = state.after(effect, of: problem.holds[Int(hold)], askedAt: step.call)
         else { return false }
-        // What comes of a payment that can begin now is the provider's to say.
+        // The provider decides the outcome of a payment that can begin now.
         return !step.actsAsItAnswers || next.fulfils(claim)
     }
 
@@ -136,7 +136,7 @@ extension Search {
         if case .accept = step.effect { return kinds(of: seat).isSubset(of: .forSale) }
         let kinds = kinds(of: seat)
         return step.observedSeats.contains { observed in
-            // A lapsed hold's end can still be written down before the map is read.
+            // A lapsed hold's expiry can still be recorded before the map is read.
             observed.seat == seat
                 && (kinds.isSubset(of: observed.kinds)
                     || kinds.isSubset(of: .forSale) && observed.kinds.contains(.free))

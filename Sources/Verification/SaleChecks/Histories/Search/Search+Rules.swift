@@ -1,7 +1,7 @@
-// Whether answers are true and events possible, in the sale as it is now.
+// Decides whether answers are true and events are possible in the sale's current state.
 
 extension Search {
-    /// What the seat can be.
+    /// The seat's possible states.
     func kinds(of seat: Int32) -> SeatKinds {
         subproblems.isResolved(subproblems.ofSeat[Int(seat)])
             ? sale.kind(of: seat) : subproblems.kinds[Int(seat)]
@@ -24,7 +24,7 @@ extension Search {
         return sale.holds[Int(hold)].fulfils(claim) ? truth : .no
     }
 
-    /// Notes that the answer has found its moment, if this is one.
+    /// Linearizes the answer at this point, if it is true here.
     func finishIfTrue(_ step: Int32) {
         guard !sale.isDone[Int(step)] else { return }
         guard subproblems.isResolved(subproblems.ofStep[Int(step)]) else {
@@ -62,7 +62,7 @@ extension Search {
             guard state.status == .held, facts.lapseTime(of: state) <= now else {
                 return .impossible
             }
-            // Only seat maps and repeated commits can tell whether it has been written down.
+            // Only seat maps and repeated commits reveal whether the expiry was recorded.
             let isSeen =
                 !state.payments.isEmpty
                 || facts.seats(of: state).contains { lookahead.isMapped[Int($0)] }
@@ -80,7 +80,7 @@ extension Search {
         }
     }
 
-    /// What an answer lacks that its own effect can't bring about.
+    /// The obstacle to an answer that its own effect can't remove.
     private func obstacle(to event: Event) -> Possibility {
         guard case .answer(let number) = event else { return .impossible }
         let step = problem.steps[Int(number)]
@@ -103,7 +103,7 @@ extension Search {
     ) -> Possibility {
         guard case .accept = effect else { return .changes(next) }
         var next = next
-        // Only the deadline of a hold whose answer nobody saw hangs on the time of its making.
+        // The deadline depends on the creation time only if no answer showed it.
         if problem.holds[Int(hold)].lapsesFrom == nil {
             next.since = problem.holds[Int(hold)].seats(of: next)
                 .reduce(call) { max($0, sale.freeSince[Int($1)]) }
@@ -111,7 +111,7 @@ extension Search {
         return taking(next, for: hold)
     }
 
-    /// Whether all of the hold's seats are for sale, or its own.
+    /// Whether all of the hold's seats are for sale, or already belong to it.
     private func taking(_ next: HoldState, for hold: Int32) -> Possibility {
         let seats = problem.holds[Int(hold)].seats(of: next)
         for seat in seats where sale.owners[Int(seat)] != hold {

@@ -1,16 +1,16 @@
-/// Looks for a linearization, in the order of time.
+/// Searches for a linearization in chronological order.
 ///
-/// A linearization exists exactly if one does in which every event comes just before the return of
-/// some answered operation: a later moment is as good as long as the order stays and nobody has
-/// returned (Lowe, "Testing for linearizability", 2017, calls it just-in-time). So at each return
-/// the search asks which events make the answer that returns come true, if it isn't true already,
-/// and keeps every way that it finds as an alternative. An answer that is true as things stand is
-/// taken at once: it changes nothing, so whatever could follow still can.
+/// A linearization exists if and only if there is one in which every event comes just before the
+/// return of an answered operation. An event can be delayed as long as the order is kept and no
+/// operation returns (Lowe, "Testing for linearizability", 2017, calls this just-in-time). So at
+/// each return, the search looks for events that make the answer true, and keeps every solution as
+/// an alternative. An answer that is already true is accepted at once, because it changes nothing
+/// and so rules nothing out.
 ///
-/// `directed` looks only for events that help, and drops alternatives when there are too many. So
-/// what it finds is an explanation (each alternative has been executed, event by event, by the
-/// rules), but when it is stuck that proves nothing. `exhaustive` tries every event at every return
-/// and drops none: when that is stuck there is no linearization. It is meant for small problems.
+/// `directed` tries only events that help, and drops alternatives when there are too many. Its
+/// explanations are valid, because each alternative was executed by the rules, but getting stuck
+/// proves nothing. `exhaustive` tries every event at every return and drops none, so if it gets
+/// stuck, there is no linearization. It is meant for small problems.
 final class Search {
     enum Mode {
         case directed
@@ -24,11 +24,11 @@ final class Search {
         case outOfSteps
     }
 
-    /// How hard to look at a return.
+    /// How thoroughly to search at a return.
     enum Effort: CaseIterable {
-        /// Lost requests explain what they can explain right now.
+        /// Uses lost requests only where they can take effect right now.
         case least
-        /// What blocks them is to be got out of the way.
+        /// Also tries to remove whatever blocks a lost request.
         case most
     }
 
@@ -49,13 +49,13 @@ final class Search {
     private var outcomes: [Difference] = []
     private var stepsAtReturn = 0
     private var visited: Set<Difference> = []
-    /// What a subproblem may hold before the directed search drops the less likely alternatives.
+    /// A subproblem's limit, beyond which the directed search drops the less likely alternatives.
     let alternativesMax: Int
     /// Enough for nearly every history.
     static let alternativesUsual = 64
     private var outcomesMax: Int { 4 * alternativesMax }
     private var combinationsMax: Int { mode == .directed ? 4 * alternativesMax : 65_536 }
-    /// After so many steps at one return the directed search takes what it has.
+    /// After this many steps at one return, the directed search settles for what it has found.
     static let stepsAtReturnMax = 200_000
 
     init(_ problem: Problem, _ mode: Mode, alternativesMax: Int, stepsMax: Int) {
@@ -147,7 +147,7 @@ final class Search {
         }
     }
 
-    /// Tries what can happen from here until the goal's answer is true.
+    /// Tries the possible events from this state until the goal's answer is true.
     private func explore(_ goal: Int) {
         finishIfTrue(Int32(goal))
         guard missing == Subproblems.none, !isEnough else { return }
@@ -162,7 +162,7 @@ final class Search {
         }
     }
 
-    /// Makes the outcomes the alternatives of a new subproblem; what they share is certain.
+    /// Makes the outcomes the alternatives of a new subproblem. Their common part is certain.
     private func keepOutcomes() {
         subproblems.dissolveJoined()
         missing = Subproblems.none
@@ -175,9 +175,9 @@ final class Search {
         outcomes.removeAll()
     }
 
-    /// Drops the less likely outcomes. Of those that differ only in lost requests that have come
-    /// and gone, each gets its turn after all others have had one; then the fewer lost requests it
-    /// needs and the more answers it explains, the likelier it is.
+    /// Drops the less likely outcomes. If outcomes differ only in lost requests whose holds have
+    /// ended, the repeats rank after all others. Otherwise, an outcome is likelier the fewer lost
+    /// requests it needs and the more answers it explains.
     private func keepTheLikeliest() {
         var turns: [Difference: Int] = [:]
         let ranked = outcomes.enumerated().map { offset, outcome in

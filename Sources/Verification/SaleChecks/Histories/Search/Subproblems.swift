@@ -1,9 +1,9 @@
-/// Where the search doesn't know yet which of several things happened.
+/// The parts of the sale in which the search hasn't yet decided between alternatives.
 ///
 /// A subproblem is a set of holds, seats and answers with the alternatives that explain everything
 /// so far. Subproblems share nothing, so any choice of one alternative from each is a whole
-/// explanation, and they need not be multiplied until something touches two of them. What is in no
-/// subproblem is certain.
+/// explanation, and they need not be multiplied until something touches two of them. Anything
+/// outside a subproblem is certain.
 struct Subproblems {
     struct Subproblem {
         var alternatives: [Difference]
@@ -17,9 +17,9 @@ struct Subproblems {
     private(set) var ofHold: [Int32]
     private(set) var ofSeat: [Int32]
     private(set) var ofStep: [Int32]
-    /// Of seats in subproblems: what they are in one alternative or another.
+    /// For each seat in a subproblem, the union of its states over all alternatives.
     private(set) var kinds: [SeatKinds]
-    /// Those that are being multiplied: the sale's state shows one alternative of each.
+    /// The subproblems being multiplied. The sale's state shows one alternative of each.
     private(set) var joined: [Int32] = []
     private var lastID = Subproblems.none
 
@@ -30,22 +30,22 @@ struct Subproblems {
         kinds = Array(repeating: .free, count: problem.seats.count)
     }
 
-    /// Whether what belongs to this subproblem is as the sale's state says.
+    /// Whether the sale's state is accurate for this subproblem's members.
     func isResolved(_ subproblem: Int32) -> Bool {
         subproblem == Subproblems.none || joined.contains(subproblem)
     }
 
     mutating func join(_ subproblem: Int32) { joined.append(subproblem) }
 
-    /// How many combinations there would be with one more.
+    /// The number of combinations if this subproblem were joined too.
     func combinationCount(with subproblem: Int32) -> Int {
         (joined + [subproblem]).reduce(1) { count, id in
             count.multipliedReportingOverflow(by: all[id]?.alternatives.count ?? 1).partialValue
         }
     }
 
-    /// One alternative of each joined subproblem, all combinations, at most `countMax` of them.
-    /// What is likely comes first in each subproblem, and so do combinations of it.
+    /// Returns up to `countMax` combinations of one alternative from each joined subproblem. Likely
+    /// alternatives come first, and so do their combinations.
     func combinations(countMax: Int) -> (choices: [[Difference]], isComplete: Bool) {
         let alternatives = joined.compactMap { all[$0]?.alternatives }
         var choices: [[Difference]] = []
@@ -72,7 +72,7 @@ struct Subproblems {
         }
     }
 
-    /// The joined subproblems are gone: what they held is certain, or goes into a new one.
+    /// Removes the joined subproblems. Their members become certain, or move to a new subproblem.
     mutating func dissolveJoined() {
         for id in joined {
             guard let subproblem = all.removeValue(forKey: id) else { continue }
@@ -85,7 +85,7 @@ struct Subproblems {
         joined.removeAll()
     }
 
-    /// A new subproblem; `seats` with what they are in one alternative or another.
+    /// Adds a subproblem. `seatKinds` has each seat's states over all alternatives.
     mutating func add(_ subproblem: Subproblem, kinds seatKinds: [SeatKinds]) {
         lastID += 1
         for hold in subproblem.holds { ofHold[Int(hold)] = lastID }

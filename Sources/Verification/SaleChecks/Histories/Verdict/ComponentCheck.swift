@@ -1,4 +1,4 @@
-/// The judgement of one component.
+/// Judges one component.
 struct ComponentCheck {
     enum Outcome {
         case linearizable
@@ -7,7 +7,7 @@ struct ComponentCheck {
     }
 
     private let problem: Problem
-    /// For everything that it takes to judge.
+    /// The step budget for the whole judgement.
     private let stepsMax: Int
     private(set) var stepsTaken = 0
 
@@ -16,8 +16,9 @@ struct ComponentCheck {
         self.stepsMax = stepsMax
     }
 
-    /// An explanation that was found is one. If none was, the smallest part that has none is looked
-    /// for, and refutes the whole only if trying everything doesn't explain it either.
+    /// Any explanation that is found is valid. If none is found, looks for the smallest part
+    /// without one. That part refutes the whole only if an exhaustive search can't explain it
+    /// either.
     mutating func outcome() -> Outcome {
         switch run(problem, .directed) {
         case .consistent: return .linearizable
@@ -35,8 +36,8 @@ struct ComponentCheck {
 
     private var isOutOfSteps: Bool { stepsTaken >= stepsMax }
 
-    /// Whether the whole has a linearization that the directed search dropped at first. Each try
-    /// may take a quarter of the steps left: if there is none, the contradiction is to be found.
+    /// Whether the whole has a linearization that the directed search dropped at first. Each
+    /// attempt may use a quarter of the remaining steps, to leave some for finding a contradiction.
     private mutating func isExplainedByMoreAlternatives() -> Bool {
         for factor in [4, 16] {
             let result = run(
@@ -55,7 +56,7 @@ struct ComponentCheck {
         let search = Search(
             problem, mode, alternativesMax: alternativesMax,
             stepsMax: min(stepsMax, self.stepsMax - stepsTaken))
-        // To look at a problem at all costs something, too.
+        // Setting up a search has a cost too.
         defer { stepsTaken += search.stepsTaken + problem.steps.count / 4 }
         return search.run()
     }
@@ -90,7 +91,7 @@ struct ComponentCheck {
             + (single + [seats]).map { problem.restricted(toSeats: $0) } + [past, problem]
     }
 
-    /// Drops whatever the contradiction doesn't need; nil when the part has none.
+    /// Minimizes the part's contradiction. Returns nil if the part has none.
     private mutating func contradiction(in part: Problem) -> Contradiction? {
         guard isStuck(part) else { return nil }
         let lifetimes = Lifetimes(part)
@@ -109,8 +110,8 @@ struct ComponentCheck {
         return Contradiction(answers, unexplained: core.steps[step])
     }
 
-    /// A smaller list for which the test is still true, as it is for the whole one: larger chunks,
-    /// then smaller ones are left out (after Zeller and Hildebrandt's ddmin, 2002).
+    /// Shrinks the list while the test stays true, by dropping large chunks and then smaller ones
+    /// (after Zeller and Hildebrandt's ddmin, 2002).
     private mutating func minimised(
         _ elements: [Int32], _ isEnough: (inout ComponentCheck, [Int32]) -> Bool
     ) -> [Int32] {

@@ -1,40 +1,38 @@
-/// What the check says of a history.
+/// The result of checking a history.
 package struct Verdict: Hashable, Sendable {
-    /// What can be said.
     package enum Judgement: Hashable, Sendable {
         case linearizable
         /// Each contradiction alone is enough.
         case contradictory([Contradiction])
-        /// No contradiction was found, and for the reasons given no linearization either.
+        /// Neither a contradiction nor a linearization was found, for the given reasons.
         case undecided([String])
     }
 
-    /// The answer to the question.
     package let judgement: Judgement
-    /// What it took to answer it.
     package let counts: Counts
 
-    /// How much was looked at.
+    /// Statistics about the check.
     package struct Counts: Hashable, Sendable {
         package internal(set) var ok = 0
         package internal(set) var refused = 0
         package internal(set) var unknown = 0
-        /// Not judged: reads that may be stale.
+        /// Reads that may be stale, and so aren't judged.
         package internal(set) var localReads = 0
-        /// Not judged: they change nothing and say nothing of holds or seats.
+        /// Operations that aren't judged, because they change and reveal nothing about holds or
+        /// seats.
         package internal(set) var idle = 0
         /// Parts that have no seat and no hold in common.
         package internal(set) var components = 0
-        /// Events tried: what the check costs, on any machine.
+        /// The number of events tried, which measures the cost independently of the machine.
         package internal(set) var steps = 0
     }
 }
 
 /// Operations whose answers can't all be true.
 package struct Contradiction: Hashable, Sendable {
-    /// Their places in `History.operations`, by rising call.
+    /// Their indexes in `History.operations`, in call order.
     package let operations: [Int]
-    /// Why not: what an answer says, and what it can have found.
+    /// Contrasts what an answer says with what it can have found.
     package let reason: String
     init(operations: [Int], reason: String) {
         self.operations = operations.sorted()
@@ -43,6 +41,6 @@ package struct Contradiction: Hashable, Sendable {
 }
 
 extension History {
-    /// The line of a history's file that tells of an operation. The first line tells of none.
+    /// An operation's line number in the history file. The first line is the header.
     package static func line(of operation: Int) -> Int { operation + 2 }
 }
