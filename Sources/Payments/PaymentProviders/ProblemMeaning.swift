@@ -1,7 +1,7 @@
 import HTTPProtocol
 import PaymentProtocol
 
-/// What the payment protocol's answers other than 200 mean to a node.
+/// The meaning, for a node, of the payment protocol's answers other than 200.
 enum ProblemMeaning {
     /// The provider will never make this payment, because the request is wrong.
     case refused

@@ -1,8 +1,8 @@
 import HTTPProtocol
 
-/// The fields of a log line besides its message, in order: `["peer": "2", "bytes":
-/// .integer(n)]`. Names are in `snake_case` and end in their unit. `ts`, `level`, `node`, `term` and `message`
-/// are reserved. A field whose value is nil is left out.
+/// The fields of a log line besides its message, in order: `["peer": "2", "bytes": .integer(n)]`.
+/// Names are in `snake_case` and end in their unit. `ts`, `level`, `node`, `term` and `message` are
+/// reserved. A field whose value is nil is left out.
 package struct LogFields: ExpressibleByDictionaryLiteral, Sendable {
     let fields: [(name: StaticString, value: LogValue)]
 

@@ -1,6 +1,6 @@
 import CBuildCommit
 
-/// What a program was built from.
+/// The program's version and commit.
 package enum ProgramBuild {
     /// The release.
     package static let version = "0.2.0"

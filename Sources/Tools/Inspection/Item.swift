@@ -1,8 +1,9 @@
 package import HTTPProtocol
 import Primitives
 
-/// One item of a report: its kind, and its named values in order. The text form is `hold hold_id=…
-/// seat_ids=A-1,A-2`, and the JSON form is `{"what":"hold","hold_id":"…","seat_ids":[…]}`.
+/// One item of a report: its kind, and its named values in order. The text form is
+/// `hold hold_id=… seat_ids=A-1,A-2`, and the JSON form is
+/// `{"what":"hold","hold_id":"…","seat_ids":[…]}`.
 package struct Item: Hashable, Sendable {
     /// A JSON value.
     package enum Value: Hashable, Sendable {

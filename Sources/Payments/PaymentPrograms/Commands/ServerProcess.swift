@@ -31,7 +31,7 @@ package final class ServerProcess<Service: StoppableService> {
     private var state = State.serving
 
     private static var stopTimeout: Milliseconds { .seconds(5) }
-    /// What shells report for a process that SIGINT ended.
+    /// The exit status that shells report for a process that SIGINT ended.
     private static var interrupted: Int32 { 130 }
 
     /// - Parameter makeService: called once, with the loop that it will run on.

@@ -151,7 +151,7 @@ struct RazorpayRefundObject: Hashable, Sendable {
     }
 
     /// - Parameters:
-    ///   - terms: our requested refund, if this object may be a different one that satisfies it.
+    ///   - terms: the refund that we requested, if this one may stand in for it.
     ///   - order: the id by which nodes know the payment.
     func refund(for terms: RefundTerms? = nil, order: String) -> ProviderRefund {
         ProviderRefund(

@@ -127,7 +127,7 @@ struct StripeRefundObject: Hashable, Sendable {
         }
     }
 
-    /// - Parameter terms: our requested refund, if this may be a different one that satisfies it.
+    /// - Parameter terms: the refund that we requested, if this one may stand in for it.
     func refund(for terms: RefundTerms? = nil) -> ProviderRefund {
         ProviderRefund(
             id: terms?.id ?? ourID, reference: id, paymentReference: intent,

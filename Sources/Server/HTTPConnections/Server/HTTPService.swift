@@ -24,7 +24,7 @@ package struct ConnectionID: Hashable, Sendable {
     let generation: UInt64
 }
 
-/// What to do with a request whose head has arrived.
+/// The service's decision about a request whose head has arrived.
 package enum Screening: Sendable {
     /// Read its body, up to this size, and pass it to `respond`.
     /// - Parameter alone: the response is large, so the connection's next request waits until the

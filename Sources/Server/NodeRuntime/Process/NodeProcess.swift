@@ -217,6 +217,6 @@ package final class NodeProcess {
         node.stop(after: .zero)
     }
 
-    /// What shells report for a process that SIGINT ended.
+    /// The exit status that shells report for a process that SIGINT ended.
     private static let interrupted: Int32 = 130
 }

@@ -62,7 +62,7 @@ struct ScannedResponse: Hashable {
     var location: Range<Int>?
     var ending = Ending.keepAlive
 
-    /// What the server does with the connection after this response.
+    /// Whether the server closes the connection after this response.
     enum Ending: Hashable {
         case keepAlive
         case close

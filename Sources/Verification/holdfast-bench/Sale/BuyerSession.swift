@@ -28,7 +28,7 @@ enum SessionResult: Hashable, Sendable {
     case wrong(String)
 }
 
-/// What the buyer does next.
+/// The buyer's next step.
 enum SessionStep: Hashable, Sendable {
     case call(SaleCall)
     case pause(Milliseconds)

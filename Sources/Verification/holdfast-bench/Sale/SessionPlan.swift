@@ -69,7 +69,7 @@ struct SessionPlan: Hashable, Sendable {
 
     var firstMethod: PaymentMethod { shopMethod ?? intent.firstMethod ?? .visa }
 
-    /// The methods that a shop's buyers choose from, with equal probability.
+    /// A shop's buyers draw their method uniformly from this list.
     private static let shopMethods: [PaymentMethod] = [
         .visa, .visa, .authenticated, .cash, .ownCheckout,
     ]
