@@ -7,10 +7,10 @@ import SystemIO
 import Wire
 import Storage
 
-/// One entry of a node's log, readable.
+/// One entry of a node's log, in readable form.
 struct LoggedEntry: Hashable, Sendable {
     var position: LogPosition
-    /// The log's time; nil for entries without commands.
+    /// The log's time. Nil for entries without commands.
     var time: WallTime?
     /// Its commands, in order.
     var items: [Item]
@@ -58,9 +58,9 @@ struct LoggedEntry: Hashable, Sendable {
     }
 }
 
-/// Where a log begins and ends, as a reader has found it.
+/// The range of a log, as a reader found it.
 struct LogEnd: Hashable, Sendable {
-    /// The oldest entry; greater than `last` when there is none.
+    /// The oldest entry. Greater than `last` if the log is empty.
     var first: LogIndex
     /// The last entry that can be read.
     var last: LogIndex
@@ -71,8 +71,7 @@ struct LogEnd: Hashable, Sendable {
 }
 
 extension StoppedNode {
-    /// Gives `take` the log's entries with these indexes, in order. Of a damaged log it has those
-    /// before the damage.
+    /// Passes the log's entries with these indexes to `take`, in order. Stops at any damage.
     func readLog(
         _ indexes: Range<LogIndex>, _ take: (LoggedEntry) -> Void
     ) throws(InspectionError) -> LogEnd {

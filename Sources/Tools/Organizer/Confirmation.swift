@@ -1,7 +1,7 @@
 import CommandSupport
 import SystemIO
 
-/// Asks before something that can't be undone. Throws unless the answer is yes.
+/// Asks for confirmation of something that can't be undone. Throws unless the answer is yes.
 func confirm(_ question: String, _ arguments: CommandWords) throws(CommandFailure) {
     guard !arguments.has("--yes") else { return }
     guard isStandardInputTerminal else {

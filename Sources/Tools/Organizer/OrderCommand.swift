@@ -2,7 +2,7 @@ package import CommandSupport
 import HTTPProtocol
 import SystemIO
 
-/// `holdfast order …`: what was sold.
+/// `holdfast order …`: manages orders.
 package enum OrderCommand {
     private static let help = """
         USAGE: holdfast order COMMAND [OPTIONS]

@@ -3,7 +3,7 @@ import HTTPProtocol
 import API
 import SystemIO
 
-/// `holdfast venue …`: halls and their seats.
+/// `holdfast venue …`: manages halls and their seats.
 package enum VenueCommand {
     private static let help = """
         USAGE: holdfast venue COMMAND [OPTIONS]
