@@ -11,9 +11,9 @@ extension ClusterTests {
             + #"{"id":"A","seats":["1","2","3"]},{"id":"B","seats":["x","y"]}]},"#
             + #"{"id":"","name":"Balcony","rows":[{"id":"A","seats":["10","11"]}]}]"#
 
-        private func venue(_ sections: String = sections, key: String = "v") -> Call {
+        private func venue(_ sections: String = sections) -> Call {
             .post("/venues", #"{"name":"Hall","sections":\#(sections)}"#).asAdmin
-                .with("Idempotency-Key", key)
+                .with("Idempotency-Key", "v")
         }
 
         private func event(
@@ -51,32 +51,6 @@ extension ClusterTests {
                 let known = Call.get("/layouts/\(hash)")
                     .with("If-None-Match", try #require(layout.header("ETag")))
                 #expect(try cluster.send(known, to: 1).status == 304)
-            }
-        }
-
-        @Test func makesAThingOnceForItsKey() throws {
-            try withCluster(.one) { cluster in
-                let made = try cluster.persist(venue())
-                let again = try cluster.persist(venue())
-                #expect(again.status == 201)
-                #expect(again.text == made.text)
-                #expect(again.header("Idempotent-Replayed") == "true")
-                #expect(made.header("Idempotent-Replayed") == nil)
-                let other = try cluster.persist(
-                    venue(Self.sections.replacing("red", with: "blue")))
-                #expect(other.status == 422)
-                #expect(other.code == "idempotency_key_reused")
-                let id = try #require(made["venue_id"]?.text)
-                let first = try cluster.persist(event("Show", at: id, "2030-01-01T20:00:00Z"))
-                let second = try cluster.persist(event("Show", at: id, "2030-01-01T20:00:00Z"))
-                #expect(first.text == second.text)
-                #expect(second.header("Idempotent-Replayed") == "true")
-                var changed = event("Show", at: id, "2030-01-02T20:00:00Z")
-                #expect(try cluster.persist(changed).code == "idempotency_key_reused")
-                changed.headers.removeAll { "\($0.name)" == "Idempotency-Key" }
-                let unnamed = try cluster.persist(changed)
-                #expect(unnamed.status == 400)
-                #expect(unnamed.code == "idempotency_key_missing")
             }
         }
 

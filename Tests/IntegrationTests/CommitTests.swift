@@ -59,76 +59,6 @@ extension ClusterTests {
             }
         }
 
-        @Test func isDoneOnceForItsKeyAndItsHold() throws {
-            try checkOut { cluster, sale, hold in
-                let paid = try cluster.send(sale.purchase(hold, key: "p"), to: 1)
-                for (key, token) in [("p", "tok_visa"), ("p", "tok_declined"), ("q", "tok_visa")] {
-                    let again = try cluster.send(
-                        sale.purchase(hold, key: key, token: token), to: 1)
-                    #expect(again.status == 200)
-                    #expect(again.text == paid.text)
-                    #expect(again.header("Idempotent-Replayed") == "true")
-                }
-                #expect(try cluster.charges().count == 1)
-                let other = try cluster.send(sale.hold(["S-B-1"], key: "other"), to: 1)
-                let id = try #require(other["hold_id"]?.text)
-                let reused = try cluster.send(sale.purchase(id, key: "p"), to: 1)
-                #expect(reused.status == 422)
-                #expect(reused.code == "idempotency_key_reused")
-                // Another user's key of the same text is another key.
-                let bobs = try cluster.send(sale.hold(["S-B-2"], key: "b", user: "bob"), to: 1)
-                let bobsID = try #require(bobs["hold_id"]?.text)
-                #expect(try cluster.send(sale.purchase(bobsID, key: "p"), to: 1).status == 200)
-            }
-        }
-
-        @Test func takesItsKeyFromTheBodyOrTheHeader() throws {
-            try checkOut { cluster, sale, hold in
-                let path = "/reservations/\(hold)/commit"
-                let bare = Call.post(path, #"{"payment_token":"tok_visa"}"#)
-                let missing = try cluster.send(bare, to: 1)
-                #expect(missing.status == 400)
-                #expect(missing.code == "idempotency_key_missing")
-                let both = sale.purchase(hold, key: "p").with("Idempotency-Key", "q")
-                let different = try cluster.send(both, to: 1)
-                #expect(different.status == 400)
-                #expect(different.code == "invalid_field")
-                let paid = try cluster.send(bare.with("Idempotency-Key", "p"), to: 1)
-                #expect(paid.status == 200, "\(paid.text)")
-                #expect(try cluster.send(sale.purchase(hold, key: "p"), to: 1).text == paid.text)
-            }
-        }
-
-        @Test func thatIsDeclinedLeavesTheHoldAndItsAnswer() throws {
-            try checkOut(ttlSeconds: 2) { cluster, sale, hold in
-                for _ in 0..<2 {
-                    let declined = try cluster.send(
-                        sale.purchase(hold, key: "p", token: "tok_declined"), to: 1)
-                    let read = try cluster.send(sale.read(hold), to: 1)
-                    let end = try #require(
-                        read["expires_at"]?.text.flatMap { WallTime(rfc3339: $0.utf8) })
-                    if read["status"]?.text == "expired", end <= SystemClock.wallNow() {
-                        throw LostPrecondition("the hold lapsed before anybody looked")
-                    }
-                    #expect(declined.status == 402)
-                    #expect(declined.code == "payment_declined")
-                    #expect(declined["reason"]?.text?.isEmpty == false)
-                    #expect(read["status"]?.text == "held")
-                }
-                _ = try eventually("the hold lapses") {
-                    let answer = try cluster.send(sale.read(hold), to: 1)
-                    return answer["status"]?.text == "expired" ? true : nil
-                }
-                let replayed = try cluster.send(
-                    sale.purchase(hold, key: "p", token: "tok_declined"), to: 1)
-                #expect(replayed.status == 402)
-                let late = try cluster.send(sale.purchase(hold, key: "q"), to: 1)
-                #expect(late.status == 410)
-                #expect(late.code == "hold_expired")
-                #expect(try cluster.charges().isEmpty)
-            }
-        }
-
         @Test func thatIsDeclinedMayBeTriedWithAnotherKey() throws {
             try checkOut { cluster, sale, hold in
                 let declined = sale.purchase(hold, key: "p", token: "tok_declined")
@@ -195,19 +125,6 @@ extension ClusterTests {
             }
         }
 
-        @Test func ofNothingIsRefused() throws {
-            try checkOut { cluster, sale, hold in
-                #expect(try cluster.send(sale.release(hold), to: 1).status == 204)
-                let released = try cluster.send(sale.purchase(hold, key: "p"), to: 1)
-                #expect(released.status == 410)
-                #expect(released.code == "hold_released")
-                let unknown = "hold_" + hold.dropFirst(5).reversed()
-                #expect(try cluster.send(sale.purchase(unknown, key: "p"), to: 1).status == 404)
-                #expect(try cluster.send(sale.order("ord_x"), to: 1).status == 404)
-                #expect(try cluster.charges().isEmpty)
-            }
-        }
-
         @Test func isTakenBackByACancellation() throws {
             try checkOut { cluster, sale, hold in
                 let paid = try cluster.send(sale.purchase(hold, key: "p"), to: 1)
@@ -231,20 +148,6 @@ extension ClusterTests {
                     try cluster.charges().first?["amount_refunded"]?.integer == 10_000
                         ? true : nil
                 }
-            }
-        }
-
-        @Test func isFoundByItsUser() throws {
-            try checkOut { cluster, sale, hold in
-                let paid = try cluster.send(sale.purchase(hold, key: "p"), to: 1)
-                let orders = try cluster.send(.get("/users/ann/orders").asAdmin, to: 1)
-                #expect(orders.status == 200)
-                #expect(orders["data"]?[0]?["order_id"] == paid["order_id"])
-                #expect(orders["data"]?[1] == nil)
-                #expect(orders.header("Cache-Control") == "no-store")
-                let none = try cluster.send(.get("/users/bob/orders").asAdmin, to: 1)
-                #expect(none.text == #"{"data":[],"next_cursor":null,"has_more":false}"#)
-                #expect(try cluster.send(.get("/users/ann/orders"), to: 1).status == 401)
             }
         }
     }

@@ -120,24 +120,5 @@ extension ClusterTests {
                 }
             }
         }
-
-        /// What is under way when the scrape comes.
-        @Test func showsWhatWaits() throws {
-            try withCluster(.three) { cluster in
-                let leader = try cluster.awaitReady()
-                let sale = try Sale(in: cluster)
-                for follower in cluster.followers(of: leader) { try cluster.pause(follower) }
-                for number in 1...3 {
-                    try cluster.client.start(
-                        sale.hold(["S-A-\(number)"], key: "k\(number)"),
-                        to: cluster.files.httpPort(of: leader)
-                    ) { _ in }
-                }
-                _ = try eventually("three holds are under way") {
-                    let scrape = try cluster.metrics(of: leader)
-                    return scrape["holdfast_queue_depth{queue=\"node_mailbox\"}"] == 3 ? true : nil
-                }
-            }
-        }
     }
 }

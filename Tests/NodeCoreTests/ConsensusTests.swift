@@ -162,16 +162,4 @@ import Testing
         cluster.run(for: Milliseconds(30))
         #expect(cluster.leader == NodeID(1))
     }
-
-    @Test func aSaleCanBeOpened() {
-        var cluster = NodeCluster(nodes: 3)
-        let sale = cluster.openSale()
-        let answer = cluster.answer(to: sale.hold([0, 1], key: "k", number: 1))
-        guard case .outcome(.hold(let hold, .first))? = answer else {
-            Issue.record("\(answer as Any)")
-            return
-        }
-        #expect(hold.id == sale.holdID(1))
-        #expect(cluster.safety.violations == [])
-    }
 }

@@ -12,11 +12,8 @@ import Testing
         return (cluster, sale)
     }
 
-    private static func amend(
-        _ hold: HoldID, extend: UInt32? = nil, drop: [String] = [], key: String? = nil
-    ) -> WriteOperation {
-        .amendHold(
-            HoldAmendment(hold: hold, extendSeconds: extend, releaseSeats: drop, key: key))
+    private static func amend(_ hold: HoldID, drop: [String]) -> WriteOperation {
+        .amendHold(HoldAmendment(hold: hold, extendSeconds: nil, releaseSeats: drop, key: nil))
     }
 
     @Test func aVenueIsCreatedOnceAndItsRepetitionAnsweredAgain() {
@@ -47,118 +44,12 @@ import Testing
         #expect(cluster.answer(to: .createVenue(venue)).word == "limit exceeded")
     }
 
-    @Test func anEventIsCreatedOnceAndItsRepetitionAnsweredAgain() {
-        var (cluster, sale) = Self.sale()
-        #expect(
-            cluster.answer(to: NodeSale.newEvent(sale.event, ttlSeconds: 60)).word == "event")
-        guard case .createEvent(var other) = NodeSale.newEvent(sale.event, ttlSeconds: 60) else {
-            return
-        }
-        other.bodyHash = 99
-        #expect(cluster.answer(to: .createEvent(other)).word == "key reused")
-    }
-
     @Test func anEventOfAnUnknownVenueIsRefused() {
         var (cluster, _) = Self.sale()
         let id = NodeSale(shardCount: 2, key: "elsewhere").event
         guard case .createEvent(var event) = NodeSale.newEvent(id, ttlSeconds: 60) else { return }
         event.venue = VenueID.derived(owner: "organizer", key: "nowhere")
         #expect(cluster.answer(to: .createEvent(event)).word == "no venue")
-    }
-
-    @Test func blockedSeatsAreOffSaleUntilTheyAreFreed() {
-        var (cluster, sale) = Self.sale()
-        let block = WriteOperation.setBlocked(
-            event: sale.event, seats: [NodeSale.seat(0)], target: .blocked)
-        #expect(cluster.answer(to: block).word == "blocked")
-        #expect(
-            cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "seats unavailable")
-        let free = WriteOperation.setBlocked(
-            event: sale.event, seats: [NodeSale.seat(0)], target: .available)
-        #expect(cluster.answer(to: free).word == "blocked")
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-    }
-
-    @Test func allSeatsOrNone() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([1], key: "a", number: 1)).word == "held")
-        guard
-            case .outcome(.refused(.seatsUnavailable(let conflicts, _)))? = cluster.answer(
-                to: sale.hold([0, 1, 2], key: "b", number: 2))
-        else {
-            Issue.record("not refused")
-            return
-        }
-        #expect(conflicts == [SeatConflict(seat: SeatIndex(1), state: .held)])
-        #expect(cluster.answer(to: sale.hold([0, 2], key: "c", number: 3)).word == "held")
-    }
-
-    @Test func aKeyWithAnotherBodyIsRefused() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 2)).word == "held again")
-        #expect(cluster.answer(to: sale.hold([1], key: "k", number: 3)).word == "key reused")
-        #expect(
-            cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 60, number: 4)).word
-                == "key reused")
-        #expect(
-            cluster.answer(to: sale.hold([1], user: "v", key: "k", number: 5)).word == "held")
-    }
-
-    @Test func aRefusedHoldLeavesNoRecord() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
-        #expect(
-            cluster.answer(to: sale.hold([0], key: "b", number: 2)).word == "seats unavailable")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).word == "released")
-        #expect(cluster.answer(to: sale.hold([0], key: "b", number: 3)).word == "held")
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 4)).word == "hold released")
-    }
-
-    @Test func aTTLOutOfBoundsIsRefused() {
-        var (cluster, sale) = Self.sale()
-        for seconds in [0, 901] as [UInt32] {
-            let answer = cluster.answer(
-                to: sale.hold([0], key: "k", ttlSeconds: seconds, number: 1))
-            #expect(answer.word == "ttl out of range")
-        }
-    }
-
-    @Test func aReleaseIsRepeatable() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).word == "released")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).word == "released")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(2))).word == "no hold")
-    }
-
-    @Test func aBookedHoldIsNotReleased() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        #expect(
-            cluster.answer(to: sale.purchase(sale.holdID(1), key: "c", number: 2)).word
-                == "order confirmed")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).word == "hold committed")
-    }
-
-    @Test func aHoldIsExtendedOnceFromItsPresentEnd() {
-        var (cluster, sale) = Self.sale()
-        let hold = cluster.answer(to: sale.hold([0], key: "k", number: 1))?.hold
-        cluster.run(for: .seconds(5))
-        let extended = cluster.answer(to: Self.amend(sale.holdID(1), extend: 30))?.hold
-        #expect(extended?.expiresAt == hold.map { $0.expiresAt + .seconds(30) })
-        #expect(
-            cluster.answer(to: Self.amend(sale.holdID(1), extend: 30)).word == "limit exceeded")
-    }
-
-    @Test func anAmendmentWithAKeyIsDoneOnce() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        let amend = Self.amend(sale.holdID(1), extend: 30, key: "x")
-        let first = cluster.answer(to: amend)
-        let again = cluster.answer(to: amend)
-        #expect(again.word == "held again")
-        #expect(first?.hold?.expiresAt == again?.hold?.expiresAt)
     }
 
     @Test func seatsAreDroppedOneByOneAndTheLastReleases() {

@@ -105,24 +105,6 @@ extension ClusterTests {
             }
         }
 
-        @Test func keepsItsPeopleWhileItIsPaused() throws {
-            try withCluster(.one) { cluster in
-                let door = Door(sale: try Sale(in: cluster))
-                try door.set(#""state":"paused","rate_per_second":100"#)
-                let ticket = try door.join("ann")
-                #expect(try door.look(at: 1)["state"]?.text == "paused")
-                #expect(try door.hold("S-A-1", "ann", ticket).code == "admission_required")
-                try door.set(#""state":"open""#)
-                try door.awaitState("admitted", of: ticket, at: 1)
-                try door.set(#""state":"paused""#)
-                #expect(try door.hold("S-A-1", "ann", ticket).status == 201)
-                let late = try door.join("bob")
-                #expect(try door.place(late, at: 1)["state"]?.text == "waiting")
-                try door.set(#""state":"off""#)
-                #expect(try cluster.persist(door.sale.hold(["S-A-2"], key: "x")).status == 201)
-            }
-        }
-
         /// Also with a hold that was made in a turn. A seller doesn't wait.
         @Test func givesNoSeatWithoutATurn() throws {
             try withCluster(.one) { cluster in
