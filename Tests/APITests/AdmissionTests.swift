@@ -90,7 +90,7 @@ private let callers: [String?] = [
     }
 }
 
-@Test func anOpenSaleAsksBuyersForNoKeyAndOthersAsBefore() throws {
+@Test func openSaleNeedsNoKeyOnlyForBuyerEndpoints() throws {
     var client = Client()
     client.configuration.openSales = true
     for (endpoints, statuses) in rights {
@@ -115,7 +115,7 @@ private let callers: [String?] = [
     #expect(try status(client, .webhook) == 200)
 }
 
-@Test func onlyTheBearerSchemeIsTaken() throws {
+@Test func onlyTheBearerSchemeIsAccepted() throws {
     var client = Client()
     client.key = nil
     for (value, expected) in [
@@ -139,7 +139,7 @@ private let callers: [String?] = [
 }
 
 /// Both halves of a digest are compared.
-@Test func aKeyWhoseDigestIsOnlyRelatedIsNotKnown() throws {
+@Test func keyWithOnlyARelatedDigestIsUnknown() throws {
     var client = Client()
     let digest = SHA256.digest(Array("x".utf8))
     let related = Digest256(high: digest.high ^ digest.low, low: 0)
@@ -148,7 +148,7 @@ private let callers: [String?] = [
     #expect(try client.refusal("POST", "/venues")?.status == 401)
 }
 
-@Test func problemsWithKeysSayHowToSendOne() throws {
+@Test func authenticationProblemsSayHowToSendAKey() throws {
     var client = Client()
     client.key = nil
     let missing = try #require(try client.refusal("POST", "/venues"))
@@ -180,7 +180,7 @@ private let callers: [String?] = [
     }
 }
 
-@Test func onlyAVenueMayBeLarge() throws {
+@Test func onlyVenuePlanAndDrawingBodiesMayBeLarge() throws {
     let client = Client()
     for endpoint in Endpoint.allCases {
         guard
@@ -196,7 +196,7 @@ private let callers: [String?] = [
     }
 }
 
-@Test func aBodyIsJSONOrUnnamed() throws {
+@Test func bodyMustBeJSONOrHaveNoContentType() throws {
     var client = Client()
     for type in ["text/plain", "application/x-www-form-urlencoded", "application/jsonx", ""] {
         let refusal = try #require(
@@ -213,7 +213,7 @@ private let callers: [String?] = [
     }
 }
 
-@Test func problemsWithPathsAndMethods() throws {
+@Test func unknownPathsAndMethodsGetProblemDocuments() throws {
     var client = Client()
     let missing = try #require(try client.refusal("GET", "/nothing?x=1"))
     #expect(missing.status == 404)
@@ -247,7 +247,7 @@ private let callers: [String?] = [
     }
 }
 
-@Test func whatTheParserCannotReadHasACode() throws {
+@Test func everyParseErrorHasAProblemCode() throws {
     let decoder = RequestDecoder(Client.configuration)
     for (error, status, code) in [
         (HTTPParseError.bodyTooLarge, 413, "content_too_large"),
@@ -276,7 +276,7 @@ private let callers: [String?] = [
     #expect(slow.code == "request_timeout")
 }
 
-/// The head may name the request.
+/// The head may carry a request id.
 @Test func aProblemAfterTheHeadHasTheClientsRequestID() throws {
     let decoder = RequestDecoder(Client.configuration)
     let head = try Client.head("POST", "/venues?x=1", headers: [("X-Request-Id", "mine")])
@@ -300,7 +300,7 @@ func aBodyThatIsTooLargeIsAnsweredWithTheLimit(_ path: String, _ limit: Int) thr
             == "The body is too large. The limit for this call is \(limit) bytes.")
 }
 
-/// Payment providers take a redirect for a failure, and a leader that is asked to remove itself
+/// Payment providers treat a redirect as a failure, and a leader that is asked to remove itself
 /// first hands over.
 @Test(arguments: Endpoint.allCases)
 func someWritesAreForwardedWhateverTheRouting(_ endpoint: Endpoint) throws {

@@ -8,7 +8,7 @@ import Testing
 private let holds = "/events/\(Sample.eventText)/reservations"
 private let json = [("Content-Type", "application/json")]
 
-/// Calls that are judged by such limits, all at the same time.
+/// Makes calls under the given limits, all at the same instant.
 private struct Door {
     var client = Client()
     var quotas: CallQuotas
@@ -21,7 +21,7 @@ private struct Door {
         quotas = try #require(CallQuotas(rules, key: [UInt8](0..<16)))
     }
 
-    /// The answer to a call that is too much.
+    /// The answer to a call above the limit, or nil if the call is allowed.
     mutating func call(
         _ method: String = "GET", _ target: String = "/events", key: String? = nil,
         from peer: String? = "192.0.2.1", _ headers: [(String, String)] = []
@@ -34,7 +34,7 @@ private struct Door {
         }
     }
 
-    /// The same, for a hold that names this user.
+    /// Like `call`, for a hold that names this user.
     mutating func hold(for user: String) throws -> Problem? {
         client.key = nil
         let (exchange, decision) = try client.decode(
@@ -46,9 +46,9 @@ private struct Door {
     }
 }
 
-@Suite struct AQuota {
-    /// As draft-ietf-httpapi-ratelimit-headers has it.
-    @Test func saysWhatItIsAndWhenToComeBack() throws {
+@Suite struct CallQuotasTests {
+    /// The headers follow draft-ietf-httpapi-ratelimit-headers.
+    @Test func rateLimitedAnswerNamesTheQuotaAndTheRetryTime() throws {
         var door = try Door(CallLimit(.reads, by: .address, quota: 2, windowSeconds: 60))
         #expect(try door.call() == nil)
         #expect(try door.call() == nil)
@@ -60,7 +60,7 @@ private struct Door {
         #expect(answer["ratelimit-policy"] == #""reads-by-address";q=2;w=60"#)
     }
 
-    @Test func isOfOneClassOfCalls() throws {
+    @Test func quotaCountsOnlyItsClassOfCalls() throws {
         var door = try Door(CallLimit(.reads, by: .address, quota: 1, windowSeconds: 60))
         #expect(try door.call() == nil)
         #expect(try door.call("POST", holds) == nil)
@@ -69,7 +69,7 @@ private struct Door {
     }
 
     /// A shop calls for all its buyers, and each key has a quota of its own.
-    @Test func ofAnAddressIsNotForWhoShowsAKey() throws {
+    @Test func addressQuotaDoesNotApplyToCallsWithAKey() throws {
         var door = try Door(
             CallLimit(.reads, by: .address, quota: 1, windowSeconds: 60),
             CallLimit(.reads, by: .key, quota: 2, windowSeconds: 60))
@@ -81,7 +81,7 @@ private struct Door {
         #expect(try door.call(key: Client.seller) == nil)
     }
 
-    @Test func isASubscribersWhateverAddressesHeHas() throws {
+    @Test func oneSubscriberSharesOneQuota() throws {
         var door = try Door(CallLimit(.reads, by: .address, quota: 1, windowSeconds: 60))
         #expect(try door.call(from: "2001:db8::1") == nil)
         #expect(try door.call(from: "2001:db8::ffff:1") != nil)
@@ -91,7 +91,7 @@ private struct Door {
         #expect(try door.call(from: "192.0.2.2") == nil)
     }
 
-    @Test func isTheClientsOfATrustedProxyAndNobodyElses() throws {
+    @Test func forwardedAddressCountsOnlyFromATrustedProxy() throws {
         var door = try Door(
             CallLimit(.reads, by: .address, quota: 1, windowSeconds: 60),
             trusting: ["10.0.0.1"])
@@ -103,13 +103,13 @@ private struct Door {
         #expect(try door.call(from: "198.51.100.9", named("192.0.2.4")) != nil)
     }
 
-    /// The node that its client has called knows the address.
-    @Test func ofAnAddressIsNotForWhatAnotherNodeSendsOn() throws {
+    /// Only the node that the client called knows the address.
+    @Test func addressQuotaDoesNotApplyToForwardedRequests() throws {
         var door = try Door(CallLimit(.holds, by: .address, quota: 1, windowSeconds: 60))
         for _ in 0..<3 { #expect(try door.call("POST", holds, from: nil) == nil) }
     }
 
-    @Test func mayBeAUsersWhoeverAsksForHim() throws {
+    @Test func userQuotaCountsHoldsByTheirUserID() throws {
         var door = try Door(CallLimit(.holds, by: .user, quota: 1, windowSeconds: 60))
         #expect(try door.hold(for: "a") == nil)
         #expect(try door.hold(for: "b") == nil)
@@ -117,7 +117,7 @@ private struct Door {
         #expect(try door.call("POST", holds) == nil)
     }
 
-    @Test func ofABroadClassCountsItsNarrowClassesToo() throws {
+    @Test func quotaOfABroadClassCountsItsNarrowClassesToo() throws {
         var door = try Door(
             CallLimit(.queue, by: .address, quota: 2, windowSeconds: 60),
             CallLimit(.commits, by: .address, quota: 1, windowSeconds: 60))
@@ -130,7 +130,7 @@ private struct Door {
         #expect(try door.call("POST", commit) != nil)
     }
 
-    @Test func ofTheBackOfficeCountsScansUnlessTheDoorHasItsOwn() throws {
+    @Test func backOfficeQuotaCountsScansUnlessTheDoorHasItsOwn() throws {
         let scans = "/events/\(Sample.eventText)/admissions"
         let office = CallLimit(.backOffice, by: .key, quota: 1, windowSeconds: 60)
         var shared = try Door(office)
@@ -142,7 +142,7 @@ private struct Door {
         #expect(try own.call("POST", "/events", key: Client.organizer) == nil)
     }
 
-    @Test func isThereOnlyIfSomebodyHasSetOne() {
+    @Test func thereAreNoQuotasByDefault() {
         #expect(CallQuotas(CallRules(), key: [UInt8](0..<16)) == nil)
     }
 }

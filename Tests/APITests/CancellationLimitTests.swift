@@ -7,7 +7,7 @@ import Testing
 @testable import API
 
 /// Cancellations with ignored fields, of an order that has P-A-1 and P-A-2 for 4,500 each.
-@Suite struct CancellationsWithIgnoredFields {
+@Suite struct CancellationLimitTests {
     private var order = Sample.orderView()
 
     init() { (order.seats, order.amount) = ([SeatIndex(0), SeatIndex(1)], 9_000) }
@@ -36,7 +36,7 @@ import Testing
         #""fee":"0.50""#, #""keep_fee":true"#, #""refunds":1"#,
         #""seat_ids":["P-A-1"],"amount":4499"#,
     ])
-    func aSmallerRefundIsNotTakenForAFullOne(_ fields: String) throws {
+    func partialRefundIsNotMistakenForAFullOne(_ fields: String) throws {
         let refusal = try #require(try refusal(fields))
         #expect(refusal.status == 400 && refusal.blamed.count == 1)
     }
@@ -46,11 +46,11 @@ import Testing
         #""only":"P-A-2""#, #""ticket":"P-A-1""#, #""seat_to_free":"P-A-1""#, #""items":[1]"#,
         #""seat":{"id":"P-A-1"}"#, #""seat_id":"P-A-1""#,
     ])
-    func someSeatsAreNotTakenForAll(_ fields: String) throws {
+    func someSeatsAreNotMistakenForAll(_ fields: String) throws {
         #expect(try refusal(fields)?.advice == ["is unknown; use seat_ids"])
     }
 
-    @Test func oneTicketIsNotTakenForAll() throws {
+    @Test func oneTicketIsNotMistakenForAll() throws {
         #expect(try refusal(#""ticket_id":"\#(order.tickets[0].code.text)""#)?.status == 400)
     }
 
@@ -65,7 +65,7 @@ import Testing
         #""ticket_id":"ZD-4711""#, #""support_ticket":4711"#, #""seat_note":"by the aisle""#,
         #""seat_ids":["P-A-1"],"seat":"P-A-1""#, #""feedback":1,"coffee":2,"amount":null"#,
     ])
-    func aFieldThatAsksForNoLessIsIgnored(_ fields: String) throws {
+    func fieldThatDoesNotNarrowACancellationIsIgnored(_ fields: String) throws {
         #expect(try refusal(fields)?.body == nil)
     }
 

@@ -27,7 +27,7 @@ private func createEvent(_ client: inout Client, _ body: String) throws -> Creat
     return event
 }
 
-@Test func onlyOtherTermsThanTheDefaultsMakeAnotherRequest() throws {
+@Test func statingDefaultTermsDoesNotChangeAnEventRequest() throws {
     var client = Client()
     let plain = try createEvent(&client, event())
     let defaults = #","status":"on_sale","listed":true,"off_sale_at":null"#
@@ -57,7 +57,7 @@ private func createEvent(_ client: inout Client, _ body: String) throws -> Creat
     #expect(new.maxSeatsPerUser == nil)
 }
 
-@Test func anEventIsReadWithEverything() throws {
+@Test func eventIsDecodedWithAllFields() throws {
     var client = Client()
     let new = try createEvent(
         &client,
@@ -82,7 +82,7 @@ private func createEvent(_ client: inout Client, _ body: String) throws -> Creat
     #expect(try createEvent(&client, event()).event != first.event)
 }
 
-/// The letter é, in one piece and in two.
+/// The letter é, composed and decomposed.
 @Test func sectionsThatLookAlikeMayComeInAnyOrder() throws {
     var client = Client()
     let sections = [#""\u00e9":1"#, #""e\u0301":2"#]
@@ -92,7 +92,7 @@ private func createEvent(_ client: inout Client, _ body: String) throws -> Creat
     #expect(hashes[0] == hashes[1])
 }
 
-@Test func bodiesAreEqualByTheirContent() throws {
+@Test func equivalentEventBodiesHaveTheSameHash() throws {
     var client = Client()
     let first = try createEvent(&client, event()).bodyHash
     for same in [
@@ -147,7 +147,7 @@ private func createEvent(_ client: inout Client, _ body: String) throws -> Creat
         "ttl_out_of_range", "hold_ttl_seconds"
     ),
 ])
-func aWrongEventSaysWhere(
+func invalidEventNamesTheField(
     _ body: String, _ status: Int, _ code: String, _ field: String
 ) throws {
     var client = Client()
@@ -317,9 +317,9 @@ func aWrongVenueSaysWhere(
     #expect(refusal.blamed == [field])
 }
 
-/// Pasted along with a name, a mark of direction turns round what stands behind it on a ticket.
+/// A direction mark that is pasted with a name reverses the text after it on a ticket.
 @Test(arguments: ["\u{202E}", "\u{2067}", "\u{200F}", "\u{200B}", "\u{FEFF}", "\u{AD}"])
-func aNameHasNoSignsThatNobodySees(_ sign: String) throws {
+func invisibleCharactersAreRemovedFromNames(_ sign: String) throws {
     var client = Client()
     let sections =
         #"[{"id":"\#(sign)P","name":"Ränge\#(sign) 1","rows":"#
@@ -338,15 +338,15 @@ func aNameHasNoSignsThatNobodySees(_ sign: String) throws {
     #expect(amended.name == "Nacht")
 }
 
-/// Those that shape letters stay; behind others they show nothing, and would make two seats of one.
-@Test func signsThatJoinLettersStay() throws {
+/// Joiners that shape letters stay. Elsewhere they are invisible, and would make lookalike seats.
+@Test func joinersThatShapeLettersAreKept() throws {
     #expect("می\u{200C}خواهم".normalized.unicodeScalars.contains("\u{200C}"))
     #expect("👩\u{200D}🎤".normalized.unicodeScalars.count == 3)
     #expect("1\u{200C}2".normalized == "12" && "1\u{FE0E}2\u{34F}".normalized == "12")
 }
 
-/// A venue that an earlier version has stored is as it was, and does no harm where it is shown.
-@Test func aStoredNameIsShownWithoutSuchSigns() throws {
+/// A venue that an earlier version stored isn't changed, but must be safe to display.
+@Test func storedNameIsShownWithoutInvisibleCharacters() throws {
     var sections = Sample.sections
     sections[0].name = "Ra\u{202E}ng"
     var venue = Sample.venueView()

@@ -12,7 +12,7 @@ private let venueJSON =
     #"{"venue_id":"\#(Sample.venueText)","name":"Hall","time_zone":null,"#
     + #""layout_hash":"\#(Sample.layoutHashText)","sections":\#(Sample.sectionsJSON)}"#
 
-@Test func aNewVenueAndItsReplay() throws {
+@Test func newVenueAndItsReplayAreRendered() throws {
     var client = Client()
     for (replay, replayed) in [(Replay.first, nil), (.replayed, "true" as String?)] {
         let answer = try client.response(
@@ -59,7 +59,7 @@ func labelsComeBackAsTheyWere(_ odd: [Int]) throws {
     #expect(try JSONValue(parsing: bytes) == .array(labels.map { .string($0) }))
 }
 
-@Test func aNewEventAndItsReplay() throws {
+@Test func newEventAndItsReplayAreRendered() throws {
     var client = Client()
     for (replay, replayed) in [(Replay.first, nil), (.replayed, "true" as String?)] {
         let answer = try client.response(
@@ -92,14 +92,14 @@ func labelsComeBackAsTheyWere(_ odd: [Int]) throws {
     (venue, .outcome(.venue(Sample.venueView(), .first)), "000000000000000000000000000000cd"),
     ("/layouts/\(Sample.layoutHashText)", .layout(Sample.layout), Sample.layoutHashText),
 ])
-func whatAReleaseHasSentIsSentAgain(_ path: String, _ answer: Answer, _ tag: String) throws {
+func tagsFromReleasedVersionsNoLongerMatch(_ path: String, _ answer: Answer, _ tag: String) throws {
     var client = Client()
     let known = [("If-None-Match", "\"\(tag)\"")]
     let response = try client.response("GET", path, headers: known, to: answer)
     #expect(response.status == 200 && !response.body.isEmpty)
 }
 
-/// Whoever has a cancelled event's bytes learns how far the refunds are, from lists, too.
+/// A client that has cached a cancelled event, or a list with it, must see the refunds' progress.
 @Test func anEventsTagChangesWithItsRefunds() throws {
     var client = Client()
     var view = Sample.eventView()
@@ -118,7 +118,7 @@ func whatAReleaseHasSentIsSentAgain(_ path: String, _ answer: Answer, _ tag: Str
 }
 
 /// A cluster that is restored from a backup counts revisions from there once more.
-@Test func tagsNameTheHistory() throws {
+@Test func entityTagsNameTheHistory() throws {
     let answers: [(String, (EventView) -> Answer)] = [
         (event, { .outcome(.event($0, .first)) }),
         ("/events", { .events(EventPage(events: [$0], next: nil)) }),
@@ -142,7 +142,7 @@ func whatAReleaseHasSentIsSentAgain(_ path: String, _ answer: Answer, _ tag: Str
     }
 }
 
-@Test func aPageOfTheCatalog() throws {
+@Test func catalogPageIsRendered() throws {
     var client = Client()
     let position = EventPosition(startsAt: Sample.now, event: Sample.event)
     let views = [Sample.eventView(), Sample.eventView()]
@@ -180,7 +180,7 @@ func whatAReleaseHasSentIsSentAgain(_ path: String, _ answer: Answer, _ tag: Str
     #expect(tags[0] != tags[1])
 }
 
-@Test func aLayoutNeverChanges() throws {
+@Test func layoutIsCachedAsImmutable() throws {
     var client = Client()
     let path = "/layouts/\(Sample.layoutHashText)"
     let answer = try client.response("GET", path, to: .layout(Sample.layout))
@@ -194,7 +194,7 @@ func whatAReleaseHasSentIsSentAgain(_ path: String, _ answer: Answer, _ tag: Str
         try client.response("GET", path, headers: known, to: .layout(Sample.layout)).status == 304)
 }
 
-@Test func linearizableReadsAreNotStored() throws {
+@Test func linearizableReadsAreNotCacheable() throws {
     var client = Client()
     for (path, answer) in [
         (venue, Answer.outcome(.venue(Sample.venueView(), .first))),
@@ -209,7 +209,7 @@ func whatAReleaseHasSentIsSentAgain(_ path: String, _ answer: Answer, _ tag: Str
     }
 }
 
-@Test func whatIsNotThereIsNotFound() throws {
+@Test func missingCatalogResourceIs404() throws {
     var client = Client()
     for (path, missing) in [
         (venue, Missing.venue), (event, .event), (event + "/seatmap", .event),
@@ -222,7 +222,7 @@ func whatAReleaseHasSentIsSentAgain(_ path: String, _ answer: Answer, _ tag: Str
     }
 }
 
-@Test func aHeadHasTheLengthAndNotTheBody() throws {
+@Test func headResponseHasTheLengthButNoBody() throws {
     var client = Client()
     let answer = try client.response(
         "HEAD", event, to: .outcome(.event(Sample.eventView(), .first)))

@@ -19,7 +19,7 @@ private func status(
     }
 }
 
-/// To another origin browsers send a body without a type, or as plain text, at once, but JSON only
+/// Browsers send an untyped or plain-text body to another origin without asking, but send JSON only
 /// if the server agrees.
 @Test(arguments: [
     [("Origin", "https://evil.example")], [("Origin", "null")], [("Origin", "http://h:81")],
@@ -28,7 +28,7 @@ private func status(
     [("Origin", "http://h"), ("Sec-Fetch-Site", "cross-site")],
     [("Origin", "https://evil.example"), ("X-Forwarded-Host", "shop.example")],
 ])
-func aPageOfAnotherOriginNamesItsJSON(_ headers: [(String, String)]) throws {
+func crossOriginBodyMustBeDeclaredAsJSON(_ headers: [(String, String)]) throws {
     let json = headers + [("Content-Type", "application/json")]
     for (method, path) in [
         ("POST", path), ("PATCH", "/reservations/x"), ("POST", "/reservations/x/commit"),
@@ -36,7 +36,7 @@ func aPageOfAnotherOriginNamesItsJSON(_ headers: [(String, String)]) throws {
         #expect(try status(method, path, headers: headers) == 415, "\(method) \(headers)")
         #expect(try status(method, path, headers: json) == 200, "\(method) \(headers)")
     }
-    // Browsers ask first for the method alone, and nothing is changed by a read.
+    // Browsers preflight DELETE because of its method, and a read changes nothing.
     #expect(try status("DELETE", "/reservations/x", headers: headers) == 200)
     #expect(try status("GET", "/events", headers: headers) == 200)
 }
@@ -49,7 +49,7 @@ func aPageOfAnotherOriginNamesItsJSON(_ headers: [(String, String)]) throws {
     [("Origin", "null"), ("Sec-Fetch-Site", "same-origin")], [("Sec-Fetch-Site", "none")],
     [("Origin", "http://127.0.0.1:8102")],
 ])
-func aPageOfOnesOwnNeedsNoType(_ headers: [(String, String)]) throws {
+func sameOriginBodyNeedsNoContentType(_ headers: [(String, String)]) throws {
     #expect(try status("POST", path, headers: headers) == 200, "\(headers)")
 }
 
@@ -66,9 +66,9 @@ private func sharingClient() -> Client {
 
 private let json = ("Content-Type", "application/json")
 
-@Suite struct APageOfANamedOrigin {
+@Suite struct AllowedOriginTests {
     @Test(arguments: ["https://shop.example", "http://h:81"])
-    func mayReadTheAnswer(_ origin: String) throws {
+    func allowedOriginMayReadTheAnswer(_ origin: String) throws {
         let client = sharingClient()
         let exchange = try client.exchange(
             "POST", path, headers: [("Origin", origin), json])
@@ -84,8 +84,8 @@ private let json = ("Content-Type", "application/json")
         }
     }
 
-    /// As browsers ask for all but the plainest requests.
-    @Test func isAllowedToCallWhenItsBrowserAsks() throws {
+    /// Browsers send a preflight for all but the simplest requests.
+    @Test func allowedOriginPassesThePreflight() throws {
         for (method, path) in [("POST", path), ("DELETE", "/reservations/x"), ("GET", "/events")] {
             let asked = [
                 ("Origin", "https://shop.example"), ("Access-Control-Request-Method", method),
@@ -104,8 +104,7 @@ private let json = ("Content-Type", "application/json")
         }
     }
 
-    /// It learns why it was refused, too.
-    @Test func mayReadWhyItsRequestIsNotTaken() throws {
+    @Test func allowedOriginMayReadARefusal() throws {
         let headers = [("Origin", "https://shop.example"), ("Content-Type", "text/plain")]
         guard
             case .refused(let response) = try sharingClient().admit(
@@ -117,13 +116,13 @@ private let json = ("Content-Type", "application/json")
     }
 }
 
-@Suite struct APageOfAnotherOrigin {
+@Suite struct OtherOriginTests {
     @Test(arguments: ["https://evil.example", "http://shop.example", "null", ""])
-    func isToldNothing(_ origin: String) throws {
+    func otherOriginGetsNoCORSPermission(_ origin: String) throws {
         let exchange = try sharingClient().exchange("GET", "/events", headers: [("Origin", origin)])
         let answer = try Client.receive(exchange.response(.ok) { _ in })
         #expect(answer["access-control-allow-origin"] == nil)
-        // What a cache keeps must not be given to a page that is named.
+        // A cache must not give this answer to a page of an allowed origin.
         #expect(answer["vary"] == "Origin")
         let asked = [("Origin", origin), ("Access-Control-Request-Method", "POST")]
         guard
@@ -133,8 +132,8 @@ private let json = ("Content-Type", "application/json")
         #expect(refusal.status == .methodNotAllowed)
     }
 
-    /// What takes a key of the back office is called by servers.
-    @Test func isNobodyForTheBackOffice() throws {
+    /// Only servers call the routes that need a back-office key.
+    @Test func backOfficeRoutesAllowNoOrigin() throws {
         var client = sharingClient()
         client.key = Client.admin
         let exchange = try client.exchange(
@@ -149,7 +148,7 @@ private let json = ("Content-Type", "application/json")
     "https://shop.example/", "https://shop.example/a", "https://Shop.example", "shop.example", "*",
     "null", "https://shop.example:443", "http://shop.example:80", "https://a.example?b", "",
 ])
-func anOriginIsWhatABrowserWrites(_ text: String) {
+func originMustBeWrittenAsBrowsersSendIt(_ text: String) {
     #expect(WebOrigin(text) == nil)
     #expect(WebOrigin("https://shop.example:8443") != nil)
 }

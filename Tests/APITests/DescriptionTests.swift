@@ -4,7 +4,7 @@ import Testing
 
 @testable import API
 
-// The description against the decoders and the table of routes.
+// Checks the OpenAPI description against the decoders and the table of routes.
 
 private let requests = Endpoint.allCases.filter { $0.route.request != nil }
 
@@ -17,14 +17,14 @@ private func target(_ endpoint: Endpoint, _ bodies: DescribedBodies) throws -> S
     }
 }
 
-/// The refusal of a body by its decoder, which is asked to ignore nothing; nil when it is taken.
+/// The decoder's refusal of a body under strict handling, or nil if it accepts the body.
 private func refusal(
     _ body: JSONValue, _ endpoint: Endpoint, _ bodies: DescribedBodies
 ) throws -> Received? {
     var client = Client()
     var text: [UInt8] = []
     body.appendJSON(to: &text)
-    // A key in the body is the header's, too; one that no header can have stands there alone.
+    // The header repeats the body's key, unless the key isn't a valid header value.
     let key = body["idempotency_key"]?.text ?? "k"
     let headers = key.utf8.allSatisfy { $0 > 0x20 } ? [("Idempotency-Key", key)] : []
     let answer = try client.refusal(
@@ -66,7 +66,7 @@ func theHeadersAboutUnknownFieldsAreDescribed(_ endpoint: Endpoint) throws {
 }
 
 @Test(arguments: requests)
-func everyExampleIsTaken(_ endpoint: Endpoint) throws {
+func everyExampleIsAccepted(_ endpoint: Endpoint) throws {
     let bodies = DescribedBodies(description: try #require(Description.ordinary))
     let examples = try #require(
         bodies.description.operation(endpoint)?["requestBody"]?["content"]?["application/json"]?[
@@ -79,10 +79,10 @@ func everyExampleIsTaken(_ endpoint: Endpoint) throws {
     }
 }
 
-/// Whatever the schema lets through is taken.
 @Test(arguments: requests, DescribedBodies.Edge.allCases)
-func everyDescribedBodyIsTaken(_ endpoint: Endpoint, _ edge: DescribedBodies.Edge) throws {
-    // A section's, a row's and a seat's name must fit into one together.
+func everyBodyThatFitsItsSchemaIsAccepted(_ endpoint: Endpoint, _ edge: DescribedBodies.Edge) throws
+{
+    // The names of a section, a row and a seat must fit into one id together.
     if endpoint == .createVenue, edge == .high { return }
     // A schema can't say which texts are seating plans.
     if endpoint == .readSeatingPlan { return }
@@ -94,9 +94,9 @@ func everyDescribedBodyIsTaken(_ endpoint: Endpoint, _ edge: DescribedBodies.Edg
     }
 }
 
-/// What the schema does not let through is refused, with a code that is described.
+/// The refusal must have a code that is described.
 @Test(arguments: requests)
-func everyOtherBodyIsRefused(_ endpoint: Endpoint) throws {
+func everyBodyThatBreaksItsSchemaIsRefused(_ endpoint: Endpoint) throws {
     let bodies = DescribedBodies(description: try #require(Description.ordinary))
     let schema = try #require(endpoint.route.request.flatMap(bodies.description.schema))
     let broken = bodies.broken(schema)
@@ -108,7 +108,7 @@ func everyOtherBodyIsRefused(_ endpoint: Endpoint) throws {
     }
 }
 
-/// Clients that check their bodies by the description can send what the decoders take.
+/// Clients that validate bodies against the description must be able to send these.
 @Test(
     arguments: [
         (Endpoint.setBlocked, #"{"seat_ids":["A-1"],"allotment":"fanclub"}"#),
@@ -117,7 +117,7 @@ func everyOtherBodyIsRefused(_ endpoint: Endpoint) throws {
             #"{"client_reservation_id":"k","user_id":"u","pick":{"quantity":2,"price_max":null}}"#
         ),
     ])
-func aBodyThatIsTakenFitsItsSchema(_ endpoint: Endpoint, _ text: String) throws {
+func acceptedBodyFitsItsSchema(_ endpoint: Endpoint, _ text: String) throws {
     let bodies = DescribedBodies(description: try #require(Description.ordinary))
     let schema = try #require(endpoint.route.request.flatMap(bodies.description.schema))
     let body = try JSONValue(parsing: Array(text.utf8))
@@ -126,7 +126,7 @@ func aBodyThatIsTakenFitsItsSchema(_ endpoint: Endpoint, _ text: String) throws 
     #expect(bodies.description.findings(body, schema, at: "") == [])
 }
 
-@Test func limitsAreThoseOfTheConfiguration() throws {
+@Test func describedLimitsFollowTheConfiguration() throws {
     var configuration = Client.configuration
     configuration.seatsPerRequestMax = 4
     configuration.openSales = true

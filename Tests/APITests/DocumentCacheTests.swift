@@ -31,14 +31,14 @@ import Testing
         #expect(ask(&cache, 1, bytes: 100).isNew)
     }
 
-    @Test func onlySoManyAreKept() {
+    @Test func numberOfCachedDocumentsIsLimited() {
         var cache = DocumentCache(bytesMax: 32 << 20)
         for hash in 0...64 as ClosedRange<UInt128> { _ = ask(&cache, hash, bytes: 2_000) }
         #expect(!ask(&cache, 1, bytes: 2_000).isNew)
         #expect(ask(&cache, 0, bytes: 2_000).isNew)
     }
 
-    @Test func whatWasAskedForLongestAgoMakesRoom() {
+    @Test func leastRecentlyUsedDocumentIsEvicted() {
         var cache = DocumentCache(bytesMax: 32 << 20)
         let large = 12 * 1_024 * 1_024
         for hash in [1, 2, 1] as [UInt128] { _ = ask(&cache, hash, bytes: large) }

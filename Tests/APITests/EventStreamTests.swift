@@ -5,15 +5,15 @@ import Testing
 
 @testable import API
 
-/// What those are told who follow an event's seats.
+/// The events that subscribers to a seat map receive.
 struct EventStreamTests {
-    private struct Told: Equatable {
+    private struct SentEvent: Equatable {
         let name: String
         let id: String
         let data: String
     }
 
-    private func read(_ piece: [UInt8]?) -> [Told] {
+    private func read(_ piece: [UInt8]?) -> [SentEvent] {
         String(decoding: piece ?? [], as: UTF8.self).split(separator: "\n\n").compactMap { event in
             let fields = event.split(separator: "\n").map {
                 $0.split(separator: ": ", maxSplits: 1).map(String.init)
@@ -21,7 +21,7 @@ struct EventStreamTests {
             guard fields.count == 3, fields.map(\.first) == ["event", "id", "data"] else {
                 return nil
             }
-            return Told(name: fields[0][1], id: fields[1][1], data: fields[2][1])
+            return SentEvent(name: fields[0][1], id: fields[1][1], data: fields[2][1])
         }
     }
 
@@ -43,7 +43,7 @@ struct EventStreamTests {
         EventVersion(revision: Revision(revision), history: HistoryID(history))
     }
 
-    @Test func beginsWithAllAndGoesOnWithWhatChanges() throws {
+    @Test func streamStartsWithASnapshotAndContinuesWithChanges() throws {
         var stream = EventStream(view(7))
         let first = read(stream.beginning(after: nil))
         #expect(first.map(\.name) == ["snapshot"] && first.map(\.id) == ["7-000000ab"])
@@ -54,7 +54,8 @@ struct EventStreamTests {
         let changed = read(stream.advance(to: held))
         #expect(
             changed == [
-                Told(name: "seats", id: "9-000000ab", data: #"{"revision":9,"changes":[[1,"H"]]}"#)
+                SentEvent(
+                    name: "seats", id: "9-000000ab", data: #"{"revision":9,"changes":[[1,"H"]]}"#)
             ])
         // A payment that is under way looks like a hold.
         let paying = view(10, steps: [1: 2]) { $0[1] = .paymentPending }
@@ -62,15 +63,15 @@ struct EventStreamTests {
         #expect(stream.advance(to: held) == nil)
     }
 
-    /// Somebody has seen the map at revision 8, when the seat was held.
-    @Test func tellsWhatWasThereForAMomentOnly() {
+    /// A subscriber saw the map at revision 8, when the seat was held.
+    @Test func streamReportsASeatThatChangedAndChangedBack() {
         var stream = EventStream(view(7))
         let told = read(stream.advance(to: view(9, steps: [1: 2])))
         #expect(told.first?.data == #"{"revision":9,"changes":[[1,"A"]]}"#)
         #expect(read(stream.beginning(after: known(8))) == told)
     }
 
-    @Test func tellsWhoComesBackWhatHeMissed() {
+    @Test func reconnectingSubscriberGetsTheMissedChanges() {
         var stream = EventStream(view(7))
         for revision in 8...9 {
             _ = stream.advance(
@@ -80,8 +81,8 @@ struct EventStreamTests {
         #expect(read(stream.beginning(after: known(7))).map(\.id) == ids)
         #expect(read(stream.beginning(after: known(8))).map(\.id) == [ids[1]])
         #expect(read(stream.beginning(after: known(9))).isEmpty)
-        // What is too old, or from a node that was further, is told anew. So is what was seen
-        // before the cluster was restored from a backup.
+        // A position that is too old, or from a node that was ahead, gets a new snapshot. So does a
+        // position from before the cluster was restored from a backup.
         for place in [known(6), known(10), known(8, in: 0xAC)] {
             #expect(read(stream.beginning(after: place)).map(\.name) == ["snapshot"])
         }
@@ -93,7 +94,7 @@ struct EventStreamTests {
         (#"W/"8-000000ab.1795343730000-b-0123""#, true), ("8", false), ("", false),
         (#""8-1795343730000-b""#, false), ("x-000000ab", false), ("8-000000a", false),
     ])
-    func goesOnFromAMap(_ place: String, _ isKnown: Bool) {
+    func streamResumesFromASeatMapsTag(_ place: String, _ isKnown: Bool) {
         #expect(EventVersion(place) == (isKnown ? known(8) : nil))
     }
 }

@@ -78,7 +78,7 @@ private let tickets = TicketPage(
     layout: Sample.layout, tickets: Sample.orderView().tickets.map { ($0, $1, nil, checkIn) },
     next: 3)
 
-/// What the core may answer to any request.
+/// The answers that the core may give to any request.
 private let forAll: [Answer] = [
     .notLeader(LeaderHint(leader: NodeID(1), term: Term(7))), .unavailable(.noLeader),
     .unavailable(.stale(nil, max: .seconds(5))), .unavailable(.overloaded),
@@ -158,7 +158,7 @@ private func answer(_ endpoint: Endpoint, _ answer: Answer) throws -> Received {
         headers: [("X-Request-Id", "r-7"), ("Idempotency-Key", "k")], to: answer)
 }
 
-/// What the core answers, as `GET /openapi.json` says it: status, code and every member.
+/// Every answer of the core matches `GET /openapi.json` in status, code and every member.
 @Test(arguments: Endpoint.allCases)
 func everyAnswerIsAsDescribed(_ endpoint: Endpoint) throws {
     let document = try #require(Description.ordinary)
@@ -207,7 +207,7 @@ func everyProblemHasItsRequestID(_ endpoint: Endpoint) throws {
 
 /// Without a readable head the id is random.
 @Test(arguments: HTTPParseError.allCases)
-func whatTheParserCannotReadHasARequestID(_ error: HTTPParseError) throws {
+func everyParseErrorHasARequestID(_ error: HTTPParseError) throws {
     let refused = try Client.receive(
         RequestDecoder(Client.configuration).problemResponse(Problem(error), of: nil, random: { 1 })
     )
@@ -215,8 +215,8 @@ func whatTheParserCannotReadHasARequestID(_ error: HTTPParseError) throws {
     #expect(refused["request-id"] == refused.document?["request_id"]?.text)
 }
 
-@Test func everyReadTellsItsStaleness() throws {
-    // A stream goes on, and each piece has its revision.
+@Test func everyReadReportsItsStaleness() throws {
+    // A stream is continuous, and each of its events has a revision.
     let streams: [Endpoint] = [.followEvent, .readCertificate]
     let others = Endpoint.allCases.filter { $0.route.isRead && !streams.contains($0) }
     #expect(Set(reads.map(\.0)) == Set(others))
@@ -231,7 +231,7 @@ func whatTheParserCannotReadHasARequestID(_ error: HTTPParseError) throws {
 }
 
 /// An answer that was fresh enough for the core may wait too long until it is rendered.
-@Test func noLocalReadIsOlderThanIsPromised() throws {
+@Test func localReadNeverExceedsTheStalenessLimit() throws {
     var client = Client()
     for (endpoint, found) in reads where endpoint != .readSeatMap {
         for consistency in ["local", "linearizable"] {

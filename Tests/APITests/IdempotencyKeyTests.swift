@@ -22,7 +22,7 @@ private func keys(_ operation: WriteOperation) -> [String] {
     (#""a\"b""#, [#""a\"b""#, #"a"b"#]), ("k-1", ["k-1"]), (#""k-1"#, [#""k-1"#]),
     (#"k"1""#, [#"k"1""#]), (#""""#, [#""""#]),
 ])
-func aKeyInQuotesIsTheTextInThem(_ header: String, _ expected: [String]) throws {
+func quotedIdempotencyKeyIsUnquoted(_ header: String, _ expected: [String]) throws {
     var client = Client()
     let headers = [("Idempotency-Key", header)]
     let amendment = try client.write(
@@ -31,7 +31,7 @@ func aKeyInQuotesIsTheTextInThem(_ header: String, _ expected: [String]) throws 
     #expect(keys(try client.write("POST", hold + "/commit", headers: headers, pay)) == expected)
 }
 
-@Test func aKeyOfTheBodyMayComeInQuotesInTheHeader() throws {
+@Test func quotedHeaderKeyMatchesTheBodysKey() throws {
     var client = Client()
     let headers = [("Idempotency-Key", #""k-1""#)]
     for (key, isSame) in [("k-1", true), (#"\"k-1\""#, true), ("k-2", false)] {

@@ -57,7 +57,7 @@ private let calls = [
         ["node_id", "incarnation", "raft_address", "http_url", "replaces"]),
 ]
 
-/// The name in other letters' case, with other separators, in another number, and with slips.
+/// Variants of the name with other case, other separators, singular or plural, and typos.
 private func mistyped(_ name: String) -> [String] {
     let words = name.split(separator: "_")
     let camel =

@@ -48,8 +48,8 @@ private let stripe = #"""
      "connect-src": ["https://api.stripe.com"]}}
     """#
 
-/// What the payment program says of its provider's form is told to buyers' pages, and let in there.
-@Test func theProvidersFormIsLetIntoTheBuyersPageAlone() throws {
+/// The buyer's page gets the provider's form from the payment program, and its policy allows it.
+@Test func onlyTheBuyersPageAllowsTheProvidersForm() throws {
     var client = Client()
     var pages = WebPages(files, client.configuration)
     func get(_ path: String) throws -> Received {
@@ -80,7 +80,7 @@ private let stripe = #"""
     #expect(try get("/")["content-security-policy"] == strict)
 }
 
-/// So that a page can go on when its own node has ended.
+/// A page needs them to continue when its own node stops.
 @Test func pagesKnowTheOtherNodes() throws {
     let answer = try page("/pages/common/nodes.js")
     #expect(answer.body.hasPrefix(#"export const nodes = ["http://127.0.0.1:8101","#))
@@ -99,8 +99,8 @@ private let stripe = #"""
     #expect(try Client.receive(other.response(.ok) { _ in })["access-control-allow-origin"] == nil)
 }
 
-/// Where a stranger may not ask who the members are, the pages don't tell him either.
-@Test func membersAddressesAreAsClosedAsTheirStatus() throws {
+/// If strangers may not read the cluster's status, the pages must not reveal the members either.
+@Test func memberAddressesNeedTheSameKeyAsTheStatus() throws {
     for path in ["/", "/operate", "/pages/buyer/app.js", "/pages/common/nodes.js"] {
         for key in [nil, Client.buyer, "unknown"] {
             let answer = try page(path, key: key, openMonitoring: false)
@@ -117,13 +117,13 @@ private let stripe = #"""
     }
 }
 
-@Test func whatIsNoPageIsNotFound() throws {
+@Test func unknownPageFileIsNotFound() throws {
     #expect(try page("/pages/buyer/other.js").status == 404)
     #expect(try page("/pages/..%2F..%2Fetc/passwd").status == 404)
 }
 
 /// A page can't follow a redirect to a node that it doesn't know.
-@Test func whatAPageWritesIsPassedOn() throws {
+@Test func writesFromAPageAreForwarded() throws {
     var client = Client()
     client.configuration.openSales = true
     client.key = nil
@@ -155,7 +155,7 @@ private let stripe = #"""
     #expect(try origin("http://elsewhere.example", "/metrics") == nil)
 }
 
-@Test func onlyANodeThatMayBeTriedIsKilled() throws {
+@Test func killRouteWorksOnlyIfEnabled() throws {
     var client = Client()
     #expect(try client.refusal("POST", "/cluster/kill", "")?.status == 403)
     client.configuration.mayBeKilled = true

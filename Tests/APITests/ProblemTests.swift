@@ -119,7 +119,7 @@ func aDeclinedPaymentHasAReason(_ cause: DeclineCause) throws {
                 more: #","reason":"\#(cause.rawValue)""#))
 }
 
-/// A page that says "too many seats" must know when that isn't the reason.
+/// A page must be able to distinguish "too many seats" from the other limits.
 @Test(arguments: [
     ("POST", holds, Limit.seatsPerUser(max: 4), []),
     ("PATCH", hold, .seatsPerUser(max: 4), []),
@@ -127,7 +127,7 @@ func aDeclinedPaymentHasAReason(_ cause: DeclineCause) throws {
     ("PATCH", hold, .extensions, ["extend_seconds"]),
     ("POST", hold + "/commit", .payments(max: 50), ["idempotency_key"]),
 ])
-func whatWasSentTooOftenIsNamed(
+func exceededLimitNamesItsField(
     _ method: String, _ path: String, _ limit: Limit, _ fields: [String]
 ) throws {
     var client = Client()
@@ -213,7 +213,9 @@ func whatWasSentTooOftenIsNamed(
     (PriceFault.missing(section: "P"), "prices", 422), (.unknownSection("Q"), "prices.Q", 422),
     (.repeated(section: "P"), "prices.P", 400), (.outOfRange(section: "*"), "prices.*", 422),
 ])
-func pricesThatDoNotFitTheVenue(_ fault: PriceFault, _ field: String, _ status: Int) throws {
+func priceThatDoesNotFitTheVenueNamesItsField(_ fault: PriceFault, _ field: String, _ status: Int)
+    throws
+{
     var client = Client()
     let answer = try client.response(
         "POST", "/events", to: .outcome(.refused(.pricesInvalid(fault))))
@@ -241,7 +243,7 @@ func pricesThatDoNotFitTheVenue(_ fault: PriceFault, _ field: String, _ status: 
             "The request may or may not have succeeded. Retry with the same key.", nil
         ),
     ] as [(Answer, String, String, Int, String, String?)])
-func whatANodeCannotDo(
+func everyUnavailableAnswerHasItsProblem(
     _ answer: Answer, _ code: String, _ title: String, _ status: Int, _ detail: String,
     _ retryAfter: String?
 ) throws {
@@ -252,7 +254,7 @@ func whatANodeCannotDo(
     #expect(answer["retry-after"] == retryAfter)
 }
 
-/// The code is the contract's, the words are the truth: a leader may well be known.
+/// The contract fixes the code, but the detail gives the real cause. A leader may be known.
 @Test(
     arguments: [
         (
@@ -303,7 +305,7 @@ func aReadThatIsTooStaleSaysSo(_ staleness: Milliseconds?, _ detail: String) thr
     #expect(Set(ProblemCode.allCases.map(\.title)).count == ProblemCode.allCases.count)
 }
 
-// MARK: to the leader
+// MARK: redirects
 
 private let hint = Answer.notLeader(LeaderHint(leader: NodeID(1), term: Term(7)))
 
@@ -320,7 +322,7 @@ private let hint = Answer.notLeader(LeaderHint(leader: NodeID(1), term: Term(7))
     }
 }
 
-@Test func thereIsNoRedirectToOneselfNorToUnknownNodes() throws {
+@Test func nodeNeverRedirectsToItselfOrAnUnknownNode() throws {
     var client = Client()
     for leader in [NodeID(2), NodeID(9)] {
         let answer = try client.response(

@@ -23,7 +23,7 @@ private func query(_ text: String) throws -> EventQuery {
     #expect(query.limit == 50)
 }
 
-@Test func aCatalogPageIsAskedForInFull() throws {
+@Test func catalogQueryIsDecodedWithAllParameters() throws {
     let position = EventPosition(startsAt: WallTime(77), event: Sample.event)
     let query = try query(
         "?from=2026-11-22T10:35:30Z&to=2026-11-22T12:35:30%2B01:00&q=Gro%C3%9FE+NACHT%20rock"
@@ -42,12 +42,12 @@ private func query(_ text: String) throws -> EventQuery {
     ("1969-12-31T23:59:59Z", WallTime(-1_000)),
     ("0001-01-01T00:00:00Z", WallTime(-62_135_596_800_000)),
 ])
-func timesAreReadAsTheyAreTyped(_ text: String, _ time: WallTime) throws {
+func queryTimesAreReadInEveryCommonNotation(_ text: String, _ time: WallTime) throws {
     #expect(try query("?from=\(text)").from == time)
     #expect(try query("?to=\(text)").to == time)
 }
 
-@Test func cursorsComeBackAsTheyWere() {
+@Test func cursorsRoundTrip() {
     for (time, shard, bits) in [
         (0 as Int64, 0 as UInt8, 0 as UInt128), (.max, 255, .max), (-1, 63, 1),
         (1_795_343_730_123, 7, 1 << 127),
@@ -80,7 +80,7 @@ func aBadQueryParameterIsNamed(_ text: String, _ field: String) throws {
     #expect(refusal.blamed == [field])
 }
 
-/// Each read, and how fresh it is if nothing is said.
+/// Each read with its default consistency.
 @Test(arguments: [
     ("/venues/\(Sample.venueText)", Consistency.local), ("/events", .local),
     ("/events/\(Sample.eventText)", .local), ("/events/\(Sample.eventText)/seatmap", .local),
@@ -96,7 +96,7 @@ func readsAreAsFreshAsRequested(_ path: String, _ normal: Consistency) throws {
     #expect(try client.refusal("GET", path + "?consistency=x")?.blamed == ["consistency"])
 }
 
-@Test func readsNameWhatTheyWant() throws {
+@Test func readPathsDecodeToTheirOperations() throws {
     var client = Client()
     func expect(_ path: String, _ isWanted: (ReadOperation) -> Bool) throws {
         #expect(isWanted(try client.read(path).0), "\(path)")
@@ -126,7 +126,7 @@ func readsAreAsFreshAsRequested(_ path: String, _ normal: Consistency) throws {
     }
 }
 
-@Test func usersAreNamedLikeAnyID() throws {
+@Test func userIDInAPathIsValidatedLikeAnyID() throws {
     var client = Client()
     let long = String(repeating: "u", count: 129)
     #expect(try client.refusal("GET", "/users/\(long)/orders")?.blamed == ["user_id"])
@@ -180,7 +180,7 @@ func aSeatMapHasThreeForms(_ query: String, _ accept: String?, _ form: SeatMapFo
     #expect(metrics["content-type"] == "text/plain; version=0.0.4; charset=utf-8")
 }
 
-@Test func leadershipGoesToANodeOrToTheBest() throws {
+@Test func transferRequestMayNameASuccessor() throws {
     var client = Client()
     for (body, successor) in [
         ("", nil), ("{}", nil), (#"{"to":null}"#, nil), (#"{"to":"1","x":1}"#, NodeID(1)),
@@ -205,7 +205,7 @@ func aSeatMapHasThreeForms(_ query: String, _ accept: String?, _ form: SeatMapFo
     }
 }
 
-@Test func aMemberIsAddedAsItsOwnStatusTellsOfIt() throws {
+@Test func newMemberIsDecodedFromTheFieldsOfItsStatus() throws {
     var client = Client()
     func body(_ changed: String = "", _ value: String = "") -> String {
         let fields = [

@@ -71,7 +71,7 @@ private func body(
     (body(more: #","ttl_seconds":4294967296"#), 422, "ttl_out_of_range", ["ttl_seconds"]),
     (body(more: #","ttl_seconds":99999999999999999999"#), 422, "ttl_out_of_range", ["ttl_seconds"]),
 ])
-func aWrongHoldSaysWhere(
+func invalidHoldNamesTheField(
     _ body: String, _ status: Int, _ code: String, _ fields: [String]
 ) throws {
     var client = Client()
@@ -94,7 +94,7 @@ func aWrongHoldSaysWhere(
     #expect(new.user == "ü \"ö\"")
 }
 
-@Test func seatsDifferByTheirBytes() throws {
+@Test func seatIDsAreComparedByTheirBytes() throws {
     var client = Client()
     let composed = #"["\u00e9","e\u0301"]"#
     guard case .hold(let new) = try client.write("POST", holds, body(seats: composed)) else {
@@ -111,7 +111,7 @@ func aWrongHoldSaysWhere(
     #expect(try client.refusal("POST", holds, body(seats: #"["a"]"#)) == nil)
 }
 
-@Test func anAmendmentHasOneChangeAtLeast() throws {
+@Test func amendmentIsDecodedWithAnExtensionOrSeatsToRelease() throws {
     var client = Client()
     for (text, extend, release, key) in [
         (#"{"extend_seconds":60}"#, 60 as UInt32?, [], nil as String?),
@@ -141,7 +141,7 @@ func aWrongHoldSaysWhere(
     (#"{"release_seat_ids":["a","a"]}"#, 422, "invalid_field", "release_seat_ids[1]"),
     (#"{"release_seat_ids":"a"}"#, 400, "invalid_field", "release_seat_ids"),
 ])
-func aWrongAmendmentSaysWhere(
+func invalidAmendmentNamesTheField(
     _ body: String, _ status: Int, _ code: String, _ field: String
 ) throws {
     var client = Client()
@@ -181,7 +181,7 @@ func aWrongAmendmentSaysWhere(
     (nil, #"{"payment_token":1,"idempotency_key":"k"}"#, "invalid_field", ["payment_token"]),
     (nil, #"{"payment_token":"","idempotency_key":"k"}"#, "invalid_field", ["payment_token"]),
 ])
-func aWrongPurchaseSaysWhere(
+func invalidPurchaseNamesTheField(
     _ header: String?, _ body: String, _ code: String, _ fields: [String]
 ) throws {
     var client = Client()
@@ -240,7 +240,7 @@ func aWrongPurchaseSaysWhere(
     #expect(refusal?.blamed == ["Idempotency-Key"])
 }
 
-/// An id of another kind, a cut one, a capital one: none of them names anything.
+/// Ids of another kind, truncated ids and upper-case ids name nothing.
 @Test(arguments: [
     ("GET", "/venues/{}"), ("GET", "/events/{}"), ("GET", "/events/{}/seatmap"),
     ("GET", "/layouts/{}"), ("POST", "/events/{}/reservations"), ("POST", "/events/{}/blocks"),

@@ -22,7 +22,7 @@ func everyEndpointIsFoundByItsMethodAndPath(_ endpoint: Endpoint) {
     #expect(result == .found(endpoint, parameter: parameter))
 }
 
-/// The contract's paths, and what each takes.
+/// The contract's paths, and the methods that each allows.
 @Test(arguments: [
     ("/venues", "POST, GET, HEAD"), ("/venues/v", "GET, HEAD, PATCH"),
     ("/events", "POST, GET, HEAD"),
@@ -45,7 +45,7 @@ func everyEndpointIsFoundByItsMethodAndPath(_ endpoint: Endpoint) {
     ("/cluster/transfer", "POST"), ("/cluster/flush", "POST"),
     ("/cluster/snapshot", "POST"), ("/cluster/backup", "GET, HEAD"),
 ])
-func everyOtherMethodIsToldWhatThePathTakes(_ path: String, _ allow: String) {
+func wrongMethodIsAnsweredWithTheAllowedOnes(_ path: String, _ allow: String) {
     let router = Router()
     let allowed = allow.split(separator: ", ")
     for method in methods {
@@ -67,7 +67,7 @@ func everyOtherMethodIsToldWhatThePathTakes(_ path: String, _ allow: String) {
     "/events/e/reservations/h", "/reservations", "/orders", "/users/u", "/payments/webhooks",
     "/payments/webhooks/", "/layouts", "/cluster", "/cluster/backups", "*", "/EVENTS", "//events",
 ])
-func otherPathsNameNothing(_ path: String) {
+func unknownPathsMatchNoRoute(_ path: String) {
     for method in methods {
         #expect(Router().route(method, Array(path.utf8)[...]) == .noSuchPath)
     }

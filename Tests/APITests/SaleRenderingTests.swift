@@ -10,7 +10,7 @@ private let holds = "/events/\(Sample.eventText)/reservations"
 private let hold = "/reservations/\(Sample.holdText)"
 private let order = "/orders/\(Sample.orderText)"
 
-@Test func idsHaveTheTextsOfTheseTests() {
+@Test func sampleIDsMatchTheirTexts() {
     #expect(Sample.venue.text == Sample.venueText)
     #expect(Sample.event.text == Sample.eventText)
     #expect(Sample.hold.text == Sample.holdText)
@@ -20,7 +20,7 @@ private let order = "/orders/\(Sample.orderText)"
     #expect(Sample.layout.hashText == Sample.layoutHashText)
 }
 
-@Test func aNewHoldByteForByte() throws {
+@Test func newHoldIsRenderedByteForByte() throws {
     let client = Client()
     let exchange = try client.exchange("POST", holds, headers: [("X-Request-Id", "r1")])
     var renderer = ResponseRenderer(client.configuration)
@@ -49,7 +49,9 @@ private let order = "/orders/\(Sample.orderText)"
     (.booked, 201, "booked", #","order_id":"ord_001g0000000000000000000000008""#),
     (.expired, 410, "hold_expired", ""), (.released, 410, "hold_released", ""),
 ])
-func aReplayedHold(_ state: HoldStatus, _ status: Int, _ word: String, _ tail: String) throws {
+func replayedHoldIsRenderedInEveryState(
+    _ state: HoldStatus, _ status: Int, _ word: String, _ tail: String
+) throws {
     var client = Client()
     let answer = try client.response(
         "POST", holds, to: .outcome(.hold(Sample.holdView(state), .replayed)))
@@ -82,7 +84,7 @@ func aHoldIsReadInEveryState(_ state: HoldStatus, _ word: String, _ tail: String
     #expect(answer["etag"] == nil)
 }
 
-@Test func anAmendedHold() throws {
+@Test func amendedHoldIsRendered() throws {
     var client = Client()
     for (replay, replayed) in [(Replay.first, nil), (.replayed, "true" as String?)] {
         let answer = try client.response(
@@ -102,7 +104,7 @@ func aHoldIsReadInEveryState(_ state: HoldStatus, _ word: String, _ tail: String
     #expect(answer["request-id"] != nil)
 }
 
-@Test func aPurchase() throws {
+@Test func confirmedPurchaseIsRendered() throws {
     var client = Client()
     for (replay, replayed) in [(Replay.first, nil), (.replayed, "true" as String?)] {
         let answer = try client.response(
@@ -114,7 +116,7 @@ func aHoldIsReadInEveryState(_ state: HoldStatus, _ word: String, _ tail: String
     }
 }
 
-@Test func aPurchaseThatTakesItsTime() throws {
+@Test func pendingPurchaseIsRenderedAs202() throws {
     var client = Client()
     let view = Sample.orderView(.pending, payments: [Sample.payment(Sample.payment, .pending)])
     let answer = try client.response("POST", hold + "/commit", to: .paymentUnderWay(view))
@@ -153,7 +155,7 @@ func aHoldIsReadInEveryState(_ state: HoldStatus, _ word: String, _ tail: String
             + #","payments":[\#(Sample.paymentJSON(Sample.paymentText, "declined"))]}"#)
 }
 
-@Test func aCancelledOrder() throws {
+@Test func cancelledOrderIsRendered() throws {
     var client = Client()
     for (replay, replayed) in [(Replay.first, nil), (.replayed, "true" as String?)] {
         let answer = try client.response(
@@ -168,7 +170,7 @@ func aHoldIsReadInEveryState(_ state: HoldStatus, _ word: String, _ tail: String
     }
 }
 
-@Test func aUsersOrders() throws {
+@Test func usersOrdersAreRendered() throws {
     var client = Client()
     let one = Sample.orderJSON() + #","payments":[\#(Sample.paymentJSON())]}"#
     for (orders, data) in [([], ""), ([Sample.orderView(), Sample.orderView()], "\(one),\(one)")] {
@@ -180,7 +182,7 @@ func aHoldIsReadInEveryState(_ state: HoldStatus, _ word: String, _ tail: String
     }
 }
 
-@Test func blockedSeats() throws {
+@Test func blockResultIsRendered() throws {
     var client = Client()
     let answer = try client.response(
         "POST", "/events/\(Sample.eventText)/blocks",

@@ -18,7 +18,7 @@ private func big(_ unit: UInt16) -> [UInt8] { little(unit).reversed() }
     utf16(body, little), utf16(body, big), Array(body.replacing(":", with: "\u{A0}:\u{202F}").utf8),
     Array("\(body)\u{A0}\r\n\u{200B}".utf8),
 ])
-func aBodyIsReadHoweverItWasSaved(_ bytes: [UInt8]) throws {
+func bodyIsReadDespiteByteOrderMarksAndUTF16(_ bytes: [UInt8]) throws {
     var client = Client()
     let (_, decision) = try client.decode("POST", holds, body: bytes)
     guard case .submit(.write(.hold(let hold))) = decision else {
@@ -44,7 +44,7 @@ func anOffendingCharacterIsNamed(_ body: String, _ words: String) throws {
     #expect(refusal.body.contains(words), "\(refusal.body)")
 }
 
-@Test func aBodyInACodingIsRefused() throws {
+@Test func compressedBodyIsRefused() throws {
     var client = Client()
     for coding in ["gzip", "br", "deflate, gzip"] {
         let refusal = try #require(

@@ -16,7 +16,7 @@ private func tag(_ form: String, revision: Int = 9) -> String {
     "\"\(revision)-00000000.1795343730000-\(form)-\(DocumentForm.text)\""
 }
 
-@Test func aWholeMap() throws {
+@Test func fullSeatMapIsRendered() throws {
     var client = Client()
     let answer = try client.response("GET", path, to: .seatMap(Sample.seatMapView()))
     #expect(answer.status == 200)
@@ -33,7 +33,7 @@ private func tag(_ form: String, revision: Int = 9) -> String {
     #expect(answer["holdfast-staleness-ms"] == "12")
 }
 
-@Test func aMapWithoutItsLayout() throws {
+@Test func seatMapIsRenderedWithoutItsLayout() throws {
     var client = Client()
     let answer = try client.response(
         "GET", path + "?include=availability", to: .seatMap(Sample.seatMapView()))
@@ -41,7 +41,7 @@ private func tag(_ form: String, revision: Int = 9) -> String {
     #expect(answer["etag"] == tag("a"))
 }
 
-@Test func aMapInTwoBitsASeat() throws {
+@Test func binarySeatMapHasTwoBitsPerSeat() throws {
     var client = Client()
     let answer = try client.response(
         "GET", path + "?include=availability", headers: [("Accept", "application/octet-stream")],
@@ -62,7 +62,7 @@ private func tag(_ form: String, revision: Int = 9) -> String {
     #expect(answer["cache-control"] == "no-store")
 }
 
-@Test func theMaxAgeIsConfigured() throws {
+@Test func seatMapMaxAgeIsConfigurable() throws {
     var client = Client()
     client.configuration.seatMapMaxAgeSeconds = 15
     client.configuration.seatMapStaleSeconds = 0
@@ -70,7 +70,7 @@ private func tag(_ form: String, revision: Int = 9) -> String {
     #expect(answer["cache-control"] == "private, max-age=15, stale-while-revalidate=0")
 }
 
-@Test func aMapThatIsKnownIsNotSentAgain() throws {
+@Test func unchangedSeatMapIsAnswered304() throws {
     var client = Client()
     for known in [
         tag("f"), "W/\(tag("f"))", "*", "\"x\", \(tag("f"))",
@@ -83,7 +83,7 @@ private func tag(_ form: String, revision: Int = 9) -> String {
         #expect(answer["content-type"] == nil)
         #expect(answer["holdfast-revision"] == "9")
     }
-    // The last one is of a version that named no history.
+    // The last tag is from a version that named no history.
     for stale in [tag("f", revision: 8), tag("a"), #""9-1795343730000-f""#] {
         let answer = try client.response(
             "GET", path, headers: [("If-None-Match", stale)], to: .seatMap(Sample.seatMapView()))
@@ -92,7 +92,7 @@ private func tag(_ form: String, revision: Int = 9) -> String {
 }
 
 /// Asks a renderer for maps, at times that the test chooses.
-private struct Asker {
+private struct MapClient {
     var renderer = ResponseRenderer(Client.configuration)
 
     enum Answer: Equatable {
@@ -111,7 +111,7 @@ private struct Asker {
         .zero + Milliseconds(10_000 + milliseconds)
     }
 
-    /// What the core's reply with this revision makes of the request.
+    /// The answer to the request when the core replies with this revision.
     mutating func ask(
         _ revision: UInt64, at milliseconds: Int64, query: String = "",
         staleness: Int64 = 3, asOf: WallTime = Sample.now
@@ -122,7 +122,7 @@ private struct Asker {
         let step = renderer.respond(
             to: try exchange(query), with: reply, at: time(milliseconds))
         switch step {
-        case .respond(let response): return try Asker.answer(response)
+        case .respond(let response): return try MapClient.answer(response)
         case .wait(let until):
             return .wait(milliseconds: Int64(until.nanoseconds / 1_000_000) - 10_000)
         }
@@ -130,7 +130,7 @@ private struct Asker {
 
     mutating func askCache(at milliseconds: Int64, query: String = "") throws -> Answer {
         try renderer.cachedResponse(to: try exchange(query), at: time(milliseconds))
-            .map(Asker.answer) ?? .nothing
+            .map(MapClient.answer) ?? .nothing
     }
 
     private static func answer(_ response: HTTPResponse) throws -> Answer {
@@ -144,8 +144,8 @@ private struct Asker {
     }
 }
 
-@Test func withinTheIntervalEverybodyGetsTheSameMap() throws {
-    var asker = Asker()
+@Test func seatMapIsRenderedOncePerInterval() throws {
+    var asker = MapClient()
     #expect(try asker.askCache(at: 0) == .nothing)
     #expect(try asker.ask(1, at: 0) == .revision("1", staleness: "3"))
     #expect(try asker.askCache(at: 99) == .revision("1", staleness: "102"))
@@ -160,7 +160,7 @@ private struct Asker {
 }
 
 @Test func aMapThatHasNotChangedIsConfirmedNotRendered() throws {
-    var asker = Asker()
+    var asker = MapClient()
     #expect(try asker.ask(1, at: 0) == .revision("1", staleness: "3"))
     #expect(
         try asker.ask(1, at: 150, staleness: 5, asOf: Sample.now + .seconds(1))
@@ -171,35 +171,35 @@ private struct Asker {
 }
 
 @Test func aLinearizableReadWaitsForTheNextRendering() throws {
-    var asker = Asker()
+    var asker = MapClient()
     let query = "?consistency=linearizable"
     #expect(try asker.ask(1, at: 0, query: query) == .revision("1", staleness: "3"))
     #expect(try asker.askCache(at: 10, query: query) == .nothing)
     #expect(try asker.ask(1, at: 10, query: query) == .revision("1", staleness: "3"))
     #expect(try asker.ask(2, at: 20, query: query) == .wait(milliseconds: 100))
     #expect(try asker.ask(3, at: 30, query: query) == .wait(milliseconds: 100))
-    // The first of those who waited has the newest rendered, whatever it came with.
+    // The first waiting request renders the newest map, whichever revision it brought.
     #expect(try asker.ask(2, at: 100, query: query) == .revision("3", staleness: "73"))
     #expect(try asker.ask(3, at: 100, query: query) == .revision("3", staleness: "3"))
     #expect(try asker.ask(4, at: 100, query: query) == .wait(milliseconds: 200))
 }
 
-@Test func anOlderAnswerThatComesLateChangesNothing() throws {
-    var asker = Asker()
+@Test func lateOlderSeatMapDoesNotReplaceANewerOne() throws {
+    var asker = MapClient()
     #expect(try asker.ask(5, at: 0) == .revision("5", staleness: "3"))
     #expect(try asker.ask(4, at: 500) == .revision("5", staleness: "503"))
     #expect(try asker.askCache(at: 500) == .nothing)
 }
 
 @Test func theAgeOfARenderingCountsForItsStaleness() throws {
-    var asker = Asker()
+    var asker = MapClient()
     #expect(try asker.ask(1, at: 0, staleness: 4_950) == .revision("1", staleness: "4950"))
     #expect(try asker.askCache(at: 50) == .revision("1", staleness: "5000"))
-    // From here on what was rendered may not be served, and a newer map not be rendered yet.
+    // Now the rendered map is too stale to serve, and a newer one may not be rendered yet.
     #expect(try asker.askCache(at: 51) == .nothing)
     #expect(try asker.ask(2, at: 51) == .wait(milliseconds: 100))
     #expect(try asker.ask(2, at: 100) == .revision("2", staleness: "3"))
-    // What the core allowed may have grown too old on its way here.
+    // A map that the core allowed may have become too stale on its way here.
     #expect(try asker.ask(3, at: 300, staleness: 5_000) == .revision("3", staleness: "5000"))
     guard case .refused(let detail) = try asker.ask(4, at: 400, staleness: 5_001) else {
         Issue.record("too stale, and served")
@@ -208,8 +208,8 @@ private struct Asker {
     #expect(detail?.contains("5001 ms ago; the limit is 5000 ms") == true)
 }
 
-/// Its revisions begin again, and another venue may have another layout.
-@Test func anEventThatIsMadeAgainHasItsOwnMap() throws {
+/// Its revisions start again, and another venue may have another layout.
+@Test func recreatedEventHasItsOwnSeatMap() throws {
     var cache = SeatMapCache(
         interval: Milliseconds(100), countMax: 2, seatsMax: 1_000, stalenessMax: .seconds(5))
     let old = Sample.seatMapView(revision: 7)
@@ -261,14 +261,14 @@ private struct Asker {
         let body = bodies.body(form, layout: layout)
         #expect(bodies.body(form, layout: layout) == body)
         var other = SeatMapBodies(of: Sample.seatMapView(asOf: Sample.now + .seconds(1)))
-        // Where the bytes differ, the tags do: caches rely on it.
+        // Caches rely on different bytes having different tags.
         #expect(other.tag(form) != bodies.tag(form))
         #expect((other.body(form, layout: layout) == body) == (form == .binary))
     }
 }
 
 @Test(arguments: [(2, 1_000), (9, 2 * Sample.seatMapView().states.count)])
-func onlySoManyEventsAreKept(countMax: Int, seatsMax: Int) {
+func numberOfCachedSeatMapsIsLimited(countMax: Int, seatsMax: Int) {
     var cache = SeatMapCache(
         interval: Milliseconds(100), countMax: countMax, seatsMax: seatsMax,
         stalenessMax: .seconds(5))

@@ -20,13 +20,13 @@ struct SeatingPlanRouteTests {
         return bytes
     }
 
-    @Test func aTableHasNoNameAndNoDrawing() throws {
+    @Test func tablePlanHasNoNameAndNoDrawing() throws {
         let plan = try answer(to: "Row\tSeat\nA\t1-3").document
         #expect(plan["format"]?.text == "table" && plan["drawing"] == .null)
         #expect(plan["venue"]?.keys == ["sections"])
     }
 
-    @Test func aPlanOfPretixHasBoth() throws {
+    @Test func pretixPlanHasANameAndADrawing() throws {
         let plan = try answer(
             to: """
                 {"name": "H", "zones": [{"name": "S", "rows": [{"row_number": "A",

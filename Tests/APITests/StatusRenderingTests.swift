@@ -19,7 +19,7 @@ private func status(
             featureLevel: .released, impairments: impairments))
 }
 
-@Test func theClustersStatus() throws {
+@Test func clusterStatusIsRendered() throws {
     var client = Client()
     client.key = nil
     let answer = try client.response(
@@ -54,7 +54,7 @@ private func status(
     #expect(answer["cache-control"] == "no-store")
 }
 
-@Test func aNodeTellsWhichProgramItRuns() throws {
+@Test func statusNamesTheNodesProgramVersion() throws {
     var client = Client()
     client.configuration.program = ProgramVersion(
         version: "1.2.3", commit: "abc", peerProtocol: "4 to 5", commands: 6, files: 10)
@@ -65,7 +65,7 @@ private func status(
                 + #""commands":6,"files":10}}"#))
 }
 
-@Test func aClusterWithoutALeaderHasNoURLOfOne() throws {
+@Test func statusWithoutALeaderHasNoLeaderURL() throws {
     var client = Client()
     let answer = try client.response(
         "GET", "/cluster/status", to: status(.candidate, leader: nil))
@@ -105,7 +105,7 @@ func aReadyNodeIsCaughtUpAndConnected(
 
 /// Payments, releases and reads still work.
 @Test(arguments: [("/readyz", "ready"), ("/leaderz", "leader")])
-func aNodeThatCanDoAPartStaysReadyAndSaysWhatDoesNotWork(
+func impairedNodeStaysReadyAndListsItsImpairments(
     _ path: String, _ word: String
 ) throws {
     var client = Client()
@@ -124,7 +124,7 @@ func aNodeThatCanDoAPartStaysReadyAndSaysWhatDoesNotWork(
     #expect(answer.body.contains("its clock differs from the other nodes'"))
 }
 
-@Test func whatOperatorsBegin() throws {
+@Test func operatorActionsAreRendered() throws {
     var client = Client()
     let transfer = try client.response("POST", "/cluster/transfer", to: .outcome(.done))
     #expect(transfer.status == 202)
@@ -148,7 +148,8 @@ func aNodeThatCanDoAPartStaysReadyAndSaysWhatDoesNotWork(
     (.unfitTarget, 422, "invalid_field"),
     (.transferring(to: NodeID(1)), 409, "idempotency_in_progress"),
 ])
-func aTransferThatIsNotPossible(_ refusal: TransferError, _ status: Int, _ code: String) throws {
+func everyTransferErrorHasItsProblem(_ refusal: TransferError, _ status: Int, _ code: String) throws
+{
     var client = Client()
     let answer = try client.response("POST", "/cluster/transfer", to: .transferFailed(refusal))
     #expect(answer.status == status)
@@ -165,7 +166,7 @@ func aTransferThatIsNotPossible(_ refusal: TransferError, _ status: Int, _ code:
     (.tooMany(limit: 7), 422, "limit_exceeded"),
     (.noQuorum(silent: [NodeID(2), NodeID(3)], skewed: []), 409, "no_quorum"),
 ])
-func aChangeOfMembersThatIsNotPossible(
+func everyMembershipChangeErrorHasItsProblem(
     _ refusal: MembershipChangeError, _ status: Int, _ code: String
 ) throws {
     var client = Client()
@@ -178,7 +179,7 @@ func aChangeOfMembersThatIsNotPossible(
     )
 }
 
-@Test func aBackupSaysWhatItIs() throws {
+@Test func backupResponseDescribesTheBackup() throws {
     var client = Client()
     let (exchange, decision) = try client.decode("GET", "/cluster/backup", body: [])
     guard case .backup = decision else {
@@ -200,7 +201,9 @@ func aChangeOfMembersThatIsNotPossible(
     (BackupRefusal.busy, "overloaded", "60"), (.unavailable, "overloaded", "5"),
     (.storageFull, "storage_full", "60"), (.failed, "not_ready", "60"),
 ])
-func aBackupThatIsNotPossible(_ refusal: BackupRefusal, _ code: String, _ seconds: String) throws {
+func everyBackupRefusalHasItsProblem(_ refusal: BackupRefusal, _ code: String, _ seconds: String)
+    throws
+{
     let exchange = try Client().exchange("GET", "/cluster/backup")
     let answer = try Client.receive(exchange.problemResponse(refusal))
     #expect(answer.status == 503)

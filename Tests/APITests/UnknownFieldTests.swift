@@ -63,7 +63,7 @@ extension Received {
 
 private let strict = ["handling=strict"]
 
-@Suite struct UnknownFields {
+@Suite struct UnknownFieldTests {
     @Test(arguments: [
         (OpenCall.cancel, "refund_reason", #""2 guests ill""#), (.cancel, "refund_id", "4711"),
         (.cancel, "full_refund", "true"), (.cancel, "cancellation_fee", "0"),
@@ -124,7 +124,7 @@ private let strict = ["handling=strict"]
         #expect(hold.wishes?.tickets == [:])
     }
 
-    @Test func aChangeWhoseOnlyValueDoesNotFitIsRefusedForThatValue() throws {
+    @Test func changeWithOnlyAnInvalidValueIsRefusedForThatValue() throws {
         let call = OpenCall(method: "PATCH", path: OpenCall.holdChange.path)
         #expect(try call.answer(#""holder":{"email":"none"}"#).blamed == ["holder.email"])
     }
@@ -155,7 +155,8 @@ private let strict = ["handling=strict"]
         ),
         (.hold, #""ttl_seconds":5"#, ""),
     ])
-    func theWarningNamesThem(_ call: OpenCall, _ fields: String, _ warning: String) throws {
+    func warningNamesTheUnknownFields(_ call: OpenCall, _ fields: String, _ warning: String) throws
+    {
         #expect(try call.answer(fields).warning == warning)
     }
 
@@ -172,7 +173,7 @@ private let strict = ["handling=strict"]
     }
 
     @Test(arguments: [1, 500])
-    func theWarningIsShort(nameLength: Int) throws {
+    func unknownFieldWarningIsShort(nameLength: Int) throws {
         let name = String(repeating: "é", count: nameLength)
         let fields = (1...100).map { "\"\($0)\(name)\":1" }.joined(separator: ",")
         let warning = try OpenCall.hold.answer(fields).warning
@@ -203,7 +204,7 @@ private let strict = ["handling=strict"]
         #""Status":"paused""#, #""lisetd":false"#, #""on_sale":false"#,
         #""draft":true,"listed":false"#,
     ])
-    func aDraftIsNotPublished(_ fields: String) throws {
+    func eventMeantAsADraftIsNotPublished(_ fields: String) throws {
         #expect(try OpenCall.event.answer(fields).status == 400)
     }
 
@@ -212,12 +213,12 @@ private let strict = ["handling=strict"]
         #""status":"confirmed""#, #""state":"NY""#, #""private_note":true"#, #""hidden":null"#,
         #""visibility":"public""#, #""published_at":"2026-01-01""#, #""status":1"#,
     ])
-    func anEventThatIsNotPublishedByMistakeIsCreated(_ fields: String) throws {
+    func eventIsCreatedIfNoIgnoredFieldMeansDraft(_ fields: String) throws {
         #expect(try OpenCall.event.answer(fields).status == 200)
     }
 
     @Test(arguments: ["org", "organisation", "tenantId", "expires_in", "ttl", "scopes", "event_id"])
-    func aKeyDoesNotLoseARestriction(_ name: String) throws {
+    func keyWithAnUnknownRestrictionIsRefused(_ name: String) throws {
         #expect(try OpenCall.key.answer("\"\(name)\":\"x\"").blamed == [name])
     }
 }

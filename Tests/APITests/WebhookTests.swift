@@ -8,7 +8,7 @@ import Testing
 @testable import API
 
 private let body = Array(#"{"id":"e1"}"#.utf8)
-/// HMAC-SHA256 of `1795343730.{"id":"e1"}`, made with Python's hmac: by `whsec_test`, by `other`.
+/// HMAC-SHA256 of `1795343730.{"id":"e1"}` by Python's hmac, with `whsec_test` and with `other`.
 private let ours = "02ac13bf0fc4d8da5e53c2875b605be53439910929ac6a8477dc86730a61980b"
 private let others = "7154be19cef4405cebeb7c27760d099aa15a61b543880a02290d9dc874592524"
 
@@ -53,7 +53,7 @@ private func status(
     ("", 400),
     (nil, 400),
 ])
-func onlyASignatureOfOursOpensTheDoor(_ signature: String?, _ expected: Int) throws {
+func webhookNeedsASignatureWithOurSecret(_ signature: String?, _ expected: Int) throws {
     #expect(try status(signature) == expected)
 }
 
@@ -64,7 +64,7 @@ func onlyASignatureOfOursOpensTheDoor(_ signature: String?, _ expected: Int) thr
     #expect(try status(signature, []) == 400)
 }
 
-@Test func aSignatureHoldsForFiveMinutesEitherWay() throws {
+@Test func webhookSignatureIsValidForFiveMinutesEitherWay() throws {
     let signature = "t=1795343730,v1=\(ours)"
     for (offset, expected) in [
         (300_000, 200), (-300_000, 200), (300_001, 400), (-300_001, 400), (299_999, 200),
@@ -73,7 +73,7 @@ func onlyASignatureOfOursOpensTheDoor(_ signature: String?, _ expected: Int) thr
     }
 }
 
-@Test func aProviderMustBeKnown() throws {
+@Test func webhookOfAnUnknownProviderIsNotFound() throws {
     #expect(try status("t=1795343730,v1=\(ours)", provider: "stripe") == 404)
     #expect(try status("t=1795343730,v1=\(ours)", provider: "Simulated") == 404)
 }
@@ -120,7 +120,7 @@ private func notice(
     ("processing", .processing), ("succeeded", .succeeded), ("declined", .declined),
     ("cancelled", .cancelled),
 ])
-func aPaymentIsReadByItsStatus(_ word: String, _ status: ProviderPayment.Status) {
+func paymentWebhookIsDecodedInEveryStatus(_ word: String, _ status: ProviderPayment.Status) {
     let subject = ProviderNotice.Subject(of: notice(status: word))
     guard case .payment(let id, let payment) = subject else {
         Issue.record("\(word)")
@@ -134,7 +134,7 @@ func aPaymentIsReadByItsStatus(_ word: String, _ status: ProviderPayment.Status)
                 currency: "EUR"))
 }
 
-@Test func aRefundIsReadByOurOwnID() {
+@Test func refundWebhookIsMatchedByOurRefundID() {
     let ids = #","refund_id":"simr_1","holdfast_refund_id":"\#(Sample.refundText)""#
     let subject = ProviderNotice.Subject(of: notice(object: "refund", more: ids))
     guard case .refund(let refund, let reference, let amount, false) = subject else {
@@ -146,7 +146,7 @@ func aPaymentIsReadByItsStatus(_ word: String, _ status: ProviderPayment.Status)
     #expect(amount == 4_500)
 }
 
-@Test func aDisputeIsReadByThePaymentItIsAbout() {
+@Test func disputeWebhookIsMatchedByItsPayment() {
     func subject(_ reference: String) -> ProviderNotice.Subject {
         ProviderNotice.Subject(
             of: notice(object: "dispute", status: "lost", more: #","dispute_id":"\#(reference)""#))
@@ -170,7 +170,7 @@ func aPaymentIsReadByItsStatus(_ word: String, _ status: ProviderPayment.Status)
     notice(object: "refund", more: #","refund_id":"r","holdfast_refund_id":"ref_x""#),
     notice() + [0x7D],
 ])
-func whatIsForeignOrUnreadableIsUnmatched(_ body: [UInt8]) {
+func foreignOrUnreadableWebhookIsUnmatched(_ body: [UInt8]) {
     guard case .unmatched = ProviderNotice.Subject(of: body) else {
         Issue.record("\(String(decoding: body, as: UTF8.self))")
         return

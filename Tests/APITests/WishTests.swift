@@ -18,7 +18,7 @@ private func hold(_ more: String, as key: String = Client.seller) throws -> NewH
 
 // MARK: what a hold may ask for
 
-@Test func seatsMayBeLeftToChoose() throws {
+@Test func holdMayAskForAPick() throws {
     let plain = try #require(try hold(#""pick":{"quantity":2}"#)?.wishes)
     #expect(plain.pick == SeatPick(quantity: 2))
     let fussy = try #require(
@@ -51,7 +51,7 @@ private func hold(_ more: String, as key: String = Client.seller) throws -> NewH
         "exchange.seat_ids"
     ),
 ])
-func otherWishesAreRefused(_ more: String, _ status: Int, _ field: String) throws {
+func invalidHoldOptionsAreRefused(_ more: String, _ status: Int, _ field: String) throws {
     var client = Client()
     client.key = Client.seller
     let body = #"{"client_reservation_id":"k","user_id":"u",\#(more)}"#
@@ -93,8 +93,8 @@ func otherWishesAreRefused(_ more: String, _ status: Int, _ field: String) throw
     #expect(refused.blamed == ["exchange.order_id"])
 }
 
-/// Whoever knows an order's id reads the order.
-@Test func aBuyerIsNotToldWhoseSeatsHeGets() throws {
+/// Anybody who knows an order's id can read the order.
+@Test func buyerDoesNotSeeAnotherUsersOrderIDInAnExchange() throws {
     var client = Client()
     var held = Sample.holdView()
     var bought = Sample.orderView()
@@ -125,7 +125,7 @@ func otherWishesAreRefused(_ more: String, _ status: Int, _ field: String) throw
     }
 }
 
-@Test func whoFindsTooFewSeatsIsToldHowMany() throws {
+@Test func tooFewSeatsProblemGivesTheAvailableCount() throws {
     var client = Client()
     let answer = try client.response(
         "POST", holds, to: .outcome(.refused(.tooFewSeats(available: 1))))
@@ -134,10 +134,10 @@ func otherWishesAreRefused(_ more: String, _ status: Int, _ field: String) throw
     #expect(answer.document?["available"]?.integer == 1)
 }
 
-// MARK: calls around it
+// MARK: related calls
 
-/// Whoever could guess a user would see what he buys.
-@Test func aBasketIsNeverOpen() throws {
+/// Otherwise anybody who can guess a user id would see what that user buys.
+@Test func listingAUsersHoldsAlwaysNeedsAKey() throws {
     var client = Client()
     client.configuration.openSales = true
     client.key = nil
@@ -184,7 +184,7 @@ func otherWishesAreRefused(_ more: String, _ status: Int, _ field: String) throw
         "sections[0].rows[0].seats"
     ),
 ])
-func otherSectionsAreRefused(_ section: String, _ status: Int, _ field: String) throws {
+func invalidSectionsAreRefused(_ section: String, _ status: Int, _ field: String) throws {
     do {
         _ = try VenueBody(Array(#"{"name":"Club","sections":[\#(section)]}"#.utf8))
         Issue.record("\(section) is taken")

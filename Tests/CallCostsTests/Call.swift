@@ -2,21 +2,21 @@ import API
 import Fuzzing
 import HTTPProtocol
 
-/// A request that takes as much as one to its endpoint may.
+/// A request that is as expensive as its endpoint allows.
 struct Call {
     let endpoint: Endpoint
-    /// What makes it large.
+    /// Describes what makes the request expensive.
     let name: String
     private let target: (_ repetition: Int) -> String
     private let body: String
     private let headers: [String]
 
-    /// Of an ordinary request, so that its thread is the node's.
+    /// The limit for an ordinary request, which the node's own thread handles.
     static let bodyBytesMax = 64 * 1_024 - 1
 
     /// - Parameters:
     ///   - target: the path with its query, at each repetition.
-    ///   - body: in it `@` stands for the number of the repetition, from 1.
+    ///   - body: a text in which `@` stands for the number of the repetition, from 1.
     init(
         _ endpoint: Endpoint, _ name: String, _ target: @escaping (Int) -> String,
         _ body: String = "", headers: [String] = []
@@ -52,14 +52,14 @@ struct Call {
         return Array(head.utf8) + body
     }
 
-    /// The provider's, and as many others as a header may have.
+    /// The provider's signature, and as many others as a header may have.
     private static func signature(of body: [UInt8]) -> String {
         let others = String(repeating: ",v1=" + String(repeating: "0", count: 64), count: 200)
         return
             "Stripe-Signature: \(NodeStage.signature(of: body, at: NodeStage.start))\(others)\r\n"
     }
 
-    /// Text between two others, as often as a body has room for it.
+    /// Repeats an item between two texts, as often as it fits into a body.
     static func repeated(
         _ before: String, _ after: String, separator: String = ",",
         bytesMax: Int = Call.bodyBytesMax, countMax: Int = .max, _ item: (Int) -> String

@@ -3,8 +3,8 @@ import Foundation
 import Fuzzing
 import Testing
 
-/// Nobody who calls takes the node's thread for long: others would wait, and a leader would be
-/// lost. In place of a time that depends on the machine, each call is compared with a hold.
+/// No call may occupy the node's thread for long, because others would wait and a leader would be
+/// deposed. Times depend on the machine, so each call is compared with a hold.
 @Test func noCallTakesTheThreadForLong() throws {
     // `scripts/bench-calls` asks for the figures, in a state as large as the limits allow.
     guard ProcessInfo.processInfo.environment["HOLDFAST_CALLS"] == nil else {

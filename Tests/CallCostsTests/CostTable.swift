@@ -2,27 +2,27 @@ import API
 import Fuzzing
 import HTTPProtocol
 
-/// What each call takes of the node's thread.
+/// The time that each call takes on the node's thread.
 struct CostTable {
-    /// A call, and what it took.
+    /// A call and its cost.
     struct Row {
         let call: Call
         let cost: StagedAnswer
-        /// Its longest turn, by all that a hold for two seats takes.
+        /// Its longest turn, divided by the total time of a hold for two seats.
         let ratio: Int
     }
 
-    /// Of a hold for two seats.
+    /// The cost of a hold for two seats.
     let hold: StagedAnswer
     let rows: [Row]
 
     private static let holdCount = 50
 
     /// Each call is made once, because the first may have to build what later ones find.
-    init(_ size: Ground.Size) throws {
+    init(_ size: Fixture.Size) throws {
         let stage = try NodeStage(
-            Ground(size, shardCount: NodeStage.shardCount, at: NodeStage.start).inventory)
-        // Their seats are none that the other calls ask for.
+            Fixture(size, shardCount: NodeStage.shardCount, at: NodeStage.start).inventory)
+        // These holds use seats that no other call asks for.
         let holds = try (0..<Self.holdCount).map {
             try stage.send(WorstCalls.hold.request(1_000 + $0))
         }
@@ -39,7 +39,7 @@ struct CostTable {
         self.hold = hold
     }
 
-    /// For people, the dearest call first.
+    /// The table as text, with the most expensive call first.
     var text: String {
         let head = ["call", "", "status", "answer", "longest, ms", "all, ms", "holds"]
         let cells = rows.sorted { $0.cost.longestNanoseconds > $1.cost.longestNanoseconds }.map {

@@ -9,24 +9,24 @@ enum Hall: String, CaseIterable {
     case plain
     /// As many rows, sections and seats as there may be.
     case great
-    /// One row of labels that no table of bytes finds when they are typed a little differently.
+    /// One row of labels that an exact lookup misses when they are typed slightly differently.
     case odd
     /// Rows of seats that are all accessible.
     case accessible
 
-    var id: VenueID { VenueID.derived(owner: Ground.owner, key: rawValue) }
+    var id: VenueID { VenueID.derived(owner: Fixture.owner, key: rawValue) }
 
     /// The id of a row with that of its section, as prices name it.
     func rowID(_ row: Int) -> String {
         switch self {
         case .small, .plain, .odd: "S-A"
-        case .great: "S\(row / Ground.rowsOfSection)-R\(row % Ground.rowsOfSection)"
+        case .great: "S\(row / Fixture.rowsOfSection)-R\(row % Fixture.rowsOfSection)"
         case .accessible: "S-R\(row)"
         }
     }
 
     /// A price of its own for as many rows as there may be. Neighbouring rows differ.
-    func rowPrices(_ amount: Int64, _ size: Ground.Size) -> [SectionPrice] {
+    func rowPrices(_ amount: Int64, _ size: Fixture.Size) -> [SectionPrice] {
         let rows = sections(size).reduce(0) { $0 + $1.rows.count }
         return [SectionPrice(section: "*", amount: amount)]
             + (0..<min(size.prices, rows)).map { row in
@@ -37,18 +37,18 @@ enum Hall: String, CaseIterable {
     /// The label of a seat of the odd row.
     static func oddLabel(_ seat: Int) -> String { "Süd - \(seat)" }
 
-    func sections(_ size: Ground.Size) -> [LayoutSection] {
+    func sections(_ size: Fixture.Size) -> [LayoutSection] {
         switch self {
         case .small: [section("S", [LayoutRow(id: "A", seats: .range(first: 1, last: 10))])]
         case .plain: [section("S", [LayoutRow(id: "A", seats: .range(first: 1, last: 100_000))])]
         case .great:
-            (0..<size.rows / Ground.rowsOfSection).map { number in
+            (0..<size.rows / Fixture.rowsOfSection).map { number in
                 section(
                     "S\(number)",
-                    (0..<Ground.rowsOfSection).map { row in
+                    (0..<Fixture.rowsOfSection).map { row in
                         LayoutRow(
                             id: "R\(row)",
-                            seats: .range(first: 1, last: UInt32(Ground.seatsOfRow)))
+                            seats: .range(first: 1, last: UInt32(Fixture.seatsOfRow)))
                     })
             }
         case .odd:
@@ -96,6 +96,6 @@ enum Show: String, CaseIterable {
     }
 
     func id(_ shardCount: Int) -> EventID {
-        EventID.derived(owner: Ground.owner, key: rawValue, shardCount: shardCount)
+        EventID.derived(owner: Fixture.owner, key: rawValue, shardCount: shardCount)
     }
 }

@@ -6,7 +6,7 @@ import Primitives
 extension WorstCalls {
     var newVenues: [Call] {
         let head = #"{"name":"N","sections":[{"id":"S","name":"N","rows":["#
-        let range = #"{"id":"A","seats":{"from":1,"to":\#(size.rows * Ground.seatsOfRow)}}"#
+        let range = #"{"id":"A","seats":{"from":1,"to":\#(size.rows * Fixture.seatsOfRow)}}"#
         let row = #"{"id":"A","seats":["#
         let labels = { (number: Int) in "\"\(number)\"" }
         return [
@@ -28,7 +28,7 @@ extension WorstCalls {
 
     var seatingPlans: [Call] {
         let head = #"{"text":"Row,Seat\n"#
-        let seats = size.rows * Ground.seatsOfRow
+        let seats = size.rows * Fixture.seatsOfRow
         return [
             Call(.readSeatingPlan, "one range", "/seating-plans", head + #"A,1-\#(seats)"}"#),
             Call(
@@ -51,8 +51,8 @@ extension WorstCalls {
             + #""currency":"EUR"\#(more)"#
     }
 
-    /// As many prices as a body has room for, each of a row.
-    /// - Parameter dash: between the ids of a section and a row.
+    /// As many row prices as fit into a body.
+    /// - Parameter dash: the separator between the ids of a section and a row.
     private func prices(behind known: String, dash: String = "-") -> String {
         let before = "{" + known + #","prices":{"*":1"#
         return Call.repeated(before, "}}", separator: "", countMax: size.rows) { row in

@@ -2,16 +2,16 @@ import API
 import Inventory
 import Primitives
 
-// Orders, and what operators ask.
+// Calls about orders, and operators' calls.
 extension WorstCalls {
     func orders(_ endpoint: Endpoint) -> [Call] {
         let plain = Show.plain.id(8)
         let table = ["Accept: text/csv"]
         func hold(_ repetition: Int) -> String {
-            "/reservations/\(Ground.hold(20 + 2 * repetition, of: plain).text)"
+            "/reservations/\(Fixture.hold(20 + 2 * repetition, of: plain).text)"
         }
         func order(_ repetition: Int) -> String {
-            "/orders/\(Ground.order(2 * repetition + 1, of: plain).text)"
+            "/orders/\(Fixture.order(2 * repetition + 1, of: plain).text)"
         }
         return switch endpoint {
         case .readHold: [Call(endpoint, "100 seats", hold)]

@@ -2,7 +2,7 @@ import API
 import Inventory
 import Primitives
 
-// Holds, and what becomes of them.
+// Calls that create and change holds.
 extension WorstCalls {
     private static let known = #""client_reservation_id":"@","user_id":"u""#
     /// The names of many seats, each typed a little differently.
@@ -47,7 +47,7 @@ extension WorstCalls {
 
     /// Seats that the cluster chooses.
     var chosen: [Call] {
-        let sections = (0..<size.rows / Ground.rowsOfSection).map { "\"S\($0) \"" }
+        let sections = (0..<size.rows / Fixture.rowsOfSection).map { "\"S\($0) \"" }
         return [
             pick("two, where every second is taken", .great, #""quantity":2"#),
             pick(
@@ -87,11 +87,11 @@ extension WorstCalls {
         return [
             Call(
                 .amendHold, "100 seats that are not there",
-                { "/reservations/\(Ground.hold(2 * $0, of: event).text)" },
+                { "/reservations/\(Fixture.hold(2 * $0, of: event).text)" },
                 #"{"release_seat_ids":[\#(misspelt(100))]}"#),
             Call(
                 .amendHold, "unknown fields",
-                { "/reservations/\(Ground.hold(2 * $0, of: event).text)" },
+                { "/reservations/\(Fixture.hold(2 * $0, of: event).text)" },
                 Self.unknownFields(behind: #""extend_seconds":1"#)),
         ]
     }
@@ -99,7 +99,7 @@ extension WorstCalls {
     var purchases: [Call] {
         let event = Show.plain.id(8)
         func path(_ repetition: Int) -> String {
-            "/reservations/\(Ground.hold(50 + 2 * repetition, of: event).text)/commit"
+            "/reservations/\(Fixture.hold(50 + 2 * repetition, of: event).text)/commit"
         }
         let known = #""idempotency_key":"p","payment_token":"tok_visa""#
         return [

@@ -3,24 +3,24 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// For each endpoint the requests that take most of a node, as far as its limits allow them.
+/// For each endpoint, the most expensive requests that its limits allow.
 struct WorstCalls {
-    let size: Ground.Size
+    let size: Fixture.Size
     let shardCount: Int
 
-    init(_ size: Ground.Size, shardCount: Int = 8) {
+    init(_ size: Fixture.Size, shardCount: Int = 8) {
         self.size = size
         self.shardCount = shardCount
     }
 
-    /// What all others are compared with: a hold for two seats by their names.
+    /// The baseline for all other calls, a hold for two named seats.
     static var hold: Call {
         Call(
             .hold, "plain", "/events/\(Show.plain.id(8).text)/reservations",
             #"{"client_reservation_id":"plain @","user_id":"u","seat_ids":["S-A-1@","S-A-2@"]}"#)
     }
 
-    /// Every endpoint has some: the compiler sees to it.
+    /// The exhaustive switch ensures that every endpoint has some calls.
     func of(_ endpoint: Endpoint) -> [Call] {
         switch endpoint {
         case .createVenue: newVenues
@@ -67,15 +67,15 @@ struct WorstCalls {
         "/events/\(show.id(shardCount).text)\(rest)"
     }
 
-    /// A seat of the odd row, typed as somebody would who sees no blanks.
+    /// A seat of the odd row, typed without one of its spaces.
     static func misspelt(_ seat: Int) -> String { "\"S-A-Süd -\(seat)\"" }
 
-    /// A body of fields that nobody knows, behind some that are needed.
+    /// A body with the required fields, followed by unknown ones.
     static func unknownFields(behind known: String) -> String {
         Call.repeated("{" + known, "}", separator: "") { #","field\#($0)":1"# }
     }
 
-    /// An object in an object, as deep as JSON may be here, again and again.
+    /// A body with many fields, each nested as deeply as the parser allows.
     static func deepFields(behind known: String) -> String {
         Call.repeated("{" + known, "}", separator: "") {
             ",\"f\($0)\":" + String(repeating: "[", count: 31) + String(repeating: "]", count: 31)

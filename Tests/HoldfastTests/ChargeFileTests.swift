@@ -3,7 +3,7 @@ import Testing
 
 @testable import holdfast
 
-/// What is read of a provider's list of charges.
+/// Reading a provider's list of charges.
 struct ChargeFileTests {
     private func read(_ text: String) throws -> ChargeFile {
         let folder = try TemporaryDirectory()
@@ -32,7 +32,7 @@ struct ChargeFileTests {
         #expect(file.foreignCount == 1)
     }
 
-    /// Its notes tell whose a payment is, if they are there.
+    /// The notes, if present, identify our payment.
     @Test func razorpaysExportIsRead() throws {
         let file = try read(
             """
@@ -48,7 +48,7 @@ struct ChargeFileTests {
         #expect(file.charges[0].names == ["pay_1", "order_2", "pay_N1"])
     }
 
-    /// Its documentation has other names, and no column for refunds.
+    /// Razorpay's documentation has other column names, and no column for refunds.
     @Test func razorpaysReportIsRead() throws {
         let file = try read(
             """
@@ -68,7 +68,7 @@ struct ChargeFileTests {
 
     private static let head = "id,amount,amount_refunded,currency,order_id\n"
 
-    /// Without it a charge is taken for what it isn't.
+    /// Otherwise a charge would be misread.
     @Test(
         arguments: [
             ("id,Amount,Amount Refunded,Currency\nch_1,1.00,0,eur", "(metadata)"),
@@ -77,7 +77,7 @@ struct ChargeFileTests {
             (head + "a,1.00,0,eur,\"b\nc,1.00,0,eur,d", "line 2"), (head + "a,,0,eur,b", "line 2"),
             (#"{"data":[{"payment_id":"a"}]}"#, "without an amount"),
         ])
-    func whatIsMissingIsAnError(_ text: String, _ reason: String) {
+    func missingColumnOrValueIsAnError(_ text: String, _ reason: String) {
         let error = #expect(throws: CommandFailure.self) { try read(text) }
         #expect(error?.reason.contains(reason) == true, "\(error?.reason ?? "")")
     }

@@ -14,7 +14,7 @@ struct MoneyTests {
         #expect(try Currency(code).minorUnits(of: text) == amount)
     }
 
-    /// 1,200 is twelve hundred to some, and little more than one to others.
+    /// 1,200 is twelve hundred in some countries, and little more than one in others.
     @Test(
         arguments: [
             ("EUR", "1,200"), ("EUR", "1.200"), ("KWD", "1,200"), ("EUR", "4.505"), ("JPY", "45.0"),
@@ -22,7 +22,7 @@ struct MoneyTests {
             ("EUR", "1.2.3"),
             ("EUR", "10000000000.01"), ("EUR", "99999999999999999999"), ("EUR", "1e2"),
         ])
-    func whatIsNoAmountIsRefused(_ code: String, _ text: String) {
+    func invalidAmountIsRefused(_ code: String, _ text: String) {
         #expect(throws: CommandFailure.self) { try Currency(code).minorUnits(of: text) }
     }
 
@@ -33,7 +33,9 @@ struct MoneyTests {
             ("JPY", "4,500", 4_500), ("JPY", "1.234.567", 1_234_567),
             ("KWD", "1,200.500", 1_200_500),
         ])
-    func tablesSetThousandsApart(_ code: String, _ text: String, _ amount: Int64) throws {
+    func amountsInTablesMayHaveThousandsSeparators(_ code: String, _ text: String, _ amount: Int64)
+        throws
+    {
         #expect(try Currency(code).minorUnits(inTable: text) == amount)
     }
 
@@ -60,7 +62,7 @@ struct MoneyTests {
             "2027-01-16T19:30+01:00", "2027-01-16 18:30Z", "2027-01-16T18:30:00Z",
             "2027-01-16T18:30:00.000Z",
         ])
-    func secondsMayBeLeftOut(_ text: String) throws {
+    func secondsOfATimeMayBeOmitted(_ text: String) throws {
         #expect(try moment(text, "--starts") == "2027-01-16T18:30:00.000Z")
     }
 

@@ -7,7 +7,7 @@ import Testing
 
 @testable import holdfast
 
-/// What `holdfast new-cluster` writes must be what nodes read.
+/// Nodes must accept the files that `holdfast new-cluster` writes.
 struct NewClusterTests {
     private func cluster(_ words: [String]) throws -> NewCluster {
         try NewCluster(CommandWords(words, NewClusterCommand.syntax))
@@ -57,11 +57,11 @@ struct NewClusterTests {
         let bytes = try readFile("/\(root)/cluster-configs/\(example).json")
         let own = limits(try cluster(["--node", "10.0.0.1"]).files[0].text)
         let others = limits(String(decoding: bytes, as: UTF8.self))
-        // The lone node sells to browsers as it comes, and limits them further.
+        // The single-node example sells to browsers by default, so it has further limits.
         #expect(example.hasPrefix("one") ? own.isSubset(of: others) : own == others)
     }
 
-    /// Debian knows a machine's own name as 127.0.1.1, which the other nodes can't reach.
+    /// Debian resolves a machine's own name to 127.0.1.1, which the other nodes can't reach.
     @Test(arguments: [("alpha", "0.0.0.0:10100"), ("10.0.0.1", "10.0.0.1:10100")])
     func theSimulatedProviderListensForAllNodes(_ host: String, _ address: String) throws {
         let cluster = try cluster(["--node", host, "--node", "beta", "--node", "gamma"])
@@ -76,7 +76,7 @@ struct NewClusterTests {
         #expect(nodes.allSatisfy { $0.payments.url == "http://127.0.0.1:10100" })
     }
 
-    @Test func theKeysAreThoseOfTheDigests() throws {
+    @Test func keyFilesMatchTheConfiguredDigests() throws {
         let cluster = NewCluster(nodes: [], payments: .simulated, edges: [])
         let text = try #require(cluster.kubernetesFiles.first).text
         for file in cluster.keyFiles {
@@ -86,7 +86,7 @@ struct NewClusterTests {
         }
     }
 
-    @Test func nothingIsWrittenOverKeys() throws {
+    @Test func existingKeysAreNeverOverwritten() throws {
         let folder = try TemporaryDirectory()
         let words = ["--node", "10.0.0.1", "--dir", folder.file("cluster")]
         #expect(NewClusterCommand.command.run(words) == 0)
@@ -105,7 +105,7 @@ struct NewClusterTests {
             ["--node", "a", "--edge", "b"],
             ["--node", "a", "--payments", "cash"],
         ])
-    func refusesWhatItDoesNotKnow(_ words: [String]) {
+    func invalidNewClusterArgumentsAreRefused(_ words: [String]) {
         #expect(throws: CommandFailure.self) { try cluster(words) }
     }
 }

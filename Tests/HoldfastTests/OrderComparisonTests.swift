@@ -6,7 +6,7 @@ import Testing
 
 @testable import holdfast
 
-/// What `holdfast order compare` makes of a provider's charges.
+/// The advice that `holdfast order compare` derives from a provider's charges.
 struct OrderComparisonTests {
     /// An order, as the cluster and the shop's records have it.
     private static func order(
@@ -41,7 +41,7 @@ struct OrderComparisonTests {
                 + #""reference":"pi_12"}"#
         ]
 
-    /// - Parameter blocks: answers the request of that number, from 1, to keep seats.
+    /// - Parameter blocks: answers each request to block seats, by its number from 1.
     private func shell(
         _ blocks: @escaping (Int) -> StubServer.Answer = { _ in .json(.ok, "{}") }
     ) throws -> Shell {
@@ -63,8 +63,8 @@ struct OrderComparisonTests {
         }
     }
 
-    /// - Parameter changes: the orders in the shop's records, in their order.
-    /// - Returns: each advice, or why there is none.
+    /// - Parameter changes: the orders in the shop's records, in order.
+    /// - Returns: each piece of advice, or why there is none.
     private func advice(
         _ charges: [String], changes: [String] = [], in shell: Shell
     ) throws -> [String] {
@@ -87,8 +87,8 @@ struct OrderComparisonTests {
         }
     }
 
-    /// A part of the money may have been given back for any seat, or for none.
-    @Test func anOrderIsCancelledOnlyIfAllOfItsMoneyWasGivenBack() throws {
+    /// A partial refund may have been for any seat, or for none.
+    @Test func orderIsCancelledOnlyIfItWasFullyRefunded() throws {
         let shell = try shell()
         #expect(try advice([Self.charge(1), Self.charge(2)], in: shell) == [])
         #expect(
@@ -99,8 +99,8 @@ struct OrderComparisonTests {
                 ])
     }
 
-    /// In the same steps, by which the provider knows its refunds.
-    @Test func theShopsRecordsTellWhichSeatsWereGivenBack() throws {
+    /// The cancellations are repeated in the same steps, so the provider recognises its refunds.
+    @Test func shopsRecordsShowWhichSeatsWereRefunded() throws {
         let changes = [
             Self.order(2, "bob", ["B-1", "B-2", "B-3"]), Self.order(2, "bob", ["B-1", "B-3"]),
             Self.order(2, "bob", ["B-1"]),
@@ -114,14 +114,14 @@ struct OrderComparisonTests {
                     "cancel ord_1 again",
                     "cancel B-2 of ord_2 again, then cancel B-3 of ord_2 again",
                 ])
-        // He has the seats, and a part of the money.
+        // The buyer has the seats, and a part of the money.
         #expect(
             try advice(
                 [Self.charge(2, refunded: 900)], changes: Array(changes.prefix(1)), in: shell)
                 == ["unclear: 9.00 EUR of ord_2 was refunded. For which seats, if any?"])
     }
 
-    @Test func anExchangeIsRepeated() throws {
+    @Test func comparisonAdvisesRepeatingALostExchange() throws {
         let former = #","exchange":{"order_id":"ord_1","seat_ids":["A-1"]}"#
         let changes = [
             Self.order(1, "ann", ["A-2"]), Self.order(3, "ann", ["D-1"], former),
@@ -159,14 +159,14 @@ struct OrderComparisonTests {
             ])
     }
 
-    /// No provider's list has what was paid in cash, or was free.
+    /// Cash payments and free orders are in no provider's list.
     @Test func aLostOrderNeedsNoCharge() throws {
         let cash = Self.order(3, "eve", ["D-1"], by: "external")
         #expect(
             try advice([], changes: [cash], in: shell()) == ["honour: the seats are kept"])
     }
 
-    /// Whoever has the seats by now: the payment by hand names the charge.
+    /// The manual payment names the charge, whoever has the seats by now.
     @Test func anOrderIsHonouredOnce() throws {
         let shell = try shell()
         let changes = [Self.order(12, "eve", ["C-1"])]
@@ -175,8 +175,8 @@ struct OrderComparisonTests {
         #expect(try advice([], changes: exchanged, in: shell) == [])
     }
 
-    /// Their money was given back after the backup, and then somebody else bought them.
-    @Test func seatsOfAnOrderThatIsToBeCancelledAreNotSomebodyElses() throws {
+    /// The seats were refunded after the backup, and then somebody else bought them.
+    @Test func lostOrderWaitsForTheCancellationThatFreesItsSeats() throws {
         #expect(
             try advice(
                 [Self.charge(3), Self.charge(1, refunded: 900)],
@@ -186,8 +186,8 @@ struct OrderComparisonTests {
                 ])
     }
 
-    /// A node that can't answer says nothing of seats.
-    @Test func aFailedCallIsNoAdvice() throws {
+    /// A failed call says nothing about the seats.
+    @Test func failedCallGivesNoAdvice() throws {
         func advice(_ answer: StubServer.Answer, event: String = "evt_1") throws -> [String] {
             let order = Self.order(3, "eve", ["D-1"]).replacing("evt_1", with: event)
             return try self.advice(
@@ -206,7 +206,7 @@ struct OrderComparisonTests {
             ])
     }
 
-    @Test func aQuotaIsWaitedFor() throws {
+    @Test func comparisonWaitsWhenRateLimited() throws {
         let shell = try shell { $0 == 1 ? .limited(1) : .json(.ok, "{}") }
         let changes = [Self.order(3, "eve", ["D-1"])]
         #expect(

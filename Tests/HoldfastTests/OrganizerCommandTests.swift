@@ -5,12 +5,12 @@ import Testing
 
 @testable import holdfast
 
-/// What the organizer's commands ask of the nodes.
+/// The requests that the organizer's commands send to the nodes.
 struct OrganizerCommandTests {
     private static let event =
         #"{"event_id":"evt_1","name":"Show","currency":"EUR","prices":{"S":4500,"*":3000}}"#
 
-    @Test func aVenueIsSentWithAKeyOfItsOwnWords() throws {
+    @Test func venueIsSentWithAKeyDerivedFromItsContent() throws {
         let shell = try Shell { _ in .json(.created, #"{"venue_id":"ven_1"}"#) }
         let file = try shell.directory.write("City Hall.csv", "Row,Seat\nA,1-3\n")
         #expect(try shell.type("venue", "add", file) == 0)
@@ -60,7 +60,7 @@ struct OrganizerCommandTests {
         #expect(shell.requests[2...] == [#"PATCH /venues/ven_1 {"name":"N","time_zone":null}"#])
     }
 
-    @Test func nothingIsSentOfAFileWithAFault() throws {
+    @Test func faultyPlanFileIsNotSent() throws {
         let shell = try Shell { _ in .json(.created, "{}") }
         let file = try shell.directory.write("hall.csv", "Row,Seat\nA,12-Jan\n")
         #expect(try shell.type("venue", "check", file) == 1)
@@ -69,7 +69,7 @@ struct OrganizerCommandTests {
         #expect(shell.requests.isEmpty)
     }
 
-    @Test func oneNewPriceLeavesTheOthers() throws {
+    @Test func settingOnePriceKeepsTheOthers() throws {
         let shell = try Shell { _ in .json(.ok, Self.event) }
         #expect(
             try shell.type("event", "set", "evt_1", "--price", "S=50", "--price", "S-A=12,50") == 0)
@@ -98,7 +98,7 @@ struct OrganizerCommandTests {
             ])
     }
 
-    /// A thousand seats are what one request may name.
+    /// One request may name at most a thousand seats.
     @Test func manySeatsAreBlockedInParts() throws {
         let shell = try Shell { _ in .json(.ok, "{}") }
         let line = ["event", "block", "evt_1"] + (1...1_002).map { "S-A-\($0)" }
@@ -110,7 +110,7 @@ struct OrganizerCommandTests {
                 + #""blocked":true}"#)
     }
 
-    @Test func whatCanNotBeUndoneWantsAYes() throws {
+    @Test func irreversibleCommandsNeedConfirmation() throws {
         let shell = try Shell { request in
             .json(.ok, request.path.hasPrefix("/orders") ? "{}" : Self.event)
         }
@@ -127,7 +127,7 @@ struct OrganizerCommandTests {
         #expect(shell.requests.last == #"POST /orders/o/cancel {"seat_ids":["S-A-1"]}"#)
     }
 
-    @Test func anOrderIsGivenAway() throws {
+    @Test func orderGiveTransfersTheOrder() throws {
         let shell = try Shell { _ in .json(.ok, "{}") }
         #expect(try shell.type("order", "give", "ord_1", "u-2") == 0)
         #expect(shell.requests == [#"PATCH /orders/ord_1 {"user_id":"u-2"}"#])
@@ -147,8 +147,8 @@ struct OrganizerCommandTests {
             ])
     }
 
-    /// It may have been done: the same again finds out, and does nothing twice.
-    @Test func whatHadNoAnswerIsSentAgain() throws {
+    /// The request may have been applied. A retry finds out, and does nothing twice.
+    @Test func unansweredRequestIsRetried() throws {
         var answers: [StubServer.Answer] = [
             .hangUp, .json(.gatewayTimeout, #"{"code":"outcome_unknown","detail":"?"}"#),
             .json(.ok, Self.event),
@@ -171,7 +171,7 @@ struct OrganizerCommandTests {
             ["order", "give", "o"], ["order", "list", "e", "--csv=yes"],
             ["order", "show", "o", "p"],
         ])
-    func wordsThatSayNothingAreRefused(_ words: [String]) throws {
+    func invalidOrganizerArgumentsAreRefused(_ words: [String]) throws {
         let shell = try Shell { _ in .json(.ok, Self.event) }
         #expect(try shell.type(words) == 2)
         #expect(shell.requests.isEmpty)

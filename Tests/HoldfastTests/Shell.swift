@@ -23,7 +23,7 @@ final class Shell {
         directory = try TemporaryDirectory()
     }
 
-    /// What the node was asked: `POST /venues {"name":"H"}`.
+    /// The requests that the node received, such as `POST /venues {"name":"H"}`.
     var requests: [String] {
         node.requests.map { request in
             let body = String(decoding: request.body, as: UTF8.self)
@@ -31,7 +31,7 @@ final class Shell {
         }
     }
 
-    /// Types the words behind `holdfast`, and answers until the command has ended.
+    /// Runs `holdfast` with these arguments, and answers its requests until it exits.
     /// - Returns: the exit code.
     func type(_ words: String...) throws -> Int32 { try type(words) }
 
@@ -43,7 +43,7 @@ final class Shell {
         }
     }
 
-    /// Answers until the work has ended, which may block.
+    /// Answers requests until the work, which may block, has ended.
     func run<Result: Sendable>(_ work: @escaping @Sendable () -> Result) throws -> Result {
         let ending = Ending<Result>()
         let thread = try Thread.start(name: "command") {

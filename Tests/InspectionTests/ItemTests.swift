@@ -5,11 +5,11 @@ import Testing
 
 @testable import NodeDirectory
 
-@Suite struct AnItem {
+@Suite struct ItemTests {
     private let hold = Item("hold").with("hold_id", "hold_1").with("user_id", "ann \"the\" buyer")
         .with("seat_ids", ["A-1", "A-2"]).with("ttl_seconds", 60).with("order_id", nil as String?)
 
-    @Test func isALineForPeople() {
+    @Test func itemIsPrintedAsAReadableLine() {
         #expect(
             hold.text
                 == #"hold hold_id=hold_1 user_id="ann \"the\" buyer" seat_ids=A-1,A-2 "#
@@ -18,9 +18,9 @@ import Testing
         #expect(Item("term_begins").text == "term_begins")
     }
 
-    /// What a client chose as its name can't pass for another field.
+    /// A name that a client chose can't pass for another field.
     @Test(arguments: ["a b=c", "a\nb", "\"", "a\tb"])
-    func isOneLineWhateverTheText(_ text: String) {
+    func itemStaysOnOneLineWhateverItsText(_ text: String) {
         let line = Item("hold").with("user_id", text).text
         #expect(line.hasPrefix(#"hold user_id=""#) && line.hasSuffix(#"""#))
         #expect(!line.contains("\n") && !line.contains("\t"))
@@ -43,7 +43,7 @@ import Testing
 }
 
 /// Programs read these with `log dump --json`, by the names that releases gave them.
-@Suite struct ACommandsItem {
+@Suite struct CommandItemTests {
     private func text(_ command: Command) -> String { command.item(SeatNames(nil)).text }
 
     @Test func countsPartsFromOne() {

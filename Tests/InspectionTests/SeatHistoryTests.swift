@@ -123,7 +123,7 @@ private struct Story {
 
     var names: SeatNames { SeatNames(inventory) }
 
-    /// The rows as they are, and the last entry that is in them.
+    /// The current rows, and the index of the last entry that they reflect.
     var present: (image: ShardImage, index: LogIndex) {
         (tables.image(), LogIndex(UInt64(entries.count)))
     }
@@ -131,7 +131,7 @@ private struct Story {
     /// Each moment of seat A-1, as a line.
     func tell() -> [String] { tell(present.image, through: present.index) }
 
-    /// The same with rows that are behind the log.
+    /// Like `tell()`, but with rows that are behind the log.
     func tell(_ image: ShardImage, through committed: LogIndex) -> [String] {
         let claims = SeatClaims(of: Self.seat, event, in: image)
         var trail = SeatTrail(claims, names, committed: committed)
@@ -140,9 +140,9 @@ private struct Story {
     }
 }
 
-@Suite struct TheHistoryOfASeat {
+@Suite struct SeatHistoryTests {
     /// The files lack a hold that was refused, or made just before a crash.
-    @Test func namesTheSeatsOfAHoldThatOnlyTheLogHas() {
+    @Test func historyNamesTheSeatsOfAHoldThatOnlyTheLogHas() {
         let story = Story()
         let hold = HoldSeats(
             event: story.event, hold: HoldID(shard: story.event.shard, bits: 99), user: "ann",
@@ -165,7 +165,7 @@ private struct Story {
         #expect(seen.contains { $0.hasPrefix("amend ") && !$0.contains("outcome") }, "\(seen)")
     }
 
-    @Test func anExchangedSeatStillTellsWhoHadIt() throws {
+    @Test func historyOfAnExchangedSeatNamesItsFormerOwner() throws {
         var story = Story()
         story.pay(for: story.hold([1], "ann"))
         let order = try #require(story.orders(of: "ann").first)
@@ -179,7 +179,7 @@ private struct Story {
     }
 
     /// The rows are behind the log when a node is killed.
-    @Test func whatIsNotInTheRowsYetIsNotCalledRefused() {
+    @Test func commandNotYetInTheRowsIsNotShownAsRefused() {
         var story = Story()
         let (image, index) = story.present
         let hold = story.hold([1], "ann")
@@ -191,7 +191,7 @@ private struct Story {
         }
     }
 
-    @Test func aRefusedHoldDoesNotRepeatALaterOne() {
+    @Test func refusedHoldIsNotConfusedWithALaterOne() {
         var story = Story()
         let first = story.hold([1], "bob")
         _ = story.hold([1], "ann")

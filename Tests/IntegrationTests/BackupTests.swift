@@ -3,10 +3,10 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// A cluster that is lost, and another that begins with what a backup has of it.
+// A cluster is lost, and a new one is restored from its backup.
 
 extension ClusterTests {
-    @Suite struct ABackup {
+    @Suite struct BackupTests {
         private static let prompt = ["commit_patience_ms": "100"]
 
         private func keyFile(_ files: ClusterFiles) throws -> String {
@@ -24,7 +24,7 @@ extension ClusterTests {
                 ] + options)
         }
 
-        /// The manifest's member of that name, read as anybody may: it is the first thing in there.
+        /// Reads the manifest without any tool. It is the first file in the archive.
         private func manifest(_ file: String) throws -> JSONValue {
             let bytes = Array(try Data(contentsOf: URL(filePath: file)).dropFirst(512))
             return try JSONValue(parsing: Array(bytes.prefix { $0 != 0x0A }))
@@ -37,7 +37,7 @@ extension ClusterTests {
             return try #require(order["order_id"]?.text, "\(order.text)")
         }
 
-        /// Three nodes, none of which runs.
+        /// Three restored nodes, none of which is running.
         private func restored(
             from file: String, payingAt port: UInt16, _ options: [String] = ["--open"]
         ) throws -> TestCluster {
@@ -60,9 +60,9 @@ extension ClusterTests {
             return try TestCluster(files, .late)
         }
 
-        /// Three nodes sell while a follower is asked. Then all of it is lost but the file, and
-        /// what was being paid at that time is settled by the new cluster.
-        @Test func beginsAClusterThatGoesOnSelling() throws {
+        /// Three nodes sell while a follower makes the backup. Then everything but the file is
+        /// lost, and the new cluster settles the payments that were in progress.
+        @Test func restoredClusterContinuesTheSale() throws {
             try withCluster(.three, settings: Self.prompt) { old in
                 try old.startProvider()
                 let leader = try old.awaitReady()
@@ -120,8 +120,8 @@ extension ClusterTests {
             }
         }
 
-        /// Who has paid since the backup must be found before somebody else gets those seats.
-        @Test func beginsAClusterThatSellsNothingUntilItIsOpened() throws {
+        /// Buyers who paid after the backup must be found before somebody else gets their seats.
+        @Test func restoredClusterSellsNothingUntilItIsOpened() throws {
             try withCluster(.one) { old in
                 let sale = try Sale(in: old)
                 #expect(try old.persist(sale.hold(["S-A-1"], key: "a")).status == 201)
@@ -146,12 +146,12 @@ extension ClusterTests {
                     body: Array(#"{"status": "on_sale"}"#.utf8))
                 #expect(try new.persist(change.asAdmin).status == 200)
                 #expect(try answer("late").status == 201)
-                // Somebody else may have paid for what was held.
+                // Somebody else may have paid for the seats that were held.
                 #expect(try rest.taken(at: new.awaitReady()) == ["S-A-2"])
             }
         }
 
-        @Test func isGivenWholeOrNotAtAll() throws {
+        @Test func backupIsWrittenAndRestoredWholeOrNotAtAll() throws {
             try withCluster(.one) { cluster in
                 let file = cluster.files.folder.file("backup.tar")
                 _ = try Sale(in: cluster)
@@ -164,7 +164,7 @@ extension ClusterTests {
                 #expect(try backUp(cluster, 1, to: file, ["--replace"]).exitCode == 0)
                 #expect(try cluster.metric("holdfast_backups_total{outcome=\"given\"}", of: 1) == 2)
                 #expect(try cluster.messages(of: 1).contains("backup sent"))
-                // A file of another cluster, of this one, and one that is not whole.
+                // Backups of another cluster, of this cluster, and a truncated one.
                 let config = cluster.files.config(of: 1)
                 let own = try Program.run(["restore", file, "--config", config])
                 #expect(own.exitCode == 1)
@@ -187,11 +187,11 @@ extension ClusterTests {
             }
         }
 
-        @Test func isGivenToTwoAtOnce() throws {
+        @Test func thirdConcurrentBackupIsRefused() throws {
             let slow = ["snapshot_bytes_per_second_max": "65536"]
             try withCluster(.one, settings: slow) { cluster in
                 let port = cluster.files.httpPort(of: 1)
-                // Each takes some ten seconds at that speed; a refusal comes at once.
+                // Each backup takes about ten seconds at that speed, but a refusal comes at once.
                 let refusal = try eventually("one of three is refused") {
                     var answers: [Answer] = []
                     for _ in 0..<3 {
@@ -208,7 +208,7 @@ extension ClusterTests {
             }
         }
 
-        /// It is checked where it lies, without a node.
+        /// Verifies the backup file in place, without a node.
         private func expectVerified(_ file: String) throws {
             let sound = try Program.run(["verify", file])
             #expect(sound.exitCode == 0, "\(sound.errors)")
@@ -222,8 +222,8 @@ extension ClusterTests {
             #expect(damaged.errors.contains("\(copy) is damaged: "), "\(damaged.errors)")
         }
 
-        /// Killed at any moment, it leaves no node; the next try makes one.
-        @Test func isRestoredByTheNextTryIfOneIsKilled() throws {
+        /// A restore that is killed at any moment leaves no half-made node.
+        @Test func killedRestoreSucceedsOnTheNextTry() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 #expect(try cluster.persist(sale.hold(["S-A-1"], key: "a")).status == 201)

@@ -3,11 +3,11 @@ import HTTPProtocol
 import SystemIO
 import Testing
 
-// A node that can't start says which file, key and value are to blame, and exits with 1.
+// A node that can't start names the file, key and value at fault, and exits with 1.
 
 extension ClusterTests {
-    @Suite struct ABadStart {
-        /// What `holdfast serve` of node 1 says, after some settings were changed.
+    @Suite struct BadStartTests {
+        /// The error that `holdfast serve` prints for node 1 after some settings are changed.
         private func refusal(
             _ command: String = "serve", of files: ClusterFiles,
             settings: [String: String] = [:], saying prefix: String? = nil
@@ -26,7 +26,7 @@ extension ClusterTests {
             return files
         }
 
-        @Test func aChangedFileIsCheckedBeforeTheRestart() throws {
+        @Test func checkCommandValidatesAChangedConfiguration() throws {
             try withCluster(.one) { cluster in
                 func check(_ settings: [String: String]) throws -> Program.Result {
                     try Program.run([
@@ -66,14 +66,14 @@ extension ClusterTests {
                 ("cluster_secret_file", "\"gone\"", "cluster_secret_file is \"gone\""),
                 ("log_level", "\"loud\"", "log_level is \"loud\": must be one of"),
             ])
-        func namesTheSetting(_ key: String, value: String, words: String) throws {
+        func invalidSettingIsNamed(_ key: String, value: String, words: String) throws {
             let files = try ClusterFiles(.one)
             let errors = try refusal(of: files, settings: [key: value])
             #expect(errors.contains("\(files.config(of: 1)): \(words)"), "\(errors)")
         }
 
-        /// Else it would start, and end at the next sale.
-        @Test func doesNotFallBehindItsCluster() throws {
+        /// Otherwise the node would start, and stop at the next sale.
+        @Test func featureLevelBelowTheClustersIsRefused() throws {
             try withCluster(.one) { cluster in
                 _ = try Sale(in: cluster)
                 let flushed = try cluster.ask(.post("/cluster/flush").asAdmin, of: 1)
@@ -89,7 +89,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func doesNotShowASecret() throws {
+        @Test func startupErrorDoesNotShowTheSecret() throws {
             let files = try ClusterFiles(.one)
             try files.folder.write("hunter2", to: "cluster-secret")
             let errors = try refusal(of: files)
@@ -97,7 +97,7 @@ extension ClusterTests {
             #expect(!errors.contains("hunter2"))
         }
 
-        @Test func needsAnInitialisedDirectory() throws {
+        @Test func serveNeedsAnInitialisedDirectory() throws {
             let files = try ClusterFiles(.one)
             let config = files.config(of: 1)
             let errors = try refusal(of: files)
@@ -106,7 +106,7 @@ extension ClusterTests {
                 errors.contains("contains no node data; run `holdfast init --config \(config)`"))
         }
 
-        @Test func initialisesOnce() throws {
+        @Test func repeatedInitChangesNothing() throws {
             let files = try initialised()
             let identity = "\(files.dataFolder(of: 1))/identity"
             let before = try String(contentsOfFile: identity, encoding: .utf8)
@@ -118,8 +118,8 @@ extension ClusterTests {
             #expect(try refusal("init", of: files).contains("holds data but no identity file"))
         }
 
-        /// A unit repeats it at every start, also after a power failure.
-        @Test func initialisesAgainWhenItWasCutShort() throws {
+        /// A systemd unit runs `init` at every start, including after a power failure.
+        @Test func interruptedInitCanBeRepeated() throws {
             let files = try initialised()
             let data = files.dataFolder(of: 1)
             try FileManager.default.moveItem(
@@ -130,8 +130,7 @@ extension ClusterTests {
             #expect(FileManager.default.fileExists(atPath: "\(data)/shards/system.sqlite"))
         }
 
-        /// A failed initialisation leaves nothing that the next one would stumble over.
-        @Test func failsToInitialiseWithoutLeavings() throws {
+        @Test func failedInitDoesNotBlockTheNextOne() throws {
             let files = try ClusterFiles(.one)
             let data = files.dataFolder(of: 1)
             try files.folder.makeFolder("node-1/data/identity.initialising.new/in-the-way")
@@ -145,7 +144,7 @@ extension ClusterTests {
         }
 
         @Test(arguments: ["init", "serve"])
-        func needsADirectoryAndNotAFile(_ command: String) throws {
+        func dataDirectoryThatIsAFileIsRefused(_ command: String) throws {
             let files = try ClusterFiles(.one)
             try files.folder.write("", to: "node-1/data")
             let errors = try refusal(command, of: files)
@@ -157,7 +156,7 @@ extension ClusterTests {
             arguments: [
                 ("cluster_id", "\"00112233445566778899aabbccddeeff\""), ("shards", "9"),
             ])
-        func refusesAnothersData(_ key: String, value: String) throws {
+        func dataOfAnotherClusterIsRefused(_ key: String, value: String) throws {
             let files = try initialised()
             let errors = try refusal(of: files, settings: [key: value])
             let bare = value.filter { $0 != "\"" }
@@ -169,8 +168,8 @@ extension ClusterTests {
                 "\(errors)")
         }
 
-        /// Another node's directory, as after a mixed-up restore.
-        @Test func refusesAnotherNodesData() throws {
+        /// This happens after a mixed-up restore.
+        @Test func dataOfAnotherNodeIsRefused() throws {
             let files = try ClusterFiles(.three)
             let result = try Program.run(["init", "--config", files.config(of: 2)])
             #expect(result.exitCode == 0, "\(result.errors)")
@@ -183,8 +182,8 @@ extension ClusterTests {
                 "\(errors)")
         }
 
-        /// As after an edit of one file only: alone, the node would found a cluster of its own.
-        @Test func refusesToFoundAClusterWithOthers() throws {
+        /// Only one file was edited. On its own, the node would found a separate cluster.
+        @Test func changedFoundingMembersAreRefused() throws {
             let files = try ClusterFiles(.three)
             let config = files.config(of: 2)
             #expect(try Program.run(["init", "--config", config]).exitCode == 0)
@@ -199,8 +198,7 @@ extension ClusterTests {
                     + "the directory and initialise the node again\n")
         }
 
-        /// Once a cluster is bootstrapped, its log says who its members are.
-        @Test func asksTheLogWhoTheMembersAre() throws {
+        @Test func bootstrappedNodeTakesItsMembersFromTheLog() throws {
             try withCluster(.three) { cluster in
                 try cluster.process(2).signal(SIGTERM)
                 _ = try cluster.process(2).wait()
@@ -212,9 +210,9 @@ extension ClusterTests {
             }
         }
 
-        /// A directory that can't be entered, whoever tries: its name leads to itself.
+        /// The directory is a link to itself, so not even root can enter it.
         @Test(arguments: ["init", "serve"])
-        func needsADirectoryThatCanBeRead(_ command: String) throws {
+        func unreadableDataDirectoryIsRefused(_ command: String) throws {
             let files = try ClusterFiles(.one)
             let data = files.dataFolder(of: 1)
             try FileManager.default.createSymbolicLink(
@@ -225,7 +223,7 @@ extension ClusterTests {
             #expect(errors.contains("Too many levels of symbolic links"), "\(errors)")
         }
 
-        @Test func refusesADamagedIdentity() throws {
+        @Test func damagedIdentityFileIsRefused() throws {
             let files = try initialised()
             try files.folder.write("{}", to: "node-1/data/identity")
             let errors = try refusal(of: files)
@@ -239,7 +237,7 @@ extension ClusterTests {
                 ("wal/00000000000000000001.wal", nil, "wal: the log is missing"),
                 ("wal/00000000000000000001.wal", "x", "00000000000000000001.wal is damaged"),
             ] as [(String, String?, String)])
-        func namesTheFileThatIsLostOrDamaged(
+        func missingOrDamagedFileIsNamed(
             _ name: String, contents: String?, words: String
         ) throws {
             let files = try initialised()
@@ -251,7 +249,7 @@ extension ClusterTests {
             #expect(errors.contains("\(files.dataFolder(of: 1))/"), "\(errors)")
         }
 
-        @Test func warnsOfASecretThatAllMayRead() throws {
+        @Test func worldReadableSecretCausesAWarning() throws {
             let files = try initialised()
             try files.folder.write(
                 String(repeating: "c", count: 32), to: "cluster-secret", permissions: 0o644)
@@ -263,7 +261,7 @@ extension ClusterTests {
         }
 
         @Test(arguments: ["http_listen", "raft_listen"])
-        func namesThePortInUse(_ key: String) throws {
+        func portInUseIsNamed(_ key: String) throws {
             let files = try initialised()
             let port = key == "http_listen" ? files.httpPort(of: 1) : files.raftPort(of: 1)
             let other = try ListeningSocket(at: .loopback(port))
@@ -275,7 +273,7 @@ extension ClusterTests {
             withExtendedLifetime(other.address) {}
         }
 
-        @Test func namesTheProcessThatHasTheDirectory() throws {
+        @Test func processThatLocksTheDataDirectoryIsNamed() throws {
             try withCluster(.one) { cluster in
                 let errors = try refusal(of: cluster.files)
                 #expect(errors.contains("data_dir is \"\(cluster.files.dataFolder(of: 1))\": "))
@@ -285,8 +283,8 @@ extension ClusterTests {
             }
         }
 
-        /// One node has another secret: it and the others say so, and the others go on.
-        @Test func tellsOfAWrongSecretAtBothEnds() throws {
+        /// One node has another secret. The others keep working.
+        @Test func wrongClusterSecretIsLoggedAtBothEnds() throws {
             let cluster = try TestCluster(.three, .bySilence)
             try cluster.startAll()
             try cluster.kill([3])

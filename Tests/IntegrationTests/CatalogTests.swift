@@ -2,10 +2,10 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// Venues, layouts and events, as organizers make them and buyers find them.
+// Venues, layouts and events, as organizers create them and buyers find them.
 
 extension ClusterTests {
-    @Suite struct TheCatalog {
+    @Suite struct CatalogTests {
         private static let sections =
             #"[{"id":"P","name":"Parquet","color":"red","rows":["#
             + #"{"id":"A","seats":["1","2","3"]},{"id":"B","seats":["x","y"]}]},"#
@@ -30,7 +30,7 @@ extension ClusterTests {
             try #require(try cluster.persist(venue())["venue_id"]?.text)
         }
 
-        @Test func keepsAVenueAsItWasImported() throws {
+        @Test func venueReadsBackAsImported() throws {
             try withCluster(.one) { cluster in
                 let ranges = Self.sections.replacing(
                     #"["1","2","3"]"#, with: #"{"from":1,"to":3}"#)
@@ -54,7 +54,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func showsAnEventTheSameEverywhere() throws {
+        @Test func eventIsTheSameInCreationReadAndList() throws {
             try withCluster(.one) { cluster in
                 let venue = try newVenue(cluster)
                 let made = try cluster.persist(
@@ -97,7 +97,7 @@ extension ClusterTests {
             return data.compactMap { $0["event_id"]?.text }
         }
 
-        @Test func isReadInPagesByStartAndID() throws {
+        @Test func catalogIsPagedByStartAndID() throws {
             try withCluster(.one) { cluster in
                 let expected = try program(cluster)
                 let whole = try cluster.send(.get("/events"), to: 1)
@@ -121,7 +121,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func isSearchedByTimeAndWords() throws {
+        @Test func catalogIsSearchedByTimeAndWords() throws {
             try withCluster(.one) { cluster in
                 let all = try program(cluster)
                 func found(_ query: String) throws -> [String] {
@@ -140,7 +140,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func takesFreeSeatsOffSaleAndBack() throws {
+        @Test func freeSeatsAreBlockedAndUnblocked() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 func block(_ seats: String, _ blocked: Bool) throws -> Answer {

@@ -1,11 +1,11 @@
 import Testing
 
-// The program's words and exit codes.
+// The program's output and exit codes.
 
 extension ClusterTests {
-    @Suite struct TheCommandLine {
+    @Suite struct CommandLineTests {
         @Test(arguments: ["--help", "-h", "help"])
-        func explainsItself(_ argument: String) throws {
+        func helpListsCommandsAndExitCodes(_ argument: String) throws {
             let result = try Program.run([argument])
             #expect(result.exitCode == 0)
             #expect(result.errors.isEmpty)
@@ -18,7 +18,7 @@ extension ClusterTests {
         }
 
         @Test(arguments: ["--version", "-V", "version"])
-        func saysItsVersion(_ argument: String) throws {
+        func versionShowsReleaseFormatsAndCommit(_ argument: String) throws {
             let result = try Program.run([argument])
             #expect(result.exitCode == 0)
             let lines = result.output.split(separator: "\n", omittingEmptySubsequences: false)
@@ -38,7 +38,7 @@ extension ClusterTests {
                 ("restore", "restore FILE --config CONFIG"), ("venue", "check FILE"),
                 ("event", "--price SECTION=AMOUNT"), ("order", "--csv"),
             ], ["--help", "-h"])
-        func explainsEachCommand(_ command: (name: String, argument: String), _ flag: String) throws
+        func everyCommandHasHelp(_ command: (name: String, argument: String), _ flag: String) throws
         {
             let result = try Program.run([command.name, flag])
             #expect(result.exitCode == 0)
@@ -61,15 +61,15 @@ extension ClusterTests {
                 (["backup", "http://a:1", "--to", "a", "--rate", "9"], "--rate"),
                 (["restore", "a"], "--config"), (["restore", "--config", "a"], "FILE"),
             ] as [([String], String)])
-        func refusesWhatItDoesNotKnow(_ arguments: [String], _ reason: String) throws {
+        func invalidArgumentsExitWith2(_ arguments: [String], _ reason: String) throws {
             let result = try Program.run(arguments)
             #expect(result.exitCode == 2)
             #expect(result.output.isEmpty)
             #expect(result.errors.contains(reason))
         }
 
-        /// A plan comes from anywhere, and a terminal would obey it.
-        @Test func showsNothingThatATerminalObeys() throws {
+        /// A plan may come from anywhere, and a terminal would obey its control characters.
+        @Test func outputContainsNoTerminalControlCharacters() throws {
             let folder = try TemporaryFolder()
             let evil = #"\u001b[2J\u009b31m\u202e\u007f"#
             try folder.write(
@@ -92,8 +92,8 @@ extension ClusterTests {
             }
         }
 
-        /// What was asked for may be the only copy.
-        @Test func saysWhenItsOutputHasNoRoom() throws {
+        /// The output may be the only copy.
+        @Test func failedWriteToStandardOutputIsReported() throws {
             let folder = try TemporaryFolder()
             let errors = folder.file("errors")
             let process = try ChildProcess(
@@ -103,7 +103,7 @@ extension ClusterTests {
         }
 
         @Test(arguments: ["init", "serve"])
-        func namesTheFileThatIsNotThere(_ command: String) throws {
+        func missingConfigurationFileIsNamed(_ command: String) throws {
             let result = try Program.run([command, "--config", "/nowhere/node.json"])
             #expect(result.exitCode == 1)
             #expect(result.errors.contains("/nowhere/node.json: can't be read"))

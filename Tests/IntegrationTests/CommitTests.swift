@@ -6,7 +6,7 @@ import Testing
 // Commits, orders and cancellations, with a provider whose charges are counted from outside.
 
 extension ClusterTests {
-    @Suite struct ACommit {
+    @Suite struct CommitTests {
         /// A sale with one hold of two seats.
         private func checkOut(
             _ settings: [String: String] = [:], ttlSeconds: Int = 600,
@@ -25,7 +25,7 @@ extension ClusterTests {
             Call.post("/orders/\(order)/cancel").asAdmin
         }
 
-        @Test func booksTheSeats() throws {
+        @Test func commitBooksTheSeats() throws {
             try checkOut { cluster, sale, hold in
                 let paid = try cluster.send(sale.purchase(hold, key: "p"), to: 1)
                 #expect(paid.status == 200, "\(paid.text)")
@@ -59,7 +59,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func thatIsDeclinedMayBeTriedWithAnotherKey() throws {
+        @Test func declinedCommitCanBeRetriedWithAnotherKey() throws {
             try checkOut { cluster, sale, hold in
                 let declined = sale.purchase(hold, key: "p", token: "tok_declined")
                 #expect(try cluster.send(declined, to: 1).status == 402)
@@ -73,7 +73,7 @@ extension ClusterTests {
                 }
                 #expect(payments.map { $0["status"]?.text } == ["declined", "succeeded"])
                 #expect(payments.map { $0["reason"] != nil } == [true, false])
-                // The page has asked by now how buyers pay here.
+                // The node has fetched the payment form by now.
                 let form = try eventually("the node knows the payment form") {
                     let answer = try cluster.send(sale.paymentForm, to: 1)
                     return answer.status == 200 ? answer : nil
@@ -82,7 +82,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func thatTakesItsTimeIsAnsweredLater() throws {
+        @Test func slowCommitIsAnswered202AndSettlesLater() throws {
             let timeout = ["commit_patience_ms": "300"]
             try checkOut(timeout, ttlSeconds: 1) { cluster, sale, hold in
                 cluster.pauseProvider()
@@ -98,13 +98,13 @@ extension ClusterTests {
                 #expect(pending["status"]?.text == "pending")
                 let read = try cluster.send(sale.order(order), to: 1)
                 #expect(read.text == pending.text)
-                // The same key waits as long again; another one is told that it comes too early.
+                // A retry with the same key waits again. Another key is refused as in progress.
                 #expect(try cluster.send(slow, to: 1).status == 202)
                 let other = try cluster.send(sale.purchase(hold, key: "q"), to: 1)
                 #expect(other.status == 409)
                 #expect(other.code == "idempotency_in_progress")
-                // Locked for payment, though the hold's time is over: a later one of equal length
-                // has lapsed.
+                // The seats stay locked for payment after the hold's expiry. A later hold with the
+                // same TTL has lapsed.
                 let later = try cluster.send(sale.hold(["S-B-1"], key: "l", ttlSeconds: 1), to: 1)
                 let witness = try #require(later["hold_id"]?.text)
                 _ = try eventually("the later hold lapses") {
@@ -125,7 +125,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func isTakenBackByACancellation() throws {
+        @Test func cancellingAnOrderFreesItsSeatsAndRefundsIt() throws {
             try checkOut { cluster, sale, hold in
                 let paid = try cluster.send(sale.purchase(hold, key: "p"), to: 1)
                 let order = try #require(paid["order_id"]?.text)

@@ -5,7 +5,7 @@ import Testing
 // HTTP/1.1 as any client may speak it, on a real connection to a node.
 
 extension ClusterTests {
-    @Suite struct AConversation {
+    @Suite struct ConversationTests {
         private func converse(
             _ body: (RawConversation, Sale) throws -> Void
         ) throws {
@@ -19,7 +19,7 @@ extension ClusterTests {
             "\(line) HTTP/1.1\r\nHost: a\r\n" + fields.map { $0 + "\r\n" }.joined() + "\r\n"
         }
 
-        @Test func letsAWaitingClientSendItsBody() throws {
+        @Test func expectContinueIsAnsweredBeforeTheBody() throws {
             try converse { connection, sale in
                 let hold = sale.hold(["S-A-1"], key: "k")
                 connection.send(
@@ -31,7 +31,7 @@ extension ClusterTests {
                 #expect(interim.fields.isEmpty)
                 connection.send(hold.body)
                 #expect(try connection.next().statusLine == "HTTP/1.1 201 Created")
-                // Whose request is refused by its head is not asked for its body.
+                // If the head is refused, the client isn't asked for the body.
                 connection.send(
                     head("POST /nowhere", "Expect: 100-continue", "Content-Length: 5"))
                 let refusal = try connection.next()
@@ -41,7 +41,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func takesABodyInChunks() throws {
+        @Test func chunkedBodyIsAccepted() throws {
             try converse { connection, sale in
                 let hold = sale.hold(["S-A-1"], key: "k")
                 connection.send(head("POST \(hold.path)", "Transfer-Encoding: chunked"))
@@ -57,9 +57,8 @@ extension ClusterTests {
             }
         }
 
-        /// A hold takes a turn of the log, and the map behind it does not: yet they keep their
-        /// order.
-        @Test func answersInTheOrderOfTheRequests() throws {
+        /// A hold goes through the log, and the read behind it doesn't.
+        @Test func pipelinedRequestsAreAnsweredInOrder() throws {
             try converse { connection, sale in
                 let (first, second) = (
                     sale.hold(["S-A-1"], key: "a"), sale.hold(["S-A-1"], key: "b")
@@ -80,8 +79,8 @@ extension ClusterTests {
             }
         }
 
-        /// Every answer to a GET, without its body; and the connection goes on.
-        @Test func tellsAHeadTheLengthOfWhatItDoesNotSend() throws {
+        /// HEAD gets the answer to GET without its body, and the connection stays open.
+        @Test func headResponseHasTheLengthButNoBody() throws {
             try converse { connection, sale in
                 for path in [
                     "/events", "/events/\(sale.event)", "/events/\(sale.event)/seatmap", "/metrics",
@@ -93,14 +92,14 @@ extension ClusterTests {
                     let bare = try connection.next(answering: .head)
                     #expect(bare.statusLine == whole.statusLine, "\(path)")
                     #expect(bare.fields.map(\.name) == whole.fields.map(\.name), "\(path)")
-                    // Metrics count the requests between the two.
+                    // The metrics change between the two requests.
                     guard path != "/metrics" else { continue }
                     #expect(bare["Content-Length"] == "\(whole.body.utf8.count)", "\(path)")
                 }
             }
         }
 
-        @Test func endsWhenTheClientSaysSo() throws {
+        @Test func connectionClosesWhenTheClientAsks() throws {
             try withCluster(.one) { cluster in
                 for request in [
                     head("GET /healthz", "Connection: close"), "GET /healthz HTTP/1.0\r\n\r\n",

@@ -3,12 +3,12 @@ import Glibc
 import HTTPProtocol
 import Testing
 
-// What a disk, or a fault of the program, does to all nodes at once.
+// Damage that a disk, or a bug in the program, may do to all nodes at once.
 
 extension ClusterTests {
-    @Suite struct FilesThatAreDamaged {
-        /// Turns a bit in the header of a log's first file; again, and it is whole.
-        static func turnBit(ofLogIn folder: String) throws {
+    @Suite struct DamagedFilesTests {
+        /// Flips a bit in the header of the log's first file. A second call repairs it.
+        static func flipBit(ofLogIn folder: String) throws {
             let log = URL(filePath: "\(folder)/wal")
             let names = try FileManager.default.contentsOfDirectory(atPath: log.path).sorted()
             let file = log.appending(path: try #require(names.first))
@@ -20,7 +20,7 @@ extension ClusterTests {
         /// What `cluster-configs/RUNBOOK.md` says under "Damaged files".
         private func putBack(_ node: Int, _ files: ClusterFiles) throws {
             let folder = files.dataFolder(of: node)
-            try Self.turnBit(ofLogIn: "\(folder)/damaged")
+            try Self.flipBit(ofLogIn: "\(folder)/damaged")
             for name in ["identity", "wal", "shards"] {
                 try FileManager.default.removeItem(atPath: "\(folder)/\(name)")
                 try FileManager.default.moveItem(
@@ -28,8 +28,8 @@ extension ClusterTests {
             }
         }
 
-        /// Nobody else has what it sold.
-        @Test func onTheOnlyMemberLeftKeepItFromStarting() throws {
+        /// No other node has its data.
+        @Test func lastMemberWithDamagedFilesRefusesToStart() throws {
             try withCluster(.three) { cluster in
                 try cluster.lead(1)
                 for other in [2, 3] {
@@ -41,7 +41,7 @@ extension ClusterTests {
                 let last = try cluster.process(1)
                 last.signal(SIGTERM)
                 try last.wait()
-                try Self.turnBit(ofLogIn: cluster.files.dataFolder(of: 1))
+                try Self.flipBit(ofLogIn: cluster.files.dataFolder(of: 1))
                 try cluster.start(1)
                 #expect(try cluster.process(1).wait() == .exited(1))
                 let words = try String(contentsOfFile: cluster.files.log(of: 1), encoding: .utf8)
@@ -49,13 +49,13 @@ extension ClusterTests {
             }
         }
 
-        /// It had set the first aside and could reach nobody: there may be no other copy.
-        @Test func twiceInARowAreBothKept() throws {
+        /// The node set the first files aside and reached nobody, so there may be no other copy.
+        @Test func filesDamagedTwiceInARowAreBothKept() throws {
             try withCluster(.three) { cluster in
                 let folder = cluster.files.dataFolder(of: 1)
                 try cluster.kill(cluster.nodes)
                 for _ in 0..<2 {
-                    try Self.turnBit(ofLogIn: folder)
+                    try Self.flipBit(ofLogIn: folder)
                     try cluster.start(1)
                     _ = try eventually("node 1 answers") {
                         try? cluster.send(.get("/cluster/status"), to: 1)
@@ -73,8 +73,8 @@ extension ClusterTests {
             }
         }
 
-        /// Sound, but what the node has acknowledged since is gone: only its leader can know.
-        @Test func ofAnEarlierTimeAreTakenFromTheOthers() throws {
+        /// The files are intact but lack acknowledged entries, which only the leader can tell.
+        @Test func rolledBackFilesAreReplacedFromTheOtherNodes() throws {
             try withCluster(.three) { cluster in
                 try cluster.lead(1)
                 let sale = try Sale(in: cluster)
@@ -107,8 +107,8 @@ extension ClusterTests {
             }
         }
 
-        /// As some disks leave them after a power cut.
-        @Test func ofWhichOnlyTheNamesAreLeftAreTakenFromTheOthers() throws {
+        /// Some disks leave files like this after a power cut.
+        @Test func emptyOrMissingFilesAreTreatedAsDamaged() throws {
             try withCluster(.three) { cluster in
                 try cluster.lead(1)
                 let folder = cluster.files.dataFolder(of: 3)
@@ -135,15 +135,15 @@ extension ClusterTests {
             }
         }
 
-        /// They must not begin the cluster again, whose every seat would be free.
-        @Test func onAllNodesEndTheSaleAndLoseNothing() throws {
+        /// The nodes must not bootstrap the cluster again, because every seat would be free.
+        @Test func damageOnAllNodesStopsTheSaleButLosesNothing() throws {
             try withCluster(.three) { cluster in
                 let sale = try Sale(in: cluster)
                 let held = try cluster.persist(sale.hold(["S-A-1"], key: "a"))
                 let hold = try #require(held["hold_id"]?.text, "\(held.text)")
                 try cluster.kill(cluster.nodes)
                 for node in cluster.nodes {
-                    try Self.turnBit(ofLogIn: cluster.files.dataFolder(of: node))
+                    try Self.flipBit(ofLogIn: cluster.files.dataFolder(of: node))
                     try cluster.start(node)
                 }
                 for node in cluster.nodes {

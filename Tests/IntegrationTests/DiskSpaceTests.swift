@@ -3,11 +3,11 @@ import Primitives
 import SystemIO
 import Testing
 
-// A disk that fills up, without filling one: the node is told to want more than there is.
+// Simulates a full disk by configuring the node to need more free space than there is.
 
 extension ClusterTests {
-    @Suite struct ADiskThatFillsUp {
-        @Test func refusesWhatIsNewAndFinishesWhatHasBegun() throws {
+    @Suite struct DiskSpaceTests {
+        @Test func nearlyFullDiskRefusesNewHoldsButAllowsReleases() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 let held = try cluster.send(sale.hold(["S-A-1"], key: "a"), to: 1)
@@ -33,9 +33,9 @@ extension ClusterTests {
         }
     }
 
-    /// For a moment, and whatever the system says is free.
+    /// The disk rejects writes for a while, although the system reports free space.
     @Suite(.enabled(if: FaultyDisk.compiler != nil, "there is no C compiler"))
-    struct ADiskThatRefusesWrites {
+    struct RefusedWriteTests {
         private static let refused = "the disk rejects writes; retrying"
         private static let accepted = "the disk accepts writes again"
 
@@ -56,7 +56,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func toItsRowsSellsOnAndSaysSo() throws {
+        @Test func rejectedShardWritesAreReportedWhileTheSaleContinues() throws {
             try withNode { cluster, sale, disk in
                 try disk.refuse([.writes, .ofShardsOnly, .forWantOfRoom])
                 #expect(try cluster.send(sale.hold(["S-A-1"], key: "a"), to: 1).status == 201)
@@ -73,10 +73,10 @@ extension ClusterTests {
             }
         }
 
-        @Test func toItsLogRefusesWhatIsNewAndWaits() throws {
+        @Test func rejectedLogWritesRefuseNewHoldsUntilTheDiskRecovers() throws {
             try withNode { cluster, sale, disk in
                 try disk.refuse([.writes, .ofLogOnly, .forWantOfRoom])
-                // Whoever comes first has an entry under way, and waits for it.
+                // The first request already has an entry in flight, and waits for it.
                 let first = try? cluster.ask(
                     sale.hold(["S-A-1"], key: "a"), of: 1, timeout: .seconds(1))
                 #expect(first?.status != 201)

@@ -2,12 +2,12 @@ import HTTPConnections
 import HTTPProtocol
 import Testing
 
-// What clients see when the leader dies under them.
+// Failovers as clients see them.
 
 extension ClusterTests {
-    @Suite struct ALeaderThatDies {
-        /// Killed between a hold's commit and its answer.
-        @Test func leavesTheHoldToTheRetry() throws {
+    @Suite struct FailoverTests {
+        /// The leader is killed between committing a hold and answering it.
+        @Test func retryFindsAHoldWhoseAnswerWasLost() throws {
             let redirect = ["leader_routing": #""redirect""#]
             try withCluster(.three, .bySilence, settings: redirect) { cluster in
                 let sale = try Sale(in: cluster)
@@ -16,7 +16,7 @@ extension ClusterTests {
                 let call = sale.hold(["S-A-1", "S-A-2"], key: "lost")
                 let deaf = try DeafClient(call, to: cluster.files.httpPort(of: leader))
                 let follower = cluster.followers(of: leader)[0]
-                // Seen at a follower, the hold is committed; its client has heard nothing.
+                // A follower shows the hold, so it is committed. Its client has no answer yet.
                 _ = try eventually("node \(follower) shows the hold") {
                     if (try? sale.seats(at: follower))?["S-A-1"] == "H" { return true }
                     try cluster.expectLeadership(of: leader, since: term)
@@ -43,9 +43,9 @@ extension ClusterTests {
             }
         }
 
-        /// The same, where the leader can't even have known: both followers' logs hold the entry,
-        /// so it is committed, but their acknowledgements never reached the leader.
-        @Test func leavesTheHoldThatItDidNotKnowToBeCommitted() throws {
+        /// Both followers' logs have the entry, so it is committed, but their acknowledgements
+        /// never reach the leader.
+        @Test func retryFindsAHoldThatTheLeaderDidNotKnowWasCommitted() throws {
             var link: MutedLink?
             try withCluster(.three, .late) { files in
                 let muted = try MutedLink(to: files.raftPort(of: 1))
@@ -84,8 +84,8 @@ extension ClusterTests {
             }
         }
 
-        /// A leader that slept through its own replacement gives away nothing of what it remembers.
-        @Test func answersNothingFromBeforeItsSleep() throws {
+        /// The leader is paused while the others replace it.
+        @Test func resumedLeaderDoesNotAnswerFromStaleState() throws {
             let redirect = ["leader_routing": #""redirect""#]
             try withCluster(.three, .bySilence, settings: redirect) { cluster in
                 let leader = try cluster.awaitReady()
@@ -102,10 +102,10 @@ extension ClusterTests {
                 #expect(taken.status == 201, "\(taken.text)")
 
                 try cluster.resume(leader)
-                // Held as it remembers, and free in truth: it may not say 409.
+                // It remembers this seat as held, but the seat is free. It must not answer 409.
                 let free = try cluster.ask(sale.hold(["S-A-1"], key: "free"), of: leader)
                 #expect([201, 307, 503, 504].contains(free.status), "\(free.text)")
-                // Free as it remembers, and taken in truth: it may not sell it.
+                // It remembers this seat as free, but the seat is taken. It must not sell it.
                 let sold = try cluster.ask(sale.hold(["S-A-2"], key: "sold"), of: leader)
                 #expect([307, 409, 503, 504].contains(sold.status), "\(sold.text)")
                 let read = try cluster.ask(sale.read(hold), of: leader)
@@ -116,7 +116,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func isReplacedBeforeAnElectionTimeout() throws {
+        @Test func deadLeaderIsReplacedBeforeAnElectionTimeout() throws {
             try withCluster(.three, .byDisconnection) { cluster in
                 let leader = try cluster.awaitReady()
                 try cluster.kill([leader])
@@ -124,7 +124,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func comesBackAsAFollowerAndCatchesUp() throws {
+        @Test func formerLeaderReturnsAsAFollowerAndCatchesUp() throws {
             try withCluster(.three, .bySilence) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)

@@ -2,14 +2,14 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// Followers that pass writes on to the leader: what clients behind a load balancer see.
+// Followers forward writes to the leader, as clients behind a load balancer need.
 
 extension ClusterTests {
-    @Suite struct Forwarding {
+    @Suite struct ForwardTests {
         private static let settings = ["leader_routing": #""forward""#]
 
         @Test(arguments: HTTPThreads.allCases)
-        func makesEveryNodeAWayIn(_ threads: HTTPThreads) throws {
+        func everyNodeAcceptsWritesByForwarding(_ threads: HTTPThreads) throws {
             try withCluster(.three, settings: threads.settings(Self.settings)) { cluster in
                 let leader = try cluster.awaitReady()
                 let follower = cluster.followers(of: leader)[0]
@@ -24,7 +24,7 @@ extension ClusterTests {
                     let hold = try #require(answer["hold_id"]?.text)
                     #expect(answer.header("Location") == "/reservations/\(hold)")
                     holds.insert(hold)
-                    // Its own write is there for a linearizable read at any node.
+                    // A linearizable read at any node sees the client's own write.
                     #expect(try sale.taken(at: node).contains("S-A-\(node)"))
                 }
                 #expect(holds.count == 3)
@@ -38,7 +38,7 @@ extension ClusterTests {
         }
 
         /// Longer than a frame between nodes, and longer than an ordinary request may be.
-        @Test func carriesALargeVenue() throws {
+        @Test func largeVenueIsForwarded() throws {
             try withCluster(.three, settings: Self.settings) { cluster in
                 let leader = try cluster.awaitReady()
                 let follower = cluster.followers(of: leader)[0]
@@ -75,10 +75,9 @@ extension ClusterTests {
             return text
         }
 
-        /// Node 3 hears nobody for a while, and so takes the former leader for the present one. Who
-        /// gets a request by mistake doesn't pass it on: two that take each other for the leader
-        /// would do so for ever.
-        @Test func goesOneHopAtMost() throws {
+        /// Node 3 hears nobody for a while, so it forwards to the former leader. That node must not
+        /// forward again, or two nodes that each take the other for the leader would loop forever.
+        @Test func requestIsForwardedAtMostOnce() throws {
             var link: MutedLink?
             try withCluster(.three, settings: Self.settings) { files in
                 let muted = try MutedLink(to: files.raftPort(of: 3))
@@ -107,8 +106,8 @@ extension ClusterTests {
             }
         }
 
-        /// Once sent on, a request may have been done: its fate is not known here.
-        @Test func thatLosesTheLeaderSaysSo() throws {
+        /// A forwarded request may have been applied, and the follower can't know.
+        @Test func losingTheLeaderAfterForwardingGivesAnUnknownOutcome() throws {
             try withCluster(.three, .late, settings: Self.settings) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
@@ -119,7 +118,7 @@ extension ClusterTests {
                 try cluster.client.start(sale.hold(["S-A-1"], key: "k"), to: port) {
                     answer = try? $0.get()
                 }
-                // Answered later on the same loop: the hold has been sent on by then.
+                // The same loop answers this later, so the hold has been forwarded by then.
                 #expect(try cluster.send(.get("/healthz"), to: follower).status == 200)
                 guard answer == nil else {
                     throw LostPrecondition("node \(follower) had given the leader up")

@@ -3,12 +3,12 @@ import Glibc
 import HTTPProtocol
 import Testing
 
-// A cluster begins once, because somebody has said so. What starts nodes by itself finds the same
-// empty folder on a new machine and where a disk isn't mounted.
+// A cluster is founded once, and only on request. A service manager can't distinguish a new machine
+// from an unmounted disk, because both have an empty folder.
 
 extension ClusterTests {
-    @Suite struct ACluster {
-        /// Whether the node waits for a cluster: it knows no members, and founds nothing.
+    @Suite struct FoundingTests {
+        /// Whether the node waits for a cluster, with no members and without founding one.
         private func waits(_ node: Int, _ cluster: TestCluster) throws -> Bool {
             let status = try eventually("node \(node) answers") {
                 try? cluster.ask(.get("/cluster/status"), of: node)
@@ -22,8 +22,8 @@ extension ClusterTests {
                 "members"]
         }
 
-        /// As units and containers do that run `init` before each start.
-        @Test func isNotFoundedAgainWhereItsDisksAreNotMounted() throws {
+        /// Units and containers run `init` before each start.
+        @Test func clusterIsNotFoundedAgainOnUnmountedDisks() throws {
             try withCluster(.three) { cluster in
                 let sale = try Sale(in: cluster)
                 #expect(try cluster.persist(sale.hold(["S-A-1"], key: "a")).status == 201)
@@ -51,8 +51,8 @@ extension ClusterTests {
             }
         }
 
-        /// What the package's unit runs at each start, on machines that have never had a node.
-        @Test func isFoundedByNoService() throws {
+        /// Runs the `init` command of the package's unit on a machine that has never had a node.
+        @Test func systemdUnitDoesNotFoundACluster() throws {
             let files = try ClusterFiles(.three)
             let unit = try String(
                 contentsOf: ClusterFiles.repository.appending(
@@ -67,9 +67,9 @@ extension ClusterTests {
         }
 
         /// Somebody may have a copy of the unit of an earlier release.
-        @Test func isFoundedByNoFormerService() throws {
+        @Test func systemdUnitOfAnEarlierReleaseDoesNotFoundACluster() throws {
             let files = try ClusterFiles(.three)
-            // systemd.exec(5): the process that the service manager has started itself.
+            // systemd.exec(5): this variable names the process that the service manager started.
             let script = #"SYSTEMD_EXEC_PID=$$ exec "$0" init --config "$1""#
             let result = try Program.run(
                 ["-c", script, Program.holdfast, files.config(of: 1)], of: "/bin/sh")
@@ -77,8 +77,8 @@ extension ClusterTests {
             #expect(try founders(of: 1, files) == .array([]))
         }
 
-        /// Nodes of services and pods run already when somebody decides.
-        @Test func beginsOnceEachMemberWasTold() throws {
+        /// Nodes in services and pods are already running when an operator founds the cluster.
+        @Test func clusterIsFoundedOnceEveryMemberIsInitialisedForIt() throws {
             let cluster = try TestCluster(ClusterFiles(.three), .bySilence)
             func initialise(_ node: Int, _ option: String) throws {
                 let config = cluster.files.config(of: node)
@@ -99,7 +99,7 @@ extension ClusterTests {
             #expect(try waits(3, cluster))
             try initialise(3, "--new-cluster")
             try cluster.awaitReady()
-            // Whoever types it again changes nothing.
+            // Repeating the command changes nothing.
             for node in cluster.nodes { try initialise(node, "--new-cluster") }
             let sale = try Sale(in: cluster)
             #expect(try cluster.persist(sale.hold(["S-A-1"], key: "a")).status == 201)

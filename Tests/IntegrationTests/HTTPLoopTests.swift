@@ -6,12 +6,12 @@ import Testing
 // A sale on nodes whose HTTP has threads of its own.
 
 extension ClusterTests {
-    @Suite struct HTTPLoops {
+    @Suite struct HTTPLoopTests {
         private static let settings = HTTPThreads.two.settings(
             ["leader_routing": #""forward""#])
 
-        /// Many connections, so that every loop has some; then what a single client sees.
-        @Test func sellAsOneNode() throws {
+        /// Uses many connections, so that every loop has some, then checks a single client's view.
+        @Test func severalHTTPLoopsSellAsOneNode() throws {
             try withCluster(.three, settings: Self.settings) { cluster in
                 let leader = try cluster.awaitReady()
                 try cluster.startProvider()
@@ -49,7 +49,7 @@ extension ClusterTests {
             #expect(answer["conflicts"]?[1] == nil)
         }
 
-        /// One page for all loops.
+        /// The metrics cover all loops.
         private func expectMetrics(_ cluster: TestCluster, _ leader: Int, _ rush: Rush) throws {
             let metrics = try cluster.send(.get("/metrics"), to: leader).text
             func value(_ series: String) -> Int? {
@@ -61,8 +61,7 @@ extension ClusterTests {
             #expect(try #require(value("holdfast_http_connections")) >= 8)
         }
 
-        /// The loops share their port with one another only.
-        @Test func keepTheirPortFromOthers() throws {
+        @Test func httpLoopsDoNotShareTheirPortWithOtherProcesses() throws {
             try withCluster(.one, settings: HTTPThreads.two.settings()) { cluster in
                 let other = try ClusterFiles(.one, settings: HTTPThreads.two.settings())
                 let address = "127.0.0.1:\(cluster.files.httpPort(of: 1))"

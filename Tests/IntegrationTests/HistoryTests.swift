@@ -2,10 +2,10 @@ import Foundation
 import HTTPProtocol
 import Testing
 
-// A cluster that begins with a backup gives the same numbers to other states.
+// A cluster that is restored from a backup reuses log indexes for different states.
 
 extension ClusterTests {
-    @Suite struct TwoHistories {
+    @Suite struct HistoryTests {
         private func backUp(_ cluster: TestCluster) throws -> String {
             let file = cluster.files.folder.file("backup.tar")
             try cluster.files.folder.write(ClusterFiles.adminKey, to: "key")
@@ -33,7 +33,7 @@ extension ClusterTests {
             return try sale.cluster.persist(tag.map { call.with("If-Match", $0) } ?? call)
         }
 
-        /// The place behind all changes.
+        /// The cursor after the last change.
         private func place(_ cluster: TestCluster) throws -> String {
             let page = try cluster.persist(.get("/changes?limit=1000").asAdmin)
             return try #require(page["next"]?.text, "\(page.text)")
@@ -43,7 +43,7 @@ extension ClusterTests {
             try cluster.persist(.get("/changes?after=\(place)").asAdmin)
         }
 
-        /// Nothing that a client has kept from the other history passes for what is true now.
+        /// Expects that a tag and a cursor from the other history are rejected.
         private func expectUnknown(_ tag: String, _ place: String, _ sale: Sale) throws {
             let cluster = sale.cluster
             let event = Call.get("/events/\(sale.event)").asAdmin
@@ -60,7 +60,7 @@ extension ClusterTests {
             #expect(try listener.line(with: "event: ") == "event: snapshot")
         }
 
-        @Test func areNotTakenForOne() throws {
+        @Test func tagsAndCursorsOfAnotherHistoryAreRejected() throws {
             try withCluster(.one) { old in
                 let sale = try Sale(in: old)
                 _ = try rename(sale, "First")
@@ -80,8 +80,8 @@ extension ClusterTests {
                 let two = Sale(sale, in: try restored(file, payingAt: old.files.providerPort))
                 _ = try rename(two, "Another")
                 try expectUnknown(itsTag, try place(one.cluster), two)
-                // A backup of what began with a backup. The first cluster's change has a smaller
-                // index than this one's beginning.
+                // A backup of a restored cluster. The first cluster's change has a smaller index
+                // than this cluster's start.
                 for round in 0..<5 { _ = try rename(one, "Other \(round)") }
                 let later = try place(one.cluster)
                 let next = try backUp(one.cluster)
@@ -91,7 +91,7 @@ extension ClusterTests {
                 for place in [shared, later] {
                     #expect(try follows(last.cluster, place).status == 200)
                 }
-                // A start from the files knows the same.
+                // A restart from the files gives the same result.
                 try last.cluster.kill([1])
                 try last.cluster.startAll()
                 try expectUnknown(tag, lost, last)
@@ -101,7 +101,7 @@ extension ClusterTests {
             }
         }
 
-        /// Exchanges the seat for one that costs less by now.
+        /// Exchanges the seat for one that is now cheaper.
         private func exchange(
             _ order: String, for seat: String, costing price: Int, _ sale: Sale
         ) throws {
@@ -128,9 +128,8 @@ extension ClusterTests {
             }
         }
 
-        /// What the provider has given back in the first one doesn't pass for what is due in the
-        /// second.
-        @Test func giveBackWhatEachOwes() throws {
+        /// The provider must not mistake a refund of the second history for one of the first.
+        @Test func eachHistoryMakesItsOwnRefunds() throws {
             try withCluster(.one) { old in
                 try old.startProvider()
                 let sale = try Sale(in: old)

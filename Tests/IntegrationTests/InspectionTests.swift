@@ -2,11 +2,11 @@ import Foundation
 import HTTPProtocol
 import Testing
 
-// What an operator can ask of nodes that do not run: `verify`, `log dump`, `history`, `state diff`.
+// The commands that inspect stopped nodes: `verify`, `log dump`, `history`, `state diff`.
 
 extension ClusterTests {
     @Suite(.enabled(if: Program.sqlite3 != nil, "sqlite3 is not installed"))
-    struct AStoppedNode {
+    struct StoppedNodeTests {
         /// A sale with everything that can happen to a seat: S-A-1 was released, held until it
         /// expired, bought, cancelled, and bought again.
         private func sell(_ sale: Sale, in cluster: TestCluster) throws {
@@ -32,7 +32,7 @@ extension ClusterTests {
             try exchange("S-B-1", of: paid["order_id"]?.text ?? "", for: "S-B-3", sale)
         }
 
-        /// The new order has money that the former one's payment took.
+        /// The new order has money from the former order's payment.
         private func exchange(
             _ old: String, of order: String, for new: String, _ sale: Sale
         ) throws {
@@ -47,7 +47,7 @@ extension ClusterTests {
             #expect(try sale.cluster.persist(commit.asAdmin)["status"]?.text == "confirmed")
         }
 
-        @Test func tellsWhatItHas() throws {
+        @Test func stoppedNodesFilesCanBeInspected() throws {
             try withCluster(.three, .late) { cluster in
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster)
@@ -72,7 +72,7 @@ extension ClusterTests {
                     let flush = Call.post("/cluster/flush").asAdmin
                     #expect(try cluster.send(flush, to: node).status == 204)
                 }
-                // One ends in order, the others leave their WALs.
+                // One node shuts down cleanly, and the others leave their WALs.
                 try cluster.process(1).signal(SIGTERM)
                 #expect(try cluster.process(1).wait() == .exited(0))
                 try cluster.kill([2, 3])
@@ -152,9 +152,9 @@ extension ClusterTests {
             #expect(unknown.exitCode == 1 && unknown.errors.contains("no seat S-Z-1"))
         }
 
-        /// Something that is wrong with a copy of the first node's folder.
+        /// Damage to a copy of the first node's folder.
         private struct Damage {
-            /// In the report.
+            /// The text that the report must contain.
             let words: String
             let inflict: (_ folder: String, _ other: String) throws -> Void
 
@@ -207,7 +207,7 @@ extension ClusterTests {
                 try FileManager.default.removeItem(atPath: path)
             }
 
-            /// By hand, in every shard's file.
+            /// Edits every shard's file by hand.
             private static func edit(_ words: String, _ statement: String) -> Damage {
                 Damage(words) { folder, _ in
                     for shard in 0..<8 {
@@ -217,7 +217,7 @@ extension ClusterTests {
             }
         }
 
-        /// It is found and told, and nothing is changed.
+        /// Expects that the damage is found and reported, and that nothing is changed.
         private func expect(_ damage: Damage, of folders: [String]) throws {
             let temporary = try TemporaryFolder()
             let copy = temporary.file("data")
@@ -231,7 +231,7 @@ extension ClusterTests {
             #expect(try Self.contents(of: copy) == before)
         }
 
-        /// Rows that make no state any more are compared as they lie.
+        /// Rows that no longer form a valid state are compared as they are stored.
         private func expectDifference(_ folder: String) throws {
             let temporary = try TemporaryFolder()
             let copy = temporary.file("data")

@@ -8,11 +8,11 @@ import SystemIO
 import Testing
 import Storage
 
-// A lone node is killed in the middle of a sale, again and again: nobody else has what it loses.
+// A single node is killed repeatedly during a sale. No other node has its data.
 
 extension ClusterTests {
-    @Suite struct AKilledNode {
-        @Test func findsInItsFilesWhatItsLogComesTo() throws {
+    @Suite struct KilledNodeTests {
+        @Test func killedNodesFilesAgreeWithItsLog() throws {
             try withCluster(.one) { cluster in
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster, rows: 8, seatsPerRow: 50)
@@ -33,13 +33,13 @@ extension ClusterTests {
             }
         }
 
-        /// The shards' rows, brought up to one another by the log, are what the log alone makes.
+        /// Expects that the shards' rows, once aligned by the log, equal a replay of the log alone.
         private func checkFiles(_ files: ClusterFiles) throws {
             let configuration = try NodeConfiguration(file: files.config(of: 1))
             let directory = DataDirectory(of: configuration)
             let recovered = try RecoveredNode(
                 directory, try directory.identity(), on: PosixDisk())
-            // The single node's log is all there is: what the shards lack of it is committed, too.
+            // With a single node, the log entries that the shards lack are committed too.
             var inventory = recovered.inventory
             let applied = inventory.largestAppliedIndex
             #expect(applied > .zero)

@@ -6,7 +6,7 @@ import Testing
 
 extension ClusterTests {
     @Suite(.enabled(if: FaultyDisk.compiler != nil, "there is no C compiler"))
-    struct ALogWhoseClockIsAhead {
+    struct LogClockTests {
         /// For a node whose wall clock is eight hours ahead.
         private func environment(_ folder: TemporaryFolder) throws -> [String] {
             let environment = try FaultyDisk.preloading("clock-shift", in: folder)
@@ -22,7 +22,9 @@ extension ClusterTests {
             return String(decoding: text, as: UTF8.self)
         }
 
-        @Test(arguments: [[], ["--open"]]) func saysSoAndIsSetRightByARestore(options: [String])
+        @Test(arguments: [[], ["--open"]]) func logClockThatIsAheadIsReportedAndFixedByARestore(
+            options: [String]
+        )
             throws
         {
             try withCluster(.one) { old in

@@ -6,13 +6,13 @@ import SystemIO
 import Testing
 import Storage
 
-// Two of three disks are gone in the middle of a sale: what the third has is all there is.
+// Two of three disks are lost during a sale, so only the third node's data remains.
 
 extension ClusterTests {
-    @Suite struct ALostMajority {
-        /// Nobody has told the node that is left what was committed, and its shards' files are
-        /// behind its log.
-        @Test func leavesEveryPaidOrderOnTheLastNode() throws {
+    @Suite struct LostMajorityTests {
+        /// The remaining node doesn't know what was committed, and its shards' files are behind its
+        /// log.
+        @Test func everyPaidOrderIsRecoveredFromTheLastNode() throws {
             try withCluster(.three) { old in
                 try old.startProvider()
                 let rush = Rush(at: try Sale(in: old, rows: 8, seatsPerRow: 50))
@@ -39,7 +39,7 @@ extension ClusterTests {
                 #expect(backup.errors.contains("No leader has confirmed it"), "\(backup.errors)")
                 try expectOrders(of: rush, restoredFrom: file)
 
-                // Its own files are as they were: it may be wrong about its log's end.
+                // Its own files are unchanged, because the end of its log may be uncommitted.
                 let after = try old.status(last)
                 #expect(after.digest == before.digest && after.appliedIndex == before.appliedIndex)
                 for node in old.nodes where node != last { try old.start(node) }
@@ -60,7 +60,7 @@ extension ClusterTests {
             try Program.run(["restore", source, "--config", files.config(of: 1), "--open"])
         }
 
-        /// A new cluster of one node, which only looks at what it has, knows every paid order.
+        /// Restores a cluster of one node, and expects it to have every paid order.
         private func expectOrders(of rush: Rush, restoredFrom source: String) throws {
             let files = try ClusterFiles(.one)
             try files.folder.write(

@@ -4,12 +4,12 @@ import HTTPProtocol
 import SystemIO
 import Testing
 
-// Machines that allow a process less than others do.
+// Machines that restrict what a process may do.
 
 extension ClusterTests {
-    @Suite struct ANodeOnAHardenedMachine {
-        /// A seccomp filter (seccomp(2)): the calls that begin the arguments are refused with EPERM
-        /// in the program that follows them.
+    @Suite struct MachineTests {
+        /// A seccomp filter (seccomp(2)). The first argument lists system calls, which fail with
+        /// EPERM in the program that the other arguments name.
         private static let refuse = """
             import ctypes, os, struct, sys
             calls = [int(call) for call in sys.argv[1].split(",")]
@@ -34,7 +34,7 @@ extension ClusterTests {
         @Test(
             .enabled(if: Program.python3 != nil, "python3 is not installed"),
             arguments: HTTPThreads.allCases)
-        func goesOnWhereHintsToTheKernelAreRefused(_ threads: HTTPThreads) throws {
+        func nodeRunsWhenKernelTuningCallsAreRefused(_ threads: HTTPThreads) throws {
             let cluster = try TestCluster(.one, .byOrder, settings: threads.settings())
             let files = cluster.files
             let node = try ChildProcess(
@@ -56,19 +56,19 @@ extension ClusterTests {
             #expect(try node.wait() == .exited(0))
         }
 
-        /// Whether this user may make one: containers often may not.
+        /// Whether this user may create namespaces, which containers often forbid.
         private static let hasNamespaces =
             Program.unshare.flatMap {
                 try? Program.run(["--pid", "--fork", "--mount-proc", "true"], of: $0).exitCode
             } == 0
 
-        /// The kernel spares the first process of a container what it has no handler for.
+        /// The kernel drops signals to a container's first process unless it has a handler.
         @Test(
             .enabled(if: hasNamespaces, "unshare makes no namespaces here"),
             arguments: [SIGTERM, SIGINT])
-        func endsAsTheFirstProcessWhileItStarts(_ signal: Int32) throws {
+        func signalEndsAStartingNodeThatIsProcess1(_ signal: Int32) throws {
             let folder = try TemporaryFolder()
-            // It waits here, and has begun again by then.
+            // The node blocks on this FIFO, and has re-executed itself by then.
             let config = folder.file("config")
             #expect(mkfifo(config, 0o600) == 0)
             let container = try ChildProcess(

@@ -3,7 +3,7 @@ import Glibc
 import HTTPProtocol
 import Testing
 
-// Nodes that come, go, and begin again while the cluster sells.
+// Nodes that join, leave and restart while the cluster sells.
 
 /// A node that no other node's configuration names, and that names nobody but itself.
 private struct Newcomer {
@@ -46,7 +46,7 @@ private struct Newcomer {
         }
     }
 
-    /// - Parameter options: of `holdfast init`.
+    /// - Parameter options: the options for `holdfast init`.
     func start(_ options: [String] = ["--join"]) throws -> ChildProcess {
         let result = try initialise(options)
         #expect(result.exitCode == 0, "\(result.errors)")
@@ -58,7 +58,7 @@ private struct Newcomer {
         return process
     }
 
-    /// The machine is replaced: nothing there knows of the cluster any more.
+    /// Replaces the machine, so nothing on it knows the cluster any more.
     func loseMachine() throws {
         try FileManager.default.removeItem(atPath: cluster.files.dataFolder(of: id))
         try? FileManager.default.removeItem(atPath: "\(config).began")
@@ -67,7 +67,7 @@ private struct Newcomer {
     /// Runs until it ends by itself.
     func serve() throws -> Program.Result { try Program.run(["serve", "--config", config]) }
 
-    /// `holdfast cluster …` by way of a node of the cluster.
+    /// Runs `holdfast cluster …` against a node of the cluster.
     func command(_ words: String..., at node: Int) throws -> Program.Result {
         let url = "http://127.0.0.1:\(cluster.files.httpPort(of: node))"
         return try Program.run(["cluster"] + words + ["--url", url, "--key-file", keyFile])
@@ -75,9 +75,9 @@ private struct Newcomer {
 }
 
 extension ClusterTests {
-    @Suite struct Members {
-        /// Its configuration names nobody else: it could begin alone, and sell the same seats.
-        @Test func aMemberThatHasLostItsDataFoundsNoOtherCluster() throws {
+    @Suite struct MemberTests {
+        /// Its configuration names no other node, so it could start alone and sell the same seats.
+        @Test func memberThatLostItsDataDoesNotFoundAnotherCluster() throws {
             try withCluster(.one) { cluster in
                 let newcomer = try Newcomer(2, of: cluster)
                 let process = try newcomer.start()
@@ -94,7 +94,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func whoAsksANodeThatIsNoMemberIsToldSoAtOnce() throws {
+        @Test func commandSentToANonMemberFailsAtOnce() throws {
             try withCluster(.one) { cluster in
                 let newcomer = try Newcomer(2, of: cluster)
                 let process = try newcomer.start()
@@ -112,8 +112,8 @@ extension ClusterTests {
             }
         }
 
-        /// It dials those that its configuration names, before there is a cluster.
-        @Test func aNodeThatWaitsToJoinIsNoSignOfACluster() throws {
+        /// The waiting node dials the nodes in its configuration before there is a cluster.
+        @Test func nodeWaitingToJoinDoesNotPreventFounding() throws {
             let files = try ClusterFiles(.three)
             try files.forgetOthers(of: 1)
             let client = try TestClient()
@@ -136,8 +136,8 @@ extension ClusterTests {
             for process in processes { #expect(process.isRunning) }
         }
 
-        /// Nobody was there to tell it. Once they are, it sells no more, and each start says so.
-        @Test func aClusterFoundedBesideTheRealOneEnds() throws {
+        /// No member was up to stop it. Once one is, it stops selling, and each start reports why.
+        @Test func clusterFoundedBesideTheRealOneStops() throws {
             try withCluster(.one) { cluster in
                 let newcomer = try Newcomer(2, of: cluster)
                 let member = try newcomer.start()
@@ -189,7 +189,7 @@ extension ClusterTests {
                 #expect(removed.exitCode == 0, "\(removed.errors)")
                 let moved = try newcomer.command("transfer", "4", at: other)
                 #expect(moved.output == "node 4 is now the leader\n", "\(moved.errors)")
-                // Nobody's configuration names it, so nobody's callers are sent there.
+                // No configuration names the new leader, so no client is redirected to it.
                 _ = try eventually("a hold by way of another node") {
                     let answer = try cluster.send(sale.hold(["S-A-2"], key: "b"), to: other)
                     #expect(answer.status != 307)
@@ -206,8 +206,8 @@ extension ClusterTests {
             }
         }
 
-        /// Whoever had no answer, because the leader changed, types the same again.
-        @Test func whatHasSucceededSucceedsAgain() throws {
+        /// An operator who got no answer because the leader changed repeats the command.
+        @Test func membershipCommandsAreIdempotent() throws {
             try withCluster(.three) { cluster in
                 let leader = try cluster.awaitReady()
                 let (old, other) = (
@@ -233,7 +233,7 @@ extension ClusterTests {
             }
         }
 
-        /// It hands over first, and sends the request on.
+        /// The leader hands over first, and forwards the request.
         @Test func aLeaderIsRemovedByOneRequest() throws {
             try withCluster(.three, settings: ["leader_routing": #""redirect""#]) { cluster in
                 let leader = try cluster.awaitReady()
@@ -243,7 +243,7 @@ extension ClusterTests {
             }
         }
 
-        /// The same commands as for a new node, and nothing more.
+        /// It needs only the same commands as a new node.
         @Test func aWipedNodeComesBackByItself() throws {
             try withCluster(.three, .late) { cluster in
                 let sale = try Sale(in: cluster)
@@ -264,7 +264,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func whatWouldEndTheClusterIsRefused() throws {
+        @Test func membershipChangeThatWouldLoseTheQuorumIsRefused() throws {
             try withCluster(.three) { cluster in
                 let helper = try Newcomer(4, of: cluster)
                 let leader = try cluster.awaitReady()

@@ -3,7 +3,7 @@ import HTTPProtocol
 import Testing
 
 extension ClusterTests {
-    @Suite struct MemoryThatFillsUp {
+    @Suite struct MemoryTests {
         private static let bytesMax = 160 << 20
 
         /// Events in a large hall fill the memory with few requests.
@@ -30,7 +30,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func refusesNewHoldsUntilTheLimitIsRaised() throws {
+        @Test func fullMemoryRefusesNewHoldsUntilTheLimitIsRaised() throws {
             let limit = ["memory_bytes_max": "\(Self.bytesMax)"]
             try withCluster(.three, settings: limit) { cluster in
                 let leader = try cluster.awaitReady()

@@ -2,11 +2,11 @@ import Glibc
 import HTTPProtocol
 import Testing
 
-// What a scraper reads, where it comes from other threads, other nodes or other processes.
+// Metrics whose values come from other threads, nodes or processes.
 
 extension ClusterTests {
-    @Suite struct Metrics {
-        @Test func tellOfPeers() throws {
+    @Suite struct MetricsTests {
+        @Test func metricsReportPeers() throws {
             try withCluster(.three) { cluster in
                 let leader = try cluster.awaitReady()
                 for node in cluster.nodes {
@@ -39,7 +39,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func tellOfTheProcess() throws {
+        @Test func metricsReportTheProcess() throws {
             try withCluster(.one) { cluster in
                 try cluster.awaitReady()
                 let resident = try cluster.metric("process_resident_memory_bytes", of: 1) ?? 0
@@ -53,7 +53,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func tellOfTheLog() throws {
+        @Test func metricsReportTheLog() throws {
             try withCluster(.one, settings: ["log_segment_bytes": "65536"]) { cluster in
                 try cluster.awaitReady()
                 #expect(try cluster.metric("holdfast_wal_segments", of: 1) == 1)
@@ -75,8 +75,8 @@ extension ClusterTests {
         }
 
         @Test(.enabled(if: Program.sqlite3 != nil, "sqlite3 is not installed"))
-        func tellOfAReaderThatHoldsAFile() throws {
-            // Files are checkpointed in turn, every half second one.
+        func metricsReportAReaderThatBlocksACheckpoint() throws {
+            // Files are checkpointed in turn, one every half second.
             try withCluster(.one, settings: ["shards": "1"]) { cluster in
                 try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
@@ -88,7 +88,7 @@ extension ClusterTests {
                 }
                 #expect(try cluster.metric(held, of: 1) == 0)
                 let reader = try Reader(of: "system", cluster)
-                // Whatever is written, every file is stamped with how far it is.
+                // Any write records the applied index in every file.
                 #expect(try cluster.persist(sale.hold(["S-A-1"], key: "k")).status == 201)
                 _ = try eventually("the reader is noticed") {
                     try cluster.metric(held, of: 1) == 1 ? true : nil
@@ -100,7 +100,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func tellOfCallsThatTheProviderHasNotAnswered() throws {
+        @Test func metricsReportUnansweredProviderCalls() throws {
             try withCluster(.one) { cluster in
                 try cluster.awaitReady()
                 try cluster.startProvider()
@@ -127,7 +127,7 @@ extension ClusterTests {
     }
 }
 
-/// A person's `sqlite3` in the middle of a transaction that reads.
+/// An `sqlite3` shell in the middle of a read transaction.
 private final class Reader {
     private let process: ChildProcess
     private let gate: String
@@ -139,7 +139,7 @@ private final class Reader {
         gate = folder.file("gate")
         #expect(mkfifo(gate, 0o600) == 0)
         let file = "\(cluster.files.dataFolder(of: 1))/shards/\(shard).sqlite"
-        // Who waits at the gate goes by itself, should the test not come to open it.
+        // The wait at the gate times out, in case the test never opens it.
         process = try ChildProcess(
             tool,
             [

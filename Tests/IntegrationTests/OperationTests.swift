@@ -3,10 +3,10 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// What load balancers, scrapers and operators see.
+// The node as load balancers, scrapers and operators see it.
 
 extension ClusterTests {
-    @Suite struct Operation {
+    @Suite struct OperationTests {
         @Test(arguments: HTTPThreads.allCases)
         func everyNodeReportsItself(_ threads: HTTPThreads) throws {
             try withCluster(.three, settings: threads.settings()) { cluster in
@@ -79,7 +79,7 @@ extension ClusterTests {
         }
 
         @Test(arguments: HTTPThreads.allCases)
-        func aNodeThatIsToCrashAnswersFirst(_ threads: HTTPThreads) throws {
+        func killRequestIsAnsweredBeforeTheNodeDies(_ threads: HTTPThreads) throws {
             let settings = threads.settings().merging(["may_be_killed": "true"]) { $1 }
             try withCluster(.one, settings: settings) { cluster in
                 let answer = try cluster.ask(.post("/cluster/kill").asAdmin, of: 1)
@@ -88,7 +88,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func theLogTellsEventsAndNoRequests() throws {
+        @Test func nodeLogsEventsButNotRequests() throws {
             try withCluster(.three) { cluster in
                 let sale = try Sale(in: cluster)
                 for node in cluster.nodes {
@@ -142,7 +142,7 @@ extension ClusterTests {
             }
         }
 
-        /// Who holds seats, as the node's files have it.
+        /// The users who hold seats, according to the node's files.
         private func users(_ cluster: TestCluster, _ node: Int) throws -> [String] {
             var users: [String] = []
             for shard in 0..<8 {

@@ -15,7 +15,7 @@ private struct OrganizersShell {
         keyFile = cluster.files.folder.file("organizer-key")
     }
 
-    /// What the command prints, once it has done what it should.
+    /// Runs a command that must succeed, and returns its output.
     func type(_ words: String..., at node: Int = 1) throws -> String {
         let url = "http://127.0.0.1:\(cluster.files.httpPort(of: node))"
         let result = try Program.run(words + ["--url", url, "--key-file", keyFile])
@@ -23,7 +23,7 @@ private struct OrganizersShell {
         return result.output
     }
 
-    /// The same as JSON.
+    /// Like `type`, but returns the output as JSON.
     func read(_ words: String..., at node: Int = 1) throws -> JSONValue {
         let url = "http://127.0.0.1:\(cluster.files.httpPort(of: node))"
         let result = try Program.run(words + ["--json", "--url", url, "--key-file", keyFile])
@@ -31,7 +31,7 @@ private struct OrganizersShell {
         return try JSONValue(parsing: Array(result.output.utf8))
     }
 
-    /// Somebody buys seats at the till.
+    /// Sells seats at the box office.
     /// - Returns: the order's id.
     func sell(_ seats: [String], of event: String, for amount: Int) throws -> String {
         let list = seats.map { "\"\($0)\"" }.joined(separator: ",")
@@ -52,8 +52,8 @@ private struct OrganizersShell {
 }
 
 extension ClusterTests {
-    @Suite struct AnOrganizersDay {
-        @Test func goesFromAPlanToTheListForTheDoor() throws {
+    @Suite struct OrganizerTests {
+        @Test func organizerCommandsLeadFromAPlanToTheDoorList() throws {
             try withCluster(.one) { cluster in
                 let shell = try OrganizersShell(cluster)
                 let folder = cluster.files.folder
@@ -90,8 +90,8 @@ extension ClusterTests {
             }
         }
 
-        /// Whichever node is asked, and while the others elect.
-        @Test func goesOnWhenTheLeaderDies() throws {
+        /// Commands work through any node, even during an election.
+        @Test func organizerCommandsSurviveTheLeadersDeath() throws {
             try withCluster(.three) { cluster in
                 let sale = try Sale(in: cluster)
                 let shell = try OrganizersShell(cluster)

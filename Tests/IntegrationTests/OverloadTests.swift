@@ -3,18 +3,18 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// More than a node may have under way is turned away at once, and nothing else is.
+// Only requests beyond a node's limit are rejected, and they are rejected at once.
 
 extension ClusterTests {
-    @Suite struct AFullMailbox {
+    @Suite struct OverloadTests {
         private static let depth = 16
 
-        @Test func answers503AtOnce() throws {
+        @Test func fullMailboxAnswers503AtOnce() throws {
             try withCluster(.three, settings: ["queue_depth_max": "\(Self.depth)"]) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
                 let followers = cluster.followers(of: leader)
-                // Nothing can be committed, so whatever is taken stays under way.
+                // Nothing can be committed, so every accepted request stays in progress.
                 for follower in followers { try cluster.pause(follower) }
                 var outcomes: [Int: Answer] = [:]
                 for number in 1...(Self.depth + 4) {
@@ -27,7 +27,7 @@ extension ClusterTests {
                     cluster.client.turn()
                     return outcomes.count >= 4 ? true : nil
                 }
-                // At once: nobody has left the mailbox meanwhile, and the leader still leads.
+                // The mailbox is still full and the leader still leads, so that was immediate.
                 let depth = #"holdfast_queue_depth{queue="node_mailbox"}"#
                 #expect(try cluster.metric(depth, of: leader) == Self.depth)
                 #expect(try cluster.status(leader).role == "leader")

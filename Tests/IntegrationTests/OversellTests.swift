@@ -2,19 +2,19 @@ import Glibc
 import HTTPProtocol
 import Testing
 
-// A row that is not what the state machine made it: somebody has written into the files of a
-// running node. Whether a seat was sold twice nobody knows then, so the node ends.
+// Somebody has changed a row in the files of a running node. The node can't know whether a seat was
+// sold twice, so it stops.
 
 extension ClusterTests {
     @Suite(.enabled(if: Program.sqlite3 != nil, "sqlite3 is not installed"))
-    struct ATamperedRow {
+    struct OversellTests {
         private enum Victim: CaseIterable {
             case leader
             case follower
         }
 
         @Test(arguments: Victim.allCases)
-        private func endsItsNodeAndNoOther(_ kind: Victim) throws {
+        private func tamperedRowStopsOnlyItsOwnNode(_ kind: Victim) throws {
             try withCluster(.three, settings: ["leader_routing": #""redirect""#]) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
@@ -24,19 +24,19 @@ extension ClusterTests {
                 let term = try cluster.status(leader).term
                 let process = try cluster.process(victim)
                 try tamper(cluster, victim, sale)
-                // Nothing is written to the seat yet, and so nothing is noticed.
+                // Nothing is written to the seat yet, so nothing is noticed.
                 #expect(try cluster.persist(sale.hold(["S-A-9"], key: "other")).status == 201)
                 #expect(try cluster.persist(sale.release(hold)).status == 204)
 
                 try expectQuarantine(cluster, victim)
-                // By itself, or sooner when it is told to.
+                // The node exits by itself, or sooner on a signal.
                 if kind == .leader { process.signal(SIGTERM) }
                 #expect(try process.wait() == .exited(1))
                 try expectReport(cluster, victim, sale)
                 let others = cluster.followers(of: victim)
                 try cluster.awaitReady(others)
                 if kind == .leader {
-                    // Handed over, not taken: no election timeout, and the very next term.
+                    // Leadership was handed over, so the term rose by one without a timeout.
                     #expect(try cluster.messages(of: victim).contains("no longer leads"))
                     #expect(try cluster.status(others[0]).term == term + 1)
                 }
@@ -53,7 +53,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func leavesNobodyWithoutAnAnswer() throws {
+        @Test func nodeWithATamperedRowStillAnswersEveryRequest() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 let held = try cluster.send(sale.hold(["S-A-1"], key: "k"), to: 1)
@@ -67,9 +67,9 @@ extension ClusterTests {
             }
         }
 
-        /// Makes a held seat a free one, as a person who wants to help a buyer might.
+        /// Frees a held seat, as somebody who wants to help a buyer might.
         private func tamper(_ cluster: TestCluster, _ node: Int, _ sale: Sale) throws {
-            // A follower may not have heard of the hold yet: then there is nothing to falsify.
+            // A follower may not have the hold yet, and then there would be no row to change.
             _ = try cluster.digestsWhenEqual(Array(cluster.nodes))
             #expect(try cluster.send(.post("/cluster/flush").asAdmin, to: node).status == 204)
             let update = """
@@ -88,7 +88,7 @@ extension ClusterTests {
             #expect(changed.sorted() == Array(repeating: "0\n", count: 7) + ["1\n"])
         }
 
-        /// It can be scraped, and says nothing else.
+        /// Expects that the node serves only its metrics.
         private func expectQuarantine(_ cluster: TestCluster, _ node: Int) throws {
             _ = try eventually("the oversell can be scraped") {
                 let scrape = try cluster.metrics(of: node)
@@ -117,7 +117,7 @@ extension ClusterTests {
             #expect(log.last?["message"]?.text == "ended by a failure")
         }
 
-        /// The wrong row is still there: the node sets its files aside and takes the others' state.
+        /// The wrong row remains, so the node sets its files aside and gets the others' state.
         private func expectRebuilt(_ cluster: TestCluster, _ node: Int) throws {
             try cluster.start(node)
             try cluster.awaitReady()

@@ -4,15 +4,15 @@ import Primitives
 import SystemIO
 import Testing
 
-// Payments, as far as they cross nodes: the provider is a process of its own, whose charges are
+// Payments that involve several nodes. The provider is a separate process, whose charges are
 // counted from outside.
 
 extension ClusterTests {
-    @Suite struct Paying {
+    @Suite struct PaymentTests {
         private static let settings = ["leader_routing": #""redirect""#]
 
-        /// The leader dies while the provider is at work: the next one settles the payment.
-        @Test func outlivesTheLeader() throws {
+        /// The leader dies during the provider's call, and the next one settles the payment.
+        @Test func paymentSurvivesTheLeadersDeath() throws {
             try withCluster(.three, .bySilence, settings: Self.settings) { cluster in
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster)
@@ -51,8 +51,8 @@ extension ClusterTests {
             }
         }
 
-        /// A customer asks about an order: the log line must be found by it.
-        @Test func namesTheOrderThatTheProviderDidNotAnswerFor() throws {
+        /// When a customer asks about an order, its id must find the log line.
+        @Test func logNamesTheOrderOfAnUnansweredPayment() throws {
             try withCluster(.one, settings: ["commit_patience_ms": "0"]) { cluster in
                 let sale = try Sale(in: cluster)
                 let held = try cluster.persist(sale.hold(["S-A-1"], key: "k"))
@@ -64,7 +64,7 @@ extension ClusterTests {
                         $0["message"]?.text == "payment provider gave no usable response"
                     }
                 }
-                // Beginnings: a whole one would let whoever reads logs act on it.
+                // Only prefixes are logged, because a whole id lets a reader act on it.
                 let (order, lineHold) = (line["order_id"]?.text, line["hold_id"]?.text)
                 #expect(lineHold.map { hold.hasPrefix($0) && $0 != hold } == true, "\(line)")
                 #expect(order.map { pending["order_id"]?.text?.hasPrefix($0) == true } == true)
@@ -73,9 +73,9 @@ extension ClusterTests {
             }
         }
 
-        /// Providers take a 3xx for a failure: even a node that redirects passes webhooks on.
+        /// Providers treat a 3xx as a failure, so even a node that redirects forwards webhooks.
         @Test(arguments: HTTPThreads.allCases)
-        func takesWebhooksAtEveryNode(_ threads: HTTPThreads) throws {
+        func everyNodeAcceptsWebhooks(_ threads: HTTPThreads) throws {
             try withCluster(.three, settings: threads.settings(Self.settings)) { cluster in
                 let leader = try cluster.awaitReady()
                 for node in cluster.nodes {

@@ -1,12 +1,12 @@
 import HTTPProtocol
 import Testing
 
-// `kill -9` of all nodes in the middle of a sale: what was acknowledged is there, nothing else.
+// `kill -9` of all nodes in the middle of a sale.
 
 extension ClusterTests {
-    @Suite struct APowerCut {
+    @Suite struct PowerCutTests {
         @Test(arguments: HTTPThreads.allCases)
-        func keepsEveryAcknowledgedHoldAndOrderAndNoOther(_ threads: HTTPThreads) throws {
+        func powerCutKeepsAcknowledgedWritesAndInventsNone(_ threads: HTTPThreads) throws {
             try withCluster(.three, .bySilence, settings: threads.settings()) { cluster in
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster, rows: 8, seatsPerRow: 50)
@@ -15,7 +15,7 @@ extension ClusterTests {
                     try rush.run(untilAcknowledged: rush.held.count + acknowledgements)
                     try cluster.kill(cluster.nodes)
                     try rush.awaitSilence()
-                    // The power goes again while the nodes elect.
+                    // The power fails again during the election.
                     try startAndCut(cluster)
                     try cluster.startAll()
                     try checkHolds(rush, sale)
@@ -41,8 +41,8 @@ extension ClusterTests {
             try cluster.kill(cluster.nodes)
         }
 
-        /// Every acknowledged hold is there with its seats; any other seat that is taken belongs
-        /// to an attempt that got no answer, whose retry then gets that hold.
+        /// Every acknowledged hold has its seats. Any other taken seat belongs to an attempt that
+        /// got no answer, and its retry returns that hold.
         private func checkHolds(_ rush: Rush, _ sale: Sale) throws {
             let node = try #require(sale.cluster.runningNodes.randomElement())
             let taken = try sale.taken(at: node)
@@ -63,14 +63,14 @@ extension ClusterTests {
         private func retry(
             _ attempt: Rush.Attempt, _ rush: Rush, _ sale: Sale, takenBefore taken: Set<String>
         ) throws {
-            let doubts = sale.cluster.doubts
+            let uncertainRetries = sale.cluster.uncertainRetries
             let answer = try sale.cluster.persist(attempt.call(sale))
             switch answer.status {
             case 201:
                 let wasHeld = answer.header("Idempotent-Replayed") == "true"
                 let isHeld = Set(attempt.seats).isSubset(of: taken)
-                // The retry itself may have been made twice, by a leader that fell.
-                let isRepeated = sale.cluster.doubts > doubts
+                // The retry itself may have been sent twice, if a leader failed.
+                let isRepeated = sale.cluster.uncertainRetries > uncertainRetries
                 #expect(wasHeld == isHeld || isRepeated && !isHeld, "\(attempt) \(answer.text)")
             case 409:
                 // Taken before the cut, or by an earlier retry.
@@ -82,8 +82,8 @@ extension ClusterTests {
             rush.settle(attempt, answer)
         }
 
-        /// Every acknowledged order stands; a commit without an answer comes to one order when it
-        /// is tried again; and the provider has taken the money once for each.
+        /// Every acknowledged order exists, the retry of an unanswered commit gives one order, and
+        /// the provider has charged once for each.
         private func checkOrders(_ rush: Rush, _ sale: Sale) throws {
             let cluster = sale.cluster
             for hold in rush.unpaid {

@@ -4,13 +4,13 @@ import Testing
 // What scripts/prerequisites finds on machines that lack something. Each machine is a folder with
 // the programs that it has; nothing of the real one is asked or changed.
 
-@Suite struct ThePrerequisites {
-    @Test func areSilentWhereNothingIsMissing() throws {
+@Suite struct PrerequisitesTests {
+    @Test func prerequisitesAreSilentIfNothingIsMissing() throws {
         let result = try Machine(has: [.swift("6.3.1"), .header, .shell]).check()
         #expect(result == Machine.Result(exitCode: 0, words: "", calls: []))
     }
 
-    @Test func installWhatIsMissingAsRoot() throws {
+    @Test func missingPrerequisitesAreInstalledAsRoot() throws {
         let machine = try Machine(has: [.swift("6.3.1"), .shell, .aptGet(.works), .root])
         let result = try machine.check()
         #expect(result.exitCode == 0)
@@ -22,7 +22,7 @@ import Testing
             ])
     }
 
-    @Test func installThroughSudoThatAsksNoPassword() throws {
+    @Test func prerequisitesAreInstalledThroughPasswordlessSudo() throws {
         let machine = try Machine(has: [.swift("6.3.1"), .shell, .aptGet(.works), .sudo])
         let result = try machine.check()
         #expect(result.exitCode == 0)
@@ -31,7 +31,7 @@ import Testing
     }
 
     /// Nobody is there to type a password.
-    @Test func sayWhatToTypeWhereTheyMayNotInstall() throws {
+    @Test func installCommandIsPrintedWithoutPermissionToInstall() throws {
         let result = try Machine(has: [.swift("6.3.1"), .aptGet(.works)]).check()
         #expect(result.exitCode == 1)
         #expect(
@@ -43,7 +43,7 @@ import Testing
         #expect(result.calls == [])
     }
 
-    @Test func sayWhatToTypeWhereTheInstallationFails() throws {
+    @Test func installCommandIsPrintedIfTheInstallationFails() throws {
         let machine = try Machine(has: [.swift("6.3.1"), .aptGet(.fails), .root])
         let result = try machine.check()
         #expect(result.exitCode == 1)
@@ -51,7 +51,7 @@ import Testing
         #expect(!result.words.contains("sudo"))
     }
 
-    @Test func sayWhatIsNeededWhereThereIsNoAptGet() throws {
+    @Test func missingPrerequisiteIsNamedWithoutAptGet() throws {
         let result = try Machine(has: [.swift("6.3.1"), .root]).check()
         #expect(result.exitCode == 1)
         #expect(result.words.contains("sqlite3.h"))
@@ -59,7 +59,7 @@ import Testing
         #expect(!result.words.contains("apt-get"))
     }
 
-    @Test func wantSwift() throws {
+    @Test func missingSwiftIsReported() throws {
         let result = try Machine(has: [.header, .shell]).check()
         #expect(result.exitCode == 1)
         #expect(result.words.contains("swift is not on the PATH"))
@@ -67,26 +67,26 @@ import Testing
     }
 
     @Test(arguments: [("5.10.1", "5.10.1"), ("6.2.4", "6.2.4"), ("", "an unknown version")])
-    func wantANewerSwift(_ version: String, _ words: String) throws {
+    func outdatedSwiftIsReported(_ version: String, _ words: String) throws {
         let result = try Machine(has: [.swift(version), .header, .shell]).check()
         #expect(result.exitCode == 1)
         #expect(result.words.contains("this is Swift \(words == version ? words : "of " + words)"))
     }
 
     @Test(arguments: ["6.3", "6.3.1", "6.10", "7.0"])
-    func takeALaterSwift(_ version: String) throws {
+    func laterSwiftIsAccepted(_ version: String) throws {
         #expect(try Machine(has: [.swift(version), .header, .shell]).check().exitCode == 0)
     }
 
-    /// Nothing is built with the program: without it less can be seen, and that is said.
-    @Test func goOnWithoutTheSQLiteShell() throws {
+    /// The build doesn't need the shell, but some checks are skipped without it.
+    @Test func missingSQLiteShellGivesOnlyANote() throws {
         let result = try Machine(has: [.swift("6.3.1"), .header]).check()
         #expect(result.exitCode == 0)
         #expect(result.words.contains("note: the program sqlite3 is missing: no file is read."))
         #expect(result.words.contains("with this system's package manager"))
     }
 
-    @Test func installTheSQLiteShellWhereTheyMay() throws {
+    @Test func sqliteShellIsInstalledIfPermitted() throws {
         let machine = try Machine(has: [.swift("6.3.1"), .header, .aptGet(.works), .root])
         let result = try machine.check()
         #expect(result.exitCode == 0)
@@ -110,9 +110,9 @@ private struct Machine {
 
     struct Result: Equatable {
         var exitCode: Int32
-        /// On standard error; there is nothing on standard output, which scripts keep for answers.
+        /// Standard error. Standard output stays empty, because scripts use it for results.
         var words: String
-        /// What was asked of apt-get and sudo.
+        /// The calls to apt-get and sudo.
         var calls: [String]
     }
 
@@ -152,8 +152,8 @@ private struct Machine {
         }
     }
 
-    /// Written by a process of its own: a child that another test starts meanwhile would inherit a
-    /// descriptor open for writing, and a program that is being written can't be run (ETXTBSY).
+    /// A separate process writes the file. Otherwise another test's child could inherit a
+    /// descriptor that is open for writing, and the program couldn't be run (ETXTBSY).
     private func add(_ program: String, _ script: String) throws {
         let write = #"printf '#!/bin/bash\n%s\n' "$1" >"$2" && chmod 755 "$2""#
         let result = try Program.run(
@@ -161,7 +161,7 @@ private struct Machine {
         #expect(result.exitCode == 0)
     }
 
-    /// As scripts/test calls them, with the header looked for in the machine's folder.
+    /// Calls the checks as scripts/test does, but looks for the header in the machine's folder.
     func check() throws -> Result {
         let file = ClusterFiles.repository.appending(path: "scripts/prerequisites").path
         let script = """

@@ -2,11 +2,11 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// Without a majority nothing is promised; with it again everything goes on.
+// Without a majority the cluster promises nothing. It resumes when the majority returns.
 
 extension ClusterTests {
-    @Suite struct WithoutAQuorum {
-        @Test func nothingIsWrittenAndNothingFreshIsRead() throws {
+    @Suite struct QuorumTests {
+        @Test func writesAndFreshReadsFailWithoutAQuorum() throws {
             let settings = ["staleness_max_ms": "1500"]
             try withCluster(.three, .bySilence, settings: settings) { cluster in
                 let leader = try cluster.awaitReady()
@@ -16,7 +16,7 @@ extension ClusterTests {
                 let followers = cluster.followers(of: leader)
                 try cluster.kill(followers)
 
-                // Proposed before the leader noticed, its fate is unknown; later, nothing is done.
+                // A write proposed before the leader notices may have an unknown outcome.
                 let attempt = sale.hold(["S-A-2"], key: "attempt")
                 let first = try cluster.ask(attempt, of: leader)
                 #expect([503, 504].contains(first.status), "\(first.text)")
@@ -44,7 +44,7 @@ extension ClusterTests {
             }
         }
 
-        /// The node is alive, says that it is of no use, and in the end stops answering reads.
+        /// Expects that the node is alive but not ready, and eventually stops answering reads.
         private func expectNoService(
             _ cluster: TestCluster, _ node: Int, _ sale: Sale
         ) throws {
@@ -60,7 +60,7 @@ extension ClusterTests {
             #expect(stale.code == "no_leader")
         }
 
-        @Test func fiveNodesServeWithoutTwo() throws {
+        @Test func fiveNodesKeepServingWithTwoDown() throws {
             try withCluster(.five, .bySilence) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)

@@ -5,7 +5,7 @@ import Testing
 // The buyer pays first, in the provider's window.
 
 extension ClusterTests {
-    @Suite struct PayingByRazorpay {
+    @Suite struct RazorpayTests {
         private func commit(_ hold: String, _ more: String = "", in sale: Sale) -> Call {
             let body = #"{"idempotency_key":"\#(hold)"\#(more)}"#
             return sale.asBuyer(.post("/reservations/\(hold)/commit", body))
@@ -16,7 +16,7 @@ extension ClusterTests {
             return try #require(held["hold_id"]?.text, "\(held.text)")
         }
 
-        /// The order at the provider that the buyer is to pay.
+        /// The provider's order that the buyer has to pay.
         private func window(for hold: String, in sale: Sale) throws -> String {
             let asked = try sale.cluster.persist(commit(hold, in: sale))
             #expect(asked.status == 202, "\(asked.text)")
@@ -28,7 +28,7 @@ extension ClusterTests {
             return try #require(action["provider_order_id"]?.text)
         }
 
-        @Test func letsTheBuyerPayInItsWindow() throws {
+        @Test func buyerPaysInRazorpaysWindow() throws {
             try withCluster(.three, prepare: ProviderSetup.prepare(.razorpay)) { cluster in
                 let razorpay = try ProviderSetup(.razorpay, for: cluster)
                 let sale = try Sale(in: cluster)
@@ -37,7 +37,7 @@ extension ClusterTests {
                 let payment = try #require(paid["razorpay_payment_id"]?.text, "\(paid.text)")
                 let signature = try #require(paid["razorpay_signature"]?.text)
                 #expect(try sale.seatsNow(at: 1)["S-A-1"] == "H")
-                // Whoever leads by then has never spoken to the buyer.
+                // The next leader has never seen the buyer's request.
                 let leader = try cluster.awaitReady()
                 try cluster.kill([leader])
                 try cluster.start(leader)
@@ -53,8 +53,8 @@ extension ClusterTests {
             }
         }
 
-        /// He pays, and closes the page before it can tell.
-        @Test func learnsByItselfWhatWasPaid() throws {
+        /// The buyer pays, and closes the page before it can report the payment.
+        @Test func razorpayPaymentIsNoticedWithoutTheBuyer() throws {
             try withCluster(.one, prepare: ProviderSetup.prepare(.razorpay)) { cluster in
                 let razorpay = try ProviderSetup(.razorpay, for: cluster)
                 let sale = try Sale(in: cluster)

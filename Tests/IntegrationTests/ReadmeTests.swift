@@ -2,13 +2,13 @@ import Foundation
 import Testing
 
 extension ClusterTests {
-    /// What newcomers type first, as it stands in the documents, but for the ports and the folder.
-    @Suite struct TheDocuments {
-        /// Runs a shell's lines, with `scripts/cluster` for a cluster of the test's own.
+    /// The commands that newcomers type first, as documented except for the ports and the folder.
+    @Suite struct ReadmeTests {
+        /// Runs shell lines, with `scripts/cluster` pointed at the test's own cluster.
         private func type(_ lines: String) throws -> Program.Result {
             let folder = try TemporaryFolder()
             let data = folder.file("cluster")
-            // Below the ports of the other tests, and seven of them.
+            // Seven ports, below those of the other tests.
             let ports = Int.random(in: 550..<590)
             let typed = lines.replacing("scripts/cluster ", with: "cluster ")
                 .replacing(".holdfast/", with: "\(data)/")
@@ -37,15 +37,15 @@ extension ClusterTests {
         }
 
         @Test(.enabled(if: Program.curl != nil, "curl is not installed"))
-        func sellASeatThoughTheLeaderDies() throws {
+        func readmeCommandsSellASeatDespiteTheLeadersDeath() throws {
             let result = try type(try blocks("sh", of: "README.md").prefix(2).joined())
             #expect(result.exitCode == 0, "\(result.output)\(result.errors)")
             let answer = #"}],"status":"confirmed","amount":4500"#
             #expect(result.output.contains(answer), "\(result.output)\(result.errors)")
         }
 
-        /// Each line that prints says behind it what comes out.
-        @Test func leadThroughASale() throws {
+        /// Each `print` line has its expected output in a trailing comment.
+        @Test func guideProgramPrintsWhatItPromises() throws {
             let program = try blocks("python", of: "Sources/Core/API/GUIDE.md").joined()
             let result = try type("cluster up\npython3 - <<'END'\n\(program)END\n")
             #expect(result.exitCode == 0, "\(result.output)\(result.errors)")

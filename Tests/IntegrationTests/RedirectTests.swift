@@ -5,11 +5,11 @@ import Testing
 // Followers that send their clients to the leader.
 
 extension ClusterTests {
-    @Suite struct Redirecting {
+    @Suite struct RedirectTests {
         private static let settings = ["leader_routing": #""redirect""#]
 
         @Test(arguments: HTTPThreads.allCases)
-        func namesTheLeaderWithPathAndQuery(_ threads: HTTPThreads) throws {
+        func redirectNamesTheLeaderWithPathAndQuery(_ threads: HTTPThreads) throws {
             try withCluster(.three, settings: threads.settings(Self.settings)) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
@@ -37,7 +37,7 @@ extension ClusterTests {
             }
         }
 
-        /// Keys are looked at before the request is sent anywhere.
+        /// Keys are checked before the request is redirected.
         private func expectRefusals(_ cluster: TestCluster, _ sale: Sale, _ leader: Int) throws {
             let seats = sale.hold(["S-A-5"], key: "x")
             for node in cluster.nodes {
@@ -54,12 +54,12 @@ extension ClusterTests {
             }
         }
 
-        /// As README shows it: where buyers need no key, `curl -L` is enough. A body that curl
-        /// waits to be asked for goes to the leader as one that it does not.
+        /// If buyers need no key, `curl -L` is enough, as the README shows. The body reaches the
+        /// leader whether or not curl waits for 100 Continue.
         @Test(
             .enabled(if: Program.curl != nil, "curl is not installed"),
             arguments: [[], ["-H", "Expect: 100-continue"], ["-H", "Transfer-Encoding: chunked"]])
-        func isWhatCurlFollows(_ options: [String]) throws {
+        func curlFollowsTheRedirect(_ options: [String]) throws {
             let settings = Self.settings.merging(["open_sales": "true"]) { $1 }
             try withCluster(.three, settings: settings) { cluster in
                 let leader = try cluster.awaitReady()
@@ -74,9 +74,9 @@ extension ClusterTests {
             }
         }
 
-        /// curl keeps a key to itself when the port changes, unless it is told otherwise.
+        /// By default, curl drops the key when a redirect changes the port.
         @Test(.enabled(if: Program.curl != nil, "curl is not installed"))
-        func isWhatCurlFollowsWithAKey() throws {
+        func curlFollowsTheRedirectWithAKey() throws {
             try withCluster(.three, settings: Self.settings) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
@@ -92,9 +92,8 @@ extension ClusterTests {
             }
         }
 
-        /// A follower answers these itself.
         @Test(.enabled(if: Program.curl != nil, "curl is not installed"))
-        func isNotForReads() throws {
+        func readsAreNotRedirected() throws {
             let settings = Self.settings.merging(["open_sales": "true"]) { $1 }
             try withCluster(.three, settings: settings) { cluster in
                 let leader = try cluster.awaitReady()

@@ -3,8 +3,8 @@ import Primitives
 import SystemIO
 import Testing
 
-// Everything that the contract has a node refuse before it is a request, on a real connection: the
-// whole answer, byte for byte, and what becomes of the connection.
+// Every message that a node must refuse before routing it, on a real connection. The tests check
+// the whole answer, byte for byte, and whether the connection stays open.
 
 /// A message that ends its connection.
 private struct BadMessage: Sendable {
@@ -118,14 +118,14 @@ extension BadMessage {
 }
 
 extension ClusterTests {
-    @Suite struct Refusing {
+    @Suite struct RefusalTests {
         private static let settings = [
             "header_bytes_max": "1024", "url_bytes_max": "256", "body_bytes_max": "1024",
             "import_bytes_max": "65536",
         ]
         private static let healthy = "GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n"
 
-        @Test func isExactAndEndsTheConnection() throws {
+        @Test func malformedMessageGetsAnExactAnswerAndClosesTheConnection() throws {
             try withCluster(.one, settings: Self.settings) { cluster in
                 for bad in ambiguous + unknown + large {
                     try expect(bad, at: cluster, followedBy: Self.healthy)
@@ -133,7 +133,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func comesInTimeForAMessageThatDoesNot() throws {
+        @Test func incompleteMessageTimesOut() throws {
             try withCluster(.one, settings: ["request_timeout_ms": "100"]) { cluster in
                 for bad in [
                     BadMessage.late("POST /venues HTTP/1.1\r\nHost:"),
@@ -144,7 +144,7 @@ extension ClusterTests {
             }
         }
 
-        /// What follows may have been meant as a body: nobody must take it for a request.
+        /// The bytes that follow may be a body, so they must not be read as a request.
         private func expect(
             _ bad: BadMessage, at cluster: TestCluster, followedBy hidden: String
         ) throws {
@@ -171,8 +171,8 @@ extension ClusterTests {
             #expect(connection.hasEnded(), about)
         }
 
-        /// Where the message's end is known, the next one is served.
-        @Test func leavesTheConnectionWhereItIsNotToBlame() throws {
+        /// If the message's end is known, the next request is served.
+        @Test func refusingAWellFormedRequestKeepsTheConnectionOpen() throws {
             try withCluster(.one, settings: Self.settings) { cluster in
                 let connection = try RawConversation(to: cluster.files.httpPort(of: 1))
                 for (request, status, code, field) in [

@@ -1,10 +1,10 @@
 import Foundation
 import Testing
 
-// What users stored with a released version opens in this one, whole, and their programs work.
+// Data that a released version stored opens in this version, and users' programs still work.
 
 extension ClusterTests {
-    @Suite struct WhatAReleaseStored {
+    @Suite struct ReleaseTests {
         /// `HOLDFAST_KEEP_RELEASE` names the commit, `HOLDFAST_RELEASED_PROGRAM` its program.
         private static let environment = ProcessInfo.processInfo.environment
         private static let released = environment["HOLDFAST_KEEP_RELEASE"]
@@ -18,7 +18,7 @@ extension ClusterTests {
         }
 
         @Test(arguments: KeptRelease.all)
-        func opensAndAnswersAsThen(_ release: KeptRelease) throws {
+        func releasedDataOpensAndGivesTheSameAnswers(_ release: KeptRelease) throws {
             let (files, notes) = try release.unpacked()
             #expect(try Self.verdict(files, Program.holdfast) == notes.verdict)
             let cluster = try TestCluster(files, .byOrder)
@@ -29,7 +29,7 @@ extension ClusterTests {
         }
 
         @Test(arguments: KeptRelease.all)
-        func isRestoredFromItsBackup(_ release: KeptRelease) throws {
+        func releasedBackupIsRestored(_ release: KeptRelease) throws {
             let (old, notes) = try release.unpacked()
             let files = try ClusterFiles(
                 .one, settings: ["shards": "2", "history_days": "\(KeptRelease.historyDays)"])
@@ -44,7 +44,7 @@ extension ClusterTests {
 
         /// Through a follower, which forwards the writes.
         @Test(arguments: KeptRequests.releases)
-        func acceptsItsRequestsAndAnswersAsThen(_ release: String) throws {
+        func releasedRequestsGetTheSameAnswers(_ release: String) throws {
             try withCluster(.three) { cluster in
                 try cluster.startProvider()
                 let follower = cluster.followers(of: try cluster.awaitReady())[0]
@@ -52,12 +52,12 @@ extension ClusterTests {
             }
         }
 
-        @Test func hasBothItsFilesAndItsRequests() {
+        @Test func everyReleaseHasBothFilesAndRequests() {
             #expect(KeptRequests.releases == KeptRelease.all.map(\.name))
         }
 
         @Test(.enabled(if: released != nil, "scripts/keep-release asks for it"))
-        func isKeptWithItsRequests() throws {
+        func keepReleaseRequests() throws {
             let program = try #require(Self.environment["HOLDFAST_RELEASED_PROGRAM"])
             // The first release doesn't know this setting.
             let files = try ClusterFiles(.one, settings: ["shutdown_delay_ms": ""])
@@ -69,7 +69,7 @@ extension ClusterTests {
         }
 
         @Test(.enabled(if: released != nil, "scripts/keep-release asks for it"))
-        func isKeptWithItsFiles() throws {
+        func keepReleaseFiles() throws {
             let release = KeptRelease(name: try #require(Self.released))
             guard !release.exists else { return }
             let program = try #require(Self.environment["HOLDFAST_RELEASED_PROGRAM"])
@@ -109,7 +109,7 @@ extension ClusterTests {
                 KeptRelease.Notes(
                     ports: files.ports, exchanges: first,
                     laterExchanges: past + later,
-                    // Today's: the released one may be wrong about its own files.
+                    // Uses today's `verify`, because the released one may misjudge its files.
                     verdict: try Self.verdict(files, Program.holdfast)), files)
         }
 

@@ -2,17 +2,17 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// Holds, as buyers' clients make, read, change and release them.
+// One pass through a hold's life over HTTP. `InventoryTests` has the rules.
 
 extension ClusterTests {
-    @Suite struct AReservation {
+    @Suite struct ReservationTests {
         private func sell(_ body: (TestCluster, Sale) throws -> Void) throws {
             try withCluster(.one) { cluster in
                 try body(cluster, Sale(in: cluster))
             }
         }
 
-        /// Makes a hold, and gives its id.
+        /// Creates a hold, and returns its id.
         private func hold(
             _ seats: [String], _ cluster: TestCluster, _ sale: Sale, ttlSeconds: Int? = 600
         ) throws -> String {
@@ -34,7 +34,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func saysWhatItIs() throws {
+        @Test func holdReadsBackAsCreated() throws {
             try sell { cluster, sale in
                 let made = try cluster.send(
                     sale.hold(["S-A-2", "S-A-1"], key: "k", ttlSeconds: nil), to: 1)
@@ -63,7 +63,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func givesItsSeatsBackWhenItHasLapsed() throws {
+        @Test func holdExpiresInRealTimeAndFreesItsSeats() throws {
             try sell { cluster, sale in
                 let id = try hold(["S-A-1"], cluster, sale, ttlSeconds: 1)
                 try awaitStatus("expired", of: id, cluster, sale)
@@ -79,7 +79,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func losesSeatsOneByOne() throws {
+        @Test func seatsAreReleasedFromAHoldOneByOne() throws {
             try sell { cluster, sale in
                 let id = try hold(["S-A-1", "S-A-2", "S-A-3"], cluster, sale)
                 func drop(_ seat: String, key: String? = nil) throws -> Answer {
@@ -94,7 +94,7 @@ extension ClusterTests {
                     #expect(dropped.header("Idempotent-Replayed") == replayed)
                 }
                 #expect(try drop("S-A-1", key: "x").code == "idempotency_key_reused")
-                // Without a key too: what was dropped already changes nothing.
+                // Even without a key, dropping a seat again changes nothing.
                 let before = try cluster.send(sale.read(id), to: 1)
                 #expect(try drop("S-A-2").text == before.text)
                 #expect(try drop("S-B-1").code == "unknown_seat")

@@ -2,11 +2,11 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// What a scrape of `/metrics` tells of what has just happened.
+// `/metrics` reflects the requests that were just served.
 
 extension ClusterTests {
-    @Suite struct AScrape {
-        @Test func countsHoldsByTheirOutcome() throws {
+    @Suite struct ScrapeTests {
+        @Test func metricsCountHoldsByOutcome() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 for (hold, status) in [
@@ -33,7 +33,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func countsCommitsByTheirOutcome() throws {
+        @Test func metricsCountCommitsByOutcome() throws {
             try withCluster(.one, settings: ["commit_patience_ms": "1000"]) { cluster in
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster)
@@ -72,7 +72,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func showsWhereEachNodeStands() throws {
+        @Test func metricsShowEachNodesRaftState() throws {
             try withCluster(.three) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
@@ -102,7 +102,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func isTypedAsItsNamesSay() throws {
+        @Test func metricTypesMatchTheirNames() throws {
             try withCluster(.one) { cluster in
                 let answer = try cluster.send(.get("/metrics"), to: 1)
                 #expect(

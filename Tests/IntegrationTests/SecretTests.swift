@@ -1,12 +1,12 @@
 import Glibc
 import Testing
 
-// The secret by which nodes know each other.
+// The secret with which nodes authenticate each other.
 
 extension ClusterTests {
-    @Suite struct TheClusterSecret {
-        /// As the runbook has it: three rounds of restarts, one node after the other.
-        @Test func isChangedWhileSeatsAreSold() throws {
+    @Suite struct SecretTests {
+        /// Follows the runbook: three rounds of restarts, one node after the other.
+        @Test func clusterSecretIsRotatedDuringASale() throws {
             try withCluster(.three) { cluster in
                 let sale = try Sale(in: cluster)
                 try cluster.files.folder.write(String(repeating: "d", count: 32), to: "new-secret")

@@ -13,7 +13,7 @@ private final class SlowClient {
 
     init(_ call: Call, to port: UInt16) throws {
         socket = try loopbackSocket(port) { socket, address, size in
-            // Before the connection begins: what the kernel keeps for it stays small.
+            // Set before connecting, so that the kernel's receive buffer stays small.
             var bytes: Int32 = 4_096
             setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &bytes, socklen_t(MemoryLayout<Int32>.size))
             return connect(socket, address, size)
@@ -27,7 +27,7 @@ private final class SlowClient {
 
     deinit { close(socket) }
 
-    /// - Returns: the bytes that came, as text.
+    /// - Returns: the received bytes, as text.
     func read() -> String {
         var buffer = [UInt8](repeating: 0, count: 512)
         let count = recv(socket, &buffer, buffer.count, Int32(MSG_DONTWAIT))
@@ -36,9 +36,9 @@ private final class SlowClient {
 }
 
 extension ClusterTests {
-    @Suite struct ASnapshot {
-        @Test func isMadeOnceForAllWhoAskMeanwhile() throws {
-            // One takes a second or more at that speed.
+    @Suite struct SharedSnapshotTests {
+        @Test func concurrentRequestsShareOneSnapshot() throws {
+            // A snapshot takes a second or more at that speed.
             let slow = ["snapshot_bytes_per_second_max": "1048576"]
             try withCluster(.one, settings: slow) { cluster in
                 let sale = try Sale(in: cluster)
@@ -46,7 +46,7 @@ extension ClusterTests {
                     let answer = try cluster.ask(.post("/cluster/snapshot").asAdmin, of: 1)
                     #expect(answer.status == 202)
                 }
-                // The backup needs one that has this.
+                // The backup needs a snapshot that includes this hold.
                 #expect(try cluster.persist(sale.hold(["S-A-1"], key: "a")).status == 201)
                 let backup = try cluster.ask(
                     .get("/cluster/backup").asAdmin, of: 1, timeout: .seconds(110))
@@ -56,7 +56,7 @@ extension ClusterTests {
             }
         }
 
-        /// More than sockets and the node itself keep for a client that doesn't read.
+        /// Stores more than the sockets and the node buffer for a client that doesn't read.
         private func fill(_ cluster: TestCluster) throws {
             let name = String(repeating: "x", count: 40)
             let rows = (0..<30).map { row in
@@ -74,7 +74,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func isReadByOthersThoughTwoReadSlowly() throws {
+        @Test func slowBackupClientsDoNotBlockOthersForever() throws {
             try withCluster(.one) { cluster in
                 try fill(cluster)
                 let port = cluster.files.httpPort(of: 1)
@@ -89,7 +89,7 @@ extension ClusterTests {
                 let head = try eventually("somebody else gets one", within: .seconds(60)) {
                     for client in clients { _ = client.read() }
                     usleep(100_000)
-                    // Of a body that is longer than a test reads the head is enough.
+                    // The body is too long for a test to read, and the head is enough.
                     let other = try SlowClient(call, to: port)
                     return try eventually("an answer") {
                         let text = other.read()

@@ -4,9 +4,9 @@ import Testing
 // One node and five nodes work as three do.
 
 extension ClusterTests {
-    @Suite struct EverySize {
+    @Suite struct SizeTests {
         @Test(arguments: [ClusterSize.one, .three, .five])
-        func sellsAndRemembers(_ size: ClusterSize) throws {
+        func clusterOfEverySizeKeepsItsHoldsThroughARestart(_ size: ClusterSize) throws {
             try withCluster(size, .bySilence) { cluster in
                 let sale = try Sale(in: cluster)
                 var holds: [String] = []

@@ -6,20 +6,20 @@ import Testing
 // A node that was away for so long that the others' logs no longer have what it missed.
 
 extension ClusterTests {
-    @Suite struct ANodeThatWasAway {
-        /// The smallest log there is, of which nothing is kept without need.
+    @Suite struct SnapshotTests {
+        /// The smallest possible log, cut as early as possible.
         private static let settings = [
             "log_segment_bytes": "65536", "log_retention_seconds": "0",
         ]
 
-        /// What becomes of its disk meanwhile.
+        /// The fate of the node's disk while it is away.
         private enum Disk: CaseIterable {
             case kept
             case lost
             case damaged
         }
 
-        private func befall(_ disk: Disk, _ node: Int, _ files: ClusterFiles) throws {
+        private func applyFate(_ disk: Disk, _ node: Int, _ files: ClusterFiles) throws {
             let folder = files.dataFolder(of: node)
             switch disk {
             case .kept: break
@@ -27,11 +27,11 @@ extension ClusterTests {
                 try FileManager.default.removeItem(atPath: folder)
                 let made = try Program.run(["init", "--config", files.config(of: node)])
                 #expect(made.exitCode == 0, "\(made.errors)")
-            case .damaged: try FilesThatAreDamaged.turnBit(ofLogIn: folder)
+            case .damaged: try DamagedFilesTests.flipBit(ofLogIn: folder)
             }
         }
 
-        /// Each brings a layout of some 30 KB into the log.
+        /// Each venue adds a layout of about 30 KB to the log.
         private func importVenues(_ range: Range<Int>, _ cluster: TestCluster) throws {
             for number in range {
                 let rows = (0..<40).map { row in
@@ -47,7 +47,7 @@ extension ClusterTests {
             }
         }
 
-        /// Until no running node's log has the entry.
+        /// Waits until no running node's log has the entry.
         private func awaitCut(beyond index: Int64, _ cluster: TestCluster) throws {
             var number = 0
             _ = try eventually("the log is cut beyond \(index)") {
@@ -61,7 +61,7 @@ extension ClusterTests {
         }
 
         @Test(arguments: Disk.allCases)
-        private func takesASnapshotAndSells(_ disk: Disk) throws {
+        private func laggingNodeInstallsASnapshotAndSells(_ disk: Disk) throws {
             try withCluster(.three, .late, settings: Self.settings) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
@@ -76,7 +76,7 @@ extension ClusterTests {
                 let key = try cluster.issue("till", "seller").text
                 let index = try cluster.status(others[0]).commitIndex
                 try awaitCut(beyond: index, cluster)
-                try befall(disk, away, cluster.files)
+                try applyFate(disk, away, cluster.files)
                 try cluster.start(away)
                 try cluster.awaitReady()
                 let messages = try cluster.messages(of: away)
@@ -90,7 +90,7 @@ extension ClusterTests {
                 _ = try eventually("it votes") {
                     try cluster.status(away).role == "follower" ? true : nil
                 }
-                // It counts: with it and one other the cluster goes on, and nothing is lost.
+                // The node counts for the majority: with one other, it loses nothing.
                 try cluster.lead(away)
                 try cluster.kill([others[0]])
                 try cluster.awaitReady()
@@ -98,7 +98,7 @@ extension ClusterTests {
                 #expect(try cluster.persist(sale.read(hold)).status == 200)
                 #expect(try cluster.persist(sale.hold(["S-A-2"], key: "c")).status == 409)
                 #expect(try cluster.persist(sale.hold(["S-A-3"], key: "d")).status == 201)
-                // And it starts on what it has made of the snapshot.
+                // It also restarts from the installed snapshot.
                 try cluster.kill([away])
                 try cluster.start(away)
                 try cluster.awaitReady()

@@ -5,12 +5,13 @@ import Primitives
 import SystemIO
 import Testing
 
-// How a node ends when it is told to.
+// How a node shuts down on a signal.
 
 extension ClusterTests {
-    @Suite struct Stopping {
+    @Suite struct StopTests {
         @Test(arguments: [SIGTERM, SIGINT], HTTPThreads.allCases)
-        func handsOverAndEndsInOrder(_ signal: Int32, _ threads: HTTPThreads) throws {
+        func stoppingLeaderHandsOverAndExitsCleanly(_ signal: Int32, _ threads: HTTPThreads) throws
+        {
             try withCluster(.three, settings: threads.settings()) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
@@ -35,9 +36,9 @@ extension ClusterTests {
             }
         }
 
-        /// Load balancers go on sending for a while; whoever is served meanwhile notices nothing.
+        /// Load balancers keep sending for a while, and those clients must notice nothing.
         @Test(arguments: HTTPThreads.allCases)
-        func servesUntilLoadBalancersHaveNoticed(_ threads: HTTPThreads) throws {
+        func stoppingNodeServesUntilLoadBalancersHaveNoticed(_ threads: HTTPThreads) throws {
             let settings = threads.settings(["shutdown_delay_ms": "600000"])
             try withCluster(.three, settings: settings) { cluster in
                 let leader = try cluster.awaitReady()
@@ -64,9 +65,9 @@ extension ClusterTests {
             }
         }
 
-        /// What can still be answered is, before the node ends: here the next leader settles a
-        /// payment that the last one began.
-        @Test func answersACommitThatWaitsForTheProvider() throws {
+        /// The node answers what it can before it exits. Here the next leader settles a payment
+        /// that the stopping leader began.
+        @Test func stoppingNodeAnswersACommitThatWaitsForTheProvider() throws {
             try withCluster(.three) { cluster in
                 try cluster.startProvider()
                 let leader = try cluster.awaitReady()
@@ -102,7 +103,7 @@ extension ClusterTests {
         }
 
         @Test(arguments: [SIGTERM, SIGINT])
-        func endsALoneNodeThatForgetsNothing(_ signal: Int32) throws {
+        func singleNodeStopsCleanlyAndLosesNothing(_ signal: Int32) throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 #expect(try cluster.send(sale.hold(["S-A-1"], key: "a"), to: 1).status == 201)
@@ -117,7 +118,7 @@ extension ClusterTests {
             }
         }
 
-        /// A leader without followers, with a request whose fate is open.
+        /// A leader without followers, with a request whose outcome is open.
         private func withABusyLeader(
             _ threads: HTTPThreads, _ succession: Succession,
             _ body: (TestCluster, Int, () -> Result<Answer, HTTPClientError>?) throws -> Void
@@ -138,9 +139,9 @@ extension ClusterTests {
             }
         }
 
-        /// Its fate is known once the leader has found itself alone, and others have had time.
+        /// The outcome is known once the leader has found itself alone and waited for others.
         @Test(arguments: HTTPThreads.allCases)
-        func waitsForWhatIsUnderWayButNotForEver(_ threads: HTTPThreads) throws {
+        func stoppingNodeWaitsALimitedTimeForOpenRequests(_ threads: HTTPThreads) throws {
             try withABusyLeader(threads, .bySilence) { cluster, leader, result in
                 let process = try cluster.process(leader)
                 process.signal(SIGTERM)
@@ -152,7 +153,7 @@ extension ClusterTests {
         }
 
         @Test(arguments: HTTPThreads.allCases)
-        func aSecondInterruptEndsItAtOnce(_ threads: HTTPThreads) throws {
+        func secondInterruptEndsTheNodeAtOnce(_ threads: HTTPThreads) throws {
             try withABusyLeader(threads, .byOrder) { cluster, leader, _ in
                 let process = try cluster.process(leader)
                 process.signal(SIGINT)
@@ -161,7 +162,7 @@ extension ClusterTests {
                 }
                 process.signal(SIGINT)
                 let ending = try process.wait()
-                // An orderly end takes seconds, and is another code.
+                // A clean shutdown takes seconds, and has another exit code.
                 try cluster.expectTimeToStop(leader)
                 #expect(ending == .exited(130))
                 #expect(try !cluster.messages(of: leader).contains("stopped"))

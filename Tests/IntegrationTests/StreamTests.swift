@@ -3,10 +3,10 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// Seats as they change, told to those who listen.
+// Seat changes, streamed to subscribers.
 
 extension ClusterTests {
-    @Suite struct Following {
+    @Suite struct StreamTests {
         private func follow(
             _ sale: Sale, at node: Int, after id: String? = nil
         ) throws -> RawConversation {
@@ -18,9 +18,9 @@ extension ClusterTests {
             return listener
         }
 
-        /// A follower tells what every leader decides, and the end of one node loses nothing.
+        /// A follower streams the changes of every leader, and stopping one node loses nothing.
         @Test(arguments: HTTPThreads.allCases)
-        func hearsOfEachChange(_ threads: HTTPThreads) throws {
+        func subscriberReceivesEveryChange(_ threads: HTTPThreads) throws {
             try withCluster(.three, .late, settings: threads.settings()) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
@@ -35,12 +35,12 @@ extension ClusterTests {
                 #expect(try listener.line(with: "changes").contains(#"[[2,"H"]]"#))
                 try cluster.start(leader)
                 try cluster.awaitReady()
-                // A node that ends sends its followers away, who go on elsewhere.
+                // A stopping node disconnects its subscribers, which resume at another node.
                 let process = try cluster.process(node)
                 process.signal(SIGTERM)
                 #expect(try process.wait() == .exited(0))
                 #expect(throws: (any Error).self) { try listener.line(with: "event: ") }
-                // There is nothing that he has missed.
+                // The subscriber has missed nothing.
                 let next = try follow(sale, at: leader, after: String(id))
                 #expect(try cluster.persist(sale.hold(["S-A-5"], key: "c")).status == 201)
                 #expect(try next.line(with: "changes").contains(#"[[4,"H"]]"#))

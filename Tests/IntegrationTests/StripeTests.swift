@@ -3,11 +3,11 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// Cards, from the buyer to the provider's books: nodes, the program between, and a stand-in.
+// Card payments from the buyer to the provider's books, through the payment program to a stand-in.
 
 extension ClusterTests {
-    @Suite struct PayingByStripe {
-        @Test func letsTheBuyerAuthenticate() throws {
+    @Suite struct StripeTests {
+        @Test func buyerAuthenticatesAStripePayment() throws {
             try withCluster(.one, prepare: ProviderSetup.prepare(.stripe)) { cluster in
                 let stripe = try ProviderSetup(.stripe, for: cluster)
                 let sale = try Sale(in: cluster)
@@ -30,8 +30,7 @@ extension ClusterTests {
             }
         }
 
-        /// Whatever dies in mid-sale, every order is charged once, and nothing else is.
-        @Test func chargesEachOrderOnceWhateverDies() throws {
+        @Test func stripeChargesEachOrderOnceWhicheverProcessDies() throws {
             try withCluster(.three, prepare: ProviderSetup.prepare(.stripe)) { cluster in
                 let stripe = try ProviderSetup(.stripe, for: cluster)
                 let sale = try Sale(in: cluster)

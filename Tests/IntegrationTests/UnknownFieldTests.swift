@@ -2,11 +2,11 @@ import HTTPProtocol
 import Testing
 
 extension ClusterTests {
-    @Suite struct UnknownFields {
+    @Suite struct UnknownFieldTests {
         private static func strict(_ call: Call) -> Call { call.with("Prefer", "handling=strict") }
 
         /// Whether these fields can be ignored depends on the order or the event.
-        @Test func areJudgedByTheSaleAndNamedThroughAFollower() throws {
+        @Test func ignoredFieldsAreCheckedByTheSaleAndNamedThroughAFollower() throws {
             try withCluster(.three) { cluster in
                 try cluster.startProvider()
                 try cluster.awaitFeatureLevel(9)

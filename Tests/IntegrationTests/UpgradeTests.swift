@@ -1,13 +1,13 @@
 import HTTPProtocol
 import Testing
 
-// Nodes of two neighbouring versions are one cluster for as long as an upgrade takes.
+// Nodes of two consecutive versions form one cluster for as long as an upgrade takes.
 
 extension ClusterTests {
-    @Suite struct AnUpgrade {
-        /// Every node begins as the first released version would, and is restarted as today's. One
-        /// of them dies as the leader in between.
-        @Test func goesNodeByNodeWhileAllSell() throws {
+    @Suite struct UpgradeTests {
+        /// Every node starts at the first release's level, and is restarted at a later one. One of
+        /// them dies as the leader in between.
+        @Test func rollingUpgradeKeepsSelling() throws {
             let old = ["feature_level_max": "3"]
             try withCluster(.three, .late, settings: old) { cluster in
                 try cluster.startProvider()
@@ -44,7 +44,7 @@ extension ClusterTests {
             }
         }
 
-        /// A node knows it once it has heard from all members.
+        /// A node knows the level once it has heard from all members.
         private func expectLevel(_ level: Int64, of node: Int, in cluster: TestCluster) throws {
             _ = try eventually("node \(node) writes entries of level \(level)") {
                 let status = try cluster.ask(.get("/cluster/status"), of: node)

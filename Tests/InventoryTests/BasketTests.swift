@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-/// Holds that grow and shrink, and requests for them that come again.
+/// Holds that grow and shrink, and retries of the requests that created them.
 @Suite struct BasketTests {
     private var world: World
     private let event: EventID
@@ -15,10 +15,10 @@ import Testing
         world.inventory = restored
     }
 
-    // MARK: the same request
+    // MARK: retries
 
     @Test(arguments: ["grown", "shrunk", "both", "dearer", "paid"], [true, false])
-    func aRequestIsKnownAgain(change: String, hasPrices: Bool) throws {
+    func retryFindsItsHoldAfterTheHoldChanged(change: String, hasPrices: Bool) throws {
         var test = self
         let amounts: [Int64]? = hasPrices ? [300, 900] : nil
         let hold = try test.world.held(test.event, [0, 10], key: "k", amounts: amounts)
@@ -49,8 +49,8 @@ import Testing
         }
     }
 
-    /// Whoever names a price says what the event says, or something else.
-    @Test mutating func aPriceThatIsTheEventsOwnNeedNotBeNamed() throws {
+    /// A request may state a price that equals the event's or differs from it.
+    @Test mutating func statingTheEventsOwnPriceEqualsOmittingIt() throws {
         _ = try world.held(event, [0, 10], key: "named", amounts: [500, 900])
         _ = try world.held(event, [1, 11], key: "not named")
         world.change(event) { $0.prices = [SectionPrice(section: "*", amount: 700)] }
@@ -63,7 +63,7 @@ import Testing
                 == "refused key reused")
     }
 
-    // MARK: seats that leave
+    // MARK: releasing seats
 
     @Test mutating func aSeatThatWasAddedCanBeReleasedTwice() throws {
         let hold = try world.held(event, [0, 1])
@@ -77,8 +77,8 @@ import Testing
         #expect(world.amend(hold.id, drop: [4]).refusal == .unknownSeat(SeatIndex(4)))
     }
 
-    /// Members of the version before made it grow.
-    @Test mutating func aHoldOfAnOlderLeaderRemembersItsSeatsFromTheNextChangeOn() throws {
+    /// The hold grew while members ran the previous version.
+    @Test mutating func holdFromAnOlderLeaderRemembersDroppedSeatsAfterTheUpgrade() throws {
         world.level = .chosenSeats
         let hold = try world.held(event, [0], key: "k")
         _ = world.amend(hold.id, adding: [1, 2])
@@ -89,10 +89,10 @@ import Testing
         #expect(world.hold(event, [0], key: "k").tag == "hold held again")
     }
 
-    // MARK: how often
+    // MARK: limit on changes
 
     @Test(arguments: [FeatureLevel.chosenSeats, .current])
-    func aBasketChangesOften(level: FeatureLevel) throws {
+    func numberOfKeyedHoldChangesIsLimited(level: FeatureLevel) throws {
         var test = self
         test.world.level = level
         let hold = try test.world.held(test.event, [0])

@@ -2,9 +2,9 @@ import Inventory
 import Primitives
 import Testing
 
-/// A shard's file that has lost a row, or has another value in one. A start that finds such a file
-/// sets it aside, so whatever the rows say, it must live to tell.
-@Suite struct ADamagedImage {
+/// A shard's file that has lost a row or has a wrong value. A starting node sets such a file aside,
+/// so it must never crash on the rows.
+@Suite struct DamagedImageTests {
     private let world: World
     private let shard: ShardID
 
@@ -46,7 +46,7 @@ import Testing
         }
     }
 
-    @Test func isRefusedWhicheverRowItLacks() {
+    @Test func imageMissingAnyRowIsRefused() {
         #expect(!isRefused { _ in })
         expectAllMissed(\.events)
         expectAllMissed(\.seats)
@@ -60,7 +60,7 @@ import Testing
         #expect(isRefused { $0.retired = RetiredNumbers() })
     }
 
-    @Test func isRefusedWhateverItsNumbersSay() {
+    @Test func imageWithDamagedNumbersIsRefused() {
         let changes: [(inout ShardImage) -> Void] = [
             { $0.events[0].number = .max }, { $0.events[0].seatCount = 1 },
             { $0.seats[0].eventNumber = 0 }, { $0.seats[0].images[5].holdNumber = .max },

@@ -3,8 +3,8 @@ import Testing
 
 @testable import Inventory
 
-@Suite struct EndedHoldsOfAShard {
-    /// With every field in its short and its long form.
+@Suite struct EndedHoldsTests {
+    /// Produces both the short and the long form of every field.
     private func row(_ number: UInt64, _ random: inout PRNG) -> HoldRow {
         let seats = (0..<random.next(in: 1...4)).map { _ in
             SeatIndex(UInt32(truncatingIfNeeded: random.next() >> random.next(below: 60)))
@@ -28,8 +28,8 @@ import Testing
                 ? [AmendmentRecord(keyHash: UInt128(number), bodyHash: .max)] : [])
     }
 
-    /// Through several pieces, filled and emptied at the same time.
-    @Test func leaveInTheirOrderAsTheyCame() {
+    /// Spans several chunks, which fill and empty at the same time.
+    @Test func endedHoldsLeaveInOrderAndUnchanged() {
         var random = PRNG(seed: 1)
         var holds = EndedHolds()
         var expected: [(place: Int, hold: HoldRow)] = []
@@ -58,8 +58,8 @@ import Testing
         #expect(Set(expected.map(\.place)).count == expected.count)
     }
 
-    /// A million of them are 84 MB for this, and 20 more for the tables.
-    @Test func areSmall() {
+    /// A million ended holds take 84 MB here, and 20 MB more in the tables.
+    @Test func endedHoldTakesAtMost84Bytes() {
         var random = PRNG(seed: 2)
         var holds = EndedHolds()
         let first = holds.append(usual(1, &random))

@@ -15,7 +15,7 @@ import Testing
     #expect(view.revision == .zero)
 }
 
-@Test func aSectionsOwnPriceGoesBeforeTheCommonOne() throws {
+@Test func sectionPriceOverridesTheDefaultPrice() throws {
     var (world, event) = World.withEvent()
     #expect(try world.held(event, [0]).amount == 500)
     #expect(try world.held(event, [10]).amount == 900)
@@ -38,7 +38,7 @@ import Testing
     #expect(refusal([("S", 1), ("T", 0)]) == nil)
 }
 
-@Test func aRowsOwnPriceGoesBeforeItsSections() throws {
+@Test func rowPriceOverridesTheSectionPrice() throws {
     var world = World()
     world.level = .chosenSeats
     world.makeVenue()
@@ -47,7 +47,7 @@ import Testing
         SectionPrice(section: $0.0, amount: $0.1)
     }
     #expect(world.apply(event).tag == "event")
-    // Released programs stored no level: a start takes it from the rows.
+    // Released versions stored no level, so a starting node derives it from the rows.
     #expect(try world.restored().appliedLevel == .eventChanges)
     #expect(try world.held(event.event, [0]).amount == 800)
     #expect(try world.held(event.event, [4, 5]).amount == 1_300)
@@ -57,7 +57,7 @@ import Testing
     try world.expectSameAfterRestart()
 }
 
-@Test func pricesOfAllRowsNeedNoneOfTheirSection() {
+@Test func sectionNeedsNoPriceIfAllItsRowsHaveOne() {
     var world = World()
     world.makeVenue()
     func refusal(_ ids: [String]) -> Refusal? {
@@ -68,16 +68,16 @@ import Testing
     #expect(refusal(["T", "S-A"]) == .pricesInvalid(.missing(section: "S")))
     #expect(refusal(["T", "S-A", "S-B"]) == nil)
     #expect(refusal(["*", "S-C"]) == .pricesInvalid(.unknownSection("S-C")))
-    // Some member of the cluster can't tell rows apart.
+    // One member of the cluster doesn't support row prices.
     world.level = .waitingRooms
     #expect(refusal(["*", "S-A"]) == .pricesInvalid(.unknownSection("S-A")))
 }
 
-@Test func theCatalogComesByStartAndPagesWithoutGaps() {
+@Test func catalogIsOrderedByStartAndPagedWithoutGaps() {
     var world = World()
     world.makeVenue()
     for index in 0..<20 {
-        // Pairs that start together are told apart by their ids.
+        // Events that start together are ordered by their ids.
         _ = world.apply(
             world.newEvent("\(index)", startsAt: WallTime(Int64(100 * ((index * 7) % 20 / 2)))))
     }
@@ -124,7 +124,7 @@ import Testing
     #expect(found(" ").count == 4)
     #expect(found("GROSSE") == ["Große Oper"])
     #expect(found("große") == ["Große Oper"])
-    // The same letter, written as two signs.
+    // The same letter, written as two code points.
     #expect(found("a\u{308}rz") == ["Die Ärzte: Live!"])
     #expect(found("\u{1112}\u{1161}\u{11AB}") == ["한국"])
     #expect(found("live li") == ["Die Ärzte: Live!", "LIVE at the Arena"])
@@ -144,7 +144,7 @@ import Testing
     ("Ёлка", ["елка"]), ("שָׁלוֹם", ["שלום"]),
     ("한국", ["\u{1112}\u{1161}\u{11AB}\u{1100}\u{116E}\u{11A8}"]), ("हिन्दी", ["हिन्दी"]),
 ])
-func aNameIsFoundAsPeopleTypeIt(_ name: String, _ queries: [String]) {
+func eventSearchIgnoresCaseAccentsAndWidth(_ name: String, _ queries: [String]) {
     var world = World()
     world.makeVenue()
     _ = world.apply(world.newEvent("a", name: name))

@@ -21,7 +21,7 @@ import Testing
     let hold = try world.held(event, [1])
     #expect(world.nextDue(event) == hold.expiresAt)
     _ = world.release(hold.id)
-    // Then it is forgotten.
+    // The next deadline is the end of its replay window.
     #expect(world.nextDue(event) == world.now + World.replayWindow)
     world.pass(World.replayWindow)
     #expect(world.nextDue(event) == nil)
@@ -31,13 +31,13 @@ import Testing
     #expect(world.nextDue(event) == world.now + .seconds(120))
 }
 
-/// After a sell-out most timers have lost their reason. A leader drops them bit by bit: until then
-/// it may look too early, and never too late.
-@Test func timersWithoutAReasonAreDroppedBitByBit() throws {
+/// After a sell-out most timers are obsolete. A leader drops them gradually. Until then it may
+/// check too early, but never too late.
+@Test func obsoleteTimersAreDroppedGradually() throws {
     var (world, event) = World.withEvent()
     let first = try world.held(event, [0], ttl: 10)
     let last = try world.held(event, [2], ttl: 30)
-    // The first one is there, so nothing behind it is dropped.
+    // The first timer is still live, so none behind it is dropped.
     var inventory = world.inventory
     inventory.beginEntry(world.index.next, stamp: world.now, level: .current)
     for number in 1...5_000 as ClosedRange<UInt128> {
@@ -72,8 +72,8 @@ import Testing
     #expect(world.hold(event, [5], key: "k").tag == "hold held")
 }
 
-/// The row by which a restart sees which number is the next goes, too.
-@Test func aNumberIsNotGivenAgainWhenTheNewestHoldWasForgotten() throws {
+/// This also removes the row from which a restart would derive the next number.
+@Test func holdNumberIsNotReusedAfterTheNewestHoldIsForgotten() throws {
     var (world, event) = World.withEvent()
     for seat in 0..<UInt32(3) { _ = world.release(try world.held(event, [seat]).id) }
     world.pass(World.replayWindow)
@@ -86,7 +86,7 @@ import Testing
     }
 }
 
-/// Whose holds ended together must not depend on where a restart has put them.
+/// The result must not depend on the order in which a restart loaded the holds.
 @Test func holdsThatEndedTogetherAreForgottenTogether() throws {
     var (world, event) = World.withEvent()
     for seat in 0..<UInt32(4) { _ = try world.held(event, [seat], ttl: 15 - seat) }
@@ -96,9 +96,9 @@ import Testing
     #expect(world.tables[event.shard].holds.count == 1)
 }
 
-/// How long ended holds are remembered decides whether a key is new: were it each node's own
-/// affair, one could give a seat that another refuses.
-@Test func theLogSaysHowLongAnEndedHoldIsRemembered() throws {
+/// The replay window decides whether a key is new. If each node had its own window, one could grant
+/// a seat that another refuses.
+@Test func replayWindowComesFromTheLog() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1], key: "k")
     _ = world.release(hold.id)
@@ -111,7 +111,7 @@ import Testing
     }
 }
 
-@Test func aSlotIsUsedAgainWithoutMixingItsHolds() throws {
+@Test func reusedHoldSlotDoesNotMixUpItsHolds() throws {
     var (world, event) = World.withEvent()
     let first = try world.held(event, [1], key: "first")
     _ = world.release(first.id)
@@ -132,7 +132,7 @@ import Testing
     let before = restarted.digest
     restarted.beginEntry(world.index.next, stamp: world.now, level: .current)
     _ = restarted.apply(.shard(hold.id.shard, .releaseHold(hold.id)))
-    // A second command of the entry is not taken for a later entry's.
+    // The entry's second command isn't mistaken for a later entry's.
     let second = restarted.apply(.shard(hold.id.shard, .releaseHold(hold.id)))
     #expect(second.tag == "released")
     restarted.endEntry()

@@ -2,12 +2,12 @@ import Inventory
 import Primitives
 import Testing
 
-// What changes with the level of an entry, and stays as it was below it.
+// Rules that apply only from a certain feature level on.
 
 private let levels = [FeatureLevel.replayWindow, .strictSales]
 
-/// Two seats a user. His first payment seems to have failed, he takes two others, and then the
-/// money comes after all.
+/// The limit is two seats per user. The first payment seems to have failed, the user takes two
+/// other seats, and then the payment succeeds after all.
 @Test(arguments: levels)
 func aLatePaymentCountsAgainstTheUsersLimit(level: FeatureLevel) throws {
     var (world, event) = World.withEvent(maxSeatsPerUser: 2)
@@ -26,7 +26,7 @@ func aLatePaymentCountsAgainstTheUsersLimit(level: FeatureLevel) throws {
     var (world, event) = World.withEvent(maxSeatsPerUser: 2)
     let payment = try world.begun(try world.held(event, [1], ttl: 10).id)
     _ = world.observe(payment, .cancelled)
-    // This one has lapsed by then, and nobody has written that down.
+    // This hold lapses first, but its expiry isn't written.
     _ = try world.held(event, [3, 4], ttl: 10)
     world.now = world.now + .seconds(10)
     #expect(world.observe(payment, .succeeded).tag == "payment succeeded")
@@ -54,8 +54,8 @@ func aSettledPaymentHasNoToken(status: ObservePayment.Status) throws {
     #expect(world.nextDue(event).map { $0 > world.now } ?? true)
 }
 
-/// Members that still ran the former version kept them.
-@Test func tokensOfEarlierPaymentsGoInSteps() throws {
+/// Members that still ran the previous version kept the tokens.
+@Test func tokensOfEarlierPaymentsAreErasedInSteps() throws {
     var (world, event) = World.withEvent()
     world.level = .replayWindow
     for seat in 1...3 as ClosedRange<UInt32> {
@@ -78,9 +78,9 @@ private func tokens(_ world: World, _ event: EventID) -> [String] {
     world.tables[event.shard].payments.values.sorted { $0.number < $1.number }.map(\.token)
 }
 
-/// Nodes of the last release apply entries of their own levels with those of today, and have no row
-/// for what was agreed on.
-@Test func aLevelIsStoredOnceReleasedProgramsCantReadIt() throws {
+/// Nodes of the last release apply entries of their own levels beside current nodes, and have no
+/// row for the agreed level.
+@Test func levelIsStoredOnlyAboveThoseOfReleasedVersions() throws {
     var world = World()
     world.level = .chosenSeats
     world.makeVenue()
@@ -93,7 +93,7 @@ private func tokens(_ world: World, _ event: EventID) -> [String] {
     world.pass(.seconds(1))
     #expect(world.inventory.position(of: .system).digest != before.digest)
     #expect(world.tables[.system].level == .wholeLives)
-    // An entry of a lower level takes nothing back, as when a leader has not heard of all members.
+    // An entry of a lower level undoes nothing. A leader writes one before it has heard from all.
     world.level = .released
     world.pass(.seconds(1))
     let restored = try world.restored()

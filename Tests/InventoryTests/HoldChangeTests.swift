@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-@Test func releasingFreesTheSeatsAndReleasingAgainSaysTheSame() throws {
+@Test func releaseFreesTheSeatsAndIsRepeatable() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1, 2])
     #expect(world.release(hold.id).tag == "released")
@@ -34,7 +34,7 @@ import Testing
     #expect(world.amend(expired.id, drop: [3]).tag == "refused expired")
 }
 
-@Test func aHoldIsExtendedOnceFromItsPresentEnd() throws {
+@Test func holdIsExtendedOnceFromItsCurrentExpiry() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1], ttl: 60)
     world.now = world.now + .seconds(30)
@@ -62,7 +62,7 @@ import Testing
     #expect(fewer.seats == [SeatIndex(1)])
     #expect(fewer.amount == 500)
     #expect(world.state(event, 12) == .available)
-    // One that was dropped already: no change.
+    // Dropping a seat again changes nothing.
     let revision = world.inventory.event(event)?.revision
     #expect(world.amend(hold.id, drop: [12]).hold?.seats == [SeatIndex(1)])
     #expect(world.inventory.event(event)?.revision == revision)
@@ -93,7 +93,7 @@ import Testing
     #expect(world.amend(hold.id, extend: 10, drop: [3], key: "a").tag == "hold held again")
 }
 
-@Test func aHoldRemembersSixteenAmendmentsWithAKey() throws {
+@Test func keyedAmendmentsPerHoldAreLimited() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1, 2])
     for key in 0..<AmendHold.recordsMax {
@@ -124,7 +124,7 @@ import Testing
     #expect(world.block(event, [99]).refusal == .unknownSeat(SeatIndex(99)))
 }
 
-@Test func blockingWhatIsBlockedChangesNothing() {
+@Test func blockingABlockedSeatChangesNothing() {
     var (world, event) = World.withEvent()
     _ = world.block(event, [0])
     let revision = world.inventory.event(event)?.revision
@@ -133,7 +133,7 @@ import Testing
     #expect(world.inventory.event(event)?.revision == revision)
 }
 
-@Test func aLapsedHoldsSeatCanBeBlockedAndTheHoldEndsWholly() throws {
+@Test func blockingASeatOfALapsedHoldEndsTheWholeHold() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1, 2], ttl: 10)
     world.now = world.now + .seconds(10)

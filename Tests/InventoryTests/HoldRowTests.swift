@@ -3,10 +3,10 @@ import Testing
 
 @testable import Inventory
 
-@Suite struct AHoldRow {
-    /// On both sides of what it has room for without an allocation.
+@Suite struct HoldRowTests {
+    /// The sizes lie on both sides of the row's inline capacity.
     @Test(arguments: [0, 1, 16, 17, 28, 29, 128])
-    func hasWhatItWasGiven(userCount: Int) {
+    func holdRowKeepsItsFields(userCount: Int) {
         for seatCount in [1, 2, 5, 6, 100] {
             let seats = (0..<seatCount).map { SeatIndex(UInt32($0) * 70_001) }
             let user = String(repeating: "ü", count: userCount / 2)
@@ -23,7 +23,7 @@ import Testing
         }
     }
 
-    @Test func remembersWhatWasDropped() {
+    @Test func holdRowRemembersDroppedSeats() {
         var row = row(user: "u", seats: [SeatIndex(3), SeatIndex(4)])
         row.seats = [SeatIndex(4)]
         row.amendments.append(AmendmentRecord(keyHash: 1, bodyHash: 2))
@@ -36,7 +36,7 @@ import Testing
         #expect(row == self.row(user: "u", seats: [SeatIndex(3), SeatIndex(4)]))
     }
 
-    @Test func hasNumbersThatMayBeMissing() {
+    @Test func holdRowKeepsOptionalNumbers() {
         var row = row(user: "u", seats: [])
         #expect((row.orderNumber, row.requestedTTLSeconds) == (nil, nil))
         row.orderNumber = 7
@@ -44,8 +44,8 @@ import Testing
         #expect((row.orderNumber, row.requestedTTLSeconds) == (7, 0))
     }
 
-    /// A million live holds are 160 MB for this, and 40 more for the tables and timers.
-    @Test func isSmall() { #expect(MemoryLayout<HoldRecord>.stride == 160) }
+    /// A million live holds take 160 MB here, and 40 MB more in the tables and timers.
+    @Test func holdRecordTakes160Bytes() { #expect(MemoryLayout<HoldRecord>.stride == 160) }
 
     private let key = "8b1f3c0e-8f7e-4a59-9c57-3c1b5c3f8a11"
 
@@ -58,8 +58,8 @@ import Testing
     }
 }
 
-@Suite struct ATimer {
-    @Test func hasWhatItWasGiven() {
+@Suite struct TimerTests {
+    @Test func timerKeepsItsFields() {
         let due = ShardTimer(
             time: WallTime(1_800_000_000_123), kind: .paymentDeadline, number: 1 << 40 + 7,
             slot: 4_000_000_000)
@@ -69,7 +69,7 @@ import Testing
         #expect(due.slot == 4_000_000_000)
     }
 
-    @Test func isOrderedByTimeKindAndNumber() {
+    @Test func timersAreOrderedByTimeKindAndNumber() {
         func due(_ time: Int64, _ kind: ShardTimer.Kind, _ number: UInt64, slot: Int) -> ShardTimer
         {
             ShardTimer(time: WallTime(time), kind: kind, number: number, slot: slot)
@@ -83,8 +83,8 @@ import Testing
     }
 }
 
-/// Where every hold ends before its time, nobody asks what is due next: a follower never does.
-@Test func timersOfHoldsThatEndedDoNotGather() throws {
+/// Followers never ask what is due next, so timers must be dropped without that.
+@Test func timersOfEndedHoldsDoNotAccumulate() throws {
     var (world, event) = World.withEvent()
     for _ in 0..<500 { _ = world.release(try world.held(event, [1]).id) }
     let timers = world.inventory.eventShards.reduce(0) { $0 + $1.timers.count }

@@ -75,7 +75,7 @@ func theSameKeyWithAnotherBodyIsRefused(seats: [UInt32], ttl: UInt32?) throws {
     _ = try world.held(event, [1], user: "a", key: "k")
     #expect(world.hold(event, [2], user: "b", key: "k").tag == "hold held")
     #expect(world.hold(other.event, [1], user: "a", key: "k").tag == "hold held")
-    // Neighbouring strings don't run together.
+    // The user and the key aren't simply concatenated.
     #expect(world.hold(event, [3], user: "ab", key: "c").tag == "hold held")
     #expect(world.hold(event, [4], user: "a", key: "bc").tag == "hold held")
 }
@@ -92,7 +92,7 @@ func theSameKeyWithAnotherBodyIsRefused(seats: [UInt32], ttl: UInt32?) throws {
     #expect(world.hold(event, [2], key: "x", ttl: 10).tag == "refused expired")
 }
 
-@Test func aHoldIdOfAnotherRequestIsNotTakenTwice() throws {
+@Test func holdIDOfAnotherRequestIsRefused() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1])
     let again = HoldSeats(
@@ -108,7 +108,7 @@ func theSameKeyWithAnotherBodyIsRefused(seats: [UInt32], ttl: UInt32?) throws {
     #expect(world.block(unknown, [1]).tag == "refused no event")
 }
 
-@Test func aHoldBeforeTheSaleIsRefusedWithItsOpening() {
+@Test func holdBeforeTheSaleIsRefusedWithTheOpeningTime() {
     let opening = World.start + .seconds(60)
     var (world, event) = World.withEvent(onSaleAt: opening)
     #expect(world.hold(event, [1]).refusal == .notOnSale(opensAt: opening))
@@ -116,7 +116,7 @@ func theSameKeyWithAnotherBodyIsRefused(seats: [UInt32], ttl: UInt32?) throws {
     #expect(world.hold(event, [1]).tag == "hold held")
 }
 
-@Test func aTTLOutsideTheEventsBoundsIsRefusedWithThem() {
+@Test func ttlOutOfBoundsIsRefusedWithTheBounds() {
     var (world, event) = World.withEvent()
     let bounds = HoldTTL(minSeconds: 10, defaultSeconds: 300, maxSeconds: 900)
     #expect(world.hold(event, [1], ttl: 9).refusal == .ttlOutOfRange(bounds))
@@ -149,7 +149,7 @@ func theSameKeyWithAnotherBodyIsRefused(seats: [UInt32], ttl: UInt32?) throws {
     _ = world.amend(third.id, drop: [5])
     #expect(world.hold(event, [6], ttl: 10).tag == "hold held")
     world.now = world.now + .seconds(10)
-    // Lapsed seats don't count, written or not.
+    // Lapsed seats don't count, even before their expiry is written.
     #expect(world.hold(event, [7]).tag == "hold held")
 }
 
@@ -161,10 +161,10 @@ func theSameKeyWithAnotherBodyIsRefused(seats: [UInt32], ttl: UInt32?) throws {
     #expect(world.begin(hold.id).tag == "refused expired")
     #expect(world.release(hold.id).tag == "refused expired")
     #expect(world.amend(hold.id, extend: 10).tag == "refused expired")
-    // Nothing is written yet, so the map stands.
+    // The expiry isn't written yet, so the seat map is unchanged.
     #expect(world.state(event, 1) == .held)
     #expect(world.hold(event, [2]).tag == "hold held")
-    // The lapsed hold has ended wholly.
+    // The whole lapsed hold has ended.
     #expect(world.state(event, 1) == .available)
     #expect(world.inventory.activeHolds == 1)
 }
@@ -178,7 +178,7 @@ func theSameKeyWithAnotherBodyIsRefused(seats: [UInt32], ttl: UInt32?) throws {
     #expect(world.hold(event, [1]).tag == "hold held")
 }
 
-@Test func eachSeatChangeRaisesVersionAndSectionAndOneCommandRaisesTheEventOnce() throws {
+@Test func sectionRevisionsRisePerSeatAndTheEventsPerCommand() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1, 2, 12])
     #expect(world.inventory.event(event)?.revision == Revision(1))

@@ -6,12 +6,12 @@ import Testing
 @Test func aTableOfIdsAgreesWithADictionary() {
     var random = PRNG(seed: 6)
     var table = IDTable()
-    /// The key of each place, as records have them; nil: removed.
+    /// The key of the record at each position, or nil if it was removed.
     var records: [UInt128?] = []
     var model: [UInt128: Int] = [:]
     func place(of key: UInt128) -> Int? { table.place(of: key) { records[$0] ?? .max } }
     for _ in 0..<20_000 {
-        // Few keys, spread badly: they collide, and holes are made and filled.
+        // A few badly distributed keys, so that they collide, and holes are made and filled.
         let key = UInt128(random.next(below: 700)) << 57
         if let place = model[key], random.next(below: 3) > 0 {
             table.remove(key, at: place)
@@ -29,8 +29,7 @@ import Testing
     #expect(place(of: 1) == nil)
 }
 
-/// Of two keys with one hash each is found where its record is.
-@Test func idsWithOneHashAreToldApart() {
+@Test func idsWithTheSameHashAreDistinguished() {
     let keys: [UInt128] = [5, 5 << 64, 4 << 64 | 1]
     var table = IDTable()
     for place in keys.indices { table.insert(keys[place], at: place) }
@@ -64,7 +63,7 @@ import Testing
     #expect((0..<3_000).allSatisfy { array[$0] == ($0 == 1_500 ? 7 : $0) })
 }
 
-@Test func aTableOfRecordsTellsWhichOfThemAreThere() {
+@Test func recordTableListsItsOccupiedPositions() {
     var table = RecordTable<FeedRow>()
     for number in 1...3_000 {
         var row = FeedRow.vacant
@@ -81,8 +80,8 @@ import Testing
 }
 
 #if DEBUG
-    /// In a small table, too: no test has to forget a thousand to find out.
-    @Test func aRecordThatIsGoneCantBeRead() async {
+    /// This holds in a small table too, so a test needn't purge a thousand records to notice.
+    @Test func readingAVacantRecordTraps() async {
         await #expect(processExitsWith: .failure) {
             var table = RecordTable<FeedRow>()
             table.append(.vacant)
@@ -91,12 +90,12 @@ import Testing
     }
 #endif
 
-@Test func whatIsStoredOfAKeyIsTheSameInEveryVersion() {
+@Test func keyDigestIsTheSameInEveryVersion() {
     // hashlib.sha256((3 << 56 | 3).to_bytes(8, "big") + b"k-1").digest()[:16]
     #expect(KeyDigest.of(.amendment, "k-1") == 0xd08e_fe2e_7274_25f8_776c_b1be_51b6_f98e)
 }
 
-@Test func textsAreToldApartByTableEventAndLength() {
+@Test func keyHashDependsOnTableEventAndTextLengths() {
     let names = [
         KeyHash.of(.hold, eventNumber: 1, "ab", "c"),
         KeyHash.of(.hold, eventNumber: 1, "a", "bc"),

@@ -19,7 +19,7 @@ private func fault(_ sections: [LayoutSection]) -> LayoutFault? {
     } catch { return error }
 }
 
-@Test func everySeatHasANameThatFindsIt() {
+@Test func everySeatIsFoundByItsName() {
     let layout = layout([
         section("S", [("A", .range(first: 1, last: 40)), ("B", .labels(["1a", "1b", "x-y"]))]),
         section("", [("A", .range(first: 10, last: 12)), ("S-A", .labels(["41"]))]),
@@ -43,12 +43,12 @@ private func fault(_ sections: [LayoutSection]) -> LayoutFault? {
     "", "-", "S", "S-A", "S-A-", "S-A-0", "S-A-41x", "S-A-01", "S-A-+1", "S-A-1 ", " S-A-1",
     "s-A-1", "S-A-4294967297", "S-A-99999999999999999999", "S--A-1", "A-1", "B-1",
 ])
-func aTextThatIsNoSeatsNameFindsNone(name: String) {
+func unknownSeatNameFindsNoSeat(name: String) {
     let layout = layout([section("S", [("A", .range(first: 1, last: 40))])])
     #expect(layout.index(ofSeat: name) == nil)
 }
 
-@Test func namesAreComparedByteForByte() {
+@Test func seatNamesAreComparedByteForByte() {
     let composed = "\u{E9}"
     let decomposed = "e\u{301}"
     let layout = layout([section(composed, [("A", .labels([composed, decomposed]))])])
@@ -91,7 +91,7 @@ func aTextThatIsNoSeatsNameFindsNone(name: String) {
     #expect(throws: LayoutCodecError.tooManySeats) { try LayoutCodec.decode(bytes) }
 }
 
-@Test func aFaultInARequestNamesItsField() {
+@Test func layoutFaultNamesItsField() {
     let good = section("S", [("A", .range(first: 1, last: 2))])
     #expect(fault([good]) == nil)
     #expect(fault([]) == LayoutFault(field: "sections", problem: .empty))
@@ -118,7 +118,7 @@ func aTextThatIsNoSeatsNameFindsNone(name: String) {
             == LayoutFault(field: "sections[1].id", problem: .repeatedSection))
 }
 
-/// Nobody could ask for the seat: ids in requests are no longer.
+/// Ids in requests have the same limit, so nobody could request such a seat.
 @Test func seatNamesAreNoLongerThanOtherIDs() {
     let part = String(repeating: "x", count: 62)
     #expect(fault([section(part, [(part, .labels(["10"]))])]) == nil)
@@ -152,8 +152,8 @@ func aTextThatIsNoSeatsNameFindsNone(name: String) {
                 field: "sections[0].rows[1].seats[1]", problem: .repeatedSeat(name: "S-A-B-2")))
 }
 
-/// The one in between has the hash of the others, by `StableHash`, which anybody can compute.
-@Test func noNameHidesARepetition() {
+/// The middle label has the same `StableHash` as the others, which anybody can compute.
+@Test func hashCollisionDoesNotHideARepeatedSeatName() {
     let labels = ["abcdefghijklmn", "qglazx=c\"5yZ</", "abcdefghijklmn"]
     #expect(
         fault([section("R", [("R", .labels(labels))])])
@@ -162,7 +162,7 @@ func aTextThatIsNoSeatsNameFindsNone(name: String) {
                 problem: .repeatedSeat(name: "R-R-abcdefghijklmn")))
 }
 
-@Test func aRepeatedNameIsFoundWhereverItIs() {
+@Test func repeatedSeatNameIsFoundInAnyPosition() {
     var random = PRNG(seed: 7)
     var faultCount = 0
     for _ in 0..<2_000 {
@@ -206,7 +206,7 @@ func aTextThatIsNoSeatsNameFindsNone(name: String) {
             == LayoutFault(field: "sections", problem: .tooMany(max: Layout.sectionCountMax)))
 }
 
-@Test func aLayoutsHashHasOneText() {
+@Test func layoutHashRoundTripsThroughItsText() {
     let text = Layout.text(ofHash: 0x0123_4567_89AB_CDEF)
     #expect(text == "00000000000000000123456789abcdef")
     #expect(Layout.hash(ofText: text) == 0x0123_4567_89AB_CDEF)
@@ -214,8 +214,8 @@ func aTextThatIsNoSeatsNameFindsNone(name: String) {
     #expect(Layout.hash(ofText: text.uppercased()) == nil)
 }
 
-/// Wherever the cuts are, also within a number or a text.
-@Test func aLayoutIsReadPieceByPiece() throws {
+/// The pieces may split a number or a string.
+@Test func layoutIsReadIncrementally() throws {
     let bytes = LayoutCodec.encode(World.sections)
     let whole = try LayoutCodec.decode(bytes)
     for size in 1...bytes.count {

@@ -31,7 +31,7 @@ import Testing
     #expect(world.cancel(OrderID(shard: event.shard, bits: 1)).tag == "refused no order")
 }
 
-@Test func cancellingAFailedOrderOwesNothingAndReleasesAHoldThatStands() throws {
+@Test func cancellingAFailedOrderRefundsNothingAndReleasesItsHold() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1])
     let payment = try world.begun(hold.id)
@@ -72,7 +72,7 @@ import Testing
     #expect(world.apply(.shard(event.shard, .observeRefund(unknown))).tag == "refused no refund")
 }
 
-/// By the rules of older members a provider is asked for nothing, too.
+/// Under the rules of older members, even a free order goes to the provider.
 @Test func freeSeatsAreBookedAndCancelledWithoutARefund() throws {
     var world = World()
     world.level = .strictSales
@@ -86,7 +86,7 @@ import Testing
     #expect(world.inventory.dueRefunds().isEmpty)
 }
 
-@Test func aUsersOrdersOfAllShardsComeByCreation() throws {
+@Test func usersOrdersFromAllShardsAreSortedByCreation() throws {
     var world = World()
     world.makeVenue()
     var orders: [OrderID] = []
@@ -103,8 +103,8 @@ import Testing
     #expect(world.inventory.orders(ofUser: "nobody").isEmpty)
 }
 
-/// Many orders may be of one moment.
-@Test(arguments: 1...9) func theyComeInPages(limit: Int) throws {
+/// Many orders may share one timestamp.
+@Test(arguments: 1...9) func usersOrdersArePaged(limit: Int) throws {
     var world = World()
     world.makeVenue()
     let events = ["a", "b", "c"].map { world.newEvent($0) }

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-/// Some of an order's seats go back, and their share of the money with them.
+/// Cancelling some of an order's seats refunds their share of the money.
 struct PartialCancellationTests {
     /// An order of seats 1, 2 (500 each) and 10 (900).
     private func paidOrder() throws -> (World, EventID, OrderID, HoldID) {
@@ -13,7 +13,7 @@ struct PartialCancellationTests {
         return (world, event, payment.order, hold.id)
     }
 
-    @Test func itsSeatsAreFreeAndItsShareIsDue() throws {
+    @Test func partialCancellationFreesItsSeatsAndRefundsTheirShare() throws {
         var (world, event, order, hold) = try paidOrder()
         let rest = try #require(world.cancel(order, seats: [10]).order)
         #expect(rest.status == .confirmed)
@@ -31,17 +31,17 @@ struct PartialCancellationTests {
             ])
     }
 
-    @Test func askedForAgainItChangesNothing() throws {
+    @Test func repeatedPartialCancellationChangesNothing() throws {
         var (world, _, order, _) = try paidOrder()
         _ = world.cancel(order, seats: [1])
         #expect(world.cancel(order, seats: [1]).tag == "order confirmed again")
         #expect(world.inventory.dueRefunds().count == 1)
-        // What is left of the request is done.
+        // The rest of the request is applied.
         #expect(world.cancel(order, seats: [1, 2]).order?.seats.map(\.rawValue) == [10])
         #expect(world.inventory.dueRefunds().map(\.amount) == [500, 500])
     }
 
-    @Test func theLastSeatEndsTheOrder() throws {
+    @Test func cancellingTheLastSeatEndsTheOrder() throws {
         var (world, event, order, hold) = try paidOrder()
         _ = world.cancel(order, seats: [1, 2])
         let end = try #require(world.cancel(order, seats: [10]).order)
@@ -53,7 +53,7 @@ struct PartialCancellationTests {
         #expect(world.cancel(order).tag == "order cancelled again")
     }
 
-    @Test func theWholeOrderCanFollowAPart() throws {
+    @Test func fullCancellationCanFollowAPartialOne() throws {
         var (world, _, order, _) = try paidOrder()
         _ = world.cancel(order, seats: [1])
         #expect(world.cancel(order).order?.refunded == 1_900)
@@ -62,7 +62,7 @@ struct PartialCancellationTests {
 
     /// At once, seat by seat, or a part first.
     @Test(arguments: [[], [[1, 2, 10]], [[1], [2], [10]], [[10, 1], [2]], [[2]]])
-    func howAnOrderIsCancelledMakesNoDifference(steps: [[UInt32]]) throws {
+    func cancellingAtOnceOrInPartsGivesTheSameResult(steps: [[UInt32]]) throws {
         var (world, event, id, hold) = try paidOrder()
         for seats in steps { _ = world.cancel(id, seats: seats) }
         if steps.joined().count < 3 { _ = world.cancel(id) }
@@ -88,8 +88,7 @@ struct PartialCancellationTests {
         try expectWhole(world.inventory)
     }
 
-    /// What went to another order is not cancelled.
-    @Test func seatsThatWereExchangedAreNoPartOfACancellation() throws {
+    @Test func exchangedSeatsAreExcludedFromACancellation() throws {
         var (world, event, id, _) = try paidOrder()
         let exchange = SeatExchange(order: id, seats: [SeatIndex(10)])
         let hold = try #require(world.hold(event, seats: [11], exchange: exchange).hold)
@@ -100,7 +99,7 @@ struct PartialCancellationTests {
         #expect(order.seats.map(\.rawValue) == [1, 2])
     }
 
-    @Test func seatsOfOthersAreRefusedAndNothingHappens() throws {
+    @Test func cancellingSeatsOfAnotherOrderIsRefused() throws {
         var (world, event, order, _) = try paidOrder()
         _ = try world.held(event, [3])
         #expect(world.cancel(order, seats: [1, 3]).tag == "refused unknown seat")
@@ -108,14 +107,14 @@ struct PartialCancellationTests {
         #expect(world.inventory.dueRefunds().isEmpty)
     }
 
-    @Test func aPendingOrderIsLeftAlone() throws {
+    @Test func pendingOrderCannotBePartlyCancelled() throws {
         var (world, event) = World.withEvent()
         let payment = try world.begun(try world.held(event, [1, 2]).id)
         #expect(world.cancel(payment.order, seats: [1]).tag == "refused payment pending")
     }
 
-    /// The archive has taken seats and prices; the money can still be given back.
-    @Test func aPastEventGivesBackMoneyAlone() throws {
+    /// Archiving has removed the seats and prices.
+    @Test func partialCancellationAtAnArchivedEventStillRefunds() throws {
         var (world, event, order, _) = try paidOrder()
         world.now = WallTime(9_000_000 + 10_000_000)
         let step = RetireEvent(event: event, ageMinSeconds: 1, limit: 100)
@@ -124,7 +123,7 @@ struct PartialCancellationTests {
         #expect(world.inventory.money(of: event)?.isBalanced == true)
     }
 
-    @Test func itsSeatsAreListedWithWhatTheyCost() throws {
+    @Test func orderListsCancelledSeatsWithTheirPrices() throws {
         var (world, event, order, _) = try paidOrder()
         _ = world.cancel(order, seats: [10])
         let page = try #require(

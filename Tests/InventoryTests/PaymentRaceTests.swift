@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-// What races between buyers, timers, the provider's answers and its webhooks come to.
+// Races between buyers, timers, the provider's answers and its webhooks.
 
 private func refundReasons(_ world: World, _ event: EventID) -> [String] {
     world.tables[event.shard].refunds.values.sorted { $0.number < $1.number }.map(\.reason)
@@ -21,7 +21,7 @@ private func refundReasons(_ world: World, _ event: EventID) -> [String] {
 }
 
 @Test(arguments: [ObservePayment.Status.succeeded, .declined, .cancelled])
-func theSameWordTwiceIsTakenOnce(status: ObservePayment.Status) throws {
+func repeatedPaymentReportIsAppliedOnce(status: ObservePayment.Status) throws {
     var (world, event) = World.withEvent()
     let payment = try world.begun(try world.held(event, [1]).id)
     #expect(world.observe(payment, status).tag == "payment \(status)")
@@ -31,7 +31,7 @@ func theSameWordTwiceIsTakenOnce(status: ObservePayment.Status) throws {
 }
 
 @Test(arguments: [ObservePayment.Status.declined, .cancelled])
-func successIsFinal(status: ObservePayment.Status) throws {
+func paymentSuccessIsFinal(status: ObservePayment.Status) throws {
     var (world, event) = World.withEvent()
     let payment = try world.begun(try world.held(event, [1]).id)
     _ = world.observe(payment, .succeeded)
@@ -39,7 +39,7 @@ func successIsFinal(status: ObservePayment.Status) throws {
     #expect(world.state(event, 1) == .booked)
 }
 
-@Test func cancelledAfterDeclinedIsNoNews() throws {
+@Test func cancellationAfterADeclineChangesNothing() throws {
     var (world, event) = World.withEvent()
     let payment = try world.begun(try world.held(event, [1]).id)
     _ = world.observe(payment, .declined)
@@ -56,7 +56,7 @@ func successIsFinal(status: ObservePayment.Status) throws {
     #expect(world.inventory.dueRefunds().isEmpty)
 }
 
-@Test func declinedWhileCancellingAfterTheHoldsTimeFreesTheSeats() throws {
+@Test func declineAfterTheHoldLapsedFreesTheSeats() throws {
     var (world, event) = World.withEvent()
     let payment = try world.begun(try world.held(event, [1], ttl: 10).id)
     world.pass(.seconds(120))
@@ -79,7 +79,7 @@ func successIsFinal(status: ObservePayment.Status) throws {
     #expect(world.inventory.dueRefunds().isEmpty)
 }
 
-@Test func aLateSuccessOnATakenSeatIsGivenBack() throws {
+@Test func lateSuccessOnATakenSeatIsRefunded() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1, 2])
     let payment = try world.begun(hold.id)
@@ -108,7 +108,7 @@ func successIsFinal(status: ObservePayment.Status) throws {
     #expect(world.status(lapsed.id) == .expired)
 }
 
-@Test func aLateSuccessOnABlockedSeatIsGivenBack() throws {
+@Test func lateSuccessOnABlockedSeatIsRefunded() throws {
     var (world, event) = World.withEvent()
     let payment = try world.begun(try world.held(event, [1]).id)
     _ = world.observe(payment, .cancelled)
@@ -124,7 +124,7 @@ func successIsFinal(status: ObservePayment.Status) throws {
     let payment = try world.begun(hold.id)
     _ = world.observe(payment, .declined)
     world.now = world.now + .seconds(60)
-    // Lapsed, not yet written, and its own.
+    // The hold has lapsed, but its expiry isn't written, so it still has the seat.
     _ = world.observe(payment, .succeeded)
     #expect(world.status(hold.id) == .booked)
     world.pass(.seconds(1))
@@ -141,7 +141,7 @@ func successIsFinal(status: ObservePayment.Status) throws {
     #expect(world.status(hold.id) == .booked)
 }
 
-@Test func aLateSuccessAfterSeatsWereDroppedIsGivenBack() throws {
+@Test func lateSuccessAfterSeatsWereDroppedIsRefunded() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1, 2])
     let payment = try world.begun(hold.id)
@@ -154,9 +154,9 @@ func successIsFinal(status: ObservePayment.Status) throws {
     #expect(world.begin(hold.id, key: "again").tag == "payment pending")
 }
 
-/// However that one ends then, its key has been told of the order already.
+/// However the second payment ends, its key has already been answered with the order.
 @Test(arguments: [ObservePayment.Status.cancelled, .declined])
-func aLateSuccessWhileAnotherPaymentRunsBooksAndCancelsThatOne(
+func lateSuccessBooksTheOrderAndCancelsTheOtherPayment(
     _ end: ObservePayment.Status
 ) throws {
     var (world, event) = World.withEvent()
@@ -188,7 +188,7 @@ func aLateSuccessWhileAnotherPaymentRunsBooksAndCancelsThatOne(
     #expect(order.payments.map(\.isSurplus) == [true, false])
 }
 
-@Test func aSecondSuccessOnABookedOrderIsGivenBack() throws {
+@Test func secondSuccessOnABookedOrderIsRefunded() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1])
     let first = try world.begun(hold.id, key: "a")
@@ -198,16 +198,16 @@ func aLateSuccessWhileAnotherPaymentRunsBooksAndCancelsThatOne(
     _ = world.observe(first, .succeeded)
     #expect(refundReasons(world, event) == ["second_payment"])
     #expect(world.inventory.dueRefunds().map(\.payment) == [first.id])
-    // Who asks what has paid is told of the other one.
+    // The order shows that the other payment paid for it.
     #expect(world.inventory.order(first.order)?.payments.map(\.isSurplus) == [true, false])
     #expect(world.status(hold.id) == .booked)
-    // Cancelling the order gives back the payment that paid it, not the other again.
+    // Cancelling the order refunds the payment that paid for it, and not the surplus one again.
     _ = world.cancel(first.order)
     #expect(world.inventory.dueRefunds().map(\.payment) == [first.id, second.id])
 }
 
 @Test(arguments: [(499, "EUR"), (501, "EUR"), (500, "USD")] as [(Int64, String)])
-func anotherAmountOrCurrencyDeclinesThePaymentAndIsGivenBack(
+func wrongAmountOrCurrencyIsDeclinedAndRefunded(
     amount: Int64, currency: String
 ) throws {
     var (world, event) = World.withEvent()
@@ -219,7 +219,7 @@ func anotherAmountOrCurrencyDeclinesThePaymentAndIsGivenBack(
     #expect(world.inventory.dueRefunds().map(\.amount) == [amount])
     #expect(world.status(hold.id) == .held)
     #expect(world.begin(hold.id).tag == "refused declined")
-    // It is known now, whichever of the provider's messages repeats it.
+    // The mismatch is recorded now, so any repeat of it is a replay.
     #expect(
         world.observe(payment, .succeeded, amount: amount, currency: currency).tag
             == "payment declined again")
@@ -227,7 +227,7 @@ func anotherAmountOrCurrencyDeclinesThePaymentAndIsGivenBack(
     #expect(world.inventory.dueRefunds().count == 1)
 }
 
-@Test func aSuccessOfNothingIsADecline() throws {
+@Test func successWithAZeroAmountIsADecline() throws {
     var (world, event) = World.withEvent()
     let payment = try world.begun(try world.held(event, [1]).id)
     #expect(world.observe(payment, .succeeded, amount: 0).tag == "payment declined")
@@ -235,7 +235,7 @@ func anotherAmountOrCurrencyDeclinesThePaymentAndIsGivenBack(
     #expect(world.observe(payment, .succeeded, amount: 0).tag == "payment declined again")
 }
 
-@Test func aLateSuccessOfACancelledOrderIsGivenBack() throws {
+@Test func lateSuccessOfACancelledOrderIsRefunded() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1])
     let payment = try world.begun(hold.id)
@@ -264,7 +264,7 @@ func anotherAmountOrCurrencyDeclinesThePaymentAndIsGivenBack(
                         reference: "pi", refund: refund)))
         ).tag
     }
-    // Refused, so the provider's message comes again with another id.
+    // The report is refused, so the provider's message is retried with another id.
     #expect(outcomes == ["payment declined", "refused key reused"])
     #expect(world.observe(payments[1], .succeeded, amount: 1).tag == "payment declined")
     #expect(world.inventory.dueRefunds().count == 2)

@@ -51,7 +51,7 @@ import Testing
     #expect(world.state(event, 1) == .booked)
     #expect(world.inventory.activeHolds == 0)
     #expect(world.inventory.openPayments().isEmpty)
-    // Booked for good.
+    // The booking never expires.
     world.pass(.seconds(100_000))
     #expect(world.state(event, 2) == .booked)
     #expect(world.inventory.hold(hold.id) != nil)
@@ -93,7 +93,7 @@ import Testing
     #expect(world.begin(hold.id).tag == "refused expired")
 }
 
-@Test func anPaymentPastItsDeadlineIsCancellingAndItsSeatsStayLocked() throws {
+@Test func overduePaymentIsCancellingAndItsSeatsStayLocked() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1])
     let payment = try world.begun(hold.id)
@@ -155,7 +155,7 @@ import Testing
     #expect(world.begin(hold.id).tag == "refused released")
 }
 
-@Test func idsOfAnotherPaymentAreNotTakenTwice() throws {
+@Test func idsOfAnotherPaymentAreRefused() throws {
     var (world, event) = World.withEvent()
     let payment = try world.begun(try world.held(event, [1]).id)
     let hold = try world.held(event, [2])
@@ -168,7 +168,7 @@ import Testing
     #expect(world.apply(.shard(event.shard, .beginPayment(again))).tag == "refused key reused")
 }
 
-@Test func theAmountChargedIsTheHoldsWhenThePaymentStarts() throws {
+@Test func paymentChargesTheHoldsAmountAtItsStart() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1, 12])
     let first = try world.begun(hold.id, key: "a")

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-@Test func anIdHasOneTextWhichGivesItBack() {
+@Test func idRoundTripsThroughItsText() {
     var random = PRNG(seed: 4)
     for _ in 0..<200 {
         let id = HoldID(
@@ -25,7 +25,7 @@ import Testing
         VenueID(shard: .system, bits: 0).text == "ven_03zg" + String(repeating: "0", count: 25))
 }
 
-@Test func anyOtherTextIsNoId() {
+@Test func malformedIDTextIsRejected() {
     let text = EventID(shard: ShardID(3), bits: .max).text
     #expect(EventID(text) != nil)
     #expect(EventID(text.uppercased()) == nil)
@@ -54,7 +54,7 @@ import Testing
     #expect(event.bits != EventID.derived(owner: "ok", key: "", shardCount: 8).bits)
     #expect(event.bits != VenueID.derived(owner: "o", key: "k").bits)
     #expect(VenueID.derived(owner: "o", key: "k").shard == .system)
-    // Pinned: the same in every version, or a retry after an upgrade makes a second event.
+    // Pinned, because with another id a retry after an upgrade would create a second event.
     #expect(event.text == "evt_001c6vg9426j4v82mknxxvac521kr")
 }
 

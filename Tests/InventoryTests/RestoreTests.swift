@@ -50,7 +50,7 @@ private func busyWorld() throws -> (World, EventID) {
         world.inventory.events(from: nil, to: nil, words: [], after: nil, limit: 9).count == 1)
 }
 
-@Test func aRestartedInventoryGoesOnAsTheOther() throws {
+@Test func restartedInventoryBehavesLikeTheOriginal() throws {
     var (world, event) = try busyWorld()
     var restarted = world
     restarted.inventory = try world.tables.restarted()
@@ -89,7 +89,7 @@ private func busyWorld() throws -> (World, EventID) {
     #expect(inventory.seatMap(event) == nil)
     #expect(
         inventory.events(from: nil, to: nil, words: [], after: nil, limit: 9).isEmpty)
-    // Replay of the log: part, venue, event. Only the system shard takes part.
+    // Replays the log (part, venue, event). Only the system shard applies it.
     let bytes = LayoutCodec.encode(World.sections)
     let commands: [Command] =
         ImportVenuePart.cut(bytes, of: World.venue).map { .system(.importVenuePart($0)) }
@@ -107,13 +107,13 @@ private func busyWorld() throws -> (World, EventID) {
     #expect(inventory.digest == world.inventory.digest)
 }
 
-@Test func anEventIsDecidedTheSameWhereverTheSystemShardIs() throws {
+@Test func eventOutcomeDoesNotDependOnTheSystemShardsPosition() throws {
     // In the log the event comes before its venue is published, so it was refused.
     var world = World()
     let early = world.newEvent("early")
     #expect(world.apply(early).tag == "refused no venue")
     world.makeVenue()
-    // Replayed by a node whose system shard is already beyond.
+    // Replayed by a node whose system shard is already ahead.
     var inventory = Inventory(shardCount: World.shardCount)
     try inventory.restore(world.tables.image(of: .system))
     inventory.beginEntry(LogIndex(1), stamp: World.start, level: .current)
@@ -129,7 +129,7 @@ private func busyWorld() throws -> (World, EventID) {
         change(&image)
         return image.restoreError
     }
-    /// The same, written with the sums of what it has: as a defect of the program would.
+    /// The same change, but with matching sums, as a bug in the program would write it.
     func defect(_ change: (inout ShardImage) -> Void) -> InventoryRestoreError? {
         error { image in
             change(&image)
@@ -153,7 +153,7 @@ private func busyWorld() throws -> (World, EventID) {
     #expect(isMismatch(error { $0.refunds[0].amount += 1 }))
     #expect(isMismatch(error { $0.payments[0].token = "other" }))
     #expect(isMismatch(error { $0.orders[0].user = "w" }))
-    // The checksum covers what nodes need not have in common.
+    // The checksum also covers state that may differ between nodes.
     #expect(isUnpublished(error { $0.checksum &+= 1 }))
     #expect(isUnpublished(error { $0.appliedIndex = $0.appliedIndex.next }))
     #expect(isUnpublished(error { $0.appliedIndex = $0.appliedIndex.previous }))
@@ -184,7 +184,7 @@ private func busyWorld() throws -> (World, EventID) {
 }
 
 extension ShardImage {
-    /// Why a start would not take it.
+    /// The reason why a starting node would refuse the image.
     fileprivate var restoreError: InventoryRestoreError? {
         var inventory = Inventory(shardCount: World.shardCount)
         do throws(InventoryRestoreError) {

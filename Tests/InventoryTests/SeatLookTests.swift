@@ -13,9 +13,9 @@ private func layout(_ rows: [(id: String, labels: [String])], section: String = 
         sections: sections, hash: LayoutCodec.hash(ofEncoded: LayoutCodec.encode(sections)))
 }
 
-/// People type `Süd1` for `Süd 1`, and read the same.
-@Suite struct SeatsAreFoundByTheirLook {
-    @Test func inALongRow() {
+/// People type `Süd1` for `Süd 1`, because the two look the same.
+@Suite struct SeatLookTests {
+    @Test func looseSeatNameIsFoundInALongRow() {
         let hall = layout([("A", (0..<500).map { "Süd - \($0)" })])
         for seat in 0..<500 {
             #expect(hall.seat(lookingLike: "S-A-Su\u{308}d -\(seat)") == SeatIndex(UInt32(seat)))
@@ -25,7 +25,7 @@ private func layout(_ rows: [(id: String, labels: [String])], section: String = 
     }
 
     /// An earlier version has stored such rows.
-    @Test func unlessTwoLookAlike() {
+    @Test func ambiguousLooseSeatNameFindsNothing() {
         let hall = layout([
             ("A", ["1 -a", "1- a", "1  -  a", "2 - b"]), ("B ", ["1"]), (" B", ["1"]),
         ])
@@ -34,8 +34,8 @@ private func layout(_ rows: [(id: String, labels: [String])], section: String = 
         #expect(hall.seat(lookingLike: "S-B-1") == nil)
     }
 
-    /// A request would take as long as its seats times these rows.
-    @Test func unlessManyRowsLookAlike() {
+    /// Otherwise a request's cost would be its seats times these rows.
+    @Test func looseLookupGivesUpIfManyRowsLookAlike() {
         func hall(rowCount: Int) -> Layout {
             layout(
                 (1...rowCount).map { ("A" + String(repeating: " ", count: $0) + "-B", ["\($0)"]) })
@@ -45,8 +45,8 @@ private func layout(_ rows: [(id: String, labels: [String])], section: String = 
         #expect(hall(rowCount: 17).index(ofSeat: "S-A  -B-2") == SeatIndex(1))
     }
 
-    /// Every seat is looked at, one after the other, to see what is to be found.
-    @Test func asIfAllWereCompared() {
+    /// The expected result comes from comparing the name with every seat.
+    @Test func looseLookupAgreesWithALinearSearch() {
         var random = PRNG(seed: 11)
         func text() -> String {
             let signs = ["1", "a", "-", " ", "\u{A0}", "ü", "u\u{308}", "\u{200E}"]

@@ -2,8 +2,8 @@ import Inventory
 import Primitives
 import Testing
 
-/// The shards' files as plain dictionaries: applies deltas as a store would, checks that each
-/// seat's pre-image is its last post-image, and gives images back for a restart.
+/// The shards' files as plain dictionaries. Applies deltas as a store would, checks that each
+/// seat's pre-image is its last post-image, and returns images for a restart.
 struct Tables {
     struct SeatKey: Hashable {
         var event: UInt32
@@ -39,7 +39,7 @@ struct Tables {
     subscript(shard: ShardID) -> Shard { shards[shard] ?? Shard() }
 
     mutating func apply(_ delta: ShardDelta) {
-        // Taken out, so that its tables are not copied.
+        // Removed from the dictionary so that its tables aren't copied.
         var shard = shards.removeValue(forKey: delta.shard) ?? Shard()
         #expect(shard.appliedIndex <= delta.appliedIndex)
         shard.appliedIndex = delta.appliedIndex
@@ -121,7 +121,7 @@ struct Tables {
 }
 
 extension Tables.Shard {
-    /// Seats that are gone and rows of purged events; each row must be there.
+    /// Deletes archived seats and the rows of purged events. Each row must exist.
     fileprivate mutating func retire(_ changes: RowChanges) {
         for row in changes.events where row.archivedAt != nil {
             seats = seats.filter { $0.key.event != row.number }

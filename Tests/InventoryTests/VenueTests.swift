@@ -36,13 +36,13 @@ private func part(_ venue: VenueID, _ part: UInt32, _ bytes: [UInt8]) -> Command
     #expect(world.apply(.system(.publishVenue(other))).tag == "refused key reused")
 }
 
-@Test func bytesOfAnotherHashOrOfNoLayoutAreNotPublished() {
+@Test func layoutWithAWrongHashOrInvalidBytesIsNotPublished() {
     var world = World()
     _ = world.apply(part(World.venue, 0, LayoutCodec.encode(World.sections)))
     var publish = World.publishVenue()
     publish.layoutHash = 1
     #expect(world.apply(.system(.publishVenue(publish))).tag == "refused layout")
-    // The same number again replaces the part, for a retry.
+    // A retry with the same part number replaces the part.
     _ = world.apply(part(World.venue, 0, [1, 2, 3]))
     publish.layoutHash = LayoutCodec.hash(ofEncoded: [1, 2, 3])
     #expect(world.apply(.system(.publishVenue(publish))).tag == "refused layout")
@@ -50,7 +50,7 @@ private func part(_ venue: VenueID, _ part: UInt32, _ bytes: [UInt8]) -> Command
     #expect(world.apply(.system(.publishVenue(World.publishVenue()))).tag == "venue")
 }
 
-@Test func partsThatAnEarlierImportHasLeftDoNoHarm() {
+@Test func partsLeftByAnEarlierImportDoNoHarm() {
     var world = World()
     for number in 0..<3 { _ = world.apply(part(World.venue, UInt32(number), [1, 2, 3])) }
     _ = world.apply(part(World.venue, 0, LayoutCodec.encode(World.sections)))
@@ -101,7 +101,7 @@ func aLayoutIsCutIntoPartsThatJoinAgain(_ size: Int, _ count: UInt32) {
     #expect(parts.flatMap(\.bytes) == bytes)
 }
 
-@Test func aWebhookIsKeptOnceForThirtyDays() {
+@Test func unmatchedWebhookIsKeptOnceForThirtyDays() {
     var world = World()
     func keep(_ hash: UInt128) -> Command {
         .system(.keepWebhook(KeepWebhook(provider: "p", bodyHash: hash, body: [1])))
@@ -119,8 +119,8 @@ func aLayoutIsCutIntoPartsThatJoinAgain(_ size: Int, _ count: UInt32) {
     #expect(world.inventory.unmatchedWebhooks == 2)
 }
 
-/// As when a node reads a log of more than an hour, or of a month.
-@Test func whatIsForgottenInTheDeltaThatBroughtItHasNoRow() throws {
+/// This happens when a node replays more than an hour, or a month, of its log.
+@Test func recordCreatedAndExpiredInOneDeltaWritesNoRow() throws {
     var inventory = Inventory(shardCount: World.shardCount)
     let commands = [
         part(World.venue, 0, [1]),
@@ -146,7 +146,7 @@ func aLayoutIsCutIntoPartsThatJoinAgain(_ size: Int, _ count: UInt32) {
     }
 }
 
-@Test func webhooksAreBounded() {
+@Test func numberOfUnmatchedWebhooksIsLimited() {
     var inventory = Inventory(shardCount: 1)
     inventory.beginEntry(LogIndex(1), stamp: World.start, level: .current)
     for hash in 0..<UInt128(10_001) {

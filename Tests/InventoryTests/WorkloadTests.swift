@@ -2,7 +2,7 @@ import RandomSales
 import SaleChecks
 import Testing
 
-/// Random sales, judged by their rows and by what buyers are told.
+/// Random sales, judged by their rows and by the answers that buyers get.
 @Suite struct WorkloadTests {
     private static func sale(seed: UInt64) -> RandomSale {
         var plan = RandomSale.Plan(seed: seed, operationCount: 2_000)
@@ -21,8 +21,8 @@ import Testing
         #expect(verdict.judgement == .linearizable, "\(verdict)")
     }
 
-    /// A sale is worth something only if buyers meet every refusal in it.
-    @Test func buyersMeetEveryRefusal() {
+    /// A random sale is a useful test only if its buyers run into every refusal.
+    @Test func randomSaleProducesEveryRefusal() {
         let text = "\(Self.sale(seed: 1).history)"
         var missing: [String] = []
         for code in [

@@ -3,8 +3,8 @@ import Primitives
 import SaleChecks
 import Testing
 
-/// An inventory under test, fed one entry a command. Every command is judged first, and judging
-/// must agree with applying; every change is audited, and written to `tables`.
+/// An inventory under test, fed one command per entry. Every command is judged first, and judging
+/// must agree with applying. Every change is audited and written to `tables`.
 struct World {
     static let start = WallTime(1_000_000)
     static let shardCount = 4
@@ -15,7 +15,7 @@ struct World {
     private var audit: SaleAudit
     var now = World.start
     var index = LogIndex.zero
-    /// By whose rules commands are judged and applied.
+    /// The feature level at which commands are judged and applied.
     var level = FeatureLevel.current
     /// The key that signs the commands whose key is recorded.
     var signer: String?
@@ -85,7 +85,7 @@ struct World {
             maxSeatsPerUser: maxSeatsPerUser)
     }
 
-    /// Tables of ids find numbers whose halves are equal in one place, one after the other.
+    /// Ids whose two halves are equal would all collide in the id tables.
     mutating func bits() -> UInt128 {
         nextBits += 1
         return nextBits << 64 | nextBits << 1
@@ -116,12 +116,12 @@ struct World {
             #expect(
                 String(describing: judged) == String(describing: outcome), "judged of \(command)")
         } else if case .system(.publishVenue) = command {
-            // Judged by its application alone.
+            // This command is checked only by applying it.
         } else if case .shard(let shard, .hold) = command,
             case .seatsUnavailable? = outcome.refusal,
             tables.image(of: shard).features.wishes.count > 0
         {
-            // A wish has got the seats of a lapsed hold first.
+            // A wish got the seats of a lapsed hold first.
         } else {
             #expect(outcome.isEffect, "\(command) was to take effect: \(outcome)")
         }
@@ -189,7 +189,7 @@ struct World {
                         deadlineRule: rule))))
     }
 
-    /// The payment, which must begin.
+    /// Begins a payment, which must succeed.
     mutating func begun(_ hold: HoldID, key: String = "pay") throws -> PaymentDetails {
         try #require(begin(hold, key: key).payment)
     }
@@ -230,7 +230,7 @@ struct World {
                         refund: RefundID(shard: order.shard, bits: refund)))))
     }
 
-    /// Books a hold for money that its seller has.
+    /// Books a hold for money that the seller has taken.
     mutating func sell(
         _ hold: HoldID, for amount: Int64, _ currency: String = "EUR", key: String = "till",
         reference: String = "R-17"
@@ -246,7 +246,7 @@ struct World {
                         reference: reference, amount: amount, currency: currency))))
     }
 
-    /// Its seller says how a payment has ended.
+    /// Reports a payment's result as its seller.
     mutating func settle(_ payment: PaymentID, isPaid: Bool) -> Outcome {
         apply(
             .shard(
@@ -280,7 +280,7 @@ struct World {
                     SetBlocked(event: event, seats: seats.map(SeatIndex.init), target: target))))
     }
 
-    /// Lets time pass, then lets it take effect.
+    /// Advances the clock and applies the expiries that are due.
     mutating func pass(_ span: Milliseconds, limit: UInt32 = 1_000) {
         now = now + span
         for shard in inventory.shards.dropLast() {
@@ -288,14 +288,14 @@ struct World {
         }
     }
 
-    /// What a start makes of the files.
+    /// The inventory that a starting node loads from the files.
     func restored() throws -> Inventory {
         var restored = Inventory(shardCount: Self.shardCount)
         for shard in inventory.shards.reversed() { try restored.restore(tables.image(of: shard)) }
         return restored
     }
 
-    // MARK: looking
+    // MARK: reading
 
     func state(_ event: EventID, _ seat: UInt32) -> SeatState? {
         inventory.seatMap(event)?.states[Int(seat)]
@@ -309,14 +309,14 @@ struct World {
 }
 
 extension World {
-    /// Everything that a start would find is what there is.
+    /// Expects a restart to give the same state.
     func expectSameAfterRestart() throws {
         #expect(try tables.restarted().digest == inventory.digest)
     }
 }
 
 extension Inventory {
-    /// Of all shards together.
+    /// The digests of all shards.
     var digest: [UInt64] { shards.map { position(of: $0).digest } }
 }
 
@@ -341,7 +341,7 @@ extension Outcome {
         }
     }
 
-    /// Whether something was done.
+    /// Whether the command had an effect.
     var isEffect: Bool {
         switch self {
         case .done, .refundsDue, .blocked, .released, .venue(_, .first), .event(_, .first),
@@ -391,7 +391,7 @@ extension Refusal {
     }
 }
 
-// Of features.
+// Tags for the outcomes of features.
 
 extension FeatureOutcome {
     fileprivate var tag: String {

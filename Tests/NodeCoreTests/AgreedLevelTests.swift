@@ -5,8 +5,8 @@ import Raft
 import Simulation
 import Testing
 
-/// What all members can do is agreed on for good: none may forget it with a restart.
-@Suite struct TheAgreedLevel {
+/// The agreed feature level is permanent. No member may forget it in a restart.
+@Suite struct AgreedLevelTests {
     private static func pick(_ sale: NodeSale, _ number: Int) -> WriteOperation {
         var wishes = NewWishes()
         wishes.pick = SeatPick(quantity: 1)
@@ -24,7 +24,7 @@ import Testing
 
     /// - Parameter hasSale: whether anything but the agreement was written before.
     @Test(arguments: [false, true])
-    func outlivesARestartWhileAMemberIsDown(hasSale: Bool) {
+    func agreedLevelSurvivesARestartWhileAMemberIsDown(hasSale: Bool) {
         var cluster = NodeCluster(nodes: 3)
         if hasSale { _ = cluster.openSale() }
         cluster.run(for: .seconds(6))
@@ -38,7 +38,7 @@ import Testing
     }
 
     /// A node may lead before it has applied the end of its log, and before it gossips again.
-    @Test func holdsFromALeadersFirstEntryOn() throws {
+    @Test func agreedLevelAppliesFromALeadersFirstEntry() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         for round in 0..<3 {
@@ -54,8 +54,7 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    /// Nobody has agreed to what the third can't do.
-    @Test func isThatOfTheOldestMember() {
+    @Test func agreedLevelIsThatOfTheOldestMember() {
         var cluster = NodeCluster(nodes: 3) {
             if $0.raft.id == NodeID(3) { $0.featureLevel = .checkouts }
         }

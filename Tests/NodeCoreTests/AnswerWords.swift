@@ -3,7 +3,7 @@ import NodeCore
 import Primitives
 import Raft
 
-/// Answers in one word, so that a test's expectation reads as the contract does.
+/// Answers as single words, so that a test's expectation reads like the contract.
 extension Answer? {
     var word: String { self?.word ?? "none" }
 }
@@ -103,7 +103,7 @@ extension Refusal {
     }
 }
 
-// Of features.
+// Words for the outcomes of features.
 
 extension FeatureOutcome {
     fileprivate var word: String {

@@ -5,14 +5,14 @@ import Primitives
 import Simulation
 import Testing
 
-/// A buyer who must do something at his provider, such as 3-D Secure, keeps his seats meanwhile.
+/// Buyers keep their seats while they complete an action at the provider, such as 3-D Secure.
 @Suite struct BuyerActionTests {
     private func action(_ answer: Answer?) -> (PaymentAction, WallTime)? {
         guard case .paymentAwaits(_, .buyer(let action, let until))? = answer else { return nil }
         return (action, until)
     }
 
-    @Test func heIsToldAtOnceAndHasTime() throws {
+    @Test func buyerLearnsOfTheActionAtOnceAndGetsMoreTime() throws {
         var checkout = Checkout { $0.paymentDeadline = .seconds(5) }
         let before = checkout.cluster.milliseconds
         let (_, until) = try #require(action(checkout.commit(token: "tok_3ds_60000")))
@@ -24,7 +24,7 @@ import Testing
         #expect(checkout.hold == .paymentPending)
     }
 
-    @Test func whoComesBackPaysWithTheSameKey() {
+    @Test func returningBuyerCompletesThePaymentWithTheSameKey() {
         var checkout = Checkout()
         #expect(checkout.commit(token: "tok_3ds_1000").word == "buyer must act")
         #expect(checkout.commit(token: "tok_3ds_1000").word == "buyer must act")
@@ -35,15 +35,15 @@ import Testing
         #expect(checkout.cluster.provider.charges.count == 1)
     }
 
-    /// He closes the shop's page once he has paid.
-    @Test func whoNeverComesBackHasPaidAllTheSame() {
+    /// The buyer closes the shop's page after paying.
+    @Test func orderIsConfirmedEvenIfTheBuyerNeverReturns() {
         var checkout = Checkout()
         #expect(checkout.commit(token: "tok_3ds_1000").word == "buyer must act")
         checkout.cluster.run(for: .seconds(25))
         #expect(checkout.order() == .confirmed)
     }
 
-    @Test func whoNeverActsLosesHisSeatsOnceTheProviderHasCancelled() {
+    @Test func inactiveBuyerLosesTheSeatsOnceTheProviderCancels() {
         var checkout = Checkout { $0.paymentActionTimeout = .seconds(20) }
         #expect(checkout.commit(token: "tok_3ds_").word == "buyer must act")
         checkout.cluster.run(for: .seconds(15))
@@ -57,8 +57,8 @@ import Testing
         #expect(checkout.hold == .expired)
     }
 
-    /// Coming back again and again does not keep the seats for ever.
-    @Test func hisTimeIsMovedOnce() throws {
+    /// Otherwise a buyer could keep the seats forever by retrying.
+    @Test func actionDeadlineIsExtendedOnlyOnce() throws {
         var checkout = Checkout { $0.paymentActionTimeout = .seconds(20) }
         let (_, first) = try #require(action(checkout.commit(token: "tok_3ds_")))
         checkout.cluster.run(for: .seconds(11))
@@ -66,8 +66,8 @@ import Testing
         #expect(first == second)
     }
 
-    /// The next leader looks the payment up, and never makes it again.
-    @Test func theNextLeaderGoesOnWithTheProvidersID() throws {
+    /// The next leader looks the payment up, and never creates it again.
+    @Test func nextLeaderContinuesWithTheProvidersID() throws {
         var checkout = Checkout()
         #expect(checkout.commit(token: "tok_3ds_2000").word == "buyer must act")
         let calls = checkout.cluster.provider.log.count
@@ -79,8 +79,8 @@ import Testing
         #expect(later.contains("confirm"))
     }
 
-    /// Hundreds act at once, and the provider allows few calls. One who is back need not wait.
-    @Test func theProviderIsAskedLessOftenUntilHeIsBack() {
+    /// Hundreds act at once, and the provider allows few calls. A returning buyer needn't wait.
+    @Test func providerIsPolledLessOftenUntilTheBuyerReturns() {
         var checkout = Checkout { $0.paymentActionTimeout = .seconds(600) }
         #expect(checkout.commit(token: "tok_3ds_").word == "buyer must act")
         let begun = checkout.cluster.provider.log.count
@@ -92,7 +92,7 @@ import Testing
         #expect(checkout.cluster.provider.log.count == begun + looks + 1)
     }
 
-    @Test func theTokenIsNotSentAgain() throws {
+    @Test func paymentTokenIsNotSentAgain() throws {
         var checkout = Checkout()
         checkout.commit(token: "tok_3ds_100")
         checkout.cluster.run(for: .seconds(15))
@@ -102,7 +102,7 @@ import Testing
         #expect(tokens == ["tok_3ds_100", ""])
     }
 
-    @Test func aRefundThatFailsIsLeftToAPerson() throws {
+    @Test func failedRefundIsLeftForManualPayout() throws {
         var checkout = Checkout()
         checkout.commit(token: "tok_refund_fails")
         let cancellation = WriteOperation.cancelOrder(checkout.sale.orderID(2), refundBits: 9)

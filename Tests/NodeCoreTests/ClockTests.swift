@@ -5,8 +5,8 @@ import Raft
 import Simulation
 import Testing
 
-/// The clock of the log, in a cluster whose members' clocks differ. That stamps never fall is
-/// checked after every input of every test.
+/// The log's clock in a cluster whose members' clocks differ. Every test also checks after each
+/// input that stamps never decrease.
 @Suite struct ClockTests {
     private static func saw(
         _ cluster: NodeCluster, _ id: NodeID, _ isMeant: (NodeEvent) -> Bool
@@ -36,9 +36,9 @@ import Testing
         }
     }
 
-    /// One that has never led has timed no heartbeats. The way there and back takes longer than
-    /// clocks may differ, and says nothing about them; two seconds are still found out.
-    @Test func membersFarFromOneAnotherCompareTheirClocks() {
+    /// A node that has never led has timed no heartbeats. The round trip is longer than the allowed
+    /// clock difference and must not count as one, but a skew of two seconds is still detected.
+    @Test func distantMembersCanCompareTheirClocks() {
         var cluster = NodeCluster(nodes: 3) { configuration in
             configuration.raft.heartbeatTicks = 70
             configuration.raft.electionTicksMin = 600
@@ -85,7 +85,7 @@ import Testing
         }
     }
 
-    /// A clock that jumps just before its node is elected must not carry the log's clock away.
+    /// A clock that jumps just before its node is elected must not move the log's clock with it.
     @Test func nobodyIsElectedWithAClockThatHasJustJumped() {
         for delay in stride(from: 200, through: 500, by: 20) as StrideThrough<Int64> {
             var cluster = NodeCluster(nodes: 3)
@@ -105,8 +105,8 @@ import Testing
         }
     }
 
-    /// Between two ticks, before a client's first request to the new leader.
-    @Test func theLogsClockBeginsWithWhatTheClocksSayAtTheElection() {
+    /// The clock jumps between two ticks, before the new leader's first request.
+    @Test func logClockStartsFromTheClocksAtTheElection() {
         for seed in 1...10 as ClosedRange<UInt64> {
             var cluster = NodeCluster(nodes: 3, seed: seed)
             let sale = cluster.openSale()
@@ -129,7 +129,7 @@ import Testing
         }
     }
 
-    @Test func withoutAQuorumOfNearClocksNobodyLeads() {
+    @Test func nobodyLeadsWithoutAQuorumOfAgreeingClocks() {
         var cluster = NodeCluster(nodes: 3)
         cluster[NodeID(2)].skew = .seconds(10)
         cluster[NodeID(3)].skew = .seconds(20)
@@ -140,7 +140,7 @@ import Testing
         #expect(cluster.leader != nil)
     }
 
-    /// Who has heard no quorum's clocks has nothing to say about the time, and does not stand.
+    /// A node can't know the time until it has heard the clocks of a quorum.
     @Test func aNodeThatHasHeardNoOtherClockDoesNotCampaign() {
         var cluster = NodeCluster(nodes: 3)
         for id in cluster.ids { cluster.isolate(id) }
@@ -150,10 +150,10 @@ import Testing
         }
     }
 
-    /// A stamp counts as soon as it is in the log, applied or not: here all clocks have gone back,
+    /// A stamp counts as soon as it is in the log, even unapplied. Here all clocks have gone back,
     /// and the next leader's log ends with an entry that it doesn't know to be committed.
     @Test func aLeadershipBeginsNoEarlierThanTheLastStampInItsLog() {
-        // Elections so quick that the time they take doesn't make up for it.
+        // Elections are so quick that their duration doesn't make up for the step back.
         var cluster = NodeCluster(nodes: 3) {
             $0.raft.heartbeatTicks = 3
             $0.raft.electionTicksMin = 9
@@ -199,7 +199,7 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    /// A pause of the leader is a silence to the others, and no leap of anybody's stamps.
+    /// The others see a paused leader only as silence, and no node's stamps jump.
     @Test func aPausedLeaderComesBackAsAFollower() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
@@ -264,8 +264,8 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    /// A hold's time goes on through a change of leaders: neither reset (etcd #17132) nor cut.
-    @Test func aHoldsTimeOutlivesItsLeader() {
+    /// A change of leader neither resets a hold's time (etcd #17132) nor shortens it.
+    @Test func holdKeepsItsExpiryAcrossALeaderChange() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         let hold = cluster.answer(to: sale.hold([0], key: "a", ttlSeconds: 5, number: 1))?.hold

@@ -5,13 +5,13 @@ import Raft
 import Simulation
 import Testing
 
-/// Consensus as a whole node's clients see it, in networks that are half broken.
+/// Consensus as a node's clients see it, in partly broken networks.
 @Suite struct ConsensusTests {
     private static func terms(_ cluster: NodeCluster) -> [Term] {
         cluster.ids.map { cluster.core($0).raft.term }
     }
 
-    /// Whoever was cut off campaigns in vain, and raises nobody's term.
+    /// An isolated node campaigns in vain, and raises no node's term.
     @Test func aNodeThatComesBackDeposesNobody() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
@@ -28,7 +28,7 @@ import Testing
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
     }
 
-    /// A leader that is heard and hears nobody must go (Cloudflare's switch, 2020).
+    /// A leader that can send but not receive must step down (Cloudflare's switch failure, 2020).
     @Test func aLeaderThatHearsNobodyIsReplaced() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
@@ -45,7 +45,7 @@ import Testing
     }
 
     /// openraft #2080: two nodes that see each other only through the third.
-    @Test func aBridgeKeepsTheClusterGoing() {
+    @Test func clusterSurvivesWhenTwoNodesMeetOnlyThroughTheThird() {
         for seed in 1...5 as ClosedRange<UInt64> {
             var cluster = NodeCluster(nodes: 3, seed: seed)
             let sale = cluster.openSale()
@@ -61,7 +61,7 @@ import Testing
         }
     }
 
-    /// Everything under way to one follower is lost, under load.
+    /// Under load, everything in flight to one follower is lost.
     @Test func aFollowerThatLostAFullWindowCatchesUp() {
         var cluster = NodeCluster(nodes: 3) {
             $0.raft.inflightMessagesMax = 4
@@ -82,7 +82,7 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func fiveNodesLoseTwoAndGoOn() {
+    @Test func fiveNodesSurviveTheLossOfTwo() {
         var cluster = NodeCluster(nodes: 5)
         let sale = cluster.openSale()
         for number in 1...2 {
@@ -99,7 +99,7 @@ import Testing
         #expect(cluster.leader == nil)
     }
 
-    @Test func framesThatComeTwiceDoNoHarm() {
+    @Test func duplicatedFramesDoNoHarm() {
         var cluster = NodeCluster(nodes: 3)
         cluster.timings.repeatedPermille = 200
         let sale = cluster.openSale()
@@ -115,7 +115,7 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func theStatusSaysWhoIsWhoAndHow() {
+    @Test func statusReportsTheLeaderAndEachMembersState() {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
         cluster.run(for: .seconds(1))
@@ -146,7 +146,7 @@ import Testing
     }
 }
 
-/// How a cluster comes to have a leader.
+/// How a new cluster elects its first leader.
 @Suite struct StartTests {
     @Test func aFreshClusterElectsALeaderWithinTwoElectionTimeouts() {
         for seed in 1...20 as ClosedRange<UInt64> {

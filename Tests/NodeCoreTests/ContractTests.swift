@@ -4,7 +4,7 @@ import Primitives
 import Simulation
 import Testing
 
-/// The HTTP contract's rules for events and holds, as a node answers them.
+/// The node's part in requests: venue imports, seat names, reads and former keys.
 @Suite struct ContractTests {
     private static func sale(ttlSeconds: UInt32 = 60) -> (NodeCluster, NodeSale) {
         var cluster = NodeCluster(nodes: 1)
@@ -16,7 +16,7 @@ import Testing
         .amendHold(HoldAmendment(hold: hold, extendSeconds: nil, releaseSeats: drop, key: nil))
     }
 
-    @Test func aVenueIsCreatedOnceAndItsRepetitionAnsweredAgain() {
+    @Test func venueImportIsIdempotent() {
         var (cluster, _) = Self.sale()
         #expect(cluster.answer(to: NodeSale.newVenue).word == "venue")
         guard case .createVenue(var other) = NodeSale.newVenue else { return }
@@ -24,7 +24,7 @@ import Testing
         #expect(cluster.answer(to: .createVenue(other)).word == "key reused")
     }
 
-    @Test func aLayoutThatIsNotWhatWasAnnouncedIsRefused() {
+    @Test func layoutWithTheWrongHashIsRefused() {
         var (cluster, _) = Self.sale()
         guard case .createVenue(var venue) = NodeSale.newVenue else { return }
         venue.venue = VenueID.derived(owner: "organizer", key: "other")
@@ -52,7 +52,7 @@ import Testing
         #expect(cluster.answer(to: .createEvent(event)).word == "no venue")
     }
 
-    @Test func seatsAreDroppedOneByOneAndTheLastReleases() {
+    @Test func seatsAreDroppedFromAHoldByName() {
         var (cluster, sale) = Self.sale()
         #expect(cluster.answer(to: sale.hold([0, 1], key: "k", number: 1)).word == "held")
         let drop = Self.amend(sale.holdID(1), drop: [NodeSale.seat(0)])
@@ -65,7 +65,7 @@ import Testing
         #expect(cluster.answer(to: unknown).word == "unknown seats [0]")
     }
 
-    @Test func aHoldReadsAsItIs() {
+    @Test func readShowsAHoldsCurrentStatus() {
         var (cluster, sale) = Self.sale(ttlSeconds: 2)
         let read = Operation.read(.hold(sale.holdID(1)), .linearizable)
         #expect(cluster.answer(to: read, at: NodeID(1)).word == "no hold")
@@ -122,8 +122,8 @@ import Testing
     }
 }
 
-/// A request whose key may be one of two: version 0.1 took the header's quotes for a part of it.
-@Test func aKeyIsTheFormerOneOnlyWhereThatIsKnown() {
+/// A request has two possible keys, because version 0.1 kept the header's quotes in the key.
+@Test func formerKeyIsUsedOnlyIfItIsAlreadyKnown() {
     var cluster = NodeCluster(nodes: 1)
     let sale = cluster.openSale()
     func word(_ former: WriteOperation, _ present: WriteOperation) -> String {
@@ -138,7 +138,7 @@ import Testing
     #expect(word(amendment("\"old\""), amendment("old")) == "held again")
     #expect(word(amendment("\"new\""), amendment("new")) == "limit exceeded")
 
-    // Events of the cluster: one that is known, and one that isn't.
+    // Two event ids: one that the cluster knows, and one that it doesn't.
     let other = NodeSale(shardCount: cluster.shardCount, key: "other").event
     let again = word(
         NodeSale.newEvent(sale.event, ttlSeconds: 60), NodeSale.newEvent(other, ttlSeconds: 60))
@@ -146,7 +146,7 @@ import Testing
     #expect(cluster.answer(to: .read(.event(other), .local), at: NodeID(1)).word == "no event")
     #expect(word(NodeSale.newVenue, NodeSale.newVenue) == "venue")
 
-    // A declined payment is not tried again under what is the same key.
+    // A declined payment isn't tried again under an equivalent key.
     func payment(_ key: String, _ number: Int) -> WriteOperation {
         sale.purchase(sale.holdID(1), key: key, token: "tok_declined", number: number)
     }

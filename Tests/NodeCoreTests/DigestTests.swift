@@ -6,7 +6,7 @@ import Simulation
 import Testing
 import Wire
 
-/// Nodes that differ are found out, and what can't be read is not skipped.
+/// Nodes whose state differs are detected, and unreadable entries are never skipped.
 @Suite struct DigestTests {
     private static func lie(_ cluster: inout NodeCluster, to id: NodeID, from peers: [NodeID]) {
         let index = cluster.core(id).appliedIndex
@@ -36,7 +36,7 @@ import Wire
         #expect(cluster.leader != nil)
     }
 
-    @Test func oneThatDiffersAloneIsNotBelieved() {
+    @Test func singleDifferingDigestDoesNotStopTheLeader() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         cluster.run(for: .seconds(1))
@@ -51,7 +51,7 @@ import Wire
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
     }
 
-    /// One against one: nobody can say who is right, so nobody sells.
+    /// With one against one, nobody can tell which is right, so neither sells.
     @Test func withoutAMajorityOfEqualStatesNobodyLeads() {
         var cluster = NodeCluster(nodes: 2)
         _ = cluster.openSale()
@@ -94,7 +94,7 @@ import Wire
             wall: WallTime(milliseconds))
     }
 
-    /// A node that meets what it doesn't know stops; it doesn't skip.
+    /// A node must never skip an entry that it doesn't understand.
     @Test func anUnknownCommandOrLevelStopsTheNode() {
         let empty = CommandBatch(stamp: WallTime(1), level: .first, commands: [])
         let unknownCommand = empty.encoded() + [99, 0, 0]
@@ -122,7 +122,7 @@ import Wire
                 if case .unreadableEntry(LogIndex(1), _)? = effects.halt { halts += 1 }
                 effects.removeAll()
             }
-            // It says so every time that it is asked to do anything.
+            // It reports the halt on every input.
             #expect(halts > 10)
             #expect(core.appliedIndex == .zero)
             #expect(!core.hasWorkLeft)

@@ -6,7 +6,7 @@ import Simulation
 import Testing
 import Wire
 
-/// Expiry is a proposal, not an action, and it is written in time.
+/// Expiry goes through the log, and is written promptly.
 @Suite struct ExpiryTests {
     private static func status(_ cluster: NodeCluster, _ hold: HoldID) -> HoldStatus? {
         guard let leader = cluster.leader else { return nil }
@@ -40,8 +40,8 @@ import Wire
         #expect(cluster.core(leader).inventory.activeHolds == 0)
     }
 
-    /// Whoever buys waits for the whole entry, however many shards have something to end.
-    @Test func theStepsOfAnEntryShareOneLimit() throws {
+    /// Buyers wait for the whole entry, however many shards have holds to expire.
+    @Test func expiryStepsOfAnEntryShareOneLimit() throws {
         var cluster = NodeCluster(nodes: 1, shardCount: 8) { $0.expiryStep.limit = 16 }
         _ = cluster.openSale()
         for number in 0..<16 {
@@ -60,8 +60,8 @@ import Wire
         #expect(limits.allSatisfy { $0.reduce(0, +) <= 16 })
     }
 
-    /// A step proposed by a leader that is gone must not keep the next one from proposing its own.
-    @Test func expiryGoesOnUnderTheNextLeader() {
+    /// A former leader's step must not keep the next leader from proposing its own.
+    @Test func expiryContinuesUnderTheNextLeader() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         let hold = cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold
@@ -77,7 +77,7 @@ import Wire
     }
 
     /// Without a leader nothing expires, whatever the clocks say (etcd #15247).
-    @Test func nobodyExpiresAHoldOnItsOwn() {
+    @Test func noHoldExpiresWithoutALeader() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         let hold = cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold
@@ -90,7 +90,7 @@ import Wire
         }
     }
 
-    /// A hold that lapsed is free for the next buyer by the stamp, written or not; and a commit
+    /// The stamp decides whether a hold has lapsed, even before its expiry is written. A commit
     /// that comes first in the log wins.
     @Test func theLogsOrderDecidesBetweenExpiryAndCommit() {
         for (wait, commit) in [
@@ -108,8 +108,7 @@ import Wire
         }
     }
 
-    /// Nor is who asks for it again told that it stands, or who wants other seats, too, that it is
-    /// in the way.
+    /// A retry doesn't show the hold as live, and a refusal doesn't list its seats as conflicts.
     @Test func aLapsedHoldIsShownAsSuchBeforeItsExpiryIsWritten() {
         var cluster = NodeCluster(nodes: 3) { $0.expiryInterval = .seconds(60) }
         let sale = cluster.openSale()

@@ -5,7 +5,7 @@ import Raft
 import Simulation
 import Testing
 
-/// Rows are written after the log, so the log has all that the files have. A start uses both.
+/// Rows are written after the log, so the log has everything in the files. A start uses both.
 @Suite struct FileTests {
     private static func indexes(_ cluster: NodeCluster, _ id: NodeID) -> [LogIndex] {
         cluster[id].files.map(\.appliedIndex)
@@ -29,8 +29,8 @@ import Testing
         }
     }
 
-    /// A start brings the shards up to one another in memory, and leaves files as they are that
-    /// have nothing to learn (seed 438).
+    /// A start aligns the shards in memory, but doesn't write files that have no changes (seed
+    /// 438).
     @Test func aSnapshotAfterAStartHasEveryFileAtOneIndex() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
@@ -61,7 +61,7 @@ import Testing
     }
 
     /// Under load a slow disk is always a little behind what its node has applied.
-    @Test func rowsLeaveEvenWhenTheOwnLogNeverCatchesUp() {
+    @Test func rowsAreWrittenEvenIfTheNodesOwnLogAlwaysLags() {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
         guard let leader = cluster.leader else { return }
@@ -96,7 +96,7 @@ import Testing
         }
     }
 
-    /// Each shard's file loses what it likes since its last checkpoint; the log makes up for it.
+    /// Each shard's file may lose anything since its last checkpoint. The log restores it.
     @Test func aStartAppliesToEachShardWhatItLacks() {
         for seed in 1...10 as ClosedRange<UInt64> {
             var cluster = NodeCluster(nodes: 3, seed: seed, shardCount: 4) {
@@ -133,7 +133,7 @@ import Testing
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
         let id = NodeID(1)
         for id in cluster.ids { cluster.crash(id) }
-        // What was on its way is lost as well.
+        // Messages in flight are lost too.
         cluster.run(for: Milliseconds(10))
         cluster.start(id)
         let applied = cluster.core(id).appliedIndex

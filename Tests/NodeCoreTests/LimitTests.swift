@@ -5,7 +5,7 @@ import Raft
 import Simulation
 import Testing
 
-/// Limits: what is too much is shed at once, and no step is long.
+/// Excess load is shed at once, and no step takes long.
 @Suite struct LimitTests {
     @Test func aFullQueueAnswersOverloadedAtOnce() {
         var cluster = NodeCluster(nodes: 3) { $0.queueDepthMax = 4 }
@@ -26,7 +26,7 @@ import Testing
         #expect(cluster.replies[map]?.answer.word == "seat map")
     }
 
-    /// Seats that are being paid for come first, the back office last.
+    /// Payments have the highest priority, and the back office the lowest.
     @Test func aFullQueueTurnsTheBackOfficeAwayFirstAndPaymentsLast() {
         var cluster = NodeCluster(nodes: 3) { $0.queueDepthMax = 8 }
         let sale = cluster.openSale()
@@ -55,7 +55,7 @@ import Testing
         #expect(submit(.releaseHold(sale.holdID(1))) == "overloaded")
     }
 
-    /// Whoever holds and releases again and again leaves what every node remembers for a while.
+    /// Repeated holds and releases leave ended holds, which every node keeps for a while.
     @Test func newHoldsWaitWhileEndedOnesFillTheMemory() {
         var cluster = NodeCluster(nodes: 1) {
             $0.endedHoldBytesMax = 600
@@ -73,7 +73,7 @@ import Testing
         }
         #expect(5..<20 ~= number)
         #expect(cluster.answer(to: next()).word == "overloaded")
-        // What there is goes on, and refusals say what they always do.
+        // Existing holds are still served, and refusals keep their usual reasons.
         #expect(cluster.answer(to: sale.hold([0], key: "kept", number: 1)).word == "held again")
         #expect(
             cluster.answer(to: sale.hold([0], key: "late", number: 99)).word == "seats unavailable")
@@ -85,7 +85,7 @@ import Testing
     }
 
     /// A majority whose disks hang goes on answering heartbeats.
-    @Test func whoWaitsForAMajorityThatHangsIsToldThatNobodyKnows() {
+    @Test func writeToAHungMajorityHasAnUnknownOutcome() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         cluster.run(for: .seconds(1))
@@ -121,7 +121,7 @@ import Testing
         #expect(cluster.answer(to: sale.hold([9], key: "9", number: 9)).word == "held")
     }
 
-    @Test func aFollowerWhoseFilesAreBehindPausesAndGoesOnAcknowledging() {
+    @Test func followerWithLaggingFilesStopsApplyingButAcknowledges() {
         var cluster = NodeCluster(nodes: 3) { $0.writeSoon(rowsMax: 3) }
         let sale = cluster.openSale()
         cluster.run(for: .seconds(1))
@@ -147,7 +147,7 @@ import Testing
     }
 
     /// Nothing bounds how far a file may fall behind, but memory does end.
-    @Test func aFollowerThatCanNotApplyTakesOnlySoMuch() {
+    @Test func followerThatCannotApplyLimitsWhatItAccepts() {
         var cluster = NodeCluster(nodes: 3) {
             $0.writeSoon(rowsMax: 3)
             $0.raft.tailBytesMax = 64
@@ -226,7 +226,7 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    /// Nothing is committed for longer than a stall may last, and no other could do better.
+    /// Nothing is committed for longer than a stall may last, but no other node could do better.
     @Test func aLeaderStaysWhileTheOnlyOtherOneCatchesUp() throws {
         var cluster = NodeCluster(nodes: 3) {
             $0.raft.appendBytesMax = 1_024
@@ -287,7 +287,7 @@ import Testing
 }
 
 extension NodeCoreConfiguration {
-    /// Changed rows go to the files soon, and no more than so many may wait there.
+    /// Writes changed rows to the files soon, and lets at most `rowsMax` of them wait.
     mutating func writeSoon(rowsMax: Int) {
         writeBehindInterval = Milliseconds(100)
         writeBehindRowsMax = rowsMax

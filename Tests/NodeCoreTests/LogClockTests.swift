@@ -3,7 +3,7 @@ import Primitives
 import Raft
 import Testing
 
-/// The leader's stamp by itself.
+/// The leader's stamps in isolation.
 @Suite struct LogClockTests {
     private static func at(_ milliseconds: UInt64) -> MonotonicTime {
         MonotonicTime(nanoseconds: milliseconds * 1_000_000)
@@ -16,7 +16,7 @@ import Testing
         #expect(early.stamp(at: Self.at(9)) == WallTime(700))
     }
 
-    @Test func theStampGoesOnByTheMonotonicClock() {
+    @Test func stampAdvancesWithTheMonotonicClock() {
         let clock = LogClock(lastStamp: .zero, median: WallTime(1_000), at: Self.at(50))
         #expect(clock.stamp(at: Self.at(50 + 3_600_000)) == WallTime(3_601_000))
         #expect(clock.stamp(at: Self.at(10)) == WallTime(1_000))
@@ -38,7 +38,7 @@ import Testing
         }
     }
 
-    @Test func delaysOnTheWayDoNotSlewIt() {
+    @Test func networkDelaysDoNotSlewTheLogClock() {
         var clock = LogClock(lastStamp: .zero, median: WallTime(1_000), at: Self.at(0))
         for tick in stride(from: 10, through: 1_000, by: 10) as StrideThrough<Int64> {
             clock.aim(at: WallTime(1_000 + tick - 5), now: Self.at(UInt64(tick)))
@@ -46,13 +46,13 @@ import Testing
         #expect(clock.stamp(at: Self.at(1_000)) == WallTime(2_000))
     }
 
-    @Test func aLongPauseCountsInFull() {
+    @Test func logClockCountsALongPauseInFull() {
         var clock = LogClock(lastStamp: .zero, median: WallTime(0), at: Self.at(0))
         clock.aim(at: WallTime(1_000_000), now: Self.at(0))
         #expect(clock.stamp(at: Self.at(60_000)) == WallTime(60_600))
     }
 
-    @Test func theOnlyClockIsFollowedForwardAndItsStepIsTold() {
+    @Test func singleClockIsFollowedForwardAndItsStepIsReported() {
         var clock = LogClock(lastStamp: .zero, median: WallTime(1_000), at: Self.at(0))
         #expect(clock.follow(WallTime(1_100), now: Self.at(100)) == nil)
         #expect(clock.follow(WallTime(5_200), now: Self.at(200)) == .seconds(4))
@@ -62,7 +62,7 @@ import Testing
     }
 }
 
-/// What peers' clocks say.
+/// Samples of the peers' clocks.
 @Suite struct ClockSampleTests {
     private static func now(_ milliseconds: Int64) -> Instant {
         Instant(
@@ -74,7 +74,7 @@ import Testing
         try samples(voters: Array(1...count))
     }
 
-    /// Of the first node.
+    /// The samples that the first node keeps.
     private static func samples(voters: [Int], outgoing: [Int] = []) throws -> ClockSamples {
         let voterSets = try VoterSets(
             voters: voters.map { NodeID(UInt16($0)) },
@@ -87,20 +87,20 @@ import Testing
         #expect(samples.agreement(at: Self.now(0)) == .agreed(offset: .zero))
     }
 
-    /// One voter was being replaced by another when all nodes went down, and neither of these two
+    /// One voter was being replaced by another when all nodes went down, and neither of the two
     /// comes back.
-    @Test func aMajorityOfEachSetIsEnoughWhileTheMembersChange() throws {
+    @Test func clockAgreementNeedsAMajorityOfEachVoterSet() throws {
         var samples = try Self.samples(voters: [1, 2, 4], outgoing: [1, 2, 3])
         #expect(samples.agreement(at: Self.now(0)) == .unknown)
         samples.record(Self.now(0).wall, from: NodeID(2), at: Self.now(0).monotonic)
         #expect(samples.agreement(at: Self.now(1)) == .agreed(offset: .zero))
-        // But not a majority of one.
+        // A majority of only one set isn't enough.
         samples = try Self.samples(voters: [1, 4, 5], outgoing: [1, 2, 3])
         samples.record(Self.now(0).wall, from: NodeID(2), at: Self.now(0).monotonic)
         #expect(samples.agreement(at: Self.now(1)) == .unknown)
     }
 
-    @Test func aQuorumMustHaveBeenHeardLately() throws {
+    @Test func clockAgreementNeedsRecentSamplesFromAQuorum() throws {
         var samples = try Self.samples(3)
         #expect(samples.agreement(at: Self.now(0)) == .unknown)
         samples.record(Self.now(0).wall, from: NodeID(2), at: Self.now(0).monotonic)
@@ -129,8 +129,8 @@ import Testing
                 == .disagreed(offset: Milliseconds(-3_000)))
     }
 
-    /// All that waited meanwhile is read at once, the oldest first.
-    @Test func aStallOfThisNodeIsNoJump() throws {
+    /// The samples that queued up during the stall are read at once, oldest first.
+    @Test func localStallIsNotAClockJump() throws {
         var samples = try Self.samples(2)
         for tick in 0..<20 as Range<Int64> {
             let now = Self.now(tick * 50)
@@ -142,9 +142,9 @@ import Testing
         #expect(samples.agreement(at: Self.now(4_000)) == .agreed(offset: .zero))
     }
 
-    /// A backup fills the peer's line: all that it sends takes 800 ms.
+    /// A backup saturates the peer's link, so each of its messages takes 800 ms.
     @Test(arguments: [0, 3_000] as [Int64])
-    func whatARoundTripTookIsNoDifference(_ behind: Int64) throws {
+    func roundTripTimeIsNotCountedAsSkew(_ behind: Int64) throws {
         var samples = try Self.samples(2)
         for round in 1...12 as ClosedRange<Int64> {
             let asked = Self.now(round * 1_000)
@@ -159,8 +159,8 @@ import Testing
                 == (behind == 0 ? .agreed(offset: .zero) : .disagreed(offset: .seconds(-3))))
     }
 
-    /// The first heartbeat of the round was answered late, the second had only just left.
-    @Test func anAnswerToAnEarlierHeartbeatIsNoQuickOne() throws {
+    /// The round's first heartbeat is answered late, just after the second is sent.
+    @Test func answerToAnEarlierHeartbeatIsNotAFastRoundTrip() throws {
         var samples = try Self.samples(2)
         samples.sent(Self.heartbeat(1), to: NodeID(2), at: Self.now(0).monotonic)
         samples.received(Self.answer(1), with: Self.now(0).wall, from: NodeID(2), at: Self.at(700))
@@ -170,8 +170,8 @@ import Testing
         #expect(samples.agreement(at: Self.now(760)) == .agreed(offset: .zero))
     }
 
-    /// The node lost its leadership while a question was under way, and leads again.
-    @Test func aNewLeadershipMeasuresAgain() throws {
+    /// The node lost its leadership while a heartbeat was in flight, and leads again.
+    @Test func newLeadershipMeasuresRoundTripsAgain() throws {
         var samples = try Self.samples(2)
         samples.sent(Self.heartbeat(7), to: NodeID(2), at: Self.at(0))
         samples.sent(Self.heartbeat(1, in: 3), to: NodeID(2), at: Self.at(1_000))
@@ -181,8 +181,8 @@ import Testing
         #expect(samples.agreement(at: Self.now(1_800)) == .agreed(offset: .zero))
     }
 
-    /// What was asked before an outage is answered after it, by a clock that has been set back.
-    @Test func anOutageIsNoRoundTrip() throws {
+    /// A heartbeat from before an outage is answered after it, by a clock that has been set back.
+    @Test func outageIsNotCountedAsARoundTrip() throws {
         var samples = try Self.samples(2)
         samples.sent(Self.heartbeat(1), to: NodeID(2), at: Self.at(0))
         let clock = Self.now(5_000).wall
@@ -201,7 +201,7 @@ import Testing
         HeartbeatResponse(term: Term(term), round: ReadRound(UInt64(round)))
     }
 
-    @Test func aJumpOfTheOwnClockIsSeenAtOnce() throws {
+    @Test func localClockJumpIsSeenAtOnce() throws {
         var samples = try Self.samples(3)
         for peer in [2, 3] as [UInt16] {
             samples.record(Self.now(0).wall, from: NodeID(peer), at: Self.now(0).monotonic)
@@ -212,7 +212,7 @@ import Testing
         #expect(samples.agreement(at: Self.now(2)) == .agreed(offset: .zero))
     }
 
-    @Test func theMedianOfAQuorumCounts() throws {
+    @Test func clockOffsetIsTheMedianOfAQuorum() throws {
         var samples = try Self.samples(5)
         for (peer, offset) in [(2, 100), (3, -400), (4, 9_000)] as [(UInt16, Int64)] {
             let clock = Self.now(0).wall + Milliseconds(offset)

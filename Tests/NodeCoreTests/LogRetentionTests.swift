@@ -2,7 +2,7 @@ import NodeCore
 import Primitives
 import Testing
 
-/// What may go from the front of the log, and when.
+/// When entries may be removed from the front of the log.
 struct LogRetentionTests {
     private func time(_ seconds: UInt64) -> MonotonicTime {
         MonotonicTime(nanoseconds: seconds * 1_000_000_000)
@@ -15,15 +15,15 @@ struct LogRetentionTests {
         return retention
     }
 
-    @Test func whatEveryShardHasMayGoAndWhatIsOldShould() throws {
+    @Test func storedEntriesMayBeCutAndOldOnesShouldBe() throws {
         var retention = retention(after: 250)
         let cut = retention.cut(safeThrough: LogIndex(200), snapshot: nil, at: time(250))
         #expect(cut?.mayGo == LogIndex(200))
-        // A hundred seconds ago, to a sixteenth of them.
+        // A hundred seconds ago, to within a sixteenth of that.
         #expect((LogIndex(143)...LogIndex(150)).contains(try #require(cut).shouldGo))
     }
 
-    @Test func nothingGoesThatAShardNeeds() throws {
+    @Test func entriesThatAShardNeedsAreKept() throws {
         var retention = retention(after: 250)
         let cut = retention.cut(safeThrough: LogIndex(20), snapshot: nil, at: time(250))
         #expect(cut == LogCut(mayGo: LogIndex(20), shouldGo: LogIndex(20)))
@@ -31,8 +31,8 @@ struct LogRetentionTests {
         #expect(again == nil)
     }
 
-    /// Whoever takes a snapshot goes on from its index.
-    @Test func nothingGoesBeyondASnapshotThatIsGiven() throws {
+    /// A node that receives a snapshot continues from its index.
+    @Test func entriesAfterASnapshotInTransferAreKept() throws {
         var retention = retention(after: 250)
         let cut = retention.cut(safeThrough: LogIndex(200), snapshot: LogIndex(120), at: time(250))
         #expect(cut == LogCut(mayGo: LogIndex(120), shouldGo: LogIndex(120)))
@@ -40,7 +40,7 @@ struct LogRetentionTests {
         #expect(rest?.mayGo == LogIndex(200))
     }
 
-    @Test func aYoungNodeKeepsEverythingThatHasRoom() throws {
+    @Test func recentEntriesAreKeptWhileThereIsRoom() throws {
         var retention = retention(after: 50)
         let cut = retention.cut(safeThrough: LogIndex(40), snapshot: nil, at: time(50))
         #expect(cut == LogCut(mayGo: LogIndex(40), shouldGo: .zero))

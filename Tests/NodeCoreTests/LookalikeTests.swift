@@ -4,7 +4,7 @@ import Primitives
 import Simulation
 import Testing
 
-/// A venue as version 0.1 stored it: ids that differ in what nobody sees.
+/// A venue as version 0.1 stored it, with ids that differ only in invisible characters.
 private let sections = [
     LayoutSection(
         id: "Rang A\u{308}\u{A0}", name: "N", color: nil,
@@ -54,12 +54,12 @@ private struct OldVenue {
     }
 }
 
-@Test func aSeatIsFoundByWhatIsTypedForIt() {
+@Test func seatOfAnOldVenueIsFoundByItsVisibleName() {
     var venue = OldVenue(prices: ["Rang Ä", "Links - oben "])
-    // The exact name, then the same seat as one sees it.
+    // The exact name, then the same seat by its visible name.
     #expect(venue.hold("Rang A\u{308}\u{A0}-1 -12 ") == "held")
     #expect(venue.hold("Rang Ä-1-12") == "seats unavailable")
-    // Two seats look so: each has its exact name only.
+    // Two seats look like this, so each is found only by its exact name.
     #expect(venue.hold("Rang Ä-1-13") == "unknown seats [0]")
     #expect(venue.hold("Rang A\u{308}\u{A0}-1 -13", "Rang A\u{308}\u{A0}-1 -13 ") == "held")
     #expect(venue.hold("Rang\u{A0}Ä-1-14\u{200B}") == "held")

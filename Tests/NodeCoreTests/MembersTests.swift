@@ -5,7 +5,7 @@ import Raft
 import Simulation
 import Testing
 
-/// What operators do to the members, and what nodes do by themselves.
+/// Membership changes, both by operators and automatic.
 @Suite struct MembersTests {
     private static func change(
         _ change: MembershipChange, _ cluster: inout NodeCluster
@@ -26,7 +26,7 @@ import Testing
         #expect(try Self.change(.add(back), &cluster)?.word == "done")
         let hasVoted = cluster.run(atMost: .seconds(10)) { $0.core(odd).raft.isVoter }
         #expect(hasVoted)
-        // A start knows it by the files, not by the log alone.
+        // A restarted node finds the membership in its files, not only in the log.
         cluster.run(for: .seconds(3))
         cluster.checkpoint(odd)
         cluster.crash(odd)
@@ -35,9 +35,9 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    /// One that was down has no entry that says so, and gets none any more.
+    /// A node that was down has no entry about its removal, and will never get one.
     @Test(arguments: [false, true])
-    func whoWasRemovedKnowsIt(_ wasDown: Bool) throws {
+    func removedNodeLearnsOfItsRemoval(_ wasDown: Bool) throws {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
         let odd = try #require(cluster.ids.first { $0 != cluster.leader })
@@ -54,7 +54,7 @@ import Testing
             }
             #expect(status.isRemoved == (id == odd))
         }
-        // By its own log alone it might be one that is being added.
+        // Judging by its own log alone, it might be a node that is being added.
         cluster.crash(odd)
         let told = cluster[odd].events.count
         cluster.start(odd)
@@ -64,8 +64,8 @@ import Testing
         #expect(saysSoAgain)
     }
 
-    /// The request is sent on to its successor, who does it.
-    @Test func aLeaderThatIsToGoHandsOverFirst() throws {
+    /// The request is passed on to the successor, which carries it out.
+    @Test func leaderHandsOverBeforeItIsRemoved() throws {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
         let leader = try #require(cluster.leader)
@@ -80,8 +80,8 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    /// The request comes when nobody can know yet that the other one has just died.
-    @Test func whoHasJustDiedIsNotCountedOn() throws {
+    /// The request arrives before anybody can know that the other follower has died.
+    @Test func removalDoesNotCountOnANodeThatHasJustDied() throws {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
         let others = cluster.ids.filter { $0 != cluster.leader }
@@ -94,8 +94,8 @@ import Testing
         #expect(cluster.leader != nil)
     }
 
-    /// Nobody could lead those two: neither has a quorum of clocks near its own.
-    @Test func whoseClockIsOffIsNotCountedOn() throws {
+    /// Neither remaining node could lead, because neither has a quorum of clocks near its own.
+    @Test func removalDoesNotCountOnANodeWithAWrongClock() throws {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
         let others = cluster.ids.filter { $0 != cluster.leader }
@@ -129,7 +129,7 @@ import Testing
                         NodeInstance(victim, Incarnation(1)))
             }
             #expect(isBack)
-            // Its own log has not named it before, which alarms nobody.
+            // Its own log didn't name it before, which must not be reported as a removal.
             #expect(!cluster[victim].events.contains(.removed))
             #expect(cluster.core(victim).inventory.activeHolds == 1)
             #expect(cluster.safety.violations == [])

@@ -17,7 +17,7 @@ import Testing
 
     private static func use(_ bytes: Int, at id: NodeID, _ cluster: inout NodeCluster) {
         cluster.handle(.memory(MemoryUse(usedBytes: bytes, bytesMax: bytesMax)), at: id)
-        // Until all members have heard of it.
+        // Wait until all members have heard of it.
         cluster.run(for: Milliseconds(500))
     }
 
@@ -35,7 +35,7 @@ import Testing
         #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).word == "held")
     }
 
-    @Test func exhaustedMemoryTakesOnlyAFewAttemptsToPayForAHold() {
+    @Test func exhaustedMemoryAllowsOnlyAFewPaymentAttemptsPerHold() {
         var (cluster, sale) = Self.cluster()
         for seat in 0...1 {
             let hold = sale.hold([seat], key: "\(seat)", number: 1 + seat)

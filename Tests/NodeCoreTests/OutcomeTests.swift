@@ -5,7 +5,7 @@ import Raft
 import Simulation
 import Testing
 
-/// Who is told what, and when.
+/// Which answer each client gets, and when.
 @Suite struct OutcomeTests {
     @Test func nothingIsAcknowledgedBeforeAMajorityHasItOnDisk() {
         var cluster = NodeCluster(nodes: 3)
@@ -34,9 +34,9 @@ import Testing
         #expect(cluster.replies[request]?.answer.word == "held")
     }
 
-    /// The entry is in the old leader's log only: when another takes its place in the log, the
-    /// client may be told that nothing was done, never another's outcome.
-    @Test func anotherTermsEntryAtTheSameIndexAnswersNobody() {
+    /// The entry is only in the old leader's log. When another entry replaces it, the client may be
+    /// told that nothing was done, but never gets the other entry's outcome.
+    @Test func clientNeverGetsTheOutcomeOfAReplacingEntry() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         guard let old = cluster.leader else { return }
@@ -56,7 +56,7 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    /// The entry reached the followers, and the next leader commits it: the old leader learns so.
+    /// The entry reached the followers. The next leader commits it, and the old one learns that.
     @Test func aProposalThatTheNextLeaderCommitsIsAnsweredByTheOldOne() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
@@ -71,7 +71,7 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func aProposalWhoseOutcomeStaysUnknownIsAnsweredSo() {
+    @Test func unresolvedProposalIsAnsweredAsUnknown() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         guard let old = cluster.leader else { return }
@@ -81,9 +81,8 @@ import Testing
         #expect(cluster.replies[request]?.answer.word == "unknown outcome")
     }
 
-    /// While a transfer is under way nothing is proposed; those whose commands gathered are sent to
-    /// the next leader.
-    @Test func whatWasNeverAppendedIsSafeToRetryElsewhere() {
+    /// Nothing is proposed during a transfer. Clients with queued commands go to the next leader.
+    @Test func commandThatWasNeverAppendedIsSafeToRetryElsewhere() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         guard let old = cluster.leader else { return }
@@ -114,7 +113,7 @@ import Testing
         #expect(hint == LeaderHint(leader: leader, term: cluster.core(leader).raft.term))
     }
 
-    @Test func aNodeNeverNamesItself() {
+    @Test func nodeNeverRedirectsToItself() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         guard let old = cluster.leader else { return }
@@ -124,16 +123,15 @@ import Testing
         #expect(answer.word == "noLeader")
     }
 
-    /// The entry was replaced, and the node that learns it leads again: whoever asked it is not
-    /// sent to where he already is.
-    @Test func aNodeThatLeadsAgainDoesNotNameItself() {
+    /// The entry was replaced, and the node leads again by the time it learns that.
+    @Test func reelectedLeaderDoesNotRedirectToItself() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         cluster.run(for: .seconds(1))
         guard let old = cluster.leader,
             let third = cluster.ids.last(where: { $0 != old })
         else { return }
-        // It votes, and with such a clock it never leads.
+        // This node votes, but with such a clock it never leads.
         cluster[third].skew = .seconds(10)
         cluster.isolate(old)
         let lost = cluster.submit(sale.hold([0], key: "a", number: 1), to: old)

@@ -25,20 +25,20 @@ import Testing
             driver.drive(.payment(id), at: now)
         }
 
-        /// The next call, once `span` has passed; nil when none is due by then.
+        /// The next call after `span` has passed, or nil if none is due by then.
         mutating func call(after span: Milliseconds = .zero) -> ProviderCall? {
             now = now + span
             guard let id = driver.dueCalls(at: now).first else { return nil }
             return driver.request(of: id, in: inventory)
         }
 
-        /// The one that is due within 2 s.
+        /// The call that is due within 2 s.
         mutating func nextCall() throws -> ProviderCall {
             let call = call(after: .seconds(2))
             return try #require(call)
         }
 
-        /// The words of calls until the provider has said all of `answers`.
+        /// The names of the calls that are made while the provider gives `answers`.
         mutating func words(_ answers: [ProviderResult]) -> [String] {
             var words: [String] = []
             for answer in answers {
@@ -60,7 +60,7 @@ import Testing
     }
     private static let silence = ProviderResult.unknown(reason: "silence")
 
-    @Test func createThenConfirmThenPoll() {
+    @Test func paymentIsCreatedThenConfirmedThenPolled() {
         var drive = Drive()
         #expect(
             drive.words([
@@ -104,8 +104,8 @@ import Testing
             ])
     }
 
-    /// Too many calls: to ask what became of one that was not taken would be one more.
-    @Test func aCallThatWasNotTakenIsMadeAgain() {
+    /// The provider is rate limiting, so fetching the result would only add another call.
+    @Test func rejectedProviderCallIsRepeated() {
         var drive = Drive()
         let busy = ProviderResult.notTaken(reason: "too many")
         #expect(
@@ -113,10 +113,10 @@ import Testing
                 == ["create", "create", "confirm", "confirm", "confirm"])
     }
 
-    /// The payment program was away all the time: nobody has asked for money, so the buyer keeps
-    /// the hold. After one call that may have arrived, or under another leader, only the provider
-    /// can tell.
-    @Test func aPaymentThatNeverLeftIsDeclinedAtItsDeadline() throws {
+    /// The payment program was down throughout, so no money was requested and the buyer keeps the
+    /// hold. After a call that may have arrived, or under another leader, only the provider can
+    /// tell.
+    @Test func paymentThatWasNeverSentIsDeclinedAtItsDeadline() throws {
         let away = ProviderResult.notTaken(reason: "not sent")
         for (isNew, isLate, answers, isDeclined) in [
             (true, true, [away], true), (true, false, [away, away], false),
@@ -136,8 +136,8 @@ import Testing
         }
     }
 
-    /// It has taken the money, and its search lags: another one would take it again.
-    @Test func aPaymentThatHasANameIsNotCreatedAgainForWantOfASearchResult() {
+    /// The provider has taken the money, but its search lags. A second payment would charge again.
+    @Test func knownPaymentIsNotRecreatedWhenTheSearchMissesIt() {
         var drive = Drive()
         #expect(
             drive.words([
@@ -145,7 +145,7 @@ import Testing
             ]) == ["create", "confirm", "fetch", "confirm", "create", "fetch"])
     }
 
-    /// Its search lags, too: what is not ours to confirm is not confirmed for want of a result.
+    /// The provider's search lags. A missing result must not lead to a confirmation.
     @Test func aPaymentForAnotherAmountIsNotConfirmedWhenItIsNotFound() {
         var drive = Drive()
         let other = Self.shown(.requiresConfirmation, amount: 70)
@@ -156,7 +156,7 @@ import Testing
     }
 
     /// The deadline passes between the plan and the call.
-    @Test func thePaymentsStateRightBeforeTheCallDecides() {
+    @Test func providerCallIsChosenByThePaymentsLatestState() {
         var drive = Drive()
         guard let create = drive.call() else { return }
         _ = drive.driver.resolve(
@@ -170,7 +170,7 @@ import Testing
             } == "cancel")
     }
 
-    @Test func aFinalWordIsReportedOnceAndNothingIsAskedAfterIt() {
+    @Test func finalStatusIsReportedOnceAndEndsTheCalls() {
         for (status, isFinal) in [
             (ProviderPayment.Status.succeeded, true), (.declined, true), (.cancelled, true),
             (.processing, false), (.requiresConfirmation, false),
@@ -191,8 +191,8 @@ import Testing
         }
     }
 
-    /// A notice has ended the payment while the provider was asked.
-    @Test func moneyThatIsToldAfterTheEndCounts() throws {
+    /// A webhook ends the payment while a call to the provider is in flight.
+    @Test func successReportedAfterThePaymentEndedStillCounts() throws {
         for (status, counts) in [
             (ProviderPayment.Status.succeeded, true), (.declined, false), (.cancelled, false),
         ] {
@@ -209,7 +209,7 @@ import Testing
         }
     }
 
-    /// Only both together say that there will never be such a payment.
+    /// Only the two answers together show that the payment will never exist.
     @Test func aPaymentThatIsRefusedAndAbsentIsDeclined() throws {
         var drive = Drive()
         let refused = ProviderResult.refused(reason: "no such token")
@@ -229,8 +229,8 @@ import Testing
         #expect(observation.status == .declined)
     }
 
-    /// One garbled answer must not decide what is given back.
-    @Test func anotherAmountIsBelievedWhenItIsSaidTwice() throws {
+    /// One garbled answer must not decide the amount of a refund.
+    @Test func differentAmountIsAcceptedOnlyIfReportedTwice() throws {
         func paid(_ amount: Int64) -> ProviderResult { Self.shown(.succeeded, amount: amount) }
         for (answers, isBelieved) in [
             ([paid(50), paid(50)], true), ([paid(50), paid(5_000)], true),
@@ -249,14 +249,14 @@ import Testing
         }
     }
 
-    @Test func oneCallAtATime() {
+    @Test func paymentHasOneCallInFlightAtATime() {
         var drive = Drive()
         #expect(drive.call() != nil)
         drive.driver.drive(.payment(drive.id), at: drive.now)
         #expect(drive.call(after: .seconds(60)) == nil)
     }
 
-    @Test func aCallThatMayNotBeMadeIsTriedAgain() {
+    @Test func withdrawnProviderCallIsRetried() {
         var drive = Drive()
         guard let create = drive.driver.dueCalls(at: drive.now).first else { return }
         drive.driver.withdraw(create, at: drive.now)
@@ -264,7 +264,7 @@ import Testing
         #expect(drive.call(after: Milliseconds(1))?.word == "create")
     }
 
-    @Test func answersToAnEarlierLeadershipFindNobody() {
+    @Test func answersToAnEarlierLeadershipAreIgnored() {
         var drive = Drive()
         guard let create = drive.call() else { return }
         drive.driver.reset()
@@ -280,15 +280,15 @@ import Testing
         #expect(next?.id != create.id)
     }
 
-    /// A shell's mistake must not leave a payment without a call for ever.
-    @Test func anAnswerOfTheWrongKindIsNoAnswer() {
+    /// A mistake in the shell must not leave a payment without a call forever.
+    @Test func answerOfTheWrongKindCountsAsNoAnswer() {
         var drive = Drive()
         #expect(
             drive.words([.refunded(reference: "r"), .refunded(reference: "r")])
                 == ["create", "fetch", "fetch"])
     }
 
-    @Test func failuresAreToldOnceAndTriedLessOften() {
+    @Test func providerFailuresAreReportedOnceAndBackOff() {
         var drive = Drive()
         var told = 0
         var calls = 0

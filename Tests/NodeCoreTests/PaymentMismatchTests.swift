@@ -5,7 +5,7 @@ import Primitives
 import Simulation
 import Testing
 
-/// The provider has a payment under our payment's id, but not for our amount: somebody used the key
+/// The provider has a payment with our payment's id but another amount. Either the key was used
 /// before, or one side's books are wrong. The payments here are for 50.00 EUR.
 @Suite struct PaymentMismatchTests {
     /// A commit under way, whose payment's key was used before.
@@ -39,7 +39,7 @@ import Testing
     }
 
     @Test(arguments: [(7_000, "EUR"), (4_999, "EUR"), (0, "EUR"), (5_000, "USD")])
-    func itIsNeverConfirmed(amount: Int64, currency: String) {
+    func mismatchedPaymentIsNeverConfirmed(amount: Int64, currency: String) {
         var checkout = Self.checkout(amount: amount, currency: currency)
         checkout.cluster.run(for: .seconds(30))
         Self.expectLocked(&checkout)
@@ -48,7 +48,7 @@ import Testing
     }
 
     /// The next leader knows nothing of what the last one saw.
-    @Test func noLaterLeaderConfirmsItEither() {
+    @Test func laterLeaderDoesNotConfirmAMismatchedPayment() {
         var checkout = Self.checkout()
         checkout.cluster.run(for: .seconds(3))
         checkout.changeLeader()
@@ -58,7 +58,7 @@ import Testing
         #expect(Self.alerts(checkout) == 1)
     }
 
-    @Test func onceItIsPutRightThePaymentGoesOn() {
+    @Test func paymentContinuesOnceTheMismatchIsFixed() {
         var checkout = Self.checkout()
         checkout.cluster.run(for: .seconds(5))
         checkout.cluster.provider.plant(
@@ -69,9 +69,9 @@ import Testing
         #expect(checkout.charged() == 5_000)
     }
 
-    /// What ended for another amount is no word on ours: money may still come for ours.
+    /// A result for another amount says nothing about our payment, which may still succeed.
     @Test(arguments: [ProviderPayment.Status.declined, .cancelled, .processing])
-    func whatBecameOfItFreesNothing(status: ProviderPayment.Status) {
+    func resultOfAMismatchedPaymentFreesNoSeats(status: ProviderPayment.Status) {
         var checkout = Self.checkout(status: status)
         checkout.cluster.run(for: .seconds(30))
         Self.expectLocked(&checkout)
@@ -90,8 +90,8 @@ import Testing
         #expect(checkout.inventory.unmatchedWebhooks == 1)
     }
 
-    /// A notice that contradicts the provider frees no seat: ours may still be paid for.
-    @Test func aWebhookOfMoneyForAnotherAmountIsKeptUntilTheProviderSaysSo() {
+    /// A contradicting webhook frees no seat, because our payment may still succeed.
+    @Test func mismatchedSuccessWebhookWaitsForTheProvidersConfirmation() {
         var checkout = Self.checkout(status: .succeeded)
         checkout.cluster.provider.isDown = true
         checkout.cluster.run(for: .seconds(1))
@@ -105,9 +105,9 @@ import Testing
         #expect(checkout.cluster.provider.refunds.map(\.value) == [7_000])
     }
 
-    /// Cancelled at our own request it can take no money any more, and under our key there will
-    /// never be another: that is the provider's word on the payment.
-    @Test func afterTheDeadlineItIsCancelledAndThatFreesTheSeats() {
+    /// Once cancelled at our request, the payment can take no money, and our key can never create
+    /// another. So this result is final.
+    @Test func mismatchedPaymentIsCancelledAtTheDeadlineAndFreesTheSeats() {
         var checkout = Self.checkout(deadline: .seconds(5))
         checkout.cluster.run(for: .seconds(15))
         #expect(checkout.payment() == .cancelled)
@@ -127,8 +127,8 @@ import Testing
         Self.expectLocked(&checkout)
     }
 
-    /// Money taken is written down whatever its amount, told, and given back.
-    @Test func moneyTakenForAnotherAmountIsGivenBack() {
+    /// A charge of any amount is recorded, reported and refunded.
+    @Test func chargeOfAnotherAmountIsRefunded() {
         var checkout = Self.checkout(status: .succeeded)
         checkout.cluster.run(for: .seconds(5))
         #expect(checkout.order() == .failed)

@@ -35,13 +35,13 @@ import Testing
         #expect(checkout.cluster.provider.charges == [checkout.sale.paymentID(2)])
     }
 
-    /// The provider took the money, its answer was lost with the leader.
+    /// The provider took the money, but its answer was lost with the leader.
     @Test func aCrashAfterTheChargeBooksAndChargesOnce() {
         var checkout = Checkout()
         checkout.cluster.timings.answersLostPermille = 1_000
         _ = checkout.beginPurchase()
         checkout.cluster.run(atMost: .seconds(20)) { !$0.provider.charges.isEmpty }
-        // The answers to create were lost as well: nobody confirmed.
+        // The answers to create were lost too, so nothing was confirmed.
         #expect(checkout.cluster.provider.charges.isEmpty)
         checkout.cluster.timings.answersLostPermille = 0
         checkout.cluster.run(atMost: .seconds(10)) { !$0.provider.charges.isEmpty }
@@ -52,8 +52,8 @@ import Testing
         #expect(checkout.cluster.provider.charges.count == 1)
     }
 
-    /// He has bought other seats since: those that he gave back are not to be his again.
-    @Test func aLateSuccessOfAReleasedHoldIsGivenBack() {
+    /// The buyer may have bought other seats since, so the released ones must not be booked.
+    @Test func lateSuccessOfAReleasedHoldIsRefunded() {
         var checkout = Checkout()
         #expect(checkout.commit(token: "tok_declined").word == "payment declined")
         let release = WriteOperation.releaseHold(checkout.sale.holdID(1))
@@ -66,9 +66,9 @@ import Testing
         #expect(checkout.cluster.answer(to: release).word == "released")
     }
 
-    /// The payment is forgotten while the provider tells of it.
+    /// The payment is purged while the provider's webhook about it is being handled.
     @Test(arguments: [8, 6, 4, 2, 0] as [Int64])
-    func aNoticeIsKeptWhateverBecomesOfItsEvent(before milliseconds: Int64) {
+    func webhookIsKeptWhileItsEventIsPurged(before milliseconds: Int64) {
         var (probe, sale) = Self.archived()
         let start = probe.milliseconds
         probe.run(atMost: .seconds(20)) { cluster in
@@ -124,7 +124,7 @@ import Testing
         #expect(checkout.cluster.provider.charges.count == 1)
     }
 
-    /// It may still call the provider with the same keys; it can never answer "booked".
+    /// It may still call the provider with the same keys, but it can never answer "booked".
     @Test func aDeposedLeaderInTheMiddleOfACallBooksNothing() {
         var checkout = Checkout()
         checkout.cluster.timings.providerMicroseconds = 300_000...300_000
@@ -142,8 +142,8 @@ import Testing
         #expect(checkout.cluster.safety.violations == [])
     }
 
-    /// Nobody calls the provider on a leadership that cannot be confirmed.
-    @Test func aLeaderWithoutAQuorumCallsNobody() {
+    /// A node calls the provider only while it can confirm its leadership.
+    @Test func leaderWithoutAQuorumDoesNotCallTheProvider() {
         var checkout = Checkout()
         checkout.cluster.provider.isDown = true
         _ = checkout.beginPurchase()
@@ -158,8 +158,8 @@ import Testing
         #expect(checkout.cluster.provider.log.count == calls)
     }
 
-    /// It still believes to lead, and a poll is due: but who can't prove it does not call.
-    @Test func aLeaderThatIsCutOffCallsNobody() {
+    /// The node still believes that it leads, and a poll is due, but it can't prove its leadership.
+    @Test func isolatedLeaderDoesNotCallTheProvider() {
         var checkout = Checkout {
             $0.raft.electionTicksMin = 300
             $0.raft.electionTicksMax = 500
@@ -209,9 +209,8 @@ import Testing
         #expect(checkout.inventory.unmatchedWebhooks == 2)
     }
 
-    /// The deadline passes while the provider says nothing: the seats stay locked for payment until
-    /// it does.
-    @Test func silenceNeverFreesASeat() {
+    /// The deadline passes while the provider is silent. The seats stay locked until it answers.
+    @Test func providerSilenceNeverFreesASeat() {
         var checkout = Checkout { $0.paymentDeadline = .seconds(5) }
         checkout.cluster.provider.isDown = true
         _ = checkout.beginPurchase()
@@ -238,7 +237,7 @@ import Testing
         #expect(checkout.hold == .expired)
     }
 
-    /// Cancelling meets a payment that has succeeded: it books, and nothing is given back.
+    /// The cancellation finds that the payment has succeeded, so nothing is refunded.
     @Test func aSuccessThatBeatsTheCancellationBooks() {
         var checkout = Checkout { $0.paymentDeadline = .seconds(5) }
         checkout.cluster.timings.providerMicroseconds = 5_000...5_000
@@ -256,8 +255,8 @@ import Testing
         #expect(checkout.cluster.provider.refunds.isEmpty)
     }
 
-    /// Late success of a declined payment while another is under way: only one is kept.
-    @Test func aSecondSuccessIsGivenBack() {
+    /// A declined payment succeeds late while another is in progress. Only one of them is kept.
+    @Test func onlyOneOfTwoPaymentsForAnOrderIsKept() {
         var checkout = Checkout()
         #expect(checkout.commit(token: "tok_declined").word == "payment declined")
         #expect(checkout.commit(token: "tok_never", key: "d", number: 3).word == "under way")
@@ -276,7 +275,7 @@ import Testing
     }
 
     /// The order is cancelled while the other payment still waits for its own cancellation.
-    @Test func aCommitOfACancelledOrderIsToldSo() {
+    @Test func commitOfACancelledOrderReportsTheCancellation() {
         var checkout = Checkout()
         checkout.commit(token: "tok_declined")
         let waiting = checkout.beginPurchase(token: "tok_never", key: "d", number: 3)
@@ -294,8 +293,8 @@ import Testing
         #expect(checkout.word(waiting) == "hold released")
     }
 
-    /// A notice says "declined" while the provider is asked, and its answer says "succeeded".
-    @Test func moneyThatIsToldRightAfterARefusalIsBooked() {
+    /// A webhook says "declined" during a call to the provider, whose answer says "succeeded".
+    @Test func successReportedRightAfterADeclineIsBooked() {
         var checkout = Checkout { $0.purchaseTimeout = .seconds(10) }
         checkout.cluster.timings.providerMicroseconds = 300_000...300_000
         let request = checkout.beginPurchase(token: "tok_slow_500")
@@ -312,8 +311,8 @@ import Testing
         #expect(checkout.charged() == 5_000)
     }
 
-    /// The buyer need not wait for the deadline, nor the seats.
-    @Test func aPaymentThatTheProviderWillNotMakeIsDeclined() {
+    /// Neither the buyer nor the seats have to wait for the deadline.
+    @Test func paymentThatTheProviderRejectsIsDeclined() {
         var checkout = Checkout()
         #expect(checkout.commit(token: "tok_invalid").word == "payment declined")
         #expect(checkout.hold == .held)
@@ -344,7 +343,7 @@ import Testing
         #expect(checkout.inventory.dueRefunds().isEmpty)
     }
 
-    /// Calls of one payment never overlap, whatever gets lost, and whoever leads.
+    /// This holds whatever gets lost, and under any leader.
     @Test func noTwoCallsOfAPaymentOverlap() {
         for seed in 1...3 as ClosedRange<UInt64> {
             var checkout = Checkout(seed: seed)
@@ -366,7 +365,7 @@ import Testing
 }
 
 extension Checkout {
-    /// What the provider would tell of the payment now.
+    /// The webhook that the provider would send about the payment now.
     mutating func webhook(_ number: Int = 2) -> ProviderNotice {
         let id = sale.paymentID(number)
         guard let payment = cluster.provider.payment(id, at: cluster.time) else {

@@ -46,7 +46,7 @@ struct Checkout {
         inventory.payment(sale.paymentID(number))?.status
     }
 
-    /// What the provider holds of a payment, what was given back deducted.
+    /// The amount that the provider has charged for a payment, minus refunds.
     func charged(_ number: Int = 2) -> Int64 {
         let payment = cluster.provider.payments[sale.paymentID(number)]
         guard let payment, payment.status == .succeeded else { return 0 }
@@ -62,7 +62,7 @@ struct Checkout {
     }
 }
 
-/// The HTTP contract of commits, at the core's level.
+/// Commits, as the node's core handles them.
 @Suite struct PaymentTests {
     @Test func aCommitThatIsPaidConfirmsTheOrder() {
         var checkout = Checkout()
@@ -74,7 +74,6 @@ struct Checkout {
         #expect(checkout.cluster.safety.violations == [])
     }
 
-    /// Two steps, create then confirm, each once.
     @Test func thePaymentIsCreatedThenConfirmed() {
         var checkout = Checkout()
         checkout.commit()
@@ -116,7 +115,7 @@ struct Checkout {
         #expect(checkout.commit().word == "order confirmed again")
     }
 
-    @Test func anotherKeyMeanwhileIsInProgressAndAfterwardsTheOneOrder() {
+    @Test func secondCommitKeyIsRefusedInProgressThenGetsTheSameOrder() {
         var checkout = Checkout()
         let first = checkout.beginPurchase(token: "tok_slow_1000")
         checkout.cluster.run(for: Milliseconds(500))
@@ -140,7 +139,7 @@ struct Checkout {
         #expect(checkout.hold == .booked)
     }
 
-    @Test func aCancelledOrderIsGivenBackOnce() {
+    @Test func cancelledOrderIsRefundedOnce() {
         var checkout = Checkout()
         checkout.commit()
         let order = checkout.sale.orderID(2)
@@ -149,7 +148,7 @@ struct Checkout {
         #expect(checkout.cluster.answer(to: cancel).word == "order cancelled again")
         checkout.cluster.run(for: .seconds(2))
         #expect(checkout.charged() == 0)
-        // Under the payment's own id, so that a restored cluster that cancels again pays nothing.
+        // The refund has the payment's id, so a restored cluster that cancels again pays nothing.
         #expect(
             checkout.cluster.provider.refunds.keys.map(\.bits)
                 == checkout.inventory.order(order)?.payments.map(\.id.bits))
@@ -177,7 +176,7 @@ struct Checkout {
     }
 
     /// A flood of lost answers must not become a flood of calls or of memory.
-    @Test func anUnreachableProviderIsAskedLessAndLess() {
+    @Test func callsToAnUnreachableProviderBackOff() {
         var checkout = Checkout()
         checkout.cluster.provider.isDown = true
         checkout.cluster.timings.providerTimeout = Milliseconds(10)
@@ -203,7 +202,7 @@ struct Checkout {
         MonotonicTime(nanoseconds: nanoseconds)
     }
 
-    @Test func allWhoWaitForAPaymentAreAnsweredTogetherAndOnce() {
+    @Test func waitersForAPaymentAreAnsweredTogetherAndOnce() {
         var waiters = PaymentWaiters()
         for (number, replay, payment) in [(1, Replay.first, 1), (2, .first, 2), (3, .replayed, 1)]
             as [(UInt64, Replay, UInt128)]
@@ -222,7 +221,7 @@ struct Checkout {
         #expect(waiters.count == 0)
     }
 
-    @Test func timeoutsEndInOrder() {
+    @Test func paymentWaitersTimeOutInOrder() {
         var waiters = PaymentWaiters()
         for number in 1...100 as ClosedRange<UInt64> {
             let waits = waiters.append(
@@ -239,7 +238,7 @@ struct Checkout {
         #expect(waiters.count == 0)
     }
 
-    @Test func onePaymentCannotTakeEverybodysPlaces() {
+    @Test func onePaymentCannotTakeAllWaiterSlots() {
         var waiters = PaymentWaiters()
         func add(payment: UInt128, until: UInt64) -> Bool {
             waiters.append(

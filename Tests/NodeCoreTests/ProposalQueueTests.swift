@@ -4,7 +4,7 @@ import Primitives
 import Raft
 import Testing
 
-/// Commands on their way into the log, and who waits for them.
+/// Commands on their way into the log, and the clients that wait for them.
 @Suite struct ProposalQueueTests {
     private static func waiter(_ number: UInt64) -> Waiter { .client(RequestID(number)) }
     private static func position(_ term: UInt64, _ index: UInt64) -> LogPosition {
@@ -16,7 +16,7 @@ import Testing
         .shard(ShardID(0), .releaseHold(HoldID(shard: ShardID(0), bits: UInt128(number))))
     }
 
-    /// A queue with commands 0..<count gathered, each of 10 bytes.
+    /// A queue with the commands 0..<count, each of 10 bytes.
     private static func queue(_ count: Int) -> ProposalQueue {
         var queue = ProposalQueue()
         for number in 0..<count {
@@ -27,7 +27,7 @@ import Testing
 
     private typealias EntryWaiters = ProposalQueue.EntryWaiters
 
-    @Test func aBatchTakesWhatFitsAndAtLeastOne() {
+    @Test func batchTakesTheCommandsThatFitAndAtLeastOne() {
         let queue = Self.queue(5)
         #expect(queue.nextBatch(bytesMax: 1_000).count == 5)
         #expect(queue.nextBatch(bytesMax: 35).count == 3)
@@ -36,7 +36,7 @@ import Testing
         #expect(ProposalQueue().nextBatch(bytesMax: 10).isEmpty)
     }
 
-    @Test func whatIsLeftOfABatchComesNext() {
+    @Test func commandsLeftOverFromABatchGoNext() {
         var queue = Self.queue(5)
         queue.proposed(at: Self.position(1, 7), count: 3)
         #expect(queue.nextBatch(bytesMax: 1_000) == [Self.command(3), Self.command(4)])
@@ -51,8 +51,8 @@ import Testing
         #expect(queue.count == 0)
     }
 
-    /// A crowd at the door: holds and payments overtake it, and a few join with each entry.
-    @Test func peopleWhoJoinTakeWhatTheSaleLeaves() {
+    /// A crowd joins a waiting room. Holds and payments go first, and each entry takes a few joins.
+    @Test func waitingRoomJoinsYieldToHoldsAndPayments() {
         var queue = ProposalQueue()
         for number in 0..<200 {
             queue.appendBackground(Self.command(number), Self.waiter(UInt64(number)), bytes: 10)
@@ -69,7 +69,7 @@ import Testing
         queue.proposed(at: Self.position(1, 7), count: 34)
         queue.takeNextBackground()
         #expect(queue.nextBatch(bytesMax: 10_000).count == 128)
-        // Nobody is forgotten when the leadership ends.
+        // Every waiter is answered when the leadership ends.
         let told = queue.endLeadership(waitingUntil: Self.deadline)
         #expect(told.count == 168)
         #expect(queue.backgroundCount == 0)
@@ -88,7 +88,7 @@ import Testing
             queue.takeNextImports()
             let batch = [Self.command(10 + number), Self.command(number)]
             #expect(queue.nextBatch(bytesMax: 100_000) == batch)
-            // The part doesn't fit beside the other.
+            // The part doesn't fit into the same entry as the other command.
             queue.proposed(at: Self.position(1, UInt64(2 * number + 1)), count: 1)
             queue.takeNextImports()
             #expect(queue.nextBatch(bytesMax: 100_000) == [Self.command(number)])
@@ -136,7 +136,7 @@ import Testing
     }
 
     /// A node may lead, lose and lead again, and propose twice for one index.
-    @Test func proposalsOfTwoLeadershipsForOneIndexAreToldApart() {
+    @Test func proposalsOfTwoLeadershipsForOneIndexAreDistinguished() {
         for winner in [2, 4] as [UInt64] {
             var queue = Self.queue(1)
             queue.proposed(at: Self.position(2, 7), count: 1)
@@ -164,7 +164,7 @@ import Testing
         #expect(queue.entriesInFlight == 0)
     }
 
-    @Test func afterTheDeadlineTheOutcomeIsUnknown() {
+    @Test func proposalsOutcomeIsUnknownAfterTheDeadline() {
         var queue = Self.queue(2)
         queue.proposed(at: Self.position(2, 7), count: 2)
         _ = queue.endLeadership(waitingUntil: Self.deadline)

@@ -6,13 +6,13 @@ import Raft
 import Simulation
 import Testing
 
-/// What providers say besides yes and no: why a payment was declined, and what banks take back.
-@Suite struct WhatProvidersSay {
+/// Decline reasons and disputes that providers report.
+@Suite struct ProviderReportTests {
     private static func checkout(
         oldest level: FeatureLevel = .current
     ) -> Checkout {
         var checkout = Checkout { if $0.raft.id == NodeID(3) { $0.featureLevel = level } }
-        // Until all members have said what they can do.
+        // Wait until all members have reported their feature levels.
         checkout.cluster.run(for: .seconds(6))
         return checkout
     }
@@ -22,11 +22,11 @@ import Testing
         return payment.cause
     }
 
-    /// The provider gives a reason, or will not make the payment at all.
+    /// The provider either gives a reason or rejects the request outright.
     @Test(arguments: [
         ("tok_declined", DeclineCause.insufficientFunds), ("tok_invalid", .requestRefused),
     ])
-    func aRefusalSaysWhyThroughEveryLeader(token: String, cause: DeclineCause) {
+    func declineReasonSurvivesALeaderChange(token: String, cause: DeclineCause) {
         var checkout = Self.checkout()
         #expect(Self.cause(checkout.commit(token: token)) == cause)
         checkout.changeLeader()
@@ -36,16 +36,16 @@ import Testing
         #expect(checkout.cluster.safety.violations == [])
     }
 
-    /// Both enumerations have the same words.
-    @Test func everyReasonOfTheProtocolIsKept() {
+    /// Both enums have the same cases.
+    @Test func everyDeclineReasonOfTheProtocolHasACause() {
         for reason in DeclineReason.allCases {
             #expect(DeclineCause(reason).rawValue == reason.rawValue)
         }
         #expect(DeclineReason.allCases.count == DeclineCause.allCases.count)
     }
 
-    /// A member that can't read it would have to end.
-    @Test func whileAMemberIsOlderNobodySaysWhy() {
+    /// A member that can't read the reason would have to stop.
+    @Test func declineReasonIsOmittedWhileAMemberIsOlder() {
         var checkout = Self.checkout(oldest: .chosenSeats)
         #expect(Self.cause(checkout.commit(token: "tok_declined")) == .declined)
     }
@@ -63,7 +63,7 @@ import Testing
                 bodyHash: id.bits, refundBits: 0))
     }
 
-    @Test func aDisputeIsWrittenDownOnce() {
+    @Test func disputeIsRecordedOnce() {
         var checkout = Self.checkout()
         checkout.commit()
         for status in [ProviderDispute.Status.open, .open, .lost, .open] {
@@ -71,15 +71,15 @@ import Testing
             #expect(answer.word == "done")
         }
         let order = checkout.inventory.order(checkout.sale.orderID(2))
-        // In another currency it is about all of the payment.
+        // A dispute in another currency covers the whole payment.
         #expect(
             order?.payments[0].disputes
                 == [Dispute(reference: "dp_1", status: .lost, amount: 5_000)])
         #expect(checkout.order() == .confirmed)
     }
 
-    /// A provider would give the webhook up if nobody took it for a day.
-    @Test func aDisputeIsKeptForAPersonWhileAMemberIsOlder() {
+    /// A provider gives up on a webhook that is refused for a day.
+    @Test func disputeIsKeptAsUnmatchedWhileAMemberIsOlder() {
         var checkout = Self.checkout(oldest: .chosenSeats)
         checkout.commit()
         let answer = checkout.cluster.answer(to: Self.dispute(checkout, .open))
@@ -87,8 +87,8 @@ import Testing
         #expect(checkout.inventory.unmatchedWebhooks == 1)
     }
 
-    /// It may be of another history, or of an event that is forgotten.
-    @Test func aDisputeAboutNothingOfOursIsKeptForAPerson() {
+    /// The payment may belong to another history, or to a purged event.
+    @Test func disputeOfAnUnknownPaymentIsKeptAsUnmatched() {
         var checkout = Self.checkout()
         let answer = checkout.cluster.answer(to: Self.dispute(checkout, .open, payment: 9))
         #expect(answer.word == "done")

@@ -36,7 +36,7 @@ import Wire
         #expect(queue.count == 0)
     }
 
-    @Test func aReadThatCannotBeConfirmedGivesItsWorkBack() {
+    @Test func unconfirmedReadIndexReturnsItsReads() {
         var queue = ReadBatches()
         queue.append(Self.read(1))
         guard let id = queue.next(at: Self.time(1), every: Self.interval) else { return }
@@ -46,8 +46,8 @@ import Wire
         #expect(queue.freshAsOf == nil)
     }
 
-    /// The first one's own answer may come late, or never.
-    @Test func aConfirmationCoversWhatWasAskedForBefore() {
+    /// The first request's own answer may come late, or never.
+    @Test func readConfirmationCoversEarlierRequests() {
         var queue = ReadBatches()
         queue.append(Self.read(1))
         guard let first = queue.next(at: Self.time(1), every: Self.interval) else { return }
@@ -65,8 +65,8 @@ import Wire
         #expect(queue.count == 1)
     }
 
-    /// Fresh as of the question, not of the answer: the answer may have been long on its way.
-    @Test func freshnessIsThatOfTheQuestion() {
+    /// The answer may have been delayed on its way, so its time can't be used.
+    @Test func freshnessDatesFromTheRequestNotTheAnswer() {
         var queue = ReadBatches()
         guard let id = queue.next(at: Self.time(10), every: Self.interval) else { return }
         _ = queue.resolve(ReadOutcome(id: id, index: LogIndex(1)))
@@ -75,8 +75,8 @@ import Wire
         #expect(queue.freshAsOf == Self.time(10))
     }
 
-    /// A later question that is still open says nothing about an earlier one's answer.
-    @Test func freshnessIsNotThatOfAQuestionAskedSince() throws {
+    /// A later request that is still open says nothing about an earlier request's answer.
+    @Test func freshnessDoesNotDateFromALaterOpenRequest() throws {
         var queue = ReadBatches()
         let asked = [10, 300].map { queue.next(at: Self.time($0), every: Self.interval) }
         #expect(asked[1] != nil)
@@ -96,7 +96,7 @@ import Wire
         #expect(queue.next(at: Self.time(491), every: Self.interval) != nil)
     }
 
-    @Test func whatWaitsTooLongIsGivenUpConfirmedOrNot() {
+    @Test func readsTimeOutWhetherConfirmedOrNot() {
         var queue = ReadBatches()
         for number in 1...3 as ClosedRange<UInt64> {
             queue.append(Self.read(number))
@@ -123,7 +123,7 @@ import Wire
         StateDigest(index: LogIndex(index), digest: digest)
     }
 
-    @Test func equalStatesAreNothing() {
+    @Test func equalDigestsRaiseNoFinding() {
         var digests = Self.digests(2)
         digests.claim(Self.claim(40, 280), by: NodeID(2))
         digests.claim(Self.claim(100, 700), by: NodeID(3))
@@ -138,7 +138,7 @@ import Wire
         #expect(digests.judge() == .diverged(LogIndex(40), own: 280, others: 1))
     }
 
-    @Test func oneThatDiffersFromAMajorityIsItsOwnProblem() {
+    @Test func peerThatDiffersFromTheMajorityRaisesNoFinding() {
         var digests = Self.digests(2)
         digests.claim(Self.claim(50, 350), by: NodeID(3))
         digests.claim(Self.claim(40, 1), by: NodeID(2))
@@ -147,7 +147,7 @@ import Wire
         #expect(digests.judge() == .nothing)
     }
 
-    @Test func oneAgainstOneStaysDisputedUntilTheyAgree() {
+    @Test func twoDifferingDigestsStayDisputedUntilTheyAgree() {
         var digests = Self.digests(1)
         digests.claim(Self.claim(40, 1), by: NodeID(2))
         #expect(digests.judge() == .disputed(LogIndex(40)))
@@ -156,10 +156,10 @@ import Wire
         #expect(digests.judge() == .nothing)
     }
 
-    @Test func aClaimAheadWaitsUntilThisNodeHasAppliedAsMuch() {
+    @Test func digestClaimWaitsUntilItsIndexIsApplied() {
         var digests = Self.digests(1)
         digests.claim(Self.claim(150, 1), by: NodeID(2))
-        // Nor is it lost to later ones, which would always be ahead, too.
+        // Later claims don't replace it, because they would always be ahead too.
         digests.claim(Self.claim(160, 2), by: NodeID(2))
         #expect(digests.judge() == .nothing)
         for index in 101...155 as ClosedRange<UInt64> {
@@ -168,7 +168,7 @@ import Wire
         #expect(digests.judge() == .disputed(LogIndex(150)))
     }
 
-    @Test func whatIsForgottenIsNotCompared() {
+    @Test func claimsForForgottenIndexesAreNotCompared() {
         var digests = Self.digests(1)
         for index in 101...9_000 as ClosedRange<UInt64> {
             digests.record(LogIndex(index), digest: index * 7)

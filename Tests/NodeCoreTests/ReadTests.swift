@@ -5,7 +5,7 @@ import Raft
 import Simulation
 import Testing
 
-/// Reads: linearizable by read index on any node, local ones bounded in their staleness.
+/// Linearizable reads use a read index on any node. Local reads have bounded staleness.
 @Suite struct ReadTests {
     private static func hold(_ sale: NodeSale, _ number: Int = 1) -> Operation {
         .read(.hold(sale.holdID(number)), .linearizable)
@@ -25,8 +25,8 @@ import Testing
         }
     }
 
-    /// A local read may be a little old, but what it says is not there was not there.
-    @Test func whatWasMadeAMomentAgoIsFoundAnywhere() {
+    /// A local read may be slightly stale, but it never misses something that exists.
+    @Test func newEventIsFoundAtOnceOnEveryNode() {
         var cluster = NodeCluster(nodes: 3)
         cluster.timings.linkMicroseconds = 1_000...20_000
         _ = cluster.openSale()
@@ -62,7 +62,7 @@ import Testing
         #expect(cluster.replies[read]?.answer.word == "held")
     }
 
-    /// It may have been deposed long ago; what it remembers is no answer.
+    /// It may have been deposed long ago, so its memory can't be trusted.
     @Test func aLeaderThatIsCutOffAnswersNoLinearizableRead() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
@@ -73,7 +73,7 @@ import Testing
         #expect(cluster.replies[read]?.answer.word == "noLeader")
     }
 
-    /// SIGSTOP between the leader's last word and the read (etcd #20418).
+    /// SIGSTOP between the leader's last message and the read (etcd #20418).
     @Test func aLeaderThatWasPausedDoesNotReadFromMemory() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
@@ -106,7 +106,7 @@ import Testing
                     ?? cluster.replies[linearizable]?.answer.word))
     }
 
-    @Test func aLocalReadTellsItsStalenessAndIsRefusedAboveTheBound() {
+    @Test func localReadReportsItsStalenessAndIsRefusedAboveTheBound() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
@@ -141,7 +141,7 @@ import Testing
         #expect(cluster.answer(to: local, at: follower).word == "held")
     }
 
-    @Test func aReadAskedOfALostLeaderIsAskedOfTheNext() {
+    @Test func readIsRetriedWithTheNextLeader() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
@@ -200,7 +200,7 @@ import Testing
 }
 
 extension NodeCluster {
-    /// How stale what the node has replied is by now.
+    /// The current staleness of the node's reply.
     fileprivate func age(of reply: Reply?, at node: NodeID) -> Milliseconds? {
         reply?.freshAsOf.map { monotonic(node).milliseconds(since: $0) }
     }

@@ -5,7 +5,7 @@ import Primitives
 import Simulation
 import Testing
 
-/// What a cancelled event owes, and those who pay for another one meanwhile.
+/// Refunds of cancelled events, while buyers pay for another event.
 @Suite struct RefundTests {
     /// A cluster in which every seat of some events is paid by an order of its own.
     private struct Season {
@@ -53,8 +53,8 @@ import Testing
         }
     }
 
-    /// Each call takes 2 s, as some providers' do on such a day.
-    @Test func refundsLeaveTheProviderToThoseWhoPay() throws {
+    /// Each call takes 2 s, as it does with some providers on a busy day.
+    @Test func refundsLeaveProviderCapacityForPayments() throws {
         var season = Season(events: 3)
         season.cluster.timings.providerMicroseconds = 1_000_000...1_000_000
         season.cancelAll()
@@ -69,8 +69,8 @@ import Testing
         #expect(season.asked.count == 90 && Set(season.asked).count == 90)
     }
 
-    /// Somebody asks the organizer for his money while two shows are being wound up.
-    @Test func whoCancelsOneOrderWaitsForNoShow() throws {
+    /// A buyer asks the organizer for a refund while two shows are being wound up.
+    @Test func singleRefundDoesNotWaitForCancelledEvents() throws {
         var season = Season(events: 3)
         season.cluster.timings.providerMicroseconds = 1_000_000...1_000_000
         season.cancel(season.sales[..<2])
@@ -83,8 +83,8 @@ import Testing
         #expect(season.asked.count == 61 && place.map { $0 <= 17 } == true)
     }
 
-    /// Ten minutes without an answer: then all of it is asked for, and none of it is made twice.
-    @Test func aSilentProviderIsAskedByOneCallAtATimeAndLessAndLess() throws {
+    /// After ten minutes without an answer, every refund is requested, and none is made twice.
+    @Test func refundCallsToASilentProviderAreSerialAndBackOff() throws {
         var season = Season(events: 3)
         season.cluster.timings.answersLostPermille = 1_000
         season.cluster.timings.providerTimeout = Milliseconds(100)
@@ -105,7 +105,7 @@ import Testing
         #expect(season.cluster.provider.payments.values.count { $0.refunded == $0.amount } == 90)
     }
 
-    @Test func theNextLeaderAsksForTheRest() throws {
+    @Test func nextLeaderRequestsTheRemainingRefunds() throws {
         var season = Season(events: 2, nodes: 3)
         season.cluster.timings.providerMicroseconds = 500_000...500_000
         season.cancelAll()
@@ -123,8 +123,7 @@ import Testing
         #expect(season.cluster.safety.violations == [])
     }
 
-    /// One that the provider never makes keeps nobody waiting, and is asked for ever less often.
-    @Test func aRefundThatIsNeverMadeKeepsNobodyWaiting() throws {
+    @Test func refundThatNeverSucceedsBacksOffAndBlocksNoOther() throws {
         var season = Season(events: 1)
         let sale = NodeSale(shardCount: season.cluster.shardCount, key: "show 0")
         // The provider has lost the payment, and says each time that it can't refund it.
@@ -138,8 +137,8 @@ import Testing
         #expect(1...4 ~= season.asked.count - before)
     }
 
-    /// The buyer has the money by a dispute, or somebody has given it back another way.
-    @Test func whatTheProviderRefusesIsAPersonsToConfirm() {
+    /// The buyer got the money through a dispute, or was refunded another way.
+    @Test func refundThatTheProviderRefusesIsConfirmedByHand() {
         var season = Season(events: 1)
         let sale = NodeSale(shardCount: season.cluster.shardCount, key: "show 0")
         season.cluster.provider.plant(
@@ -147,7 +146,7 @@ import Testing
         season.cluster.provider.isDown = true
         season.cancelAll()
         let payout = WriteOperation.payOutRefund(sale.paymentID(1).refund, reference: "dp_1")
-        // The provider may still give it back.
+        // The provider may still make the refund.
         #expect(season.cluster.answer(to: payout).word == "no refund")
         season.cluster.provider.isDown = false
         season.cluster.run(for: .seconds(60))
@@ -159,7 +158,7 @@ import Testing
         #expect(season.asked.count == before)
     }
 
-    /// Many wait for the shop's balance, and one that it can pay is among them.
+    /// Many refunds wait for the shop's balance, but one of them can be paid.
     @Test func refusalsKeepNoOtherRefundWaiting() {
         var season = Season(events: 1)
         let sale = NodeSale(shardCount: season.cluster.shardCount, key: "show 0")
@@ -172,9 +171,9 @@ import Testing
         #expect(season.dueCount == NodeSale.seatCount - 1)
     }
 
-    /// A bank has sent the money back. Somebody has to pay it out, and must hear of it, also if the
-    /// provider had given less because of an offer.
-    @Test func aRefundThatFailsAfterAllIsToldOfOnce() throws {
+    /// A bank has sent the money back. Somebody has to pay it out by hand and must be notified,
+    /// even if the provider refunded less because of an offer.
+    @Test func refundThatFailsLaterIsReportedOnce() throws {
         var checkout = Checkout()
         checkout.commit()
         _ = checkout.cluster.answer(to: .cancelOrder(checkout.sale.orderID(2), refundBits: 9))

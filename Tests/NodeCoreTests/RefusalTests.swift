@@ -5,9 +5,9 @@ import Primitives
 import Simulation
 import Testing
 
-/// Refusals are linearizable: no node says no from what it remembers.
+/// Refusals are linearizable. No node refuses a request from memory alone.
 @Suite struct RefusalTests {
-    @Test func anIDOfNoShardIsUnknown() {
+    @Test func idOfANonexistentShardIsUnknown() {
         var cluster = NodeCluster(nodes: 1)
         _ = cluster.openSale()
         for shard in [ShardID(40), .system] {
@@ -19,8 +19,7 @@ import Testing
         }
     }
 
-    /// An id that names another Raft group is not ours, whatever its bits: no log entry could
-    /// carry it.
+    /// An id of another Raft group isn't ours, whatever its bits. No log entry could carry it.
     @Test func anIDOfAnotherGroupIsUnknown() {
         var cluster = NodeCluster(nodes: 1)
         let sale = cluster.openSale()
@@ -62,7 +61,7 @@ import Testing
         }
     }
 
-    @Test func anExpiryIsToldOnlyOnceTheLogSaysSo() {
+    @Test func expiryIsReportedOnlyOnceTheLogsClockReachesIt() {
         var cluster = NodeCluster(nodes: 3) { $0.expiryInterval = .seconds(60) }
         let sale = cluster.openSale()
         let hold = cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold
@@ -89,14 +88,14 @@ import Testing
         #expect(first.word == "held")
         cluster.isolate(old)
         cluster.run(atMost: .seconds(3)) { $0.leader != old && $0.leader != nil }
-        // The old leader may still believe; what it remembers is not the truth any more.
+        // The old leader may still believe that it leads, but its state is out of date.
         let refusal = cluster.submit(sale.hold([0], key: "b", number: 2), to: old)
         cluster.run(for: .seconds(4))
         #expect(["not leader", "noLeader"].contains(cluster.replies[refusal]?.answer.word))
     }
 
-    /// Whoever asks while a release is under way may have come before it.
-    @Test func aRefusalStandsByWhatWasCommittedWhenItCame() {
+    /// A request that is concurrent with a release may be ordered before it.
+    @Test func refusalReflectsWhatWasCommittedWhenTheRequestArrived() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         guard let leader = cluster.leader else { return }
@@ -114,13 +113,13 @@ import Testing
     }
 
     /// A new leader has yet to learn what the last one committed.
-    @Test func aRefusalOfANewLeaderIsLookedAtAgain() {
+    @Test func newLeadersRefusalIsRechecked() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         let hold = cluster.answer(to: sale.hold([0], key: "a", number: 1))
         #expect(hold.word == "held")
         guard let old = cluster.leader else { return }
-        // Released, and the answer is out, before any other node knows that it is committed.
+        // The release is answered before any other node knows that it is committed.
         cluster.timings.linkMicroseconds = 5_000...5_000
         let release = cluster.submit(.releaseHold(sale.holdID(1)), to: old)
         cluster.run(atMost: .seconds(1)) { $0.replies[release] != nil }

@@ -60,7 +60,7 @@ import Testing
         return inventory
     }
 
-    /// Lets time pass; every call is answered alike.
+    /// Lets time pass, and gives every call the same answer.
     /// - Returns: the payments that the provider was asked about.
     private mutating func run(for span: Milliseconds, _ answer: ProviderResult) -> [PaymentID] {
         var asked: [PaymentID] = []
@@ -79,7 +79,7 @@ import Testing
         return asked
     }
 
-    @Test mutating func fewAreTriedAgainUntilTheProviderAnswers() {
+    @Test mutating func fewPaymentsAreRetriedUntilTheProviderAnswers() {
         let payments = inventory.openPayments().map(\.id)
         #expect(payments.count == 1_000)
         for payment in payments { driver.drive(.payment(payment), at: now) }
@@ -87,7 +87,7 @@ import Testing
         #expect(Set(run(for: .seconds(1), silence)).count == 1_000)
         let retries = run(for: .seconds(60), silence).count
         #expect(1_000...2_500 ~= retries, "\(retries) calls in a minute")
-        // Its first answer opens the way for all.
+        // The provider's first answer lets all payments continue.
         #expect(Set(run(for: .seconds(3), .absent)).count == 1_000)
     }
 }

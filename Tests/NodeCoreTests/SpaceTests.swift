@@ -5,7 +5,7 @@ import Raft
 import Simulation
 import Testing
 
-/// A disk that fills up costs the sale what is new, then its progress, and never a node.
+/// A filling disk first stops new work, then all writes, but never the node.
 @Suite struct SpaceTests {
     private static let freeBytesMin = 8_000
 
@@ -18,7 +18,7 @@ import Testing
 
     private static func leave(_ bytes: Int, to ids: [NodeID], _ cluster: inout NodeCluster) {
         for id in ids { cluster.handle(.freeSpace(bytes: bytes), at: id) }
-        // Until all have heard of it.
+        // Wait until all members have heard of it.
         cluster.run(for: Milliseconds(500))
     }
 
@@ -30,14 +30,14 @@ import Testing
             Self.leave(5_000, to: short, &cluster)
             cluster.run(for: .seconds(1))
             #expect(cluster.leader.map { !short.contains($0) } == true)
-            // The others are a majority, or it is short itself.
+            // The hold succeeds only if a majority still has room.
             let answer = cluster.answer(to: sale.hold([0], key: "k", number: 1)).word
             #expect(answer == (Set(short).count == 1 ? "held" : "storageFull"))
         }
     }
 
     /// Each has heard that the others have room.
-    @Test func disksThatFillUpTogetherDoNotPassLeadershipRound() {
+    @Test func disksThatFillUpTogetherDoNotRotateLeadership() {
         var (cluster, _) = Self.cluster()
         guard let leader = cluster.leader else { return }
         let leaderships = Self.leaderships(cluster)
@@ -60,14 +60,14 @@ import Testing
     }
 
     @Test(arguments: [1, 3])
-    func whatIsNewIsRefusedAndWhatHasBegunIsFinished(_ nodes: Int) {
+    func lowDiskSpaceRefusesNewHoldsButFinishesOpenOnes(_ nodes: Int) {
         var (cluster, sale) = Self.cluster(nodes)
         let hold = sale.hold([0], key: "k", number: 1)
         #expect(cluster.answer(to: hold).word == "held")
         #expect(cluster.answer(to: sale.hold([1], key: "l", number: 2)).word == "held")
         Self.leave(5_000, to: cluster.ids, &cluster)
         #expect(cluster.answer(to: sale.hold([2], key: "m", number: 3)).word == "storageFull")
-        // What state alone answers is answered.
+        // Requests that need no write are still answered.
         #expect(cluster.answer(to: hold).word == "held again")
         let taken = sale.hold([0], key: "n", number: 4)
         #expect(cluster.answer(to: taken).word == "seats unavailable")
@@ -79,7 +79,7 @@ import Testing
         #expect(cluster.answer(to: sale.hold([2], key: "m", number: 3)).word == "held")
     }
 
-    @Test func membersWithoutAnyRoomTakeNothingAndComeBack() {
+    @Test func membersWithFullDisksAcceptNoEntriesAndRecover() {
         var (cluster, sale) = Self.cluster()
         guard let leader = cluster.leader else { return }
         let others = cluster.ids.filter { $0 != leader }
@@ -98,8 +98,8 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    /// Behind entries that are under way others gather, and no entry will carry them.
-    @Test func whoWaitsForAnEntryIsToldWhenThereIsNoRoomForIt() {
+    /// Commands queue up behind the entries in flight, and no entry will carry them.
+    @Test func queuedCommandIsRefusedWhenTheDiskFills() {
         var cluster = NodeCluster(nodes: 1) {
             $0.freeBytesMin = Self.freeBytesMin
             $0.proposalsInFlightMax = 1
@@ -115,7 +115,7 @@ import Testing
         #expect(cluster.replies[late]?.answer.word == "storageFull")
     }
 
-    /// A client tries again, and each time a layout of megabytes would be written.
+    /// Otherwise each retry would write a layout of several megabytes.
     @Test func aVenueThatIsRefusedLeavesNothingInTheLog() {
         var (cluster, _) = Self.cluster()
         Self.leave(5_000, to: cluster.ids, &cluster)
@@ -130,8 +130,8 @@ import Testing
         #expect(cluster.core(leader).raft.lastPosition == before)
     }
 
-    /// A node that refuses clients something must not call itself fine.
-    @Test func everyNodeSaysWhatDoesNotWork() {
+    /// A node that refuses some requests must not report itself as healthy.
+    @Test func everyNodeReportsItsImpairments() {
         var (cluster, _) = Self.cluster()
         #expect(cluster.ids.map { Self.impairments(of: $0, &cluster) } == [[], [], []])
         Self.leave(5_000, to: Array(cluster.ids.prefix(2)), &cluster)
@@ -157,8 +157,8 @@ import Testing
         return status.impairments
     }
 
-    /// The system says that there is room, and the disk takes nothing.
-    @Test func whereNothingFitsNoLimitIsNeeded() {
+    /// The system reports free space, but the disk rejects writes.
+    @Test func zeroFreeBytesRefusesWritesEvenWithoutALimit() {
         var cluster = NodeCluster(nodes: 1)
         let sale = cluster.openSale()
         cluster.handle(.freeSpace(bytes: 0), at: NodeID(1))
@@ -185,8 +185,8 @@ import Testing
         #expect(cluster.answer(to: sale.hold([1], key: "l", number: 2)).word == "held again")
     }
 
-    /// A disk at its limit does not change its mind with every file.
-    @Test func roomMustBeMoreThanTheLimitToCountAgain() {
+    /// A disk at its limit must not flap with every file.
+    @Test func diskSpaceRecoversOnlyWellAboveTheLimit() {
         var (cluster, _) = Self.cluster(1)
         let id = NodeID(1)
         func spaces() -> [Headroom] {

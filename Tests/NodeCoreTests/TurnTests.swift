@@ -3,9 +3,9 @@ import Primitives
 import Simulation
 import Testing
 
-/// A host may leave out a turn that the core doesn't need, but for its ticks.
+/// A host may skip a turn that the core doesn't need, except for ticks.
 @Suite struct TurnTests {
-    @Test func aTurnThatIsNotNeededOnlyTicks() {
+    @Test func unneededCoreTurnOnlyTicks() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale(ttlSeconds: 1)
         var asked = 0
@@ -28,12 +28,12 @@ import Testing
                 #expect(effects.isEmpty)
             }
         }
-        // Else this has shown nothing.
+        // Otherwise the test has proved nothing.
         #expect(asked > 100)
     }
 
-    /// Nothing is late for it: as soon as something gathers, a turn is needed.
-    @Test func aRequestNeedsATurn() {
+    /// Skipping turns delays nothing, because any queued work needs a turn.
+    @Test func requestMakesTheCoreNeedATurn() {
         var cluster = NodeCluster(nodes: 1)
         let sale = cluster.openSale()
         cluster.run(for: .seconds(1))

@@ -4,7 +4,7 @@ import Primitives
 import Simulation
 import Testing
 
-/// Holds that ask for more than seats by name.
+/// Holds with options: picks, exchanges and annotations.
 @Suite struct WishTests {
     private static func hold(
         _ sale: NodeSale, key: String, _ fill: (inout NewWishes) -> Void
@@ -17,7 +17,7 @@ import Testing
                 holdBits: NodeSale.bits(Int(key.utf8.reduce(7) { $0 * 31 + UInt32($1) }))))
     }
 
-    @Test func buyersWhoLeaveTheChoiceDoNotRace() {
+    @Test func concurrentPicksDoNotConflict() {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         let requests = (0..<15).map { number in
@@ -34,7 +34,7 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func namesAreThoseOfTheLayout() {
+    @Test func holdOptionsMustNameSectionsAndSeatsOfTheLayout() {
         var cluster = NodeCluster(nodes: 1)
         let sale = cluster.openSale()
         let section = Self.hold(sale, key: "a") {
@@ -52,8 +52,8 @@ import Testing
         #expect(cluster.answer(to: missing).word == "wish orderNotExchangeable")
     }
 
-    /// A seller may say what seats cost, and has nothing to say of those that he doesn't know yet.
-    @Test func chosenSeatsCostWhatTheEventSays() {
+    /// A seller may set prices, but can't name seats that haven't been picked yet.
+    @Test func pickedSeatsCostTheEventsPrice() {
         var cluster = NodeCluster(nodes: 1)
         let sale = cluster.openSale()
         var hold = NewHold(
@@ -77,7 +77,7 @@ import Testing
         #expect(checkout.cluster.safety.violations == [])
     }
 
-    /// Members that are not updated yet know no difference, and go on exchanging.
+    /// Members that aren't upgraded yet don't check the order's user.
     @Test func olderMembersExchangeAsBefore() throws {
         var checkout = Checkout { $0.featureLevel = .chosenSeats }
         checkout.commit()
@@ -89,7 +89,7 @@ import Testing
         #expect(checkout.cluster.answer(to: .hold(hold)).word == "held")
     }
 
-    /// Shops may have sent one all along, and sell on while members are updated.
+    /// Shops may always have sent a reference, and must keep selling during an upgrade.
     @Test func olderMembersLeaveReferencesOut() {
         for (level, reference) in [(.checkouts, nil), (.current, "Order 17")]
             as [(FeatureLevel, String?)]
@@ -122,7 +122,7 @@ import Testing
     }
 
     /// A member that is not updated yet could not read these commands.
-    @Test func olderMembersAreWaitedFor() {
+    @Test func picksWaitForOlderMembers() {
         var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .eventChanges }
         let sale = cluster.openSale()
         let pick = Self.hold(sale, key: "k") { $0.pick = SeatPick(quantity: 2) }

@@ -2,11 +2,11 @@ package import Inventory
 package import Primitives
 package import SaleChecks
 
-/// Random clients at a sale of the real inventory, and the history of what they were told. Seats
-/// are drawn by Zipf's law, so that many clients want the same ones; some answers are lost, and
-/// some requests come again with their keys.
+/// Random clients at a sale of the real inventory, and the history of their answers. Seats are
+/// drawn by Zipf's law, so that many clients want the same ones. Some answers are lost, and some
+/// requests are retried with their keys.
 package struct RandomSale {
-    /// What kind of sale it is.
+    /// The parameters of a sale.
     package struct Plan: Sendable {
         package var seed: UInt64
         package var operationCount: Int
@@ -18,11 +18,11 @@ package struct RandomSale {
         package var maxSeatsPerUser: UInt32?
         /// How long ended holds are remembered; a history must not last longer.
         package var replayWindowSeconds = ExpireDue.replayWindowSecondsDefault
-        /// Of a hundred answers, so many are lost.
+        /// The percentage of answers that are lost.
         package var lostPercent: UInt64 = 5
-        /// Of a hundred requests, so many are about other clients' holds and orders.
+        /// The percentage of requests that are about other clients' holds and orders.
         package var foreignPercent: UInt64 = 2
-        /// Of a hundred turns, so many in which the provider speaks of an earlier payment.
+        /// The percentage of turns in which the provider reports on an earlier payment.
         package var lateDecisionPercent: UInt64 = 2
         /// Whether every entry is audited, and the inventory restored from its rows now and then.
         package var isAudited = false
@@ -54,7 +54,7 @@ package struct RandomSale {
         var phase = Phase.idle
         var holds: [HoldID] = []
         var orders: [OrderID] = []
-        /// What it asks for again, with the same key.
+        /// The request that the client will retry with the same key.
         var retry: ShardCommand?
     }
 
@@ -74,7 +74,7 @@ package struct RandomSale {
     private var audit: SaleAudit
     private var files: [RowTables]
     private var clients: [Client]
-    /// Payments that the provider may still speak of.
+    /// Payments that the provider may still report on.
     private var payments: [PaymentDetails] = []
     private var bits: UInt128 = 0
     /// How far offers have been read from the feed.
@@ -85,16 +85,16 @@ package struct RandomSale {
     private static let entriesBetweenRestarts: UInt64 = 300
     private static let shardCount = 4
 
-    /// Where the event is.
+    /// The event's shard.
     package static let shard = ShardID(3)
 
-    /// What the clients asked and were told.
+    /// The clients' requests and answers.
     package private(set) var history = History(clockTolerance: .zero)
-    /// Of the event's shard, entry by entry; none are kept unless the plan says so.
+    /// The changes of the event's shard, entry by entry. Empty unless the plan keeps them.
     package private(set) var deltas: [ShardDelta] = []
-    /// Rules that the rows break; none are looked for unless the plan says so.
+    /// The rules that the rows break. Empty unless the plan asks for an audit.
     package private(set) var violations: [Violation] = []
-    /// Of the state at the end.
+    /// The digest of the final state.
     package var digest: UInt64 { inventory.digest }
 
     /// Carries out the whole sale.
@@ -286,7 +286,7 @@ package struct RandomSale {
         let isLost = happens(plan.lostPercent)
         switch request {
         case .write(let command):
-            // Of the lost ones half were never received.
+            // Half of the lost requests were never received.
             let outcome = isLost && happens(50) ? nil : answer(to: command)
             let answer = isLost ? .unknown : outcome.map { .outcome($0) } ?? RecordedAnswer.unknown
             guard let action = Self.recorder.action(command, answer, at: returned) else {
@@ -323,7 +323,7 @@ package struct RandomSale {
         return apply(.shard(event.shard, command))
     }
 
-    /// The provider speaks of a payment: maybe once more, and maybe otherwise than before.
+    /// The provider reports on a payment, possibly again and with a different result.
     private mutating func decide(_ number: Int) {
         let payment = payments[number]
         let statuses = [ObservePayment.Status.succeeded, .succeeded, .declined, .cancelled]
@@ -333,7 +333,7 @@ package struct RandomSale {
             reference: "r", refund: RefundID(shard: event.shard, bits: nextBits()))
         if word.status == .declined { word.cause = DeclineCause.allCases[number % 6] }
         apply(.shard(event.shard, .observePayment(word)))
-        // Now and then a bank takes something back, or says so twice, or out of order.
+        // Now and then a bank reports a dispute, possibly twice or out of order.
         guard number % 16 == 0 else { return }
         let status = Dispute.Status.allCases[Int(truncatingIfNeeded: bits % 3)]
         let dispute = Dispute(reference: "d\(bits % 2)", status: status, amount: payment.amount)
@@ -375,7 +375,7 @@ package struct RandomSale {
     private mutating func restart() {
         var restored = Inventory(shardCount: Self.shardCount)
         do {
-            // The system shard first: events name venues.
+            // The system shard goes first, because events refer to venues.
             for file in files.reversed() { try restored.restore(file.image()) }
         } catch {
             return violations.append(Violation(.durability, "\(error)"))
@@ -386,7 +386,7 @@ package struct RandomSale {
         inventory = restored
     }
 
-    // MARK: chance
+    // MARK: randomness
 
     private var wallTime: WallTime { WallTime(now / 1_000_000) }
 

@@ -14,7 +14,7 @@ struct AcceptedPlanTests {
         #expect(faults("Section,Row,Seat\n♿\u{FE0F} Süd,نیم\u{200C}طبقه,1-2").isEmpty)
     }
 
-    @Test func blanksBehindASpreadsheetsMarkAreNoPartOfAName() throws {
+    @Test func spacesAfterASpreadsheetsApostropheAreNotPartOfAName() throws {
         #expect(try sections("Section,Row,Seat\n' S,A,1-2").hasPrefix(#"[{"id":"S","#))
     }
 }

@@ -2,7 +2,7 @@ import Testing
 
 @testable import API
 
-/// `PUT /venues/{id}/drawing` refuses what fits no venue before it does any work for each row.
+/// `PUT /venues/{id}/drawing` refuses a drawing that fits no venue before any work per row.
 struct DrawingBodyTests {
     private func refusal(section: String, rowCount: Int, row: String = "") -> String? {
         let rows = (1...rowCount).map { #""\#(row)\#($0)":[]"# }.joined(separator: ",")
@@ -15,7 +15,7 @@ struct DrawingBodyTests {
         }
     }
 
-    @Test func anIDLongerThanAnyVenuesIsRefused() {
+    @Test func drawingIDLongerThanAVenueAllowsIsRefused() {
         let id = String(repeating: "ж", count: 4_000)
         #expect(refusal(section: id, rowCount: 1_500)?.hasSuffix("128 bytes.") == true)
         #expect(refusal(section: "S", rowCount: 1, row: id)?.hasSuffix("128 bytes.") == true)
@@ -25,7 +25,7 @@ struct DrawingBodyTests {
         #expect(refusal(section: "S" + String(repeating: " ", count: 200), rowCount: 1) == nil)
     }
 
-    @Test func moreRowsThanAnyVenuesAreRefused() {
+    @Test func drawingWithMoreRowsThanAVenueAllowsIsRefused() {
         #expect(refusal(section: "S", rowCount: 20_000) == nil)
         #expect(refusal(section: "S", rowCount: 21_000)?.contains("larger than any venue") == true)
     }

@@ -35,7 +35,7 @@ struct DrawingTests {
         )
     }
 
-    @Test func thePlanGrowsAroundWhatLiesOutside() throws {
+    @Test func planGrowsToIncludeOutlyingSeats() throws {
         let drawing = try read(plan([(0, -300), (0, 300)])).plan.drawingBody
         #expect(text(drawing?["size"]) == "[600,600]")
         #expect(text(drawing?["seats"]) == #"{"S":{"A":[[110.50,0],[110.50,600]]}}"#)
@@ -85,7 +85,7 @@ struct DrawingTests {
         #expect(try text(shapes(balcony)?[1]) == #"{"points":[[300,210]],"text":"Balcony"}"#)
     }
 
-    @Test func anAreaThatCantBeReadCostsOnlyANote() throws {
+    @Test func unreadableAreaIsSkippedWithANote() throws {
         let file = try read(plan(areas: #"{"shape": "star"}, {"shape": "circle"}"#))
         #expect(file.plan.drawing?.shapeCount == 0)
         #expect(file.notes.first?.hasSuffix("left out: zones[0].areas[0], and 1 more") == true)

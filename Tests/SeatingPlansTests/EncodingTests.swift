@@ -18,7 +18,7 @@ struct EncodingTests {
             // Партер in Windows-1251, and Süd and Ränge in code page 850.
             "Ïàðòåð", "S\u{81}d", "R\u{84}nge",
         ])
-    func otherEncodingsAreRefused(_ section: String) throws {
+    func unsupportedEncodingsAreRefused(_ section: String) throws {
         let faults = faults(file(section))
         try #require(faults.count == 1)
         #expect(faults[0].hasPrefix("line 2 ") && faults[0].contains("Windows-1250"))
@@ -46,7 +46,7 @@ struct EncodingTests {
         #expect(try PlanFile(file(word)).notes.first?.contains("\"\(word)\"") == true)
     }
 
-    @Test func aLostLetterIsRefused() {
+    @Test func replacementCharacterIsRefusedAsAnEncodingError() {
         #expect(faults("Block,Row,Seat\nS\u{FFFD}d,A,1").first?.contains("encoding") == true)
     }
 }

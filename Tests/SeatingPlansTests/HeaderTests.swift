@@ -9,7 +9,7 @@ struct HeaderTests {
             "Sektor;Rząd;Miejsce", "Sekce;Řada;Sedadlo", "Zone;Rang;Place", "Zona;Fila;Asiento",
             "Settore;Fila;Posto", "Vak;Rij;Stoel", "Szektor;Sor;Szék", "Rang;Sitzreihe;Platz",
         ])
-    func columnsHaveMoreNames(_ header: String) throws {
+    func columnNamesAreRecognisedInManyLanguages(_ header: String) throws {
         #expect(try body("\(header)\nS;A;1-2") == body("Section;Row;Seat\nS;A;1-2"))
     }
 
@@ -43,7 +43,7 @@ struct HeaderTests {
             ("Seat\n12A\n12B", "such as 12A"), ("Row,From,To\nA,1,12", "no column is named Seat"),
             ("Reihe;Platz;bis\nA;1;12", "in one column"), ("Row Seat\nA 1-4", "commas"),
         ])
-    func aRefusalGivesTheTrueReason(_ text: String, _ reason: String) {
+    func headerRefusalGivesTheRealReason(_ text: String, _ reason: String) {
         #expect(faults(text).first?.contains(reason) == true)
     }
 
@@ -67,11 +67,11 @@ struct HeaderTests {
     }
 
     @Test(arguments: ["A,1 A,3 B,2 B,4 B,6 B,8 C,22", "A,1 A,2 B,3 B,4 C,5"])
-    func mostRowsShowThatNumbersAreSeats(_ lines: String) {
+    func singleNumbersAreSeatsIfMostRowsShowIt(_ lines: String) {
         #expect(faults("Row,Seat\n" + lines.replacing(" ", with: "\n")).isEmpty)
     }
 
-    @Test func rowsOfSeveralPossibleCountsGetANote() throws {
+    @Test func rowsWhoseNumbersMayBeCountsGetANote() throws {
         let notes = try PlanFile(Array("Row,Seats\nA,10\nA,11\nB,11\nB,12".utf8)).notes
         #expect(notes.first?.contains("not as a count") == true)
     }

@@ -1,7 +1,7 @@
 import API
 import Testing
 
-/// Ranges in other notations are read, and words are never taken for seats.
+/// Ranges in other notations are read, and words are never mistaken for seats.
 struct NotationTests {
     private func rows(_ text: String) throws -> [PlanRow] {
         guard case .rows(let rows) = try PlanFile(Array(text.utf8)).plan.sections[0].content else {
@@ -43,7 +43,7 @@ struct NotationTests {
             ("Nr. 1..Nr. 2", "Nr. 1,Nr. 2"), ("DA 1-2", "DA 1,DA 2"), ("AB 1-2", "AB 1,AB 2"),
             ("AL 1 - AL 2", "AL 1,AL 2"), ("sofa 1-2", "sofa 1,sofa 2"),
         ])
-    func listsAreContinued(_ cell: String, _ labels: String) throws {
+    func listsWithAnEllipsisAreExpanded(_ cell: String, _ labels: String) throws {
         #expect(try seats(cell) == labels)
     }
 
@@ -54,7 +54,7 @@ struct NotationTests {
             "Stehplatz 1", "Stage 2", "AB 1", "AL 1", "DA 1", "1 dx", "1 izq", "2 dcha.",
             "4 sinistra",
         ])
-    func aNameStaysAName(_ cell: String) throws { #expect(try seats(cell) == cell) }
+    func seatLabelIsKeptAsWritten(_ cell: String) throws { #expect(try seats(cell) == cell) }
 
     @Test(arguments: ["3 PMR", "Strapontin", "strapontin", "Notsitz", "Jump seat", "sofa 2"])
     func aDoubtfulNameGetsANote(_ cell: String) throws {
@@ -88,7 +88,7 @@ struct NotationTests {
         #expect(faults[0].hasPrefix("line 3, Seat \"\(cell)\": ") && faults[0].contains(reason))
     }
 
-    @Test func inCzechAMeansAnd() {
+    @Test func czechAIsNotReadAsARange() {
         #expect(faults("Řada;Sedadlo\n1;1 a 12").first?.contains("\"and\"") == true)
     }
 

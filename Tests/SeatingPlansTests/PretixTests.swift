@@ -34,7 +34,7 @@ struct PretixTests {
         """
     }
 
-    @Test func seatsStandByTheirPositionsAndGapsAreAisles() throws {
+    @Test func seatsAreOrderedByPositionAndGapsAreAisles() throws {
         let text = plan(
             zone(
                 "Stalls",
@@ -45,7 +45,7 @@ struct PretixTests {
                 + #""seats":["1","2","3",null,"4"]}]}]"#
         )
         #expect(try PlanFile(Array(text.utf8)).plan.name == "City Hall")
-        // What a rotated row has for zero.
+        // A rotated row has such values in place of zero.
         let upright = plan(
             zone(
                 "",
@@ -55,8 +55,8 @@ struct PretixTests {
         #expect(try sections(upright).contains(#"{"id":"A","seats":{"from":1,"to":3}}"#))
     }
 
-    /// An editor's row is one line without a gap, so an aisle makes two of it.
-    @Test func rowsOfOneNumberAreOne() throws {
+    /// A row in the editor has no gaps, so an aisle splits it into two rows.
+    @Test func rowsWithTheSameNumberAreMerged() throws {
         let text = plan(
             zone(
                 "Stalls", row("A", x: 120, seat("3", "0"), seat("4", "30")),
@@ -81,7 +81,7 @@ struct PretixTests {
                 + #""seats":["1"]}]}]"#)
     }
 
-    @Test func seatsFarApartAreNoNeighbours() throws {
+    @Test func seatsFarApartAreNotNeighbours() throws {
         let sides = row(
             "A", seat("1", "0", "One"), seat("2", "30"), seat("3", "60", "One"), seat("4", "90"))
         let pair = row("B", seat("1", "0"), seat("9", "90"))
@@ -99,7 +99,7 @@ struct PretixTests {
         #expect(try sections(alone).contains(#"["1",null,"2"]"#))
     }
 
-    @Test func whatPretixAnswersHasThePlanInside() throws {
+    @Test func planIsExtractedFromAPretixResponse() throws {
         let text = plan(zone("Stalls", row("A", seat("1", "0"))))
         #expect(try body(#"{"id": 7, "name": "x", "layout": \#(text)}"#) == body(text))
         #expect(try body("```json\n// of the hall\n\(text)\n```\n") == body(text))

@@ -14,7 +14,7 @@ func sections(_ text: String) throws -> String {
     return String(whole.dropFirst(#"{"name":"H","sections":"#.count).dropLast())
 }
 
-/// What a file is refused for; empty when it is read.
+/// The file's faults, or none if it is accepted.
 func faults(_ text: String) -> [String] { faults(Array(text.utf8)) }
 
 func faults(_ bytes: [UInt8]) -> [String] {

@@ -1,7 +1,7 @@
 import API
 import Testing
 
-/// What people write into the cell of a row's seats.
+/// The ways in which people write a row's seats into a cell.
 struct SeatCellTests {
     private func row(_ cell: String, accessible: String = "") throws -> String {
         let text = try sections("Row;Seat;Wheelchair\nA;\(cell);\(accessible)\nA;999;")
@@ -48,14 +48,14 @@ struct SeatCellTests {
             ("1,,3", "between two commas"),
             ("1-99999999", "is a range of more than 1000000 numbers; correct its ends"),
         ])
-    func whatMayMeanTwoThingsIsRefused(_ cell: String, _ reason: String) throws {
+    func ambiguousSeatCellIsRefused(_ cell: String, _ reason: String) throws {
         let faults = faults("Row;Seat\nA;1-9\nB;\(cell)\nB;999")
         try #require(faults.count == 1)
         #expect(faults[0].hasPrefix("line 3, Seat \"\(cell)\": "))
         #expect(faults[0].contains(reason))
     }
 
-    @Test func aLineMayBeAboutSeveralRows() throws {
+    @Test func lineMayDescribeSeveralRows() throws {
         let text = "Row,Seat\n1-3,1-20\n\"A, B\",1-10\n\"Box 1, left\",1-2"
         let rows = try sections(text).split(separator: #"{"id":""#).dropFirst(2).map {
             String($0.prefix { $0 != "\"" })
@@ -69,7 +69,7 @@ struct SeatCellTests {
     }
 
     /// Twenty seats, or number 20?
-    @Test func aRowsOnlyNumberMayBeItsLength() {
+    @Test func singleNumberThatMayBeARowLengthIsRefused() {
         #expect(
             faults("Row,Seats\nA,20\nB,1\nC,1\nC,2\nD,7-7") == [
                 #"line 2, Seats "20": may be one seat or 20 seats; write 20-20 or 1-20"#

@@ -1,8 +1,8 @@
 import Testing
 
-/// Every line that can't be read is named, with what would be right.
+/// Every unreadable line is named, with advice on how to fix it.
 struct TableFaultTests {
-    @Test func eachLineIsNamed() {
+    @Test func everyFaultyLineIsNamed() {
         let text = """
             Section,Row,Seat,Accessible,Standing
             Stalls,A,1-12,maybe,
@@ -53,7 +53,7 @@ struct TableFaultTests {
                 "line 2, Color \"?[1m\": contains a control character"
             ),
         ])
-    func aFileThatIsNoPlanSaysWhy(_ text: String, _ reason: String) throws {
+    func fileThatIsNotAPlanIsRefusedWithTheReason(_ text: String, _ reason: String) throws {
         let faults = faults(text)
         try #require(faults.count == 1)
         #expect(faults[0].contains(reason))
@@ -65,7 +65,7 @@ struct TableFaultTests {
             faults(bytes) == ["line 2: the file mixes encodings; save it as UTF-8"])
     }
 
-    @Test func limitsAreThoseOfAVenue() {
+    @Test func planHasTheLimitsOfAVenue() {
         let rows = (1...21).map { "R\($0),1-50000" }.joined(separator: "\n")
         #expect(
             faults("Row,Seat\n" + rows) == [

@@ -1,7 +1,7 @@
 @testable import API
 import Testing
 
-/// Tables of seats that mean one thing, however they were typed and saved.
+/// A table of seats has the same meaning however it was typed and saved.
 struct TableTests {
     private let hall = """
         Section,Row,Seat,Accessible,Standing
@@ -44,7 +44,7 @@ struct TableTests {
         #expect(try body(text.replacing("1/2/2a", with: "1,2,2a")) == meaning)
     }
 
-    @Test func whatSpreadsheetsAddDoesNotMatter() throws {
+    @Test func titlesAndPaddingFromSpreadsheetsAreIgnored() throws {
         let title = "Seats of the hall,,,,\nas of 2026-12-01,,,,\n,,,,\n" + hall + ",,,,\n , ,,,\n"
         #expect(try body(title) == meaning)
         #expect(try PlanFile(Array(title.utf8)).notes == ["the column names are in line 4"])
@@ -75,7 +75,7 @@ struct TableTests {
                 + #"{"id":"B","seats":["1","2","4"]}]}]"#)
     }
 
-    @Test func aSectionMayStandAboveItsRows() throws {
+    @Test func sectionMayBeNamedOnceAboveItsRows() throws {
         let text = "Section,Row,Seat\nStalls,,\n,A,1-2\n,B,1-2\nBalcony,A,1-2\n,B,1-2"
         let file = try PlanFile(Array(text.utf8))
         #expect(file.plan.sections.map(\.id) == ["Stalls", "Balcony"])
@@ -84,7 +84,7 @@ struct TableTests {
             file.notes == ["lines without a section belong to the one above: 1, from line 6 on"])
     }
 
-    @Test func coloursAndNamesAreTheSections() throws {
+    @Test func colourAndNameColumnsApplyToTheSection() throws {
         let text = "Block,Section name,Colour,Row,Seat\nS,Stalls,#aa3322,A,1-2\nS,,,B,1-2"
         #expect(try sections(text).hasPrefix(##"[{"id":"S","name":"Stalls","color":"#aa3322","##))
     }

@@ -10,13 +10,13 @@ struct VenueBodyTests {
         + #"{"id":"","name":"Balcony","rows":[{"id":"Z","seats":["1"]}]},"#
         + #"{"id":"PIT","name":"Pit","standing":40}]}"#
 
-    @Test func aBodyIsPassedOn() throws {
+    @Test func venueBodyIsPassedThrough() throws {
         #expect(try body(venue) == venue)
         let file = try PlanFile(Array(venue.utf8))
         #expect(file.format == .venue && file.plan.name == "H")
     }
 
-    @Test func aVenueAsTheAPIAnswersItIsABody() throws {
+    @Test func venueResponseIsAcceptedAsAFile() throws {
         let answer = venue.replacing(#"{"name":"H""#, with: #"{"venue_id":"ven_1","name":"H""#)
             .replacing(#"{"from":0,"to":5}"#, with: #"["0","1","2","3","4","5"]"#)
         #expect(try body(answer) == venue)
@@ -46,7 +46,7 @@ struct VenueBodyTests {
             (#""id":"B""#, #""id":"A""#, "the seat S-A-1 already appears in sections[0].rows[0]"),
             (#""id":"PIT""#, #""id":"S""#, "is the id of an earlier section"),
         ])
-    func whatTheAPIWouldRefuseIsNamed(_ right: String, _ wrong: String, _ reason: String) {
+    func faultsThatTheAPIWouldRefuseAreNamed(_ right: String, _ wrong: String, _ reason: String) {
         let faults = faults(venue.replacing(right, with: wrong))
         #expect(faults.contains { $0.contains(reason) })
     }

@@ -1,15 +1,15 @@
 import Inventory
 import Primitives
 
-// Judging answers: what a refusal claims must be so, and what was accepted must be there.
+// Checks of answers. A refusal's claim must be true, and an accepted change must be stored.
 
 extension Outcome {
     var refusal: Refusal? { if case .refused(let refusal) = self { refusal } else { nil } }
 }
 
 extension Refusal {
-    /// Whether a request without a key may get this answer when it comes again after a success.
-    var mayFollowItself: Bool {
+    /// Whether a keyless request may get this answer when it is repeated after a success.
+    var mayAnswerARepeat: Bool {
         switch self {
         // A hold is extended once, and one without seats has ended.
         case .limitExceeded(.extensions), .holdReleased: true
@@ -28,7 +28,7 @@ extension Command {
 }
 
 extension ShardCommand {
-    /// What comes of the same request when it is sent again.
+    /// The command that a retry of the same request produces.
     func again(_ sale: inout Sale) -> ShardCommand {
         switch self {
         case .hold(var hold):
@@ -48,7 +48,7 @@ extension ShardCommand {
 }
 
 extension Inventory {
-    /// Whether what the command sets is there as it was sent, byte by byte.
+    /// Whether the command's values are stored exactly as they were sent.
     func has(_ command: Command, by outcome: Outcome) -> Bool {
         guard outcome.refusal == nil else { return true }
         switch command {
@@ -74,7 +74,7 @@ extension Inventory {
 }
 
 extension Sale {
-    /// What is not so of a refusal; nil when it is true, or nobody can tell.
+    /// The false claim in a refusal, or nil if the refusal is true or can't be checked.
     func lie(in refusal: Refusal, to command: Command) -> String? {
         switch (refusal, command) {
         case (.feature(.waitingRoom(.admissionRequired)), .shard(_, .hold(let hold))):
@@ -94,7 +94,7 @@ extension Sale {
         }
     }
 
-    /// The same of a refund, which says that money came too late for its seats.
+    /// The false claim in a refund that says the money came too late for its seats.
     func lie(in refund: RefundRow) -> String? {
         guard refund.reason == RefundReason.seatsTaken.rawValue, refund.createdAt == now,
             let payment = inventory.refund(refund.id)?.payment,
@@ -114,7 +114,7 @@ extension Sale {
             at: content.event)
     }
 
-    /// - Parameter more: seats that the user would have besides.
+    /// - Parameter more: the additional seats that the user would have.
     private func lie(in max: UInt32, of user: String, _ more: Int, at event: EventID) -> String? {
         var inventory = inventory
         inventory.findHolds(ofEvent: event)

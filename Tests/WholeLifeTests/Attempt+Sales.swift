@@ -1,9 +1,9 @@
 import Inventory
 import Primitives
 
-// What buyers and sellers do.
+// Commands of buyers and sellers.
 extension Attempt {
-    /// A hold by somebody who has his turn where there is a waiting room.
+    /// A hold by a buyer who is admitted, if there is a waiting room.
     private static func hold(
         _ show: Show, _ sale: inout Sale, _ seats: [SeatIndex], user: String = "guest",
         amounts: [Int64]? = nil, wishes: HoldWishes? = nil
@@ -35,7 +35,7 @@ extension Attempt {
         },
     ]
 
-    /// Each order's buyer wants others for some of his seats.
+    /// Each order's buyer exchanges some of their seats.
     static let exchanges = [1, 2].map { count in
         Attempt("\(count) for another") { show, sale in
             show.orders.enumerated().map { place, known in
@@ -118,7 +118,7 @@ extension Attempt {
     ]
 }
 
-// What becomes of payments and orders.
+// Commands on payments and orders.
 extension Attempt {
     static let tracks = [
         Attempt("") { show, _ in

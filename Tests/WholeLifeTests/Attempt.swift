@@ -11,7 +11,7 @@ struct Attempt: Sendable {
         self.commands = { show, sale in commands(show, &sale).map { .shard(Sale.shard, $0) } }
     }
 
-    /// One that concerns no event.
+    /// An attempt that concerns no event.
     init(_ name: String, _ command: SystemCommand...) {
         self.name = name
         commands = { show, _ in
@@ -114,7 +114,7 @@ extension Attempt {
 
     fileprivate static let changes = [
         change("name") { change, _ in change.name = "Tea" },
-        // Equal to what it was, but not in its bytes.
+        // Equal to the old name as a string, but with different bytes.
         change("spelling") { change, _ in change.name = "Caf\u{E9}" },
         change("start") { change, sale in change.startsAt = sale.now + .seconds(90_000) },
         change("end") { change, sale in change.endsAt = .some(sale.now + .seconds(100_000)) },
@@ -163,7 +163,7 @@ extension Attempt {
     }
 }
 
-// What time does.
+// Commands that time triggers.
 extension Attempt {
     /// Once for all events of the shard.
     fileprivate static let expiries = [

@@ -1,7 +1,7 @@
 import Inventory
 
-/// Every command of the log, once. Whoever adds one is led here by the compiler, and from here to
-/// `attempts`.
+/// Every command of the log, once. If you add a command, the compiler leads you here, and from here
+/// to `attempts`.
 enum CommandName: String, CaseIterable {
     case importVenuePart, publishVenue, keepWebhook, expireSystem
     case amendVenue
@@ -80,7 +80,7 @@ enum CommandName: String, CaseIterable {
             }
     }
 
-    /// Whether the command is a step of something that goes on: the same again does the next one.
+    /// Whether the command is one step of a longer job, so that repeating it takes the next step.
     var isStep: Bool {
         switch self {
         case .expireSystem, .expireDue, .archiveEvent, .purgeEvent: true
@@ -101,7 +101,7 @@ enum CommandName: String, CaseIterable {
         }
     }
 
-    /// Whether a leader proposes it where all members can do this.
+    /// Whether a leader proposes the command at this feature level.
     func isKnown(at level: FeatureLevel) -> Bool {
         level >= .wholeLives
             || ![

@@ -2,8 +2,8 @@ import Inventory
 import Primitives
 
 extension Sale {
-    /// Everybody has his last word, everything is cancelled that can be, time passes, and events
-    /// are archived and forgotten.
+    /// Settles every payment, cancels everything that can be cancelled, lets time pass, and
+    /// archives and purges the events.
     mutating func finish(_ events: [EventID]) {
         for payment in inventory.openPayments() {
             guard payment.provider == PaymentRow.external else {
@@ -34,7 +34,7 @@ extension Sale {
         }
         for event in events { forget(event) }
         pass(.seconds(1))
-        // Each step forgets one event's rows, once the feed speaks of it no more.
+        // Each step purges one event's rows, once the feed no longer refers to the event.
         let step = ExpireDue(limit: .max, replayWindowSeconds: 0, feedSeconds: 0)
         var written: Int
         repeat {
@@ -43,7 +43,7 @@ extension Sale {
         } while deltas.count > written
     }
 
-    /// As far as it goes.
+    /// Archives and purges the event as far as possible.
     private mutating func forget(_ event: EventID) {
         let step = RetireEvent(event: event, ageMinSeconds: 0, limit: 50)
         while let stage = inventory.stage(of: event) {

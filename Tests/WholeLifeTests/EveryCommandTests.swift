@@ -2,12 +2,12 @@ import Inventory
 import SaleChecks
 import Testing
 
-/// Every command of the log, in every way, at an event in every phase and setting, with everything
-/// that people can have of one.
-@Suite struct EveryCommand {
-    /// What the last release does, and what this program does.
+/// Every command of the log, used in every way, at events in every phase and setting, with buyers
+/// in every role.
+@Suite struct EveryCommandTests {
+    /// Runs at the last release's level and at the current one.
     @Test(arguments: [FeatureLevel.chosenSeats, .current])
-    func keepsEveryPromiseInEveryState(level: FeatureLevel) throws {
+    func everyCommandKeepsEveryPromiseInEveryState(level: FeatureLevel) throws {
         let stage = try Stage(level: level)
         var violations = stage.repertoire.sale.violations
         if let flaw = stage.flaw { violations.append(Violation(.verifiable, flaw)) }
@@ -23,7 +23,7 @@ import Testing
         expectKnownFaults(violations, at: level)
     }
 
-    /// Whatever is wrong must be known, and what is known must be wrong.
+    /// Every violation must be a known fault, and every known fault must occur.
     private func expectKnownFaults(_ violations: [Violation], at level: FeatureLevel) {
         var unknown = violations
         for fault in KnownFault.all where fault.isPresent(at: level) {

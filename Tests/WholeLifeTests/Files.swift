@@ -20,7 +20,7 @@ final class Files {
         store = try SeatStore(directory: directory.path, identity: identity, mode: .create)
     }
 
-    /// Those that another node has after it has taken a snapshot, or was restored.
+    /// The files that another node has after installing a snapshot, or after a restore.
     init(snapshotOf origin: Files) throws {
         directory = try ScratchDirectory()
         var identity = origin.identity
@@ -36,15 +36,15 @@ final class Files {
 
     func write(_ deltas: [ShardDelta]) throws { try store.write(deltas) }
 
-    /// What a start makes of them.
+    /// The inventory that a starting node loads from the files.
     func started() throws -> Inventory {
         var inventory = Inventory(shardCount: identity.shardCount)
-        // The system shard first: events name venues.
+        // The system shard goes first, because events refer to venues.
         for image in try images().reversed() { try inventory.restore(image) }
         return inventory
     }
 
-    /// What `holdfast verify` says of them; nil when all is well.
+    /// The flaws that `holdfast verify` finds in the files, or nil if there are none.
     func flaw() throws -> String? {
         let copy = try Files(snapshotOf: self)
         let verification = Verification(shards: copy.directory.path, log: nil)
@@ -57,7 +57,7 @@ final class Files {
 
     func images() throws -> [ShardImage] { try store.loadAll() }
 
-    /// Of events, and of all that belongs to them.
+    /// The number of rows of events and everything that belongs to them.
     func rowCount() throws -> Int {
         try images().reduce(0) { sum, image in
             sum + image.events.count + image.holds.count + image.orders.count
@@ -66,11 +66,11 @@ final class Files {
         }
     }
 
-    /// The highest of any of them.
+    /// The highest format of any file.
     var format: Int { store.shards.reduce(0) { max($0, $1.format) } }
 }
 
-/// A directory that goes with the value.
+/// A directory that is deleted with this object.
 private final class ScratchDirectory {
     let path: String
 

@@ -2,13 +2,13 @@ import Inventory
 import Primitives
 import Testing
 
-/// Tables lose their beginning once more than 1,024 rows are forgotten. Whoever reads on from there
-/// must not notice. A wrong read ends the process, so each test has one of its own.
-@Suite struct AfterAThousandForgotten {
-    /// More than a piece of any table has.
+/// A table frees its first chunk once more than 1,024 rows are purged. Later reads must not notice.
+/// A wrong read ends the process, so each test runs in its own.
+@Suite struct LongLifeTests {
+    /// More than one chunk of any table holds.
     private static let count = 1_100
 
-    @Test func eventsTheirMoneyIsCounted() async {
+    @Test func moneyIsCountedAfterAThousandEventsArePurged() async {
         await #expect(processExitsWith: .success) {
             let sale = Self.saleWithoutItsFirstEvents()
             #expect(sale.inventory.ledger().unbalancedEvents == 0)
@@ -16,7 +16,7 @@ import Testing
         }
     }
 
-    @Test func ordersANodeStarts() async {
+    @Test func nodeStartsAfterAThousandOrdersArePurged() async {
         await #expect(processExitsWith: .success) {
             let sale = Self.saleWithoutItsFirstOrders()
             let started = try sale.restarted()
@@ -24,7 +24,7 @@ import Testing
         }
     }
 
-    @Test func rowsAllElseGoesOn() async {
+    @Test func saleContinuesAfterAThousandRowsArePurged() async {
         await #expect(processExitsWith: .success) {
             for sale in [Self.saleWithoutItsFirstEvents(), Self.saleWithoutItsFirstOrders()] {
                 var (running, started) = (sale, sale)
@@ -47,7 +47,7 @@ import Testing
         return sale
     }
 
-    /// All at one event, which sells one seat again and again; and as many holds without an order.
+    /// One event sells the same seat again and again, and has as many holds without an order.
     static func saleWithoutItsFirstOrders() -> Sale {
         var sale = Sale(level: .current)
         sale.publishVenue()
@@ -101,7 +101,7 @@ extension Sale {
         return sell(at: show)
     }
 
-    /// Whatever a node reads of all events together.
+    /// Makes every read that spans all events.
     fileprivate func readEverything() {
         var inventory = inventory
         #expect(inventory.eventCounts == EventCounts(live: 1))

@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 /// A file that lacks a row is set aside, whichever row it is. It never ends the process.
-@Suite struct ALostRow {
+@Suite struct LostRowTests {
     private static func image() throws -> ShardImage {
         let repertoire = Repertoire(level: .current, phases: [.onSale])
         let files = try Files()
@@ -11,7 +11,7 @@ import Testing
         return try #require(try files.images().first { $0.shard == Sale.shard })
     }
 
-    /// Whether a start notices that each row of a table is missed, one at a time.
+    /// Removes each row of a table in turn, and expects a starting node to notice.
     static func isMissed<Row>(_ table: WritableKeyPath<ShardImage, [Row]>) throws {
         let image = try image()
         #expect(!image[keyPath: table].isEmpty)
@@ -22,7 +22,7 @@ import Testing
         }
     }
 
-    @Test func isNoticed() throws {
+    @Test func lostRowOfACoreTableIsNoticed() throws {
         try Self.isMissed(\.events)
         try Self.isMissed(\.holds)
         try Self.isMissed(\.orders)

@@ -3,8 +3,8 @@ import Primitives
 import SaleChecks
 import Testing
 
-/// Two ways that lead to the same must not differ in what they leave.
-@Suite struct OtherWays {
+/// Two ways to the same result must leave the same state.
+@Suite struct OtherWaysTests {
     private let show = Show(.onSale, .plain, number: 0)
     private var sale = Sale(level: .current)
     private let order: OrderView
@@ -18,7 +18,7 @@ import Testing
         order = try #require(show.orders.first?.order)
     }
 
-    /// What an order is like after these cancellations.
+    /// The order's state after these cancellations.
     private func cancelled(_ parts: [[SeatIndex]]) -> [Int64] {
         var sale = sale
         for seats in parts {
@@ -29,12 +29,12 @@ import Testing
         return [view?.amount ?? -1, view?.refunded ?? -1]
     }
 
-    @Test func seatsAreCancelledOneByOne() {
+    @Test func cancellingSeatBySeatEqualsCancellingAtOnce() {
         #expect(cancelled([order.seats]) == cancelled(order.seats.map { [$0] }))
     }
 
-    /// A restored backup is another way from where it was taken. The provider knows both.
-    @Test func anIDNamesOneRefund() {
+    /// A restored cluster may take another way from the backup, and the provider sees both.
+    @Test func refundIDNamesOnlyOneRefundAcrossHistories() {
         var ways: [(inout Sale) -> Void] = [
             { [order] sale in
                 let refund = sale.refundID(of: order.id)
@@ -59,7 +59,7 @@ import Testing
 }
 
 extension Sale {
-    /// For one seat at a tenth of the price.
+    /// Exchanges the seats for one seat at a tenth of the price.
     fileprivate mutating func exchange(
         _ seats: ArraySlice<SeatIndex>, of order: OrderView, at show: Show
     ) {

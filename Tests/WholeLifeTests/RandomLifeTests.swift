@@ -4,10 +4,9 @@ import Primitives
 import SaleChecks
 import Testing
 
-/// The same commands, one after the other by chance, with restarts in between; in the end nothing
-/// is left of anything.
-@Suite struct RandomLives {
-    /// `HOLDFAST_LIVES` asks for more than every run of the tests can.
+/// The same commands in random order, with restarts in between.
+@Suite struct RandomLifeTests {
+    /// Set `HOLDFAST_LIVES` to run more seeds than an ordinary test run has time for.
     private static let count =
         ProcessInfo.processInfo.environment["HOLDFAST_LIVES"].flatMap(UInt64.init) ?? 6
 
@@ -15,7 +14,7 @@ import Testing
     private static let regressions: [UInt64] = [48, 77]
 
     @Test(arguments: Array(1...count) + regressions.filter { $0 > count })
-    func leaveNothingBehind(seed: UInt64) throws {
+    func randomLifeLeavesNoRowsBehind(seed: UInt64) throws {
         var life = try RandomLife(seed: seed)
         for _ in 0..<20 { try life.goOn(steps: 12) }
         try life.finish()
@@ -57,7 +56,7 @@ private struct RandomLife {
         sale.look(at: &shows[place])
         let name = attempt.name.isEmpty ? command.rawValue : "\(command.rawValue) \(attempt.name)"
         let text = "\(name), \(stage(of: shows[place]))"
-        // What no start would survive ends no life.
+        // Skips attempts that are known to leave files from which no node can start.
         let known = Violation(.filesAreSound, text)
         guard !KnownFault.all.contains(where: { $0.explains(known, at: level) }) else { return }
         for command in attempt.commands(shows[place], &sale) where random.next(below: 3) == 0 {
@@ -78,7 +77,7 @@ private struct RandomLife {
         }
     }
 
-    /// What was written is all that the next process knows.
+    /// The next process knows only what was written.
     private mutating func restart() throws {
         try files.write(sale.deltas)
         sale.deltas = []

@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-/// A sale with an event in every phase and setting, each with everything that people can have.
+/// A sale with an event in every phase and setting, each with buyers in every role.
 struct Repertoire {
     var sale: Sale
     var shows: [Show] = []
@@ -25,7 +25,7 @@ struct Repertoire {
         let ended = shows.indices.filter { shows[$0].phase.isPast || shows[$0].phase == .woundUp }
         makeWishes(at: ended)
         for place in ended { sale.enter(&shows[place]) }
-        // What ends things would end these, too.
+        // These come last, because the steps that end other holds would end them too.
         let others = shows.indices.filter { !ended.contains($0) }
         for place in others { sale.cast(.lapsed, &shows[place]) }
         makeWishes(at: others)
@@ -33,7 +33,7 @@ struct Repertoire {
         sale.pass(.seconds(15))
     }
 
-    /// Hands over what the files lack.
+    /// Writes the pending changes to the files.
     mutating func writeRows(to files: Files) throws {
         try files.write(sale.deltas)
         sale.deltas = []

@@ -1,8 +1,8 @@
 import Inventory
 import Testing
 
-/// A role that could not get what it is about would prove nothing.
-@Test func everybodyHasWhatHeShould() {
+/// A role that failed to reach its state would prove nothing.
+@Test func everyRoleReachesItsState() {
     let repertoire = Repertoire(level: .current, phases: [.onSale])
     let (inventory, show) = (repertoire.sale.inventory, repertoire.shows[0])
     let found = Role.allCases.map { role in

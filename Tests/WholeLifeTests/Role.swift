@@ -1,23 +1,23 @@
 import Inventory
 import Primitives
 
-/// What somebody can have of an event. Each has a row of seats, and is a user of his own.
+/// The states that a buyer can be in. Each role has its own row of seats and its own user.
 enum Role: String, CaseIterable {
     // Time has to pass for these.
     case expired, cancelling, overdue, unpaid
     case held, grown, priced, kept, released
     case paying, invoiced, promised, declined, failed
     case booked, sold, free, parted, cancelled, repaid, unrefundable, given, disputed, keptToTheEnd
-    /// His money came when somebody else had the seats.
+    /// The payment succeeded after somebody else got the seats.
     case tooLate
     case paidTwice
-    /// Some of his seats were exchanged for dearer ones, or all for a cheaper one.
+    /// Some seats were exchanged for more expensive ones, or all for a cheaper one.
     case moved, movedDown
-    /// He is about to exchange some.
+    /// An exchange is in progress.
     case moving, movingDown, movingByCard, movingByInvoice, movingLate
-    /// The same, and the order that had them was cancelled since.
+    /// An exchange is in progress, but the old order has since been cancelled.
     case movingInVain
-    /// His time is over, and no entry has said so yet.
+    /// The hold has lapsed, but its expiry isn't written yet.
     case lapsed
 
     var takesTime: Bool {
@@ -36,7 +36,7 @@ enum Role: String, CaseIterable {
 }
 
 extension Sale {
-    /// Gives the role what it has.
+    /// Brings the role into its state.
     mutating func cast(_ role: Role, _ show: inout Show) {
         switch role {
         case .expired: hold(role, &show, ttl: 10)
@@ -124,7 +124,7 @@ extension Sale {
         show.requests.append((role, command))
     }
 
-    /// Sells two seats by card, and goes on with the order.
+    /// Sells two seats by card, and returns the order.
     @discardableResult
     private mutating func order(_ role: Role, _ show: inout Show) -> OrderID? {
         guard let payment = pay(role, &show) else { return nil }

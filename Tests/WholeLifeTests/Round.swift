@@ -2,14 +2,14 @@ import Inventory
 import Primitives
 import SaleChecks
 
-/// One attempt at every event of a repertoire, and what is wrong with it. Everybody begins from the
-/// same state, which is copied.
+/// One attempt at every event of a repertoire, and the violations that it causes. Every round
+/// starts from a copy of the same state.
 struct Round {
     private let command: CommandName
     private let attempt: Attempt
     private let shows: [Show]
     private var sale: Sale
-    /// The same, restarted before the attempt.
+    /// The sale's inventory, restarted before the attempt.
     private var restarted: Inventory
     private(set) var violations: [Violation] = []
     private(set) var hasEffect = false
@@ -32,7 +32,7 @@ struct Round {
         if !sale.deltas.isEmpty { checkFiles(stage) }
     }
 
-    /// As `KnownFault` names places: "giveOrder, archived plain: …".
+    /// Names the place as `KnownFault` does: "giveOrder, archived plain: …".
     private mutating func add(_ rule: Violation.Rule, _ what: String, at show: Show? = nil) {
         let place = show.map { ", \($0.phase.rawValue) \($0.setting.rawValue)" } ?? ""
         violations.append(Violation(rule, "\(name)\(place): \(what)"))
@@ -46,7 +46,7 @@ struct Round {
 
     private mutating func carryOut(at show: Show) {
         for command in attempt.commands(show, &sale) {
-            // To choose seats ends holds that have lapsed, whatever comes of it.
+            // A pick ends lapsed holds, whatever its outcome.
             let judged =
                 command.isChoice
                 ? nil : sale.inventory.judge(command, at: sale.now, by: sale.level)
@@ -77,7 +77,7 @@ struct Round {
         } else if !self.command.isStep {
             switch sale.inventory.judge(command, at: sale.now, by: sale.level) {
             case nil: add(.onceIsEnough, "has an effect again: \(command)", at: show)
-            case .refused(let refusal)? where !refusal.mayFollowItself:
+            case .refused(let refusal)? where !refusal.mayAnswerARepeat:
                 add(.onceIsEnough, "\(outcome), and then \(refusal)", at: show)
             case _?: break
             }
@@ -93,7 +93,7 @@ struct Round {
         }
         for change in changes.lazy.flatMap(\.seats)
         where change.before.state == .booked && change.after.state != .booked {
-            // They have their numbers by their places.
+            // Events are numbered by their position.
             let event = shows[Int(change.eventNumber) - 1]
             let history = sale.inventory.history(of: change.seat, at: event.event)
             if history.map({
@@ -107,7 +107,7 @@ struct Round {
         }
     }
 
-    /// Whoever asks again, with his key, gets an answer to what he asked.
+    /// A retry with the same key must get the answer to its original request.
     private mutating func repeatRequests(at show: Show) {
         for request in show.requests {
             let command = request.command.again(&sale)
@@ -119,7 +119,7 @@ struct Round {
         }
     }
 
-    // MARK: what is kept
+    // MARK: stored state
 
     private mutating func checkFeed(since before: Inventory) {
         let isForgetting = attempt.name.hasPrefix("after")
@@ -146,12 +146,12 @@ struct Round {
     }
 }
 
-/// What all rounds begin from: the sale, and its files.
+/// The sale and the files from which all rounds start.
 struct Stage {
     let repertoire: Repertoire
     let restarted: Inventory
     private let files: Files
-    /// What `holdfast verify` has against the files before anything is tried.
+    /// The flaws that `holdfast verify` finds in the files before any attempt.
     let flaw: String?
 
     init(level: FeatureLevel) throws {
@@ -163,7 +163,7 @@ struct Stage {
         flaw = try files.flaw()
     }
 
-    /// Why no node would start with the sale's files, or not in its state.
+    /// Why a node would fail to start from the sale's files, or start in another state.
     func fault(inFilesOf sale: Sale) -> String? {
         do {
             let copy = try Files(snapshotOf: files)

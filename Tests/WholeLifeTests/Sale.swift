@@ -2,21 +2,21 @@ import Inventory
 import Primitives
 import SaleChecks
 
-/// A sale of the real inventory, fed one entry a command. The audit judges every entry, and the
+/// A sale of the real inventory, fed one command per entry. The audit judges every entry, and the
 /// rows wait to be written to files.
 struct Sale {
     static let shard = ShardID(0)
     static let start = WallTime(1_800_000_000_000)
 
-    /// By whose rules entries are applied.
+    /// The feature level at which entries are applied.
     let level: FeatureLevel
     var inventory = Inventory(shardCount: 1)
     private var audit: SaleAudit
     private(set) var index = LogIndex.zero
     var now = Sale.start
-    /// Those that are not in the files yet.
+    /// The deltas that aren't in the files yet.
     var deltas: [ShardDelta] = []
-    /// What the audit has found.
+    /// The violations that the audit has found.
     var violations: [Violation] = []
     private var lastBits: UInt64
 
@@ -42,7 +42,7 @@ struct Sale {
     @discardableResult
     mutating func apply(_ command: ShardCommand) -> Outcome { apply(.shard(Self.shard, command)) }
 
-    /// What a request draws at random.
+    /// The random bits of a request.
     mutating func bits() -> UInt128 {
         lastBits += 1
         return UInt128(lastBits) << 64 | UInt128(mix64(lastBits))
@@ -77,7 +77,7 @@ extension Sale {
         venue: venue, owner: "hall", name: "Hall", partCount: 1,
         layoutHash: LayoutCodec.hash(ofEncoded: layout), bodyHash: 1)
 
-    /// Leaves an import that is too old to go on.
+    /// Leaves an import that is too old to continue.
     mutating func abandonVenue() {
         let present = now
         now = now + .seconds(-7_200)

@@ -4,21 +4,21 @@ import Primitives
 /// Where an event is in its life.
 enum Phase: String, CaseIterable {
     case coming, onSale, paused
-    /// The sale has ended by its time.
+    /// The sale's end time has passed.
     case over
     case ended
-    /// Nothing has been released or given back yet.
+    /// Nothing has been released or refunded yet.
     case cancelled
     /// Everything is released, and refunds are due.
     case woundUp
-    /// The archive has taken some of its holds.
+    /// Some of its holds are archived.
     case archiving
     case archived
-    /// Some of its orders are forgotten.
+    /// Some of its orders are purged.
     case purging
     case purged
 
-    /// Whether its buyers have been served, or given up.
+    /// Whether the event is archived or beyond, so that no purchase is open.
     var isPast: Bool {
         switch self {
         case .coming, .onSale, .paused, .over, .ended, .cancelled, .woundUp: false
@@ -53,14 +53,14 @@ enum Setting: String, CaseIterable {
     }
 }
 
-/// An event, and everything that people have of it.
+/// An event with its holds, orders and wishes.
 struct Show {
     let phase: Phase
     let setting: Setting
     let creation: CreateEvent
-    /// What its holds were asked for with, and its payments.
+    /// The requests that created its holds and payments.
     var requests: [(role: Role, command: ShardCommand)] = []
-    /// By user.
+    /// Waiting room tickets, by user.
     var tickets: [String: UInt128] = [:]
     var orders: [OrderMoney] = []
     var wishes: [WishID] = []
@@ -74,7 +74,7 @@ struct Show {
     var payments: [PaymentView] { orders.flatMap(\.order.payments) }
 
     static let allotment = "fans"
-    /// With an accent that is a character of its own.
+    /// The accent is a separate code point.
     static let code = "CAFE\u{301}"
     static let limit: UInt32 = 3
 
@@ -94,7 +94,7 @@ struct Show {
             maxSeatsPerUser: setting == .strict ? Self.limit : nil)
     }
 
-    /// Seats that nobody has, from the rows behind everybody's.
+    /// Unused seats, from the rows behind those of the roles.
     static var spareSeats: Range<UInt32> {
         UInt32(Role.allCases.count) * Sale.seatsInRow..<Sale.rowCount * Sale.seatsInRow
     }
@@ -108,7 +108,7 @@ extension Sale {
         apply(.amendEvent(command))
     }
 
-    /// Takes down what became of its orders.
+    /// Records the current state of the show's orders.
     func look(at show: inout Show) {
         guard
             let known = inventory.orders(ofEvent: show.event, skipping: 0, status: nil, limit: .max)
@@ -140,7 +140,7 @@ extension Sale {
             }
         case .purging:
             retire(show, to: .archived)
-            // Later levels forget an event in one step, and its rows when nobody reads them.
+            // Later levels purge an event in one step, and its rows once nobody reads them.
             guard level < .wholeLives else { break }
             apply(.purgeEvent(RetireEvent(event: show.event, ageMinSeconds: 0, limit: 3)))
         case .purged: retire(show, to: nil)
@@ -148,7 +148,7 @@ extension Sale {
         if show.phase != .purging, show.phase != .purged { look(at: &show) }
     }
 
-    /// Lets everything of an event come to an end, and archives and forgets it up to a stage.
+    /// Ends everything that is open at an event, and archives and purges it up to a stage.
     private mutating func retire(_ show: Show, to stage: EventStage?) {
         if show.setting.hasWishes { change(show) { $0.startsAt = Self.start } }
         for payment in inventory.openPayments()
@@ -175,7 +175,7 @@ extension Sale {
 }
 
 extension PaymentDetails {
-    /// What the provider says of it.
+    /// The provider's report about the payment.
     func observation(
         _ status: ObservePayment.Status, amount: Int64? = nil
     ) -> ObservePayment {
@@ -186,7 +186,7 @@ extension PaymentDetails {
 }
 
 extension Sale {
-    /// The id under which a request gives an order's money back.
+    /// The refund id that a request to cancel the order would use.
     mutating func refundID(of order: OrderID) -> RefundID {
         let paid = inventory.order(order)?.payments.last { payment in
             payment.status == .succeeded && inventory.refund(payment.id.refund) == nil

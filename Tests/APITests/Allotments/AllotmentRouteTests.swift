@@ -6,7 +6,7 @@ import Testing
 
 @testable import API
 
-@Test func aMapForAnUnknownAllotmentIsAWrongQuery() throws {
+@Test func seatMapOfAnUnknownAllotmentIsABadRequest() throws {
     var client = Client()
     let answer = try client.response(
         "GET", "/events/\(Sample.eventText)/seatmap?allotment=fans&code=x",
@@ -15,7 +15,7 @@ import Testing
     #expect(answer.document?["errors"]?[0]?["field"]?.text == "allotment")
 }
 
-@Test func allotmentsKeepWhatIsLeftOut() throws {
+@Test func allotmentUpdateKeepsOmittedFields() throws {
     var client = Client()
     client.key = Client.organizer
     let path = "/events/\(Sample.eventText)/allotments/fan%20club"
@@ -29,7 +29,7 @@ import Testing
     #expect((allotment.opensAt ?? nil) != nil)
 }
 
-@Test func seatsAreKeptForAnAllotment() throws {
+@Test func blockRequestMayNameAnAllotment() throws {
     var client = Client()
     client.key = Client.organizer
     let path = "/events/\(Sample.eventText)/blocks"

@@ -24,7 +24,7 @@ private func seenHistory(_ tag: String) throws -> SeenHistory? {
     return history
 }
 
-@Test func anOrganizerChangesWhatHeNames() throws {
+@Test func eventPatchChangesOnlyTheNamedFields() throws {
     var expected = AmendEvent(event: Sample.event)
     #expect(try change("{}") == expected)
     expected.name = "Show"
@@ -41,7 +41,7 @@ private func seenHistory(_ tag: String) throws -> SeenHistory? {
                 + #""status":"cancelled"}"#) == expected)
 }
 
-@Test func aChangeNamesTheStateThatItIsMadeOf() throws {
+@Test func eventPatchTakesItsRevisionFromIfMatch() throws {
     #expect(try change("{}", headers: [("If-Match", #""17-1795343400000""#)])?.seen == Revision(17))
     #expect(try change("{}", headers: [("If-Match", "*")])?.seen == nil)
     #expect(try seenHistory(#""17-1795343400000""#) == .unnamed)
@@ -64,7 +64,7 @@ private func seenHistory(_ tag: String) throws -> SeenHistory? {
     (#"{"on_sale_at":null,"on_sale_at":null}"#, 400, "on_sale_at"),
     (#"{"nmae":"x"}"#, 400, "nmae"),
 ])
-func otherChangesAreRefused(_ body: String, _ status: Int, _ field: String) throws {
+func invalidEventPatchIsRefused(_ body: String, _ status: Int, _ field: String) throws {
     var client = Client()
     let refused = try client.refusal("PATCH", path, body)
     #expect(refused?.status == status, "\(body)")
@@ -109,7 +109,7 @@ func otherChangesAreRefused(_ body: String, _ status: Int, _ field: String) thro
     (#"{"id":"a","name":"A","prices":{"P":-1}}"#, 422, "[0].prices.P"),
     ((0...20).map { #"{"id":"t\#($0)","name":"T"}"# }.joined(separator: ","), 422, ""),
 ])
-func otherTicketTypesAreRefused(_ types: String, _ status: Int, _ field: String) throws {
+func invalidTicketTypesAreRefused(_ types: String, _ status: Int, _ field: String) throws {
     var client = Client()
     let refused = try client.refusal(
         "PATCH", path, headers: [("Prefer", "handling=strict")], #"{"ticket_types":[\#(types)]}"#)

@@ -36,7 +36,7 @@ func aPurchaseHasOneForm(_ body: String, _ form: PurchaseForm) throws {
     #expect(try purchase(body)?.form == form)
 }
 
-@Test func whoPaidInTheProvidersWindowBringsAProof() throws {
+@Test func purchaseMayCarryTheProvidersPaymentProof() throws {
     let body = #"{"payment_token":"pay_x","payment_signature":"00ff","idempotency_key":"k"}"#
     #expect(try purchase(body)?.proof == PaymentProof(payment: "pay_x", signature: "00ff"))
 }
@@ -50,12 +50,12 @@ func aPurchaseHasOneForm(_ body: String, _ form: PurchaseForm) throws {
     (#"{"paid":{"method":"cash","reference":"r","amount":-1,"currency":"EUR"}}"#, 422),
     (#"{"paying":{"seconds":0}}"#, 422), (#"{"payment_signature":"s"}"#, 400),
 ])
-func otherFormsAreRefused(_ body: String, _ status: Int) throws {
+func invalidPurchaseFormIsRefused(_ body: String, _ status: Int) throws {
     var client = Client()
     #expect(try client.refusal("POST", commit, body)?.status == status, "\(body)")
 }
 
-@Test func onlySellersSayThatTheyHaveTheMoney() throws {
+@Test func onlySellersMayReportTheirOwnPayments() throws {
     var client = Client()
     let paid = #"{"paid":{"method":"c","reference":"r","amount":1,"currency":"EUR"},"#
     for (key, status) in [(Client.buyer, 403), (Client.seller, nil), (Client.organizer, nil)] {
@@ -69,7 +69,7 @@ func otherFormsAreRefused(_ body: String, _ status: Int) throws {
     }
 }
 
-@Test func pricesAreForSeatsOfTheHold() throws {
+@Test func amountsMustNameSeatsOfTheHold() throws {
     var client = Client()
     func hold(_ amounts: String) throws -> Int? {
         try client.refusal(
@@ -91,7 +91,7 @@ func otherFormsAreRefused(_ body: String, _ status: Int) throws {
 
 // MARK: card numbers
 
-/// Numbers that card companies give for tests.
+/// Test numbers that card companies publish.
 @Test(arguments: [
     "4242424242424242", "4242 4242 4242 4242", "4000-0566-5566-5556", "378282246310005",
     "card=5555555555554444;12/30;123", "4242424242424242\u{301}", "６０１１１１１１１１１１１１１７",
@@ -112,7 +112,7 @@ func aCardNumberIsRefusedAndNotRepeated(_ token: String) throws {
     "4242424242424241", "123456789012", "0000000000000000", "pay_29QQoUBi66xm2f",
     "5bbaa50f-db62-4885-8f7a-7ff0aa0cd001",
 ])
-func tokensAreNot(_ token: String) throws {
+func tokensAreNotMistakenForCardNumbers(_ token: String) throws {
     #expect(try purchase(#"{"payment_token":"\#(token)","idempotency_key":"k"}"#) != nil)
 }
 
@@ -142,7 +142,7 @@ func tokensAreNot(_ token: String) throws {
 
 // MARK: answers
 
-@Test func whatAPaymentWaitsForIsTold() throws {
+@Test func pendingOrderShowsWhatItsPaymentWaitsFor() throws {
     var client = Client()
     let view = Sample.orderView(.pending, payments: [Sample.payment(Sample.payment, .pending)])
     let action = PaymentAction.object([.init("type", .string("redirect"))])
@@ -159,7 +159,7 @@ func tokensAreNot(_ token: String) throws {
         seller.body.hasSuffix(#","payment_id":"\#(Sample.paymentText)","pay_by":null}"#))
 }
 
-@Test func whatCostsNothingHasNoPayment() throws {
+@Test func freeOrderShowsNoPayment() throws {
     var client = Client()
     let free = PaymentView(
         id: Sample.payment, provider: "", status: .succeeded, amount: 0, createdAt: Sample.now)
@@ -169,7 +169,7 @@ func tokensAreNot(_ token: String) throws {
     #expect(answer.body.hasSuffix(#""payment":null,"payments":[]}"#))
 }
 
-@Test func theFeedHasOrdersAndWhereToGoOn() throws {
+@Test func feedPageHasOrdersAndTheNextCursor() throws {
     var client = Client()
     let answer = try client.response("GET", "/changes", to: .changes(Sample.feedPage))
     let cursor = FeedCursor.text(Sample.feedPlace)
@@ -186,7 +186,7 @@ func tokensAreNot(_ token: String) throws {
     #expect(gone.code == "changes_gone")
 }
 
-/// Buyers see that the order is disputed, and sellers what banks say.
+/// Buyers see that the order is disputed, and sellers see the bank's details.
 @Test func aDisputeShowsOnItsOrder() throws {
     var client = Client()
     var payment = Sample.payment()
@@ -222,7 +222,7 @@ func tokensAreNot(_ token: String) throws {
     ("", true), ("?after=latest&limit=5&wait_seconds=30", true), ("?after=x", false),
     ("?limit=0", false), ("?wait_seconds=31", false), ("?aftr=latest", false),
 ])
-func theFeedsParameters(_ query: String, _ isTaken: Bool) throws {
+func feedParametersAreValidated(_ query: String, _ isTaken: Bool) throws {
     var client = Client()
     #expect(try (client.refusal("GET", "/changes" + query) == nil) == isTaken, "\(query)")
 }
@@ -244,7 +244,7 @@ func theFeedsParameters(_ query: String, _ isTaken: Bool) throws {
     #expect(rows[2].contains(",due,order_cancelled,900,EUR,"))
 }
 
-@Test func theDoorGetsEverySeat() throws {
+@Test func doorListHasEverySeat() throws {
     let client = Client()
     let exchange = try client.exchange(
         "GET", "/events/\(Sample.eventText)/orders", headers: [("Accept", "text/csv")])
@@ -266,7 +266,7 @@ func theFeedsParameters(_ query: String, _ isTaken: Bool) throws {
     #expect(!String(decoding: seats, as: UTF8.self).contains("cancelled"), "has no seat any more")
 }
 
-/// A user's text stays text in a spreadsheet, also in one that parts columns at semicolons.
+/// A user's text stays text in a spreadsheet, even in one that splits columns at semicolons.
 @Test(arguments: [
     (#"=HYPERLINK("http://x","y")"#, #","'=HYPERLINK(""http://x"",""y"")","#),
     // A quote and a vowel point are one character to a reader, and two to a spreadsheet.
@@ -274,7 +274,7 @@ func theFeedsParameters(_ query: String, _ isTaken: Bool) throws {
     ("\u{301},=1+1", ",\"\u{301},=1+1\","),
     ("a;=1+1", ",a;'=1+1,"), ("a|@b", ",a|'@b,"), ("＝1", ",'＝1,"), ("a-b=c", ",a-b=c,"),
 ])
-func noCellIsAFormula(user: String, cell: String) throws {
+func noCSVCellIsAFormula(user: String, cell: String) throws {
     let client = Client()
     let exchange = try client.exchange(
         "GET", "/events/\(Sample.eventText)/payments", headers: [("Accept", "text/csv")])

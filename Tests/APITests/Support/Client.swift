@@ -18,7 +18,7 @@ struct Received {
     var code: String? { document?["code"]?.text }
     /// The fields that the problem document blames.
     var blamed: [String] { errors.compactMap { $0["field"]?.text } }
-    /// What it says about each of them.
+    /// The message for each of those fields.
     var advice: [String] { errors.compactMap { $0["message"]?.text } }
     private var errors: [JSONValue] {
         guard case .array(let errors)? = document?["errors"] else { return [] }
@@ -93,7 +93,7 @@ struct Client {
         return head
     }
 
-    /// Whether a request with this head is taken.
+    /// Whether a request with this head is admitted.
     func admit(
         _ method: String, _ target: String, headers: [(String, String)] = []
     ) throws -> RequestDecoder.Admission {
@@ -124,8 +124,8 @@ struct Client {
         return (exchange, decision)
     }
 
-    /// The answer that the request gets without the core, by its head or its body; nil when it is
-    /// submitted.
+    /// The answer that the request gets from its head or body alone, or nil if it is submitted to
+    /// the core.
     mutating func refusal(
         _ method: String, _ target: String, headers: [(String, String)] = [], _ body: String = ""
     ) throws -> Received? {
@@ -157,8 +157,8 @@ struct Client {
         return (operation, consistency)
     }
 
-    /// The answer of the core, as the client gets it. The request's body is empty: what the
-    /// operation is doesn't matter here.
+    /// The core's answer, as the client receives it. The request's body is empty, because the
+    /// operation doesn't matter here.
     mutating func response(
         _ method: String, _ target: String, headers: [(String, String)] = [], to answer: Answer,
         staleness: Milliseconds? = Milliseconds(12)

@@ -8,10 +8,10 @@ struct DescribedBodies {
     }
 
     let description: Description
-    /// Longer lists are not made to the full.
+    /// Longer lists aren't filled to their limit.
     private static let elementsMax = 100
 
-    /// A value at the edge. Those with different numbers differ where their lengths let them.
+    /// A value at the edge. Different numbers give different values, if the length allows.
     func value(_ schema: JSONValue, _ edge: Edge, number: Int = 0) -> JSONValue {
         let schema = description.resolved(schema)
         func pick(_ choices: [JSONValue]) -> JSONValue? {
@@ -48,15 +48,15 @@ struct DescribedBodies {
         }
     }
 
-    /// Members of which an object needs one, and may have no more.
+    /// The members of which an object must have exactly one.
     private func alternatives(_ schema: JSONValue) -> [String] {
         (schema["if"]?.required ?? []) + (schema["else"]?.required ?? [])
     }
 
     private func count(_ map: JSONValue) -> Int { Int(map["minProperties"]?.integer ?? 0) }
 
-    /// Bodies that the schema of an object lets through: with what it requires alone, and with each
-    /// other member besides.
+    /// Bodies that an object's schema allows: one with only the required members, and one for each
+    /// optional member.
     func sound(_ schema: JSONValue, _ edge: Edge) -> [JSONValue] {
         let body = value(schema, edge)
         let properties = schema["properties"] ?? .object([])

@@ -6,7 +6,7 @@ import HTTPProtocol
 struct Description {
     let document: JSONValue
 
-    /// Of the configuration that other tests have.
+    /// The description of the configuration that the other tests use.
     static let ordinary = try? Description(Client.configuration)
 
     init(_ configuration: APIConfiguration) throws {
@@ -26,13 +26,13 @@ struct Description {
         self.document["components"]?["schemas"]?[document.name]
     }
 
-    /// What a reference leads to; any other schema as it is.
+    /// Resolves a reference, and returns any other schema unchanged.
     func resolved(_ schema: JSONValue) -> JSONValue {
         guard let name = schema["$ref"]?.text?.split(separator: "/").last else { return schema }
         return document["components"]?["schemas"]?[String(name)] ?? .null
     }
 
-    /// How an answer differs from what is said of the endpoint.
+    /// How an answer differs from the endpoint's description.
     func findings(_ answer: Received, of endpoint: Endpoint) -> [String] {
         guard let described = operation(endpoint)?["responses"]?["\(answer.status)"] else {
             return ["status \(answer.status) is not described"]
@@ -96,7 +96,7 @@ extension JSONValue {
     /// The keys of an object, in its order.
     var keys: [String] { if case .object(let members) = self { members.map(\.key) } else { [] } }
 
-    /// As JSON Schema calls it.
+    /// The value's type, as JSON Schema names it.
     var type: String {
         switch self {
         case .object: "object"
@@ -109,11 +109,11 @@ extension JSONValue {
         }
     }
 
-    /// Of a schema.
+    /// The types that a schema allows.
     var types: [String] { self["type"].map { $0.elements ?? [$0] }?.compactMap(\.text) ?? [] }
     var required: [String] { self["required"]?.elements?.compactMap(\.text) ?? [] }
 
-    /// An object with this member, in the place of its former one.
+    /// A copy of the object with this member replaced.
     func setting(_ key: String, _ value: JSONValue?) -> JSONValue {
         guard case .object(let members) = self else { return self }
         let others = members.filter { $0.key != key }

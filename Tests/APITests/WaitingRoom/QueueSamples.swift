@@ -18,7 +18,7 @@ extension Sample {
 }
 
 extension EventStreamTests {
-    @Test func tellsWhoseTurnItIs() {
+    @Test func streamReportsTheNumberBeingServed() {
         func view(_ serving: UInt32, joined: Int) -> SeatMapView {
             var view = self.view(7)
             view.features.queue = QueueView(
@@ -31,7 +31,7 @@ extension EventStreamTests {
         var stream = EventStream(view(1, joined: 4))
         #expect(text(stream.beginning(after: nil)).contains("event: queue\ndata: {"))
         #expect(text(stream.beginning(after: known(7))).contains(#""serving":1"#))
-        // That somebody has joined is nothing to those who wait before him.
+        // A new arrival doesn't matter to the buyers who are ahead.
         #expect(stream.advance(to: view(1, joined: 5)) == nil)
         let next = text(stream.advance(to: view(2, joined: 6)))
         #expect(next.hasPrefix("event: queue\n") && next.contains(#""serving":2"#))
@@ -39,8 +39,8 @@ extension EventStreamTests {
     }
 }
 
-/// Whoever has the event's bytes from before learns that there is a waiting room now.
-@Test func anEventTellsOfItsWaitingRoom() throws {
+/// A client that has cached the event must learn that it now has a waiting room.
+@Test func eventShowsThatItHasAWaitingRoom() throws {
     var client = Client()
     var view = Sample.eventView()
     let before = try client.response(

@@ -28,7 +28,7 @@ private func settings(_ body: String) throws -> SetQueue? {
             == SetQueue(
                 event: Sample.event, state: .open, ratePerSecond: 50, activeMax: 2_000,
                 sessionSeconds: 600, hasDraw: true, secret: Digest256(high: 101, low: 102)))
-    // In a hurry nobody looks up the rest.
+    // An operator in a hurry shouldn't have to repeat the other settings.
     let secret = Digest256(high: 101, low: 102)
     #expect(
         try settings(#"{"state":"paused"}"#)
@@ -37,7 +37,7 @@ private func settings(_ body: String) throws -> SetQueue? {
     #expect(try settings(#"{"rejoin":false}"#)?.allowsRejoin == false)
 }
 
-@Test func aBeaconIsNamedAndLaterItsValue() throws {
+@Test func beaconIsNamedFirstAndGetsItsValueLater() throws {
     let named = try settings(
         #"{"state":"open","beacon":{"chain":"drand-quicknet","round":12345}}"#)
     #expect(named?.beacon == DrawBeacon(chain: "drand-quicknet", round: 12_345))
@@ -64,7 +64,7 @@ private func settings(_ body: String) throws -> SetQueue? {
     (#"{"state":"open","max_active":5}"#, 400, "max_active"),
     (#"{"state":"open","rate":5}"#, 400, "rate"),
 ])
-func otherSettingsAreRefused(_ body: String, _ status: Int, _ field: String) throws {
+func invalidWaitingRoomSettingsAreRefused(_ body: String, _ status: Int, _ field: String) throws {
     var client = Client()
     let refused = try client.refusal("PUT", queue, headers: [("Prefer", "handling=strict")], body)
     #expect(refused?.status == status, "\(body)")
@@ -91,7 +91,7 @@ func otherSettingsAreRefused(_ body: String, _ status: Int, _ field: String) thr
     #expect(try ticket("", Sample.ticketText) == Sample.ticket)
     #expect(try ticket(field, Sample.ticketText) == Sample.ticket)
     #expect(throws: UnreadableResponse.self) { try ticket(field, "que_other") }
-    // The core refuses it where there is a waiting room, and nobody else minds.
+    // The core refuses this ticket if there is a waiting room, and ignores it otherwise.
     #expect(try ticket("", "nonsense") == TicketID(shard: Sample.event.shard, bits: 0))
 }
 
@@ -99,7 +99,7 @@ func otherSettingsAreRefused(_ body: String, _ status: Int, _ field: String) thr
     (AdmissionFault.noTicket, "Join it"), (.otherTicket, "doesn't belong to this user"),
     (.waiting, "not been admitted yet"), (.over, "already used"),
 ])
-func whoeverIsNotAdmittedIsToldWhy(_ fault: AdmissionFault, _ words: String) throws {
+func admissionRefusalGivesTheReason(_ fault: AdmissionFault, _ words: String) throws {
     var client = Client()
     let received = try client.response(
         "POST", holds, to: .outcome(.refused(.admissionRequired(fault))))
@@ -147,9 +147,9 @@ func whoeverIsNotAdmittedIsToldWhy(_ fault: AdmissionFault, _ words: String) thr
     }
 }
 
-// MARK: everybody
+// MARK: the public
 
-@Test func anyCacheMayTellWhoIsServed() throws {
+@Test func waitingRoomStateIsPubliclyCacheable() throws {
     var client = Client()
     client.key = nil
     func received(_ change: (inout QueueView) -> Void) throws -> Received {
@@ -179,7 +179,7 @@ func whoeverIsNotAdmittedIsToldWhy(_ fault: AdmissionFault, _ words: String) thr
     #expect(drawn.document?["draw"]?["secret"]?.text?.hasSuffix("03") == true)
 }
 
-@Test func aTicketOfNothingIsNotFound() throws {
+@Test func malformedOrUnknownTicketIsNotFound() throws {
     var client = Client()
     for path in ["\(queue)/nothing", "/events/evt_x/queue/\(Sample.ticketText)"] {
         #expect(try client.refusal("GET", path)?.status == 404, "\(path)")

@@ -14,7 +14,7 @@ extension WorstCalls {
     }
 }
 
-extension Ground {
+extension Fixture {
     /// Closes the sale for a moment, because other calls need it open.
     mutating func certify(_ show: Show) {
         let event = show.id(shardCount)

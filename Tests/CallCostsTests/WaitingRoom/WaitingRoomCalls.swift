@@ -2,7 +2,7 @@ import API
 import Inventory
 import Primitives
 
-extension Ground {
+extension Fixture {
     mutating func fillWaitingRoom(of show: Show) {
         // This room stops no hold, but it makes the event count its seats by price.
         let priced = Show.priced.id(shardCount)

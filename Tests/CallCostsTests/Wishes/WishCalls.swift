@@ -2,12 +2,12 @@ import API
 import Inventory
 import Primitives
 
-extension Ground {
+extension Fixture {
     static func wish(_ number: Int, of event: EventID) -> WishID {
         WishID(shard: event.shard, bits: UInt128(number) << 32 | UInt128(number))
     }
 
-    /// Every wish is different, and too modest for the prices.
+    /// Every wish is different, and its price limit is too low.
     mutating func holdBallot(of show: Show) {
         let event = show.id(shardCount)
         var change = AmendEvent(event: event)
@@ -39,7 +39,7 @@ extension WorstCalls {
         case .readWishes: [Call(endpoint, "many who wait", path)]
         case .makeWish: [Call(endpoint, "seats apart in a great hall", path, apart)]
         case .readWish, .withdrawWish:
-            [Call(endpoint, "many who wait") { "\(path)/\(Ground.wish($0, of: event).text)" }]
+            [Call(endpoint, "many who wait") { "\(path)/\(Fixture.wish($0, of: event).text)" }]
         case .listBallotEntries: [Call(endpoint, "many who wait", path + "/entries")]
         case .listBallotResults: [Call(endpoint, "many who wait", path + "/results")]
         case .readBallotHall: [Call(endpoint, "a great hall", path + "/hall")]

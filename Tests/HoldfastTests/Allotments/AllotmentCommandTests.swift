@@ -6,7 +6,7 @@ import Testing
 @testable import holdfast
 
 extension OrganizerCommandTests {
-    @Test func anAllotmentHasItsCodeBeforeItsSeats() throws {
+    @Test func allotCommandSetsTheCodeBeforeTheSeats() throws {
         let shell = try Shell { _ in .json(.ok, "{}") }
         #expect(
             try shell.type(
@@ -25,7 +25,7 @@ extension OrganizerCommandTests {
             ])
     }
 
-    @Test func anAllotmentThatIsThereLosesItsCodeAndAMisspeltOneIsNotMade() throws {
+    @Test func allotCommandRemovesACodeButCreatesNoMisspeltAllotment() throws {
         let shell = try Shell { _ in .json(.ok, #"{"data":[{"allotment":"fans"}]}"#) }
         #expect(try shell.type("event", "allot", "evt_1", "fan", "--code", "X") == 1)
         #expect(shell.requests == ["GET /events/evt_1/allotments"])

@@ -46,11 +46,11 @@ struct CertificateCommandTests {
         return try shell.type(["certificate", "check", path] + more)
     }
 
-    @Test func aSoundFilePasses() throws {
+    @Test func validCertificatePasses() throws {
         let file = try file(of: Self.answer)
         #expect(file.contains("\n\norders 5\nbuyers 3\nsold 14\nsold_by_open 0\nsold_by_turn 5\n"))
         #expect(file.contains("sold_by_seller 6\n") && file.contains("sold_with_limit_2 3\n"))
-        // By Python's hashlib.
+        // Computed with Python's hashlib.
         let digest = "8df7c9173e06c06c5ccb3429406d79b208d1beb0f329273e70dfae4b06ab5520"
         #expect(file.contains("digest \(digest)\n"))
         #expect(try check(file, against: Self.answer) == 0)
@@ -67,7 +67,7 @@ struct CertificateCommandTests {
     ]
 
     @Test(arguments: changes + [("sold_by_seller 6", "sold_by_seller 0"), ("\nsold 14", "")])
-    func aChangedFileFailsByItself(_ word: String, _ other: String) throws {
+    func changedCertificateFailsOffline(_ word: String, _ other: String) throws {
         let changed = try file(of: Self.answer).replacing(word, with: other)
         #expect(try check(changed, against: Self.answer, "--offline") == 1)
     }
@@ -95,7 +95,7 @@ struct CertificateCommandTests {
         #expect(try check(try file(of: answer), against: answer) == 1)
     }
 
-    @Test func otherFilesAreRefused() throws {
+    @Test func malformedCertificateFilesAreRefused() throws {
         let sound = try file(of: Self.answer)
         for file in [
             "", Self.answer, String(sound.dropLast(9)), sound.replacing("box 6", with: "box -6"),

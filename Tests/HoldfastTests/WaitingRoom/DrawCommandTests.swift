@@ -97,7 +97,7 @@ private struct Story {
         #expect(try Story { $0.value = nil }.check(place: 2, saved: .closed) == 3)
     }
 
-    @Test func aMadeUpValueNeverPasses() throws {
+    @Test func madeUpBeaconValueNeverPasses() throws {
         let story = Story { $0.value = String(repeating: "cd", count: 32) }
         #expect(try story.check() == 1)
         #expect(try story.check(compares: false) == 3)
@@ -105,14 +105,14 @@ private struct Story {
     }
 
     /// Moving `on_sale_at` has the same effects as naming another round.
-    @Test func aRoundAtTheWrongTimeIsFound() throws {
+    @Test func beaconRoundAtTheWrongTimeIsFound() throws {
         #expect(try Story { $0.round -= 1 }.check() == 1)
         #expect(try Story { $0.round += 19 }.check(compares: false) == 3)
         #expect(try Story { $0.round += 20 }.check(compares: false) == 1)
         #expect(try Story { $0.round = .max }.check(compares: false) == 1)
     }
 
-    @Test func anotherSecretOrRoundIsFound() throws {
+    @Test func changedSecretOrRoundIsFound() throws {
         var story = Story { $0.secret[0] = 8 }
         #expect(try story.check() == 1)
         story.commitment = SHA256.digest(story.secret)
@@ -126,7 +126,7 @@ private struct Story {
     @Test(arguments: [
         ("drop", 1), ("swap", 1), ("replace", 1), ("drop last", nil), ("add", nil),
     ])
-    func aChangedListIsFound(_ lie: String, victim: Int?) throws {
+    func changedEntryListIsFound(_ lie: String, victim: Int?) throws {
         var story = Story()
         switch lie {
         case "drop": story.tickets.remove(at: 1)
@@ -135,7 +135,7 @@ private struct Story {
         case "drop last": story.tickets.removeLast()
         case _: story.tickets.append(Story.ticket(5, salt: 2))
         }
-        // With a digest to match, the lie holds up against somebody who has kept nothing.
+        // With a matching digest, the lie fools a user who has saved nothing.
         #expect(try story.check(place: 0) == 0)
         #expect(try story.check(saved: .closed) == 1)
         #expect(try story.check(saved: .lobby) == (story.tickets.count < 5 ? 1 : 0))
@@ -145,12 +145,12 @@ private struct Story {
     }
 
     @Test(arguments: [2, 5])
-    func aWrongNumberIsFound(place: Int) throws {
+    func wrongTicketNumberIsFound(place: Int) throws {
         #expect(try Story { $0.slip = 1 }.check(place: place) == 1)
     }
 
     /// Another program has computed the digest and the number.
-    @Test func aListMayHaveLongerLinesAndArriveInPieces() throws {
+    @Test func entryListMayHaveLongerLinesAndArriveInPieces() throws {
         let draw =
             #"{"commitment":"630dcd2966c4336691125448bbb25b4ff412a49c732db2c8abc1b8581bd710dd","#
             + #""secret":"000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f","#
@@ -162,7 +162,7 @@ private struct Story {
         #expect(check.findings.map(\.verdict) == [.sound, .sound, .unproven, .sound])
     }
 
-    @Test func aDrawThatIsToComeCannotBeChecked() throws {
+    @Test func futureDrawCannotBeChecked() throws {
         let shell = try Shell { _ in .json(.ok, Story().queue(at: .lobby)) }
         let words = ["draw", "check", "http://\(shell.node.address)", "evt_1"]
         #expect(try shell.type(words) == 1)

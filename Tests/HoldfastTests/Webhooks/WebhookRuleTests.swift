@@ -16,7 +16,7 @@ struct WebhookRuleTests {
     }
 
     /// The test vector of Standard Webhooks' own libraries.
-    @Test func signsThePublishedExampleWithEachSecret() throws {
+    @Test func signerReproducesThePublishedExampleWithEachSecret() throws {
         let published: Substring = "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="
         #expect(try signatures(Self.secret) == [published])
         let both = try signatures("whsec_\(Base64.encode(Array(1...32)))\r\n\n \(Self.secret)\n")
@@ -26,7 +26,7 @@ struct WebhookRuleTests {
     @Test(arguments: [
         "", "whsec_", "whsec_c2hvcnQ=", String(secret.dropFirst(6)), "\(secret)!", "\(secret)\nx",
     ])
-    func rejectsAFileWithAnythingButSecrets(file: String) {
+    func secretFileWithAnythingButSecretsIsRejected(file: String) {
         let failure = #expect(throws: CommandFailure.self) { try signatures(file) }
         #expect(failure?.reason.contains("MfKQ") == false)
     }
@@ -63,7 +63,7 @@ struct WebhookRuleTests {
             (503, "0", 2, 4), (429, "9223372036854775807", 0, 3_600), (429, "soon", 0, 1),
             (429, "-9223372036854775807", 0, 1),
         ] as [(Int, String?, Int, Int64)])
-    func waitsAfterAFailure(status: Int, retryAfter: String?, failures: Int, seconds: Int64) {
+    func senderWaitsAfterAFailure(status: Int, retryAfter: String?, failures: Int, seconds: Int64) {
         let verdict = WebhookReply(status: status, retryAfter: retryAfter).verdict(after: failures)
         guard case .retry(_, let span) = verdict else {
             Issue.record("\(verdict)")
@@ -73,7 +73,7 @@ struct WebhookRuleTests {
     }
 
     @Test(arguments: [WebhookCursor.after("8014abc"), .first("msg_1")])
-    func noticesAnyDamageToTheCursor(cursor: WebhookCursor) {
+    func anyDamageToTheCursorIsNoticed(cursor: WebhookCursor) {
         #expect(WebhookCursor(line: cursor.line) == cursor)
         let bytes = Array(cursor.line.utf8)
         for place in bytes.indices {

@@ -53,7 +53,7 @@ struct WebhookSenderTests {
         shell.node.requests.map { $0.json?["type"]?.text ?? String($0.path.prefix { $0 != "&" }) }
     }
 
-    @Test func repeatsAChangeUntilItIsAccepted() throws {
+    @Test func senderRepeatsAChangeUntilItIsAccepted() throws {
         let failures: [StubServer.Answer] = [
             .hangUp, .redirect("/other"), .limited(30), .json(.badRequest, ""),
         ]
@@ -71,19 +71,19 @@ struct WebhookSenderTests {
         #expect(posts.allSatisfy { $0.text("authorization") == nil })
     }
 
-    @Test func continuesWithTheChangeThatWasNotAccepted() throws {
+    @Test func senderResumesWithTheChangeThatWasNotAccepted() throws {
         #expect(try run([page("a", "b", next: "n"), accepted, gone]).failure.contains("410"))
         _ = try run([page("b", next: "n"), accepted], ["--from", "latest"])
         #expect(story.suffix(3) == ["/changes?after=a", "new.b", "/changes?after=n"])
     }
 
-    @Test func neverSkipsChangesThatAreGone() throws {
+    @Test func senderNeverSkipsChangesThatAreGone() throws {
         _ = try run([page(next: "m"), page(next: "n")], ["--from", "latest"])
         #expect(try run([gone]).failure.contains("can't continue from the cursor"))
         #expect(story == ["latest", "m", "n", "n"].map { "/changes?after=\($0)" })
     }
 
-    @Test func noticesThatTheVeryFirstChangeIsGone() throws {
+    @Test func senderNoticesThatTheVeryFirstChangeIsGone() throws {
         _ = try run([page("a", "b", next: "n"), gone])
         #expect(try run([page("b", next: "n")]).failure.contains("can't continue from the cursor"))
         _ = try run([page("a", next: "n"), accepted])
@@ -91,7 +91,7 @@ struct WebhookSenderTests {
             story == ["/changes", "new.a", "/changes", "/changes", "new.a", "/changes?after=n"])
     }
 
-    @Test func asksTheNextNodeButStopsForAWrongKey() throws {
+    @Test func senderTriesTheNextNodeButStopsForAWrongKey() throws {
         let refusal = #"{"code":"unauthenticated","detail":"No."}"#
         let ending = try run(
             [.hangUp, .json(.ok, "<html>"), .json(.unauthorized, refusal)],
@@ -100,7 +100,7 @@ struct WebhookSenderTests {
         #expect(ending.failure.contains("a seller's key"))
     }
 
-    @Test func refusesACursorFileThatIsDamagedOrInUse() throws {
+    @Test func senderRefusesACursorFileThatIsDamagedOrInUse() throws {
         let other = try WebhookCursorFile(shell.directory.file("cursor"), else: .oldest)
         #expect(try run([]).failure.contains("already uses"))
         try other.save(.after("a"))

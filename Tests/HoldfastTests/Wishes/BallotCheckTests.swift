@@ -42,27 +42,27 @@ private struct Record {
     }
 }
 
-@Suite struct TheCheckOfABallot {
-    @Test func acceptsTheTrueResult() throws {
+@Suite struct BallotCheckTests {
+    @Test func ballotCheckAcceptsTheTrueResult() throws {
         #expect(try Record().check("W 0,1\nL -\n").ballot.finding.verdict == .sound)
     }
 
     @Test(arguments: ["L 0,1\nW -\n", "W -\nL 0,1\n", "W 0,1\nL 0,1\n", "W 0,1\nL -\nL -\n"])
-    func catchesAnotherResult(_ results: String) throws {
+    func ballotCheckCatchesAWrongResult(_ results: String) throws {
         #expect(try Record().check(results).ballot.finding.verdict == .wrong)
     }
 
-    @Test func catchesSeatsThatWereNotFree() throws {
+    @Test func ballotCheckCatchesSeatsThatWereNotFree() throws {
         var record = try Record()
         record.free = "80"
         #expect(try record.check("W 0,1\nL -\n").ballot.finding.verdict == .wrong)
     }
 
-    @Test func doesNotVouchForABallotThatStopped() throws {
+    @Test func ballotCheckDoesNotVouchForAStoppedBallot() throws {
         #expect(try Record().check("W 0,1\n").ballot.finding.verdict == .unproven)
     }
 
-    @Test func letsOnlyItsOwnerCatchAWishThatWasPassedOver() throws {
+    @Test func onlyItsOwnerCanCatchASkippedWish() throws {
         let (check, winner) = try Record().check("W absent\nL 0,1\n")
         #expect(check.finding.verdict == .sound)
         let shown = """

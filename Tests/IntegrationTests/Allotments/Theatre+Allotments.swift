@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 extension Theatre {
-    /// Seats that are kept for those who know a word.
+    /// Sells a seat from an allotment with a code.
     func sellToFriends(at show: Int) throws {
         guard let seat = shows[show].free.first else { return }
         let event = "/events/\(shows[show].event)"
@@ -14,7 +14,7 @@ extension Theatre {
             #""seat_ids":["\#(seat)"],"allotment":"friends","code":"SNOW""#, at: show)
         let order = try pay(for: hold, at: show)
         note(order, hold, at: show)
-        // It would come back to the friends alone.
+        // Otherwise the seat would return only to the allotment.
         try ask(.post, "/orders/\(order)/cancel")
         shows[show].cancel(shows[show].orders.count - 1)
         try ask(.post, blocks, #"{"seat_ids":["\#(seat)"],"blocked":false}"#)

@@ -3,12 +3,12 @@ import HTTPProtocol
 import Testing
 
 extension ClusterTests {
-    @Suite struct Annotating {
+    @Suite struct AnnotationTests {
         private static let person =
             #","metadata":{"school":"Northfield"},"#
             + #""holder":{"name":"Quixotic Name","email":"quixotic@example.com"}"#
 
-        @Test func showsAndErasesWhatAShopKnows() throws {
+        @Test func annotationsAreShownAndErased() throws {
             try withCluster(.one) { cluster in
                 try cluster.startProvider()
                 let sales = try ["a", "b", "c"].map { try Sale(in: cluster, key: $0) }
@@ -43,7 +43,7 @@ extension ClusterTests {
             try cluster.persist(.get("/cluster/backup").asAdmin).text
         }
 
-        @Test func changesThemUntilTheCommit() throws {
+        @Test func annotationsCanChangeUntilTheCommit() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 let id = try #require(

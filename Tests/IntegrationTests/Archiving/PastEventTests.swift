@@ -2,8 +2,7 @@ import Foundation
 import HTTPProtocol
 import Testing
 
-// What becomes of an event when it is over. Days can't pass here, so the nodes begin again with
-// other settings instead.
+// Days can't pass in these tests, so the nodes restart with shorter retention settings instead.
 
 extension TestCluster {
     fileprivate func restartProcess(_ settings: [String: String]) throws {
@@ -16,8 +15,8 @@ extension TestCluster {
 }
 
 extension ClusterTests {
-    @Suite struct PastEvents {
-        @Test func areArchivedAndThenForgotten() throws {
+    @Suite struct PastEventTests {
+        @Test func pastEventIsArchivedAndThenPurged() throws {
             try withCluster(.three) { cluster in
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster, startsAt: "2020-01-01T20:00:00.000Z")
@@ -58,7 +57,7 @@ extension ClusterTests {
                 }
                 #expect(try cluster.persist(sale.order(order)).status == 404)
                 #expect(try cluster.digestsWhenEqual(Array(cluster.nodes)).count == 1)
-                // A start from the files finds the same.
+                // A restart from the files gives the same result.
                 try cluster.restartProcess([:])
                 #expect(try cluster.persist(event.asAdmin).status == 404)
                 let next = try Sale(in: cluster, key: "next")

@@ -9,8 +9,8 @@ extension Tenant {
 }
 
 extension ClusterTests {
-    @Suite struct Doors {
-        @Test func admitOnceAcrossLeadersAndRestarts() throws {
+    @Suite struct DoorTests {
+        @Test func ticketIsAdmittedOnceAcrossLeadersAndRestarts() throws {
             try withCluster(.three, .late) { cluster in
                 let globe = try Tenant("globe", in: cluster)
                 let key = try cluster.issue("gate", "door", by: globe.admin.text).text
@@ -59,7 +59,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func aScannersKeyReadsShowsButNoOrders() throws {
+        @Test func doorKeyReadsEventsButNotOrders() throws {
             try withCluster(.one, settings: ["open_sales": "false"]) { cluster in
                 let globe = try Tenant("globe", in: cluster)
                 let key = try cluster.issue("gate", "door", by: globe.admin.text).text

@@ -2,7 +2,7 @@ import HTTPProtocol
 import Testing
 
 extension ClusterTests {
-    @Suite struct Drawings {
+    @Suite struct DrawingTests {
         private static let pit = #""shapes":[{"points":[[0,0],[9,0],[9,9]],"section":"PIT"}]"#
 
         private func drawing(_ seats: String, _ shapes: String = pit) -> String {
@@ -40,7 +40,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func saysWhatDoesNotFitTheVenue() throws {
+        @Test func drawingThatDoesNotFitTheVenueIsRefusedWithTheReason() throws {
             try withCluster(.one) { cluster in
                 let path = try path(cluster, seats: 2)
                 let whole = #"{"S":{"A":[[1,2],[3,4]]}}"#

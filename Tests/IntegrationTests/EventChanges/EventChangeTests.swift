@@ -1,11 +1,11 @@
 import HTTPProtocol
 import Testing
 
-// What an organizer changes of an event, over real processes.
+// An organizer's changes to an event, on real processes.
 
 extension ClusterTests {
-    @Suite struct AChangedEvent {
-        @Test func isSoldAsItsOrganizerSays() throws {
+    @Suite struct EventChangeTests {
+        @Test func saleFollowsTheOrganizersChanges() throws {
             try withCluster(.three) { cluster in
                 let sale = try Sale(in: cluster)
                 func change(_ body: String, seen tag: String? = nil) throws -> Answer {
@@ -25,7 +25,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func staysADraftThroughARestartUntilItIsPublished() throws {
+        @Test func draftStaysUnpublishedThroughARestart() throws {
             try withCluster(.three) { cluster in
                 let sale = try Sale(in: cluster, terms: #","status":"paused","listed":false"#)
                 try cluster.kill([1, 2, 3])
@@ -39,7 +39,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func isCancelledThroughALeadersDeathAndGivesAllMoneyBack() throws {
+        @Test func cancelledEventIsFullyRefundedDespiteTheLeadersDeath() throws {
             try withCluster(.three, .late) { cluster in
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster)
@@ -56,7 +56,7 @@ extension ClusterTests {
                 let cancelled = try cluster.persist(sale.change(#"{"status": "cancelled"}"#))
                 #expect(cancelled["status"]?.text == "cancelled")
                 try cluster.kill([leader])
-                _ = try eventually("everybody has his money") {
+                _ = try eventually("every order is refunded") {
                     let event = try? cluster.persist(.get("/events/\(sale.event)").asAdmin)
                     return event?["refunds"]?["done"]?.integer == 6 ? true : nil
                 }
@@ -75,7 +75,7 @@ extension ClusterTests {
 }
 
 extension Sale {
-    /// What the organizer changes of the event.
+    /// The organizer's request to change the event.
     fileprivate func change(_ body: String) -> Call {
         Call(method: .patch, path: "/events/\(event)", body: Array(body.utf8)).asAdmin
     }

@@ -2,8 +2,8 @@ import HTTPProtocol
 import Testing
 
 extension ClusterTests {
-    @Suite struct AnEventsLog {
-        @Test func saysWhoDidWhat() throws {
+    @Suite struct EventLogTests {
+        @Test func eventLogShowsWhichKeyDidWhat() throws {
             try withCluster(.one) { cluster in
                 let globe = try Tenant("globe", in: cluster)
                 let till = try cluster.issue("till", "seller", by: globe.admin.text).text

@@ -2,13 +2,13 @@ import HTTPProtocol
 import Testing
 
 extension ClusterTests {
-    @Suite struct MovingOrders {
+    @Suite struct MovedOrderTests {
         private func exchange(_ order: String, _ seat: String) -> String {
             let id = order.dropFirst("/orders/".count)
             return #","exchange":{"order_id":"\#(id)","seat_ids":["\#(seat)"]}"#
         }
 
-        @Test func theOldLinkLeadsToTheNewSeats() throws {
+        @Test func movedOrderLinksToItsSuccessor() throws {
             try withCluster(.one) { cluster in
                 try cluster.startProvider()
                 let (friday, saturday) = (
@@ -52,7 +52,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func theLedgerKeepsWhoPaid() throws {
+        @Test func ledgerKeepsThePayerAfterATransfer() throws {
             try withCluster(.one) { cluster in
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster)

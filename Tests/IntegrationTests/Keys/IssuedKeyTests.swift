@@ -4,7 +4,7 @@ import Primitives
 import Testing
 
 extension ClusterTests {
-    @Suite struct IssuedKeys {
+    @Suite struct IssuedKeyTests {
         private func follow(
             _ sale: Sale, with key: String, at node: Int
         ) throws -> RawConversation {
@@ -17,11 +17,11 @@ extension ClusterTests {
         }
 
         @Test(arguments: HTTPThreads.allCases)
-        func workAndStopWorkingOnEveryNode(_ threads: HTTPThreads) throws {
+        func keyWorksAndIsRevokedOnEveryNode(_ threads: HTTPThreads) throws {
             try withCluster(.three, .late, settings: threads.settings()) { cluster in
                 let follower = try cluster.awaitReady() % 3 + 1
                 let sale = try Sale(in: cluster)
-                // A node that has slept through a key's creation must not refuse the key.
+                // A node that was paused while a key was created must not refuse the key.
                 try cluster.pause(follower)
                 let made = try cluster.persist(
                     .post("/keys", #"{"name":"till","role":"seller"}"#).asAdmin,
@@ -55,7 +55,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func expireEvenWhileTheyWait() throws {
+        @Test func keyExpiresEvenDuringAStreamOrLongPoll() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 let end = Date(timeIntervalSinceNow: 4).ISO8601Format()
@@ -68,7 +68,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func surviveARestartAndARestore() throws {
+        @Test func keysSurviveARestartAndARestore() throws {
             try withCluster(.one) { cluster in
                 let tenant = try Tenant("globe", in: cluster)
                 let gone = try cluster.issue("gone", "admin")
@@ -96,7 +96,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func areRefusedIfTheyMakeNoSense() throws {
+        @Test func invalidKeyRequestsAreRefusedAndKeysArePaged() throws {
             try withCluster(.one) { cluster in
                 for (more, status) in [
                     (#""role":"king""#, 400), (#""role":"operator","organization":"o""#, 422),

@@ -2,8 +2,8 @@ import HTTPProtocol
 import Testing
 
 extension ClusterTests {
-    @Suite struct Searches {
-        @Test func findAnOrderByWhatACallerSays() throws {
+    @Suite struct OrderSearchTests {
+        @Test func orderIsFoundByNameReferenceSeatOrCode() throws {
             try withCluster(.one) { cluster in
                 let globe = try Tenant("globe", in: cluster)
                 let orders = try [1, 2].map { try globe.sell($0) }
@@ -27,7 +27,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func showDraftsOnlyToStaff() throws {
+        @Test func draftsAreListedOnlyForStaff() throws {
             try withCluster(.one) { cluster in
                 let globe = try Tenant("globe", in: cluster)
                 let hide = Call(.patch, "/events/\(globe.event)", #"{"listed":false}"#)

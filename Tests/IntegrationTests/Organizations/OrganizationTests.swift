@@ -29,8 +29,8 @@ private struct Belongings {
         .post(event + "/wishes", #"{"user_id":"\#(user)","pick":{"quantity":1,"price_max":0}}"#)
     }
 
-    /// For each route that names something: a request that the owner may make. Those that end
-    /// something come last.
+    /// For each route with an id, a request that the owner may make. Destructive requests come
+    /// last.
     var calls: [(route: String, call: Call)] {
         let (event, hold) = ("/events/\(tenant.event)", "/reservations/\(hold)")
         let paid = #""paid":{"method":"cash","reference":"r","amount":1000,"currency":"EUR"}"#
@@ -86,7 +86,7 @@ private struct Belongings {
         ]
     }
 
-    /// For each list: an id of the owner's that is in it.
+    /// For each list, one of the owner's ids that it contains.
     var lists: [(route: String, path: String, id: String)] {
         [
             ("listEvents", "/events", tenant.event), ("listUserOrders", "/users/u/orders", order),
@@ -97,8 +97,8 @@ private struct Belongings {
 }
 
 extension ClusterTests {
-    @Suite struct Organizations {
-        /// Routes that say nothing about any organization, or only make something new.
+    @Suite struct OrganizationTests {
+        /// Routes that reveal nothing about any organization, or only create something.
         private static let harmless: Set = [
             "createVenue", "issueKey", "readPaymentForm", "webhook", "health", "readiness",
             "leadership", "readDescription", "readBuyerPage", "readOperatorPage", "readPageFile",
@@ -119,7 +119,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func cannotReachEachOtherByAnyRoute() throws {
+        @Test func organizationsCannotReachEachOtherByAnyRoute() throws {
             try withCluster(.three, .late) { cluster in
                 let follower = try cluster.awaitReady() % 3 + 1
                 let globe = try Belongings(Tenant("globe", in: cluster))

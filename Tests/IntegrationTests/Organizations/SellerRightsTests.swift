@@ -2,8 +2,8 @@ import HTTPProtocol
 import Testing
 
 extension ClusterTests {
-    @Suite struct SellerRights {
-        @Test func endAtWhatTheKeyHasSold() throws {
+    @Suite struct SellerRightsTests {
+        @Test func sellerCanRefundOnlyOrdersThatItsKeySold() throws {
             try withCluster(.one) { cluster in
                 let globe = try Tenant("globe", in: cluster)
                 let till = try cluster.issue("till", "seller", by: globe.admin.text).text
@@ -21,7 +21,7 @@ extension ClusterTests {
                 let moved = try globe.sell(3, exchanging: (sold, 2), as: shop)
                 try globe.ask(.post("/orders/\(moved)/cancel"), as: shop).expect(403)
                 let own = try globe.sell(5, exchanging: (try globe.sell(4, as: till), 4), as: till)
-                // A key that replaces another one under the same name has its sales.
+                // A key that replaces another one under the same name inherits its sales.
                 let successor = try cluster.issue("till", "seller", by: globe.admin.text).text
                 try globe.ask(.post("/orders/\(own)/cancel"), as: successor).expect(200)
 
@@ -36,7 +36,7 @@ extension ClusterTests {
                 let name = Call(.patch, "/orders/\(other)", #"{"holder":{"name":"N"}}"#)
                 try globe.ask(name, as: shop).expect(403)
                 try globe.ask(name, as: till).expect(200)
-                // An exchange for nothing would refund the order.
+                // An exchange for a free seat would refund the order.
                 var free = globe.hold(7, exchanging: (other, 6))
                 let hold = try globe.text("hold_id", free, as: shop)
                 let amounts = #""amounts":{"S-A-7":0}}"#

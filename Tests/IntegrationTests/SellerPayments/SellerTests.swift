@@ -3,11 +3,11 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// What sellers and the accountant do, over HTTP: money that no provider takes, parts of orders, and
-// the feed that a shop's own database follows.
+// Sellers and accountants over HTTP: payments without a provider, partial cancellations, and the
+// feed that a shop's own database follows.
 
 extension ClusterTests {
-    @Suite struct Selling {
+    @Suite struct SellerTests {
         private func commit(_ hold: String, _ form: String, key: String) -> Call {
             Call.post("/reservations/\(hold)/commit", #"{\#(form),"idempotency_key":"\#(key)"}"#)
                 .asAdmin
@@ -30,7 +30,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func booksWhatWasPaidInCash() throws {
+        @Test func sellerBooksACashPayment() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 let hold = try hold(["S-A-1", "S-A-2"], key: "k", in: sale)
@@ -41,7 +41,7 @@ extension ClusterTests {
                 #expect(order["payment"]?["provider"]?.text == "external")
                 let again = try cluster.send(commit(hold, paid(10_000, "R-1"), key: "p"), to: 1)
                 #expect(again["order_id"] == order["order_id"])
-                // A buyer can't say that he has paid.
+                // A buyer can't claim to have paid.
                 let buyer = Call.post(
                     "/reservations/\(hold)/commit",
                     #"{\#(paid(10_000, "R-2")),"idempotency_key":"q"}"#)
@@ -49,8 +49,8 @@ extension ClusterTests {
             }
         }
 
-        /// From the hold to the accountant's table, and through a restart.
-        @Test func findsItsOwnRecordByTheReference() throws {
+        /// The reference passes from the hold to the accountant's table, and survives a restart.
+        @Test func shopsReferenceReachesTheFeedAndTheExport() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 let held = try cluster.send(
@@ -74,8 +74,8 @@ extension ClusterTests {
             }
         }
 
-        /// Seats are the seller's until `pay_by`. What he says later counts while they are free.
-        @Test func keepsSeatsWhileTheSellerTakesTheMoney() throws {
+        /// The seats are locked until `pay_by`. A later report counts if they are still free.
+        @Test func seatsStayLockedWhileTheSellerTakesTheMoney() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 var payments: [String] = []
@@ -100,7 +100,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func givesAPartBackAndShowsItToTheAccountant() throws {
+        @Test func partialRefundAppearsInTheAccountantsExport() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 let hold = try hold(["S-A-1", "S-A-2"], key: "k", in: sale)
@@ -133,8 +133,8 @@ extension ClusterTests {
             }
         }
 
-        /// Whoever keeps `next` misses nothing and gets nothing twice, whichever node he asks.
-        @Test func isFollowedThroughALeadersDeath() throws {
+        /// A reader that keeps `next` misses nothing and gets nothing twice, from any node.
+        @Test func feedContinuesThroughTheLeadersDeath() throws {
             try withCluster(.three) { cluster in
                 let sale = try Sale(in: cluster)
                 let leader = try cluster.awaitReady()
@@ -149,7 +149,7 @@ extension ClusterTests {
                     booked.append(try #require(order["order_id"]?.text, "\(order.text)"))
                 }
 
-                // It waits for what has not happened yet.
+                // This request waits for a change that hasn't happened yet.
                 var waited: Answer?
                 let port = cluster.files.httpPort(of: follower)
                 try cluster.client.start(

@@ -13,7 +13,7 @@ final class ChildProcess {
     let pid: pid_t
     private(set) var ending: Ending?
 
-    /// Starts a program; what it says is appended to the files.
+    /// Starts a program, and appends its output to the files.
     init(_ program: String, _ arguments: [String], output: String, errors: String) throws {
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
@@ -60,7 +60,7 @@ final class ChildProcess {
         if isRunning { Glibc.kill(pid, number) }
     }
 
-    /// Waits for the end that something else has brought about.
+    /// Waits for the process to exit, without ending it.
     @discardableResult
     func wait(within limit: Milliseconds = .seconds(120)) throws -> Ending {
         try eventually("process \(pid) ends", within: limit) { isRunning ? nil : ending }

@@ -4,7 +4,7 @@ import Primitives
 import Synchronization
 import SystemIO
 
-/// How many nodes: each has its example among the project's configuration files.
+/// The number of nodes. Each size has an example among the project's configuration files.
 enum ClusterSize: Int {
     case one = 1
     case three = 3
@@ -57,7 +57,7 @@ struct ClusterFiles {
         return folder.file(name)
     }
 
-    /// Makes one node look for another one's Raft port elsewhere.
+    /// Makes one node dial another node at a different Raft port.
     func readdress(_ member: Int, to port: UInt16, for node: Int) throws {
         let name = "node-\(node)/config.json"
         let address = #""raft_address": "127.0.0.1:"#
@@ -87,7 +87,7 @@ struct ClusterFiles {
         let example = Self.repository.appending(path: "\(size.exampleFolder)/node-\(node).json")
         var text = try String(contentsOf: example, encoding: .utf8)
         func replace(_ old: String, _ new: String) { text = text.replacing(old, with: new) }
-        // First: a port that a node is given may be the one that is replaced here.
+        // This goes first, because a node may be given the port that is replaced here.
         for host in ["payments.example.net", "127.0.0.1"] {
             replace("\(host):10100", "127.0.0.1:\(providerPort)")
         }
@@ -113,9 +113,9 @@ struct ClusterFiles {
         let usual = [
             // A test need not write 64 MiB ahead for each node.
             "log_segment_bytes": "1048576",
-            // Where a payment goes through, the commit says so, however slow the machine is.
+            // A successful payment is reported by its commit, however slow the machine is.
             "commit_patience_ms": "30000",
-            // No load balancer sends it anything.
+            // There is no load balancer to wait for.
             "shutdown_delay_ms": "0",
         ]
         return Self.applying(usual.merging(settings) { $1 }, to: text)
@@ -152,10 +152,10 @@ struct ClusterFiles {
 /// Ports that this process has given to one of its tests.
 private let givenPorts = Mutex<Set<UInt16>>([])
 
-/// Ports of this machine that nobody listens at, below those that the kernel gives to clients: a
-/// node that is down must find its own again. None is given twice: another test's node may not
-/// listen at it yet. A port is tried without listening at it: a program that another test starts in
-/// that moment has the socket too until it runs, and a listener would keep the port from its owner.
+/// Unused ports below the kernel's ephemeral range, so that a restarted node finds its port free.
+/// No port is returned twice, because another test's node may not be listening on it yet. A port is
+/// probed without listening, because a program that another test starts at that moment shares the
+/// socket until it runs, and a listener would block the port.
 func freePorts(_ count: Int) throws -> [UInt16] {
     var ports: Set<UInt16> = []
     while ports.count < count {

@@ -2,15 +2,15 @@ import Foundation
 import Synchronization
 import Testing
 
-/// All tests that run processes. What fails is told together with the nodes' last words.
+/// All tests that run processes. A failure is reported with the end of the nodes' logs.
 @Suite(.sideBySide, .compactMapIssues(withNodeLogs))
 struct ClusterTests {}
 
-/// How often a test may begin again. What is lost again and again is lost by the program.
+/// How often a test may restart. If it keeps losing its precondition, the program is at fault.
 private let attemptsMax = 5
 
-/// Runs a test with a cluster that has come up, and takes it down whatever happens. The test begins
-/// again, with another cluster, when it throws `LostPrecondition`.
+/// Runs a test with a running cluster, and always takes the cluster down. If the test throws
+/// `LostPrecondition`, it restarts with a new cluster.
 /// - Parameter prepare: changes files before the nodes start.
 func withCluster(
     _ size: ClusterSize, _ succession: Succession = .byOrder, settings: [String: String] = [:],
@@ -51,7 +51,7 @@ final class NodeLogs: Sendable {
         case text(String)
     }
 
-    /// Those of the test that is running in this task.
+    /// The logs of the test that is running in this task.
     @TaskLocal static var current = NodeLogs()
     private static let linesMax = 30
 
@@ -66,7 +66,7 @@ final class NodeLogs: Sendable {
         case .files(let files):
             files.map { file in
                 let log = (try? String(contentsOfFile: file, encoding: .utf8)) ?? ""
-                let lines = log.split(separator: "\n").filter(isTelling).suffix(Self.linesMax)
+                let lines = log.split(separator: "\n").filter(isRelevant).suffix(Self.linesMax)
                 return "\(file):\n" + lines.joined(separator: "\n")
             }
             .joined(separator: "\n")
@@ -74,8 +74,8 @@ final class NodeLogs: Sendable {
     }
 }
 
-/// Log lines, errors before the log begins, and of a crash its reason and our own functions.
-private func isTelling(_ line: Substring) -> Bool {
+/// Keeps log lines, errors from before the log begins, and a crash's reason and our own frames.
+private func isRelevant(_ line: Substring) -> Bool {
     ["{", "holdfast "].contains(where: line.hasPrefix)
         || ["Fatal error", "Precondition failed", " in holdfast"].contains(where: line.contains)
 }

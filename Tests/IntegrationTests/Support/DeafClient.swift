@@ -2,7 +2,7 @@ import Glibc
 import HTTPProtocol
 import SystemIO
 
-/// A client that sends a request and does not hear the answer.
+/// A client that sends a request and never reads the answer.
 final class DeafClient {
     private let socket: Int32
 
@@ -18,9 +18,8 @@ final class DeafClient {
     deinit { close(socket) }
 }
 
-/// A stream socket that blocks, bound or connected to a port of this machine. Programs that tests
-/// start in the same moment don't inherit it, and it stands in the way of no other one that only
-/// binds to its port.
+/// A blocking stream socket, bound or connected to a loopback port. Programs that tests start at
+/// the same moment don't inherit it, and it doesn't block other sockets that only bind to its port.
 func loopbackSocket(
     _ port: UInt16,
     _ attach: (Int32, UnsafePointer<sockaddr>, socklen_t) -> Int32

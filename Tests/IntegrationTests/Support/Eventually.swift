@@ -2,15 +2,15 @@ import Glibc
 import Primitives
 import SystemIO
 
-/// A condition that did not come to hold in its time.
+/// A condition that didn't become true in time.
 struct NeverHappened: Error, CustomStringConvertible {
     let what: String
     let limit: Milliseconds
     var description: String { "not within \(limit.rawValue) ms: \(what)" }
 }
 
-/// Asks again every few milliseconds until there is an answer. The limit is generous, since a
-/// loaded machine is slow: it is there for what never happens.
+/// Polls every few milliseconds until there is a result. The limit is generous, because a loaded
+/// machine is slow and the limit only has to catch what never happens.
 func eventually<Value>(
     _ what: @autoclosure () -> String, within limit: Milliseconds = .seconds(120),
     _ probe: () throws -> Value?

@@ -1,10 +1,9 @@
 import Foundation
 import Testing
 
-/// A disk that refuses what a test tells it to: the library of the chaos scripts, preloaded into a
-/// node.
+/// A disk that fails on a test's request. It preloads the chaos scripts' library into a node.
 struct FaultyDisk {
-    /// What may be told: chaos/parts/disk-errors.c has the numbers.
+    /// The possible faults. chaos/parts/disk-errors.c defines the numbers.
     struct Refusal: OptionSet {
         let rawValue: UInt8
         static let writes = Refusal(rawValue: 1)
@@ -15,7 +14,7 @@ struct FaultyDisk {
 
     static let compiler = Program.installed("clang") ?? Program.installed("cc")
 
-    /// For the node that is to have it.
+    /// The environment for the node that uses this disk.
     let environment: [String]
     private let control: String
 
@@ -25,7 +24,7 @@ struct FaultyDisk {
     }
 
     /// Compiles a library of the chaos scripts, which reads the folder's file `control`.
-    /// - Returns: the environment for a node that is to have it.
+    /// - Returns: the environment that preloads it into a node.
     static func preloading(_ name: String, in folder: TemporaryFolder) throws -> [String] {
         let source = ClusterFiles.repository.appending(path: "chaos/parts/\(name).c").path
         let library = folder.file("\(name).so")
@@ -36,7 +35,7 @@ struct FaultyDisk {
         return ["LD_PRELOAD=\(library)", "CHAOS_CONTROL_FILE=\(folder.file("control"))"]
     }
 
-    /// In place: the node has the file mapped.
+    /// Writes in place, because the node has the file mapped.
     func refuse(_ refusal: Refusal) throws {
         let file = try FileHandle(forWritingTo: URL(filePath: control))
         try file.write(contentsOf: [refusal.rawValue])

@@ -1,4 +1,4 @@
-/// Where the nodes' HTTP runs: clients can't tell.
+/// The threads that serve the nodes' HTTP. Clients must notice no difference.
 enum HTTPThreads: Int, CaseIterable {
     case theNodes = 0
     case two = 2

@@ -11,7 +11,7 @@ struct KeptEvening {
     private var cluster: TestCluster { sale.cluster }
     private var paths: [String] = []
 
-    /// - Parameter key: tells it from other sales in the cluster.
+    /// - Parameter key: distinguishes it from other sales in the cluster.
     static func play(in cluster: TestCluster, key: String) throws -> [KeptRelease.Exchange] {
         var evening = try KeptEvening(in: cluster, key: key)
         try evening.describeVenue()

@@ -2,9 +2,9 @@ import Foundation
 import HTTPProtocol
 import Testing
 
-/// What the program of a release left behind, as one archive in `Releases`: the folder of a cluster
-/// of one node with its configuration, secrets, data directory and a backup, and what the node had
-/// answered. `scripts/keep-release` makes the next one.
+/// The data that a release's program left behind, as one archive in `Releases`. It has the folder
+/// of a single-node cluster (configuration, secrets, data directory and a backup) and the node's
+/// answers. `scripts/keep-release` makes the next one.
 struct KeptRelease: CustomTestStringConvertible {
     /// The release's commit.
     let name: String
@@ -19,7 +19,7 @@ struct KeptRelease: CustomTestStringConvertible {
             .sorted()
     }
 
-    /// For as long as a configuration allows: tests run years after the sale.
+    /// The longest that a configuration allows, because tests run years after the sale.
     static let historyDays = 36_500
 
     private static let ending = ".tar.gz"
@@ -29,7 +29,7 @@ struct KeptRelease: CustomTestStringConvertible {
     private var archive: String { Self.folder.appending(path: name + Self.ending).path }
     var testDescription: String { name }
 
-    /// A question that has one answer for good, and that answer.
+    /// A request whose answer never changes, and that answer.
     struct Exchange: Codable {
         var method: String
         var path: String
@@ -45,7 +45,7 @@ struct KeptRelease: CustomTestStringConvertible {
             return key.map { call.with("Idempotency-Key", $0) } ?? call
         }
 
-        /// The same question with its answer.
+        /// Sends the request, and returns it with its answer.
         func asked(_ cluster: TestCluster) throws -> Exchange {
             let answer = try cluster.persist(call)
             var exchange = self
@@ -65,7 +65,7 @@ struct KeptRelease: CustomTestStringConvertible {
         var verdict: String
     }
 
-    // MARK: made
+    // MARK: writing
 
     /// Packs what is in the cluster's folder.
     func write(_ notes: Notes, _ files: ClusterFiles) throws {
@@ -81,9 +81,9 @@ struct KeptRelease: CustomTestStringConvertible {
 
     static func backup(in files: ClusterFiles) -> String { files.folder.file(backup) }
 
-    // MARK: opened
+    // MARK: reading
 
-    /// The folder of a cluster again, with ports of its own.
+    /// Unpacks the cluster's folder, and gives it new ports.
     func unpacked() throws -> (files: ClusterFiles, notes: Notes) {
         let files = try ClusterFiles(.one)
         try tar(["-xzf", archive, "-C", files.folder.path])
@@ -104,7 +104,7 @@ struct KeptRelease: CustomTestStringConvertible {
 }
 
 extension TestCluster {
-    /// Asks again, and compares all that was said then. There may be more by now.
+    /// Repeats the requests, and compares the recorded answers. New answers may have more fields.
     func expect(_ exchanges: [KeptRelease.Exchange]) throws {
         for exchange in exchanges {
             let answer = try persist(exchange.call)

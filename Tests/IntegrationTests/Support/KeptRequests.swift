@@ -47,7 +47,7 @@ struct KeptRequests: Codable {
     }
 }
 
-/// The ids and codes of the replaying cluster, by those of the recording one.
+/// Maps the ids and codes of the recording cluster to those of the replaying one.
 private struct GeneratedNames {
     private var names: [String: String] = [:]
 

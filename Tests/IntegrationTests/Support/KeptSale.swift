@@ -1,9 +1,9 @@
 import HTTPProtocol
 import Testing
 
-/// A sale in which everything happens that is stored, and what it answers for good.
+/// A sale that produces every kind of stored row, and its answers that never change.
 struct KeptSale {
-    /// Too late for the archive of any version.
+    /// So far ahead that no version archives the event.
     static let start = "2999-01-01T20:00:00.000Z"
     /// Aisles, a seat for a wheelchair, and places to stand.
     private static let sections =
@@ -40,7 +40,7 @@ struct KeptSale {
         try ask("GET", "/users/\(buyer)/orders")
     }
 
-    /// Presales, sellers' prices and money, seats that are chosen.
+    /// Presales, sellers' prices and payments, and picked seats.
     /// - Returns: the orders.
     private mutating func sellToSome() throws -> [String] {
         let kept = #""seat_ids":["S-B-2","S-B-3"],"blocked":true,"allotment":"fans""#
@@ -58,7 +58,7 @@ struct KeptSale {
         ]
     }
 
-    /// Cancelled in part, exchanged, handed over.
+    /// Partly cancels, exchanges and transfers orders.
     private mutating func changeOrders() throws -> [String] {
         let part = try sale.buy(with: #""seat_ids":["S-C-1","S-C-2"]"#, user: "ida")
         try sale.order(part, cancel: #""seat_ids":["S-C-2"]"#)
@@ -95,7 +95,7 @@ struct KeptSale {
         }
     }
 
-    /// A hold, and a payment that nobody has heard the end of.
+    /// Leaves a hold, and a payment whose result is unknown.
     static func leaveOpen(in cluster: TestCluster) throws {
         let sale = try Sale(in: cluster, key: "open", startsAt: Self.start)
         _ = try sale.hold(with: #""seat_ids":["S-A-1"]"#, user: "dee")
@@ -128,7 +128,7 @@ struct KeptSale {
     }
 }
 
-// What organizers and sellers do. Each call must succeed.
+// Calls by organizers and sellers. Each must succeed.
 extension Sale {
     @discardableResult
     func expect(_ method: HTTPMethod, _ path: String, _ fields: String) throws -> Answer {
@@ -169,7 +169,7 @@ extension Sale {
         try expect(.patch, "/orders/\(order)", #""user_id":"\#(user)""#)
     }
 
-    /// People wait, and their waiting room is over.
+    /// Opens a waiting room, lets the users join it, and ends it.
     func wait(for users: [String]) throws {
         try change("queue", #""state":"open","rate_per_second":1"#, method: .put)
         for user in users { try change("queue", #""user_id":"\#(user)""#) }

@@ -2,9 +2,8 @@ import Foundation
 import Glibc
 import Synchronization
 
-/// A port in front of a node's own: what is sent to it arrives there, until it is muted. Then the
-/// connections stay open, and nothing comes through any more. Descriptors are closed with the
-/// process: two threads use each.
+/// A proxy in front of a node's port. Once it is muted, its connections stay open but pass no data.
+/// Descriptors are closed only with the process, because two threads use each.
 final class MutedLink: Sendable {
     let port: UInt16
     private let target: UInt16
@@ -22,7 +21,7 @@ final class MutedLink: Sendable {
 
     func mute() { isMuted.store(true, ordering: .sequentiallyConsistent) }
 
-    /// Ends the accepting of connections; those that are open end with their nodes.
+    /// Stops accepting connections. Open connections end with their nodes.
     func close() { shutdown(listener, Int32(SHUT_RDWR)) }
 
     private func join(_ client: Int32) {

@@ -1,16 +1,14 @@
 import Glibc
 import SystemIO
 
-/// Sees to it that nothing outlives the tests, even when they are killed or crash: a shell that
-/// reads from a pipe until this process is gone, and then ends the processes and removes the
-/// folders it was told of.
+/// Ensures that nothing outlives the tests, even if they crash or are killed. A shell reads from a
+/// pipe until this process is gone, then ends the registered processes and removes the folders.
 final class ProcessGuard: Sendable {
     static let shared = ProcessGuard()
 
     private let pipe: Int32
 
-    // An ended process's id may have been given to another program by then: hence the look at
-    // what it runs.
+    // The script checks what each process runs, because another program may have reused its id.
     private static let script = """
         while read -r kind name; do
             case "$kind" in
@@ -28,7 +26,7 @@ final class ProcessGuard: Sendable {
         var ends: [Int32] = [0, 0]
         let piped = Glibc.pipe(&ends)
         precondition(piped == 0, "no pipe: errno \(errno)")
-        // The end of writing must close with this process, so nobody else may have it.
+        // The write end must close with this process, so no child may inherit it.
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
         pipe = ends[1]
         var actions = posix_spawn_file_actions_t()

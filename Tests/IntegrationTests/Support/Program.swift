@@ -15,13 +15,13 @@ enum Program {
         return bundle.deletingLastPathComponent().appending(path: name).path
     }
 
-    /// Somebody else's reader of the database files; nil when it isn't installed.
+    /// An independent reader of the database files, or nil if it isn't installed.
     static let sqlite3 = installed("sqlite3")
     static let curl = installed("curl")
     static let python3 = installed("python3")
     static let unshare = installed("unshare")
 
-    /// What a program that ended by itself has said.
+    /// The exit code and output of a program that exited by itself.
     struct Result {
         var exitCode: Int32
         var output: String
@@ -46,7 +46,7 @@ enum Program {
             errors: try folder.text("errors"))
     }
 
-    /// What SQLite's shell says of a database that a node may be writing at the moment.
+    /// Runs SQLite's shell on a database that a node may be writing to.
     static func query(
         _ file: String, _ statements: String, options: [String] = []
     ) throws -> Result {
@@ -59,7 +59,7 @@ enum Program {
     }
 }
 
-/// A folder of a test's own, gone with the value.
+/// A test's own folder, which is deleted with this object.
 final class TemporaryFolder {
     let path: String
 

@@ -21,7 +21,7 @@ final class ProviderSetup {
     private let providerPort: UInt16
     private var processes: [Part: ChildProcess] = [:]
 
-    /// Makes a cluster's nodes take it for their provider.
+    /// Configures a cluster's nodes to use this provider.
     static func prepare(_ kind: Kind) -> (ClusterFiles) throws -> Void {
         { files in
             for node in files.size.nodes {
@@ -82,26 +82,26 @@ final class ProviderSetup {
         _ = try eventually("\(part) answers") { try? cluster.client.send(probe, to: port) }
     }
 
-    /// SIGKILL, and another one.
+    /// Kills the process with SIGKILL, and starts it again.
     func restart(_ part: Part) throws {
         processes[part]?.signal(SIGKILL)
         try processes[part]?.wait()
         try start(part)
     }
 
-    /// The buyer does at his bank what it asks him for.
+    /// Completes the action that the bank asks of the buyer.
     func act(at url: String) throws {
         guard let path = URL(string: url)?.path else { throw ClusterFailure("no path: \(url)") }
         _ = try cluster.client.send(.get(path), to: providerPort)
     }
 
-    /// The buyer pays in Razorpay's window, which gives this to the shop's page.
+    /// Pays in Razorpay's window, and returns what the window gives to the shop's page.
     func pay(_ order: String) throws -> Answer {
         try cluster.client.send(
             .post("/checkout", #"{"order_id":"\#(order)","outcome":"success"}"#), to: providerPort)
     }
 
-    /// What the provider has taken, by our payment, and what of it went back.
+    /// The provider's charged and refunded amounts, by our payment id.
     func charges() throws -> [String: (amount: Int64, refunded: Int64)] {
         let answer = try cluster.client.send(.get("/charges"), to: providerPort)
         guard case .array(let list)? = answer["data"] else {

@@ -3,12 +3,12 @@ import HTTPProtocol
 import SystemIO
 import Testing
 
-/// A connection on which a test sends bytes and reads bytes: what a node really writes.
+/// A connection on which a test sends and reads raw bytes.
 final class RawConversation {
     private let socket: Int32
     private var unread: [UInt8] = []
 
-    /// Longer than any node takes to say what it has to say.
+    /// Longer than any node takes to answer.
     private static let timeoutSeconds = 120
 
     init(to port: UInt16) throws {
@@ -22,7 +22,7 @@ final class RawConversation {
 
     deinit { close(socket) }
 
-    /// Sends all of it, or as much as a node takes that has heard enough.
+    /// Sends all bytes, or as many as the node accepts before it closes the connection.
     func send(_ bytes: [UInt8]) {
         var rest = bytes[...]
         while !rest.isEmpty {
@@ -39,7 +39,7 @@ final class RawConversation {
     /// One answer, byte for byte.
     struct Message {
         let statusLine: String
-        /// As written, in their order.
+        /// The fields as they were written, in order.
         let fields: [(name: String, value: String)]
         let body: String
 
@@ -68,7 +68,7 @@ final class RawConversation {
         }
     }
 
-    /// Whether the node has ended the connection and said no more.
+    /// Whether the node has closed the connection without sending more.
     func hasEnded() -> Bool {
         guard unread.isEmpty else { return false }
         var byte: UInt8 = 0

@@ -3,8 +3,8 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// Many buyers at once: each keeps one request under way, and nobody tries again by himself. Every
-/// other hold that is acknowledged is paid for at once.
+/// Many concurrent buyers. Each keeps one request in flight, and never retries. Every second
+/// acknowledged hold is paid for at once.
 final class Rush {
     struct Attempt: Hashable {
         let number: Int
@@ -19,7 +19,7 @@ final class Rush {
     private var underWay = 0
     /// Acknowledged attempts and their holds.
     private(set) var held: [Attempt: String] = [:]
-    /// Attempts whose fate is not known.
+    /// Attempts whose outcome is unknown.
     private(set) var unanswered: Set<Attempt> = []
     /// Holds that were paid for, and the orders that were acknowledged.
     private(set) var orders: [String: String] = [:]
@@ -42,7 +42,7 @@ final class Rush {
         }
     }
 
-    /// Waits until no request is under way any more.
+    /// Waits until no request is in flight.
     func awaitSilence() throws {
         _ = try eventually("every request has ended") {
             sale.cluster.client.turn()
@@ -50,13 +50,13 @@ final class Rush {
         }
     }
 
-    /// What a retry of a hold was told.
+    /// Records the answer to a retried hold.
     func settle(_ attempt: Attempt, _ answer: Answer) {
         unanswered.remove(attempt)
         if answer.status == 201, let hold = answer["hold_id"]?.text { held[attempt] = hold }
     }
 
-    /// What a retry of a commit came to.
+    /// Records the order of a retried commit.
     func settle(commitOf hold: String, order: String) {
         unpaid.remove(hold)
         orders[hold] = order
@@ -89,7 +89,7 @@ final class Rush {
         case .success(let answer) where answer.status == 201:
             settle(attempt, answer)
             if attempt.isPaidFor, let hold = held[attempt] { pay(for: hold, attempt) }
-        // Refused for good, or certainly not done.
+        // Finally refused, or certainly not applied.
         case .success(let answer) where answer.status == 409 || answer.status == 503: break
         case .success, .failure(.unanswered), .failure(.timedOut): unanswered.insert(attempt)
         case .failure(.notSent): break

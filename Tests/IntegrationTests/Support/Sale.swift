@@ -7,15 +7,15 @@ struct Sale {
     let cluster: TestCluster
     let event: String
 
-    /// Of every seat, in cents.
+    /// The price of every seat, in cents.
     static let price = 5_000
 
     /// Creates a venue of one section, `S`, with rows `A`, `B`, … and an event in it.
     /// - Parameters:
-    ///   - key: tells it from other sales in the cluster.
+    ///   - key: distinguishes it from other sales in the cluster.
     ///   - startsAt: when the event begins.
     ///   - terms: more members of the event, each after a comma.
-    ///   - sections: more of the venue's, likewise.
+    ///   - sections: more sections of the venue, each after a comma.
     init(
         in cluster: TestCluster, key: String = "sale",
         startsAt: String = "2030-01-01T20:00:00.000Z", terms: String = "",
@@ -86,17 +86,17 @@ struct Sale {
         asBuyer(.get("/events/\(event)/seatmap\(query)"))
     }
 
-    /// The example of one node sells to everybody and knows no shop.
+    /// The single-node example has open sales and no shop key.
     func asBuyer(_ call: Call) -> Call {
         cluster.files.size == .one ? call : call.key(ClusterFiles.shopKey)
     }
 
-    /// Every seat's letter, by the seat's name, as a node's own state has it.
+    /// Every seat's letter by seat name, from a node's local state.
     func seats(at node: Int) throws -> [String: Character] {
         try Self.letters(try cluster.send(seatMapCall("?include=availability"), to: node))
     }
 
-    /// The same, linearizable.
+    /// Like `seats(at:)`, but linearizable.
     func seatsNow(at node: Int) throws -> [String: Character] {
         let query = "?include=availability&consistency=linearizable"
         return try Self.letters(try cluster.send(seatMapCall(query), to: node))

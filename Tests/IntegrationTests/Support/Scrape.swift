@@ -1,4 +1,4 @@
-/// What a node's `/metrics` says, line for line.
+/// A node's `/metrics`, parsed line by line.
 struct Scrape {
     /// By the whole name, labels included, such as `holdfast_holds_total{outcome="accepted"}`.
     private var samples: [String: Double] = [:]
@@ -28,7 +28,7 @@ struct Scrape {
 
     subscript(name: String) -> Double? { samples[name] }
 
-    /// How often a route was answered so.
+    /// How often a route was answered with this status.
     func requests(_ route: String, _ status: Int) -> Double? {
         let words = route.split(separator: " ")
         let labels = #"route="\#(words[1])",method="\#(words[0])",status="\#(status)""#

@@ -1,9 +1,9 @@
 import Foundation
 import Testing
 
-/// Runs tests of whole clusters side by side: they mostly wait, for elections, timeouts and the
-/// disk. A test blocks its thread, and Swift's own pool has only one for each processor; so these
-/// have threads of their own, as many as may run at once.
+/// Runs cluster tests concurrently, because they mostly wait for elections, timeouts and the disk.
+/// A test blocks its thread, and Swift's pool has only one per processor, so these tests get their
+/// own threads, as many as may run at once.
 struct SideBySide: SuiteTrait, TestTrait, TestScoping {
     let isRecursive = true
 

@@ -4,12 +4,12 @@ import Primitives
 
 /// When followers replace a leader that they don't hear.
 enum Succession {
-    /// After longer than any machine stands still: only a test moves the leadership.
+    /// Later than any stall of a machine, so only a test moves the leadership.
     case byOrder
-    /// After two seconds: for tests in which a leader dies while something waits for it.
+    /// After two seconds, for tests in which a leader dies while something waits for it.
     case late
-    /// As soon as the examples have it. On a busy machine a leader may fall that nobody has
-    /// touched: see `LostPrecondition`.
+    /// After the examples' timeout. On a busy machine an untouched leader may be deposed. See
+    /// `LostPrecondition`.
     case bySilence
     /// Only when the leader's connections end.
     case byDisconnection
@@ -24,8 +24,8 @@ enum Succession {
         }
     }
 
-    /// Of the node that ends the first wait for a leader.
-    static let impatience = electionTimeout(200...400)
+    /// The short timeout of the node that wins the first election.
+    static let shortTimeout = electionTimeout(200...400)
 
     private static func electionTimeout(_ span: ClosedRange<Int>) -> [String: String] {
         [
@@ -36,20 +36,19 @@ enum Succession {
     }
 }
 
-/// What a test needs was gone before it came to its point, and neither it nor a fault of the
-/// program has done that: a machine that stands still for a second can. `withCluster` then begins
-/// the test again.
+/// A test's setup was lost through no fault of the test or the program, for example because the
+/// machine stalled for a second. `withCluster` then restarts the test.
 struct LostPrecondition: Error, CustomStringConvertible {
     let description: String
     init(_ description: String) { self.description = description }
 }
 
 extension TestCluster {
-    /// Starts nodes that would wait long for their first leader. One is impatient in its first
-    /// life: it leads, hands over to another as it ends, and comes back as patient as they are.
+    /// Starts nodes with long election timeouts. One node first runs with a short timeout, so it
+    /// leads, hands over as it stops, and then restarts with the long timeout.
     func startWithALeader() throws {
         let first = nodes.lowerBound
-        try start(first, with: files.variant(of: first, settings: Succession.impatience))
+        try start(first, with: files.variant(of: first, settings: Succession.shortTimeout))
         for node in nodes.dropFirst() { try start(node) }
         _ = try eventually("a node leads") {
             nodes.contains { (try? status($0))?.role == "leader" } ? true : nil
@@ -71,8 +70,8 @@ extension TestCluster {
         }
     }
 
-    /// Ends the test's attempt if a node that was stopped has needed all the time that it gives
-    /// itself: what was under way then is cut off, as it should be.
+    /// Ends the test's attempt if a stopped node used its whole shutdown time, because it then
+    /// rightly cuts off the requests in progress.
     func expectTimeToStop(_ node: Int) throws {
         let times = try ["stopping", "stopped"].map { message in
             try log(of: node).last { $0["message"]?.text == message }?["ts"]?.text

@@ -37,12 +37,12 @@ struct Call {
     var asAdmin: Call { key(ClusterFiles.adminKey) }
 }
 
-/// What a node has answered.
+/// A node's answer.
 struct Answer {
     let status: Int
     let head: ResponseHead
     let body: [UInt8]
-    /// Nil when the body is no JSON.
+    /// Nil if the body isn't JSON.
     let json: JSONValue?
 
     init(_ response: ClientResponse) {
@@ -61,7 +61,7 @@ struct Answer {
     }
 
     subscript(key: String) -> JSONValue? { json?[key] }
-    /// What a problem document is about.
+    /// A problem document's code.
     var code: String? { json?["code"]?.text }
     var text: String { String(decoding: body, as: UTF8.self) }
 }
@@ -77,7 +77,7 @@ final class TestClient {
     func send(
         _ call: Call, to port: UInt16, timeout: Milliseconds = .seconds(20)
     ) throws -> Answer {
-        // Kept connections that a dead node has closed are noticed before one is chosen.
+        // Notices pooled connections that a dead node has closed, before one is chosen.
         loop.turn(waitingAtMost: .zero)
         var result: Result<Answer, HTTPClientError>?
         try start(call, to: port, timeout: timeout) { result = $0 }
@@ -87,7 +87,7 @@ final class TestClient {
         }
     }
 
-    /// Sends a request; its answer is told during a later turn.
+    /// Sends a request. The completion is called during a later turn.
     func start(
         _ call: Call, to port: UInt16, timeout: Milliseconds = .seconds(20),
         _ completion: @escaping (Result<Answer, HTTPClientError>) -> Void

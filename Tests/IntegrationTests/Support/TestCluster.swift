@@ -7,13 +7,13 @@ import SystemIO
 final class TestCluster {
     let files: ClusterFiles
     let client: TestClient
-    /// What its nodes run from their next start on.
+    /// The program that the nodes run from their next start on.
     var program: String
     private let succession: Succession
     private var processes: [Int: ChildProcess] = [:]
     private var paused: Set<Int> = []
     /// How often `persist` had to repeat a call that may have been done already.
-    private(set) var doubts = 0
+    private(set) var uncertainRetries = 0
     private var provider: ChildProcess?
 
     /// Nodes that have been initialised; none runs yet.
@@ -26,7 +26,7 @@ final class TestCluster {
         client = try TestClient()
     }
 
-    /// The same, with new ones.
+    /// Like the other initialiser, but creates the files.
     convenience init(
         _ size: ClusterSize, _ succession: Succession, settings: [String: String] = [:]
     ) throws {
@@ -44,7 +44,7 @@ final class TestCluster {
         }
     }
 
-    /// The processes end before their files go.
+    /// The processes must end before their files are deleted.
     deinit {
         processes.removeAll()
         provider = nil
@@ -67,7 +67,7 @@ final class TestCluster {
 
     /// - Parameters:
     ///   - config: a file in place of the node's own.
-    ///   - environment: variables that it has besides, as `NAME=VALUE`.
+    ///   - environment: additional variables, as `NAME=VALUE`.
     func start(_ node: Int, with config: String? = nil, environment: [String] = []) throws {
         precondition(!runningNodes.contains(node), "node \(node) runs already")
         processes[node] = try holdfast(
@@ -75,7 +75,7 @@ final class TestCluster {
         paused.remove(node)
     }
 
-    /// Starts all that do not run, and waits until every node is ready.
+    /// Starts all stopped nodes, and waits until every node is ready.
     func startAll() throws {
         let isFresh = nodes.count > 1 && processes.isEmpty
         switch succession {
@@ -92,7 +92,7 @@ final class TestCluster {
         return process
     }
 
-    /// SIGKILL for all of them before any is waited for.
+    /// Sends SIGKILL to all of them before waiting for any.
     func kill(_ nodes: some Sequence<Int>) throws {
         let victims = try nodes.map { try process($0) }
         for victim in victims { victim.signal(SIGKILL) }
@@ -109,7 +109,7 @@ final class TestCluster {
         paused.remove(node)
     }
 
-    /// Starts the simulated payment provider, of the nodes' program or of another.
+    /// Starts the simulated payment provider, using the nodes' program or another.
     func startProvider(of other: String? = nil) throws {
         let hook = "/payments/webhooks/simulated"
         var arguments = [
@@ -141,8 +141,8 @@ final class TestCluster {
 
     // MARK: calls
 
-    /// Sends a request to a node, and again while the node says that it knows no leader. Nothing
-    /// was done then, and on a machine that has stood still it is soon over.
+    /// Sends a request to a node, and retries while the node knows no leader. Such a request had no
+    /// effect, and after a stall of the machine the leader is soon back.
     func send(_ call: Call, to node: Int) throws -> Answer {
         try eventually("node \(node) knows a leader") {
             let answer = try ask(call, of: node)
@@ -150,21 +150,21 @@ final class TestCluster {
         }
     }
 
-    /// Sends a request to a node and gives its first answer, whatever it is.
+    /// Sends a request to a node and returns its first answer, whatever it is.
     func ask(
         _ call: Call, of node: Int, timeout: Milliseconds = .seconds(20)
     ) throws -> Answer {
         try client.send(call, to: files.httpPort(of: node), timeout: timeout)
     }
 
-    /// As a shop's client does: follows redirects, and tries again with the same key, at any node,
-    /// for as long as it gets no answer that decides.
+    /// Behaves like a shop's client. Follows redirects, and retries with the same key at any node
+    /// until it gets a final answer.
     func persist(_ call: Call, startingAt first: Int? = nil) throws -> Answer {
         var node = first ?? runningNodes.first ?? 1
         return try eventually("an answer to \(call.path)") {
             let answer = try? ask(call, of: node)
             guard let answer, answer.status != 503, answer.status != 504 else {
-                if answer?.status != 503 { doubts += 1 }
+                if answer?.status != 503 { uncertainRetries += 1 }
                 node = runningNodes.filter { !paused.contains($0) }.randomElement() ?? node
                 return nil
             }
@@ -185,7 +185,7 @@ final class TestCluster {
         let commitIndex: Int64
         let digest: String
         let digestIndex: Int64
-        /// Of the node's own log.
+        /// The durable index of the node's own log.
         let durableIndex: Int64
     }
 
@@ -229,7 +229,7 @@ final class TestCluster {
             if leader == node { return true }
             let transfer = Call.post("/cluster/transfer", #"{"to":"\#(node)"}"#)
             let answer = try send(transfer.asAdmin, to: leader)
-            // 409: one is under way.
+            // 409 means that a transfer is in progress.
             guard [202, 307, 409, 503].contains(answer.status) else {
                 throw ClusterFailure("no transfer: \(answer.text)")
             }
@@ -251,7 +251,7 @@ final class TestCluster {
         }
     }
 
-    /// A metric's value: `series` is its name with its labels, as the text has it.
+    /// A metric's value. `series` is its name with its labels, as the text has it.
     func metric(_ series: String, of node: Int) throws -> Int? {
         let text = try send(.get("/metrics"), to: node).text
         return text.split(separator: "\n")
@@ -261,7 +261,7 @@ final class TestCluster {
 
     // MARK: logs
 
-    /// The lines of a node's log, without what it says before its log begins.
+    /// The lines of a node's log, without any output from before the log begins.
     func log(of node: Int) throws -> [JSONValue] {
         let text = try String(contentsOfFile: files.log(of: node), encoding: .utf8)
         return text.split(separator: "\n").compactMap {
@@ -274,7 +274,7 @@ final class TestCluster {
     }
 }
 
-/// What a cluster under test did not do.
+/// An expectation that a cluster under test didn't meet.
 struct ClusterFailure: Error, CustomStringConvertible {
     let description: String
     init(_ description: String) { self.description = description }

@@ -1,10 +1,10 @@
-/// A show, and what its theatre has written down about it: what it asked for and was granted, never
-/// what the cluster says of it later.
+/// A show in the theatre's own records. They hold only the requests that were granted, never what
+/// the cluster reports later.
 struct Show {
     struct Order {
         let id: String
         var user: String
-        /// What each seat cost.
+        /// The price paid for each seat.
         var seats: [String: Int]
         var isCancelled = false
         var amount: Int { seats.values.reduce(0, +) }
@@ -13,7 +13,7 @@ struct Show {
     let event: String
     /// Whether buyers pay at the till, and get their money back there.
     let takesCash: Bool
-    /// Of every seat that is sold from now on, in cents.
+    /// The price of every seat that is sold from now on, in cents.
     var price: Int
     /// The seats that anybody may have, in the hall's order.
     var free: [String]
@@ -22,7 +22,7 @@ struct Show {
     /// Whether its night has passed.
     var isOver: Bool
 
-    /// What is sold, by the name of the seat.
+    /// The orders of the sold seats, by seat name.
     var owners: [String: String] {
         var owners: [String: String] = [:]
         for order in orders where !order.isCancelled {
@@ -31,7 +31,7 @@ struct Show {
         return owners
     }
 
-    /// What its buyers have paid and not got back.
+    /// The amount that its buyers have paid, minus refunds.
     var takings: Int {
         orders.reduce(0) { $0 + ($1.isCancelled ? 0 : $1.amount) }
     }

@@ -2,7 +2,7 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// What happens at a show, by chance. Each act writes down what must be true after it.
+// Random actions at a show. Each records what must be true after it.
 
 extension Theatre {
     enum Act: CaseIterable {
@@ -20,9 +20,9 @@ extension Theatre {
         case sellFromTheLine
     }
 
-    /// What a seller of the first release could do.
+    /// The actions that the first release supports.
     static let firstActs = [Act.buy, .buy, .buy, .letGo, .cancelOrder]
-    /// What is done about tickets of a show that is over.
+    /// The actions on tickets of a show that is over.
     static let lateActs = [Act.handOver, .cancelSeat, .cancelOrder]
 
     func play(_ act: Act, at show: Int) throws {
@@ -59,7 +59,7 @@ extension Theatre {
         note(try pay(for: hold, at: show), hold, at: show)
     }
 
-    /// One seat goes, another comes.
+    /// Swaps one seat of a hold for another.
     private func changeTheBasket(at show: Int) throws {
         let seats = Array(shows[show].free.prefix(3))
         guard seats.count == 3 else { return }
@@ -152,7 +152,7 @@ extension Theatre {
         for place in shows[show].orders.indices { shows[show].orders[place].isCancelled = true }
     }
 
-    /// Those who paid at the till get their money there.
+    /// Pays out the refunds of buyers who paid at the till.
     func payBack(at show: Int) throws {
         guard shows[show].takesCash else { return }
         try paginate("/events/\(shows[show].event)/payments") { row in

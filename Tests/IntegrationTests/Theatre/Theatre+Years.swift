@@ -2,10 +2,10 @@ import Foundation
 import HTTPProtocol
 import Testing
 
-// A theatre's year: shows are sold while nodes die, then they are over, archived and forgotten.
+// A theatre's year. Shows are sold while nodes die, and are then archived and purged.
 
 extension Theatre {
-    /// What one year has.
+    /// The plan for one year.
     struct Year {
         var shows: Int
         var actsPerShow = 8
@@ -17,14 +17,14 @@ extension Theatre {
             let all = Act.allCases + [.buy, .buy, .buyAsChosen]
             return switch program {
             case .first: Theatre.firstActs
-            // Its `verify` takes an exchange for damage.
+            // This release's `verify` reports an exchange as damage.
             case .second: all.filter { $0 != .exchange }
             case .today: all
             }
         }
     }
 
-    /// What the nodes run. Each release can do less than the next, and has faults of its own.
+    /// The nodes' version. Each release can do less than the next, and has its own bugs.
     enum Version: Int {
         case first
         case second
@@ -47,14 +47,14 @@ extension Theatre {
 
         try restart(["archive_after_days": "0"])
         try awaitArchived(shows.count(where: \.isOver))
-        // Releases don't start again after that.
+        // Released versions can't restart after these actions.
         if year.program == .today {
             for show in shows.indices where shows[show].isOver && !shows[show].isCancelled {
                 try play(pick(Self.lateActs), at: show)
             }
         }
         try settle()
-        // From the files alone.
+        // Restarts from the files alone.
         try restart(["archive_after_days": "0"])
         try compare()
         if year.moves { try move() }
@@ -68,7 +68,7 @@ extension Theatre {
 
     // MARK: time
 
-    /// What was next year is now.
+    /// Moves next year's shows into the past.
     private func bringForward() throws {
         for show in shows.indices where !shows[show].isOver {
             if !shows[show].isCancelled {
@@ -115,7 +115,7 @@ extension Theatre {
         try start(leader)
     }
 
-    /// The others give the node everything again.
+    /// Deletes a node's data, which the others then send again.
     private func loseADisk() throws {
         try cluster.awaitReady()
         let node = pick(Array(cluster.nodes))
@@ -138,7 +138,7 @@ extension Theatre {
         try #require(try cluster.process(node).wait() == .exited(0))
     }
 
-    /// The nodes end and begin one after the other, with another program.
+    /// Restarts the nodes one after the other with another program.
     func upgrade(to program: String) throws {
         cluster.program = program
         settings["shutdown_delay_ms"] = "0"
@@ -149,7 +149,7 @@ extension Theatre {
         }
     }
 
-    /// A new cluster begins with a backup, and the old one is gone.
+    /// Restores a new cluster from a backup, and drops the old one.
     private func move() throws {
         let files = cluster.files
         try files.folder.write(ClusterFiles.adminKey, to: "key")
@@ -178,7 +178,7 @@ extension Theatre {
 
     // MARK: the books
 
-    /// Everybody has the money that is his.
+    /// Waits until every refund is paid.
     private func settle() throws {
         _ = try eventually("no refund is due") {
             for show in shows.indices { try payBack(at: show) }
@@ -187,7 +187,7 @@ extension Theatre {
         }
     }
 
-    /// The cluster must say what the book says, of every order, seat and cent.
+    /// The cluster must agree with the theatre's records on every order, seat and cent.
     private func compare() throws {
         for show in shows {
             for order in show.orders {

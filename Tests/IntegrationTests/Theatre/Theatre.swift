@@ -2,8 +2,8 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-/// A small theatre that sells on real nodes, with a book of its own in which it writes down what it
-/// was told. Years pass in minutes, because shows are over when the nodes' settings say so.
+/// A small theatre that sells on real nodes, and keeps its own records of the answers it gets.
+/// Years pass in minutes, because the nodes' settings decide when shows are over.
 final class Theatre {
     struct Tally: CustomStringConvertible {
         var (shows, orders, changes, restarts, lostDisks, restores) = (0, 0, 0, 0, 0, 0)
@@ -15,12 +15,12 @@ final class Theatre {
 
     let cluster: TestCluster
     var random: PRNG
-    /// Those that the cluster has to know.
+    /// The shows that the cluster must still know.
     var shows: [Show] = []
-    /// What buyers paid by card for shows that are forgotten by now, and did not get back.
+    /// Card payments for shows that are purged by now, minus refunds.
     var earlierTakings = 0
     var tally = Tally()
-    /// What differs from the nodes' first configuration for good.
+    /// Permanent changes to the nodes' first configuration.
     var settings: [String: String] = [:]
     private let hall: String
     private var keys = 0
@@ -41,7 +41,7 @@ final class Theatre {
         hall = try #require(try cluster.persist(venue)["venue_id"]?.text)
     }
 
-    // MARK: words
+    // MARK: requests
 
     func nextKey() -> String {
         keys += 1
@@ -61,7 +61,7 @@ final class Theatre {
         elements[Int(random.next(below: UInt64(elements.count)))]
     }
 
-    /// Asks until there is an answer, which must be the one that the book expects.
+    /// Retries until there is an answer, which must have the expected status.
     @discardableResult
     func ask(
         _ method: HTTPMethod, _ path: String, _ body: String = "", key: String? = nil,
@@ -79,8 +79,8 @@ final class Theatre {
     static let past = "2020-01-01T20:00:00.000Z"
     private static let nextYear = "2999-01-01T20:00:00.000Z"
 
-    /// - Parameter isOver: whether it can be archived as soon as the settings allow. Holds are not
-    ///   refused before.
+    /// - Parameter isOver: whether it can be archived as soon as the settings allow. Holds are
+    ///   accepted until then.
     func announce(isOver: Bool, takesCash: Bool) throws {
         let price = 1_000 + 100 * random.next(in: 0...40)
         let body =
@@ -111,7 +111,7 @@ final class Theatre {
             .post, "/events/\(shows[show].event)/reservations",
             #"{"client_reservation_id":"\#(key)","user_id":"\#(user)",\#(wish)}"#, expecting: 201)
         let seats = try Self.seats(of: answer)
-        // Nobody else's, whoever chose them.
+        // The seats must belong to nobody else, however they were chosen.
         try #require(seats.allSatisfy(shows[show].free.contains), "\(answer.text)")
         return Hold(
             id: try #require(answer["hold_id"]?.text), seats: seats, user: user,
@@ -142,7 +142,7 @@ final class Theatre {
         return try #require(answer["order_id"]?.text)
     }
 
-    /// Writes down an order for seats at today's price.
+    /// Records an order for seats at the current price.
     func note(_ id: String, _ hold: Hold, at show: Int) {
         let price = shows[show].price
         shows[show].take(hold.seats)

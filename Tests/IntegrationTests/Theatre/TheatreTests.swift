@@ -5,15 +5,15 @@ import Testing
 // theatre. `scripts/decade` asks for all of them, the tests of every day for a short one.
 
 extension ClusterTests {
-    @Suite struct ATheatre {
+    @Suite struct TheatreTests {
         private static let environment = ProcessInfo.processInfo.environment
 
-        /// The log is cut as soon as it can be, and few shards forget much each.
+        /// The log is cut as early as possible, and with few shards each purges a lot.
         private static let settings = [
             "shards": "2", "log_segment_bytes": "65536", "log_retention_seconds": "0",
         ]
 
-        @Test func livesForAYear() throws {
+        @Test func theatreRunsForAYear() throws {
             try withTheatre(program: Program.holdfast, seed: 1) { theatre in
                 try theatre.live(Theatre.Year(shows: 12, actsPerShow: 5, moves: true))
             }
@@ -23,7 +23,7 @@ extension ClusterTests {
         /// - `HOLDFAST_THEATRE_RELEASES`: programs with which it begins, the oldest first. Each
         ///   has a year, and is then upgraded under way.
         @Test(.enabled(if: environment["HOLDFAST_THEATRE_YEARS"] != nil, "scripts/decade asks"))
-        func livesForMany() throws {
+        func theatreRunsForManyYears() throws {
             func number(_ name: String) throws -> Int {
                 try #require(Self.environment[name].flatMap { Int($0) }, "\(name)")
             }

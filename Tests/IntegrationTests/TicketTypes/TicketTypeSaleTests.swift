@@ -2,8 +2,8 @@ import HTTPProtocol
 import Testing
 
 extension ClusterTests {
-    @Suite struct SellingTicketTypes {
-        @Test func saysWhatEachSeatCosts() throws {
+    @Suite struct TicketTypeSaleTests {
+        @Test func holdShowsEachSeatsTicketTypeAndPrice() throws {
             try withCluster(.one) { cluster in
                 try cluster.startProvider()
                 let types =

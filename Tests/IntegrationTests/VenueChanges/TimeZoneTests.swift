@@ -2,8 +2,8 @@ import HTTPProtocol
 import Testing
 
 extension ClusterTests {
-    @Suite struct TimeZones {
-        @Test func eventsRepeatTheirVenuesZone() throws {
+    @Suite struct TimeZoneTests {
+        @Test func eventsShowTheirVenuesTimeZone() throws {
             try withCluster(.one) { cluster in
                 let event = "/events/\(try Sale(in: cluster).event)"
                 let before = try cluster.expect(200, .get, event)
@@ -30,7 +30,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func listsVenuesPageByPage() throws {
+        @Test func venuesAreListedInPages() throws {
             try withCluster(.one) { cluster in
                 for name in ["First", "Second", "Third"] {
                     let body =

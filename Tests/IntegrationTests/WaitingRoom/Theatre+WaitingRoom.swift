@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 extension Theatre {
-    /// Somebody in the waiting room gets his turn.
+    /// Sells a seat to a buyer who is admitted from the waiting room.
     func sellFromTheLine(at show: Int) throws {
         guard let seat = shows[show].free.first else { return }
         let queue = "/events/\(shows[show].event)/queue"

@@ -3,7 +3,7 @@ import Testing
 
 // A waiting room of real nodes, over HTTP.
 
-/// An event's waiting room, as its operator and its people see it.
+/// An event's waiting room, as its operator and its buyers see it.
 private struct Door {
     let sale: Sale
     private var path: String { "/events/\(sale.event)/queue" }
@@ -20,12 +20,12 @@ private struct Door {
         return try #require(answer["ticket"]?.text, "\(answer.text)")
     }
 
-    /// The place, as the node's own memory has it.
+    /// The ticket's place, from the node's local state.
     func place(_ ticket: String, at node: Int) throws -> Answer {
         try sale.cluster.send(.get("\(path)/\(ticket)").asAdmin, to: node)
     }
 
-    /// What everybody may see.
+    /// The room's public state.
     func look(at node: Int) throws -> Answer { try sale.cluster.send(.get(path), to: node) }
 
     func awaitState(_ state: String, of ticket: String, at node: Int) throws {
@@ -51,10 +51,10 @@ private struct Door {
 }
 
 extension ClusterTests {
-    @Suite struct AWaitingRoom {
+    @Suite struct WaitingRoomTests {
         private static let users = ["ann", "bob", "cem", "dan", "eve"]
 
-        @Test func outlivesItsLeader() throws {
+        @Test func waitingRoomSurvivesTheLeadersDeath() throws {
             try withCluster(.three, .bySilence) { cluster in
                 let door = Door(sale: try Sale(in: cluster))
                 try door.set(#""state":"open","rate_per_second":100,"active_max":2"#)
@@ -71,7 +71,7 @@ extension ClusterTests {
                 #expect(third["number"]?.integer == 3 && third["ahead"]?.integer == 0)
                 let early = try door.hold("S-A-1", "cem", tickets[2])
                 #expect(early.status == 403 && early.code == "admission_required", "\(early.text)")
-                // Whoever has his order makes room for the next.
+                // A buyer who completes an order makes room for the next.
                 _ = try door.buy("S-A-1", "ann", tickets[0])
                 let follower = cluster.followers(of: next)[0]
                 try door.awaitState("admitted", of: tickets[2], at: follower)
@@ -84,7 +84,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func givesAMissedTurnASecondChance() throws {
+        @Test func buyerCanRejoinAfterAMissedTurn() throws {
             try withCluster(.one) { cluster in
                 let door = Door(sale: try Sale(in: cluster, rows: 1, seatsPerRow: 3))
                 try door.set(#""state":"open","session_seconds":1"#)
@@ -105,8 +105,8 @@ extension ClusterTests {
             }
         }
 
-        /// Also with a hold that was made in a turn. A seller doesn't wait.
-        @Test func givesNoSeatWithoutATurn() throws {
+        /// This includes adding seats to a hold that was made during a turn. A seller doesn't wait.
+        @Test func buyerGetsNoSeatWithoutATurn() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 let door = Door(sale: sale)
@@ -129,7 +129,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func drawsALobbyAsAnybodyCanCheck() throws {
+        @Test func lobbyDrawCanBeCheckedByAnybody() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster, terms: #","on_sale_at":"2029-01-01T10:00:00Z""#)
                 let door = Door(sale: sale)
@@ -170,7 +170,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func tellsEverybodyWhenNothingIsLeft() throws {
+        @Test func waitingRoomReportsASoldOutEvent() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster, rows: 1, seatsPerRow: 1)
                 let door = Door(sale: sale)

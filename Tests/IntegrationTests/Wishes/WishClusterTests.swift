@@ -2,9 +2,9 @@ import HTTPProtocol
 import Testing
 
 extension ClusterTests {
-    @Suite struct Wishes {
+    @Suite struct WishTests {
         /// Five couples wish for two rows of four seats.
-        @Test func goFromABallotToAWaitingList() throws {
+        @Test func wishesPassFromABallotToAWaitingList() throws {
             try withCluster(.three, .late) { cluster in
                 let sale = try Sale(
                     in: cluster, terms: #","on_sale_at":"2029-01-01T10:00:00Z""#, rows: 2,

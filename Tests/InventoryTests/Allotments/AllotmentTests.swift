@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-/// Seats that are kept for some.
+/// Seats that are reserved for a group of buyers.
 @Suite struct AllotmentTests {
     private var world: World
     private let event: EventID
@@ -26,7 +26,7 @@ import Testing
         return world.apply(.shard(event.shard, .setAllotment(command)))
     }
 
-    @Test mutating func aPresaleOpensBeforeTheSaleForThoseWhoKnowItsCode() throws {
+    @Test mutating func presaleOpensEarlyForBuyersWithItsCode() throws {
         #expect(allot([0, 1, 2], to: "fans").tag == "blocked")
         #expect(set { $0.code = .some("F4N") }.tag == "allotment")
         #expect(world.hold(event, seats: [0], allotment: fans).tag == "refused not on sale")
@@ -56,8 +56,8 @@ import Testing
         #expect(set { $0.opensAt = .some(now) }.tag == "refused wish allotmentWithoutTime")
     }
 
-    /// Two codes may look the same, and the organizer reads back the one that was set last.
-    @Test mutating func aCodeThatLooksTheSameIsStored() throws {
+    /// Two codes may look the same. The organizer reads back the one that was set last.
+    @Test mutating func lookalikeAllotmentCodeIsStoredByteForByte() throws {
         let (apart, composed) = ("CAFE\u{301}", "CAF\u{C9}")
         _ = allot([0], to: "fans")
         world.now = WallTime(2_000_000)
@@ -75,7 +75,7 @@ import Testing
         #expect(world.inventory.allotments(of: event)?.first?.code?.utf8.count == 5)
     }
 
-    @Test mutating func othersFindTheSeatsBlockedAlsoAfterTheyCameBack() throws {
+    @Test mutating func allotmentSeatsStayBlockedForOthersAfterARelease() throws {
         _ = allot([0, 1], to: "fans")
         world.now = WallTime(2_000_000)
         #expect(world.hold(event, [0]).tag == "refused seats unavailable")
@@ -99,7 +99,7 @@ import Testing
                 == "hold held")
     }
 
-    @Test mutating func seatsAreChosenAmongThoseOfTheAllotment() throws {
+    @Test mutating func pickChoosesOnlyAmongTheAllotmentsSeats() throws {
         _ = allot([5, 6, 7, 8], to: "fans")
         world.now = WallTime(2_000_000)
         let key = AllotmentKey(name: "fans")

@@ -12,13 +12,13 @@ extension World {
     }
 }
 
-extension ADamagedImage {
-    @Test func isRefusedWhicheverRowOfAnAllotmentItLacks() {
+extension DamagedImageTests {
+    @Test func imageMissingAnAllotmentRowIsRefused() {
         expectAllMissed(\.features.allotments.rows)
         expectAllMissed(\.features.allotments.seats)
     }
 
-    @Test func isRefusedWhateverItsAllotmentsSay() {
+    @Test func imageWithDamagedAllotmentValuesIsRefused() {
         #expect(isRefused { $0.features.allotments.rows[0].number = 0 })
         #expect(isRefused { $0.features.allotments.rows[0].eventNumber = 0 })
         #expect(isRefused { $0.features.allotments.seats[0].allotment = 200 })

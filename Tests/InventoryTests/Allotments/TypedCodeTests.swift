@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-@Suite struct ACodeAsPeopleTypeIt {
+@Suite struct TypedCodeTests {
     private var (world, event) = World.withEvent()
 
     /// Whether the typed code opens the allotment. Holds and seat maps must agree.
@@ -24,7 +24,7 @@ import Testing
         ("ΦΊΛΟΣ", "φίλος"), ("İZMIR", "izmır"), ("ガラ", "ｶﾞﾗ"), ("---", "---"),
         ("A\u{1FAE8}", "A\u{1FAE8}"),
     ])
-    mutating func matches(_ code: String, _ typed: String) {
+    mutating func looselyTypedCodeOpensTheAllotment(_ code: String, _ typed: String) {
         let isOpen = opens(code, with: typed)
         #expect(isOpen)
     }
@@ -34,12 +34,12 @@ import Testing
             ("SNOW", "SN0W"), ("SNOW", "SNO"), ("CAF\u{C9}", "CAFE"), ("SNOW", nil), ("---", nil),
             ("---", " "), ("A\u{1FAE8}", "a\u{1FAE8}"),
         ] as [(String, String?)])
-    mutating func doesNotMatch(_ code: String, _ typed: String?) {
+    mutating func differentCodeDoesNotOpenTheAllotment(_ code: String, _ typed: String?) {
         let isOpen = opens(code, with: typed)
         #expect(!isOpen)
     }
 
-    @Test mutating func mustBeExactWhileMembersAreOlder() {
+    @Test mutating func codeMustBeExactWhileMembersAreOlder() {
         world = World()
         world.level = .chosenSeats
         world.makeVenue()

@@ -49,7 +49,7 @@ struct ErasureTests {
         world.inventory.order(order)?.terms?.annotations
     }
 
-    @Test mutating func reachesHoldsAndOrdersInEveryState() throws {
+    @Test mutating func erasureReachesHoldsAndOrdersInEveryState() throws {
         let (kept, cancelled, others) = (try order(0), try order(1), try order(2, user: "v"))
         _ = world.cancel(cancelled)
         let (held, released) = (try #require(hold(3).hold), try #require(hold(4).hold))
@@ -64,7 +64,7 @@ struct ErasureTests {
         #expect(try erase("u") == 0)
     }
 
-    @Test mutating func reachesArchivedOrders() throws {
+    @Test mutating func erasureReachesArchivedOrders() throws {
         let order = try order(0)
         world.now = WallTime(20_000_000)
         let step = RetireEvent(event: event, ageMinSeconds: 1, limit: 100)
@@ -74,7 +74,7 @@ struct ErasureTests {
         #expect(annotations(order) == Annotations(reference: "17"))
     }
 
-    @Test mutating func aNameDoesNotGoWithAnOrderThatIsHandedOver() throws {
+    @Test mutating func transferringAnOrderDropsTheHoldersName() throws {
         let order = try order(0)
         change(order, user: "v")
         #expect(annotations(order) == Annotations(reference: "17", metadata: Self.all.metadata))
@@ -103,14 +103,14 @@ struct ErasureTests {
         #expect(hold?.terms?.annotations == Annotations(reference: "17"))
     }
 
-    @Test mutating func aKeyStandsForItsAnnotations() {
+    @Test mutating func reusedKeyWithOtherAnnotationsIsRefused() {
         #expect(
             [hold(0), hold(0), hold(0, Annotations(reference: "18"))].map(\.tag) == [
                 "hold held", "hold held again", "refused key reused",
             ])
     }
 
-    @Test mutating func aBoxOfficeTakesSeveralSteps() throws {
+    @Test mutating func erasingManyHoldsTakesSeveralSteps() throws {
         for number in 0..<501 {
             var wishes = HoldWishes()
             wishes.annotations = Self.all

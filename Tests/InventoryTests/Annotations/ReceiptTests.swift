@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-/// What the payment provider learns about a buyer.
+/// The details of a buyer that the payment provider receives.
 struct ReceiptTests {
     @Test func anOpenPaymentHasTheEmailUntilItIsErased() throws {
         let (start, event) = World.withEvent()

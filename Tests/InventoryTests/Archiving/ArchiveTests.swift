@@ -40,7 +40,7 @@ extension World {
         return payment
     }
 
-    /// What those read who follow.
+    /// The changes as a reader of the feed sees them.
     fileprivate var told: [String] {
         (inventory.changes(after: nil, limit: 1_000)?.changes ?? []).map { change in
             let order = change.order.map {
@@ -53,7 +53,7 @@ extension World {
         }
     }
 
-    /// Nobody may read the changes until now any more.
+    /// Expires all changes that are in the feed so far.
     fileprivate mutating func forgetChanges() {
         now = now + .seconds(60)
         for shard in inventory.shards.dropLast() {
@@ -61,7 +61,7 @@ extension World {
         }
     }
 
-    /// The event began more than a day ago, and whoever follows has read all changes.
+    /// Advances to a day after the event's start. If `isRead`, the feed's changes expire too.
     mutating func letPass(_ event: EventID, isRead: Bool = true) throws {
         let startsAt = try #require(inventory.event(event)).content.event.startsAt
         pass(startsAt + day - now)
@@ -69,8 +69,8 @@ extension World {
     }
 }
 
-@Suite struct AnArchivedEvent {
-    @Test func isNeverArchivedBeforeItsTime() throws {
+@Suite struct ArchiveTests {
+    @Test func eventIsNeverArchivedEarly() throws {
         var (world, event) = World.withEvent()
         let startsAt = try #require(world.inventory.event(event)).content.event.startsAt
         _ = world.archive(event)
@@ -82,8 +82,8 @@ extension World {
         #expect(world.inventory.stage(of: event) == .archived)
     }
 
-    /// An organizer who makes an event with a start that is long past still has time to sell it.
-    @Test func isCountedFromItsCreationIfThatWasLater() {
+    /// An organizer who creates an event with a start in the distant past still has time to sell.
+    @Test func archiveAgeCountsFromCreationIfThatIsAfterTheStart() {
         var world = World()
         world.makeVenue()
         let late = world.newEvent("late", startsAt: WallTime(-9_000_000_000))
@@ -95,7 +95,7 @@ extension World {
         #expect(world.inventory.stage(of: late.event) == .archived)
     }
 
-    @Test func waitsForWhatIsStillOpen() throws {
+    @Test func archivingWaitsForOpenHoldsAndPayments() throws {
         var (world, event) = World.withEvent()
         try world.letPass(event)
         let hold = try world.held(event, [0])
@@ -113,7 +113,7 @@ extension World {
         #expect(world.inventory.stage(of: event) == .archived)
     }
 
-    @Test func refusesEveryWrite() throws {
+    @Test func archivedEventRefusesEveryWrite() throws {
         var (world, event) = World.withEvent(maxSeatsPerUser: 9)
         try world.letPass(event)
         let paid = try world.booked(event, [0, 1])
@@ -132,7 +132,7 @@ extension World {
         #expect(world.block(event, [4]).tag == "refused archived")
     }
 
-    @Test func keepsItsOrdersAndItself() throws {
+    @Test func archivedEventStaysReadableWithItsOrders() throws {
         var (world, event) = World.withEvent()
         let payment = try world.booked(event, [0, 1])
         let before = try #require(world.inventory.order(payment.order))
@@ -151,7 +151,7 @@ extension World {
         #expect(world.tables[event.shard].seats.isEmpty)
     }
 
-    @Test func givesMoneyBack() throws {
+    @Test func archivedEventStillRefundsOrders() throws {
         var (world, event) = World.withEvent()
         let payment = try world.booked(event, [0])
         let declined = try world.begun(try world.held(event, [1]).id, key: "other")
@@ -161,7 +161,7 @@ extension World {
         #expect(world.cancel(payment.order).tag == "order cancelled")
         #expect(world.observe(declined, .succeeded).tag == "payment succeeded")
         #expect(world.inventory.dueRefunds().map(\.payment) == [payment.id, declined.id])
-        // Until that is done nothing is forgotten.
+        // Nothing is purged until the refunds are confirmed.
         _ = world.purge(event)
         #expect(world.inventory.order(payment.order)?.status == .cancelled)
         world.confirmRefunds()
@@ -170,7 +170,7 @@ extension World {
     }
 
     @Test(arguments: [1, 2, 100] as [UInt32])
-    func goesInStepsThatARestartDoesNotDisturb(limit: UInt32) throws {
+    func restartDoesNotDisturbArchivingSteps(limit: UInt32) throws {
         var (world, event) = World.withEvent(maxSeatsPerUser: 4)
         for seat in 0..<5 as Range<UInt32> {
             _ = try world.booked(event, [seat], user: "u\(seat % 2)", key: "k\(seat)")
@@ -196,8 +196,8 @@ extension World {
     }
 }
 
-@Suite struct APurgedEvent {
-    @Test func isForgottenWithAllThatWasItsOwn() throws {
+@Suite struct PurgeTests {
+    @Test func purgeRemovesTheEventAndAllItsRows() throws {
         var (world, event) = World.withEvent()
         let other = world.newEvent("other", startsAt: WallTime(.max))
         _ = world.apply(other)
@@ -221,8 +221,8 @@ extension World {
         #expect(shard.holds.isEmpty && shard.seats.isEmpty)
     }
 
-    /// Who reads the changes once a day must hear of all of them, with what they said.
-    @Test func leavesItsChangesToThoseWhoFollow() throws {
+    /// A client that reads the feed once a day must still get every change with its details.
+    @Test func purgedEventsChangesStayInTheFeed() throws {
         var (world, event) = World.withEvent()
         let payment = try world.booked(event, [0, 1], user: "ann")
         _ = try world.booked(event, [2], user: "ben", key: "other")
@@ -248,7 +248,7 @@ extension World {
             guard round == 0 else { break }
             world.inventory = try world.tables.restarted()
             world.pass(.zero)
-            // The same id, and another event.
+            // A different event with the same id.
             _ = world.apply(world.newEvent("other", startsAt: WallTime(.max)))
         }
         #expect(world.apply(world.newEvent("e", startsAt: WallTime(.max))).tag == "event")
@@ -258,7 +258,7 @@ extension World {
         world.inventory = try world.tables.restarted()
         world.pass(.zero)
         #expect(world.inventory.event(event)?.content.event.name == "The Show")
-        // Then they go, and with them what they speak of.
+        // When the changes expire, the rows that they refer to are removed.
         world.forgetChanges()
         world.forgetChanges()
         #expect(world.told.isEmpty)
@@ -269,8 +269,8 @@ extension World {
         #expect(try world.tables.restarted().digest == world.inventory.digest)
     }
 
-    /// As banks tell days later.
-    @Test func stillOwesWhatComesBack() throws {
+    /// Banks report failed refunds days later.
+    @Test func failedRefundOfAPurgedEventIsStillDue() throws {
         var (world, event) = World.withEvent()
         let payment = try world.booked(event, [0])
         _ = world.cancel(payment.order)
@@ -289,7 +289,7 @@ extension World {
         #expect(world.tables[event.shard].orders.isEmpty)
     }
 
-    @Test func leavesItsNumbersToNobody() throws {
+    @Test func purgedEventsNumbersAreNotReused() throws {
         var (world, event) = World.withEvent()
         let payment = try world.booked(event, [0])
         _ = world.cancel(payment.order)
@@ -318,7 +318,7 @@ extension World {
     }
 
     /// A node may remember an ended hold for longer than the cluster remembers its event.
-    @Test func mayBeOutlivedByAnEndedHold() throws {
+    @Test func endedHoldMayOutliveItsPurgedEvent() throws {
         var (world, event) = World.withEvent()
         try world.letPass(event)
         let hold = try world.held(event, [0])

@@ -2,8 +2,8 @@ import Inventory
 import Primitives
 import Testing
 
-/// All that the reads of an inventory say of an event and its purchases. Most of them are forgotten
-/// where the tests ask, and nothing may depend on how many were.
+/// The results of every read about an event and its purchases. Most of the records are purged when
+/// the tests read them, and no result may depend on how many.
 private struct Answers {
     var events: [EventID] = []
     var payments: [PaymentDetails] = []
@@ -64,8 +64,8 @@ private struct Answers {
     }
 }
 
-/// Tables come in pieces of 1,024 records, and a piece of which all are forgotten is gone.
-@Suite struct AfterAThousandWereForgotten {
+/// Tables are stored in chunks of 1,024 records. A chunk is freed when all its records are purged.
+@Suite struct MassPurgeTests {
     private static let count = 1_100
 
     private func expectSameAfterRestart(_ world: World, _ answers: Answers) throws {
@@ -75,8 +75,8 @@ private struct Answers {
         #expect(world.inventory.digest == (try world.tables.restarted()).digest)
     }
 
-    /// Each has a hold, a payment and a refund.
-    @Test func ordersNobodyMissesThem() throws {
+    /// Each order has a hold, a payment and a refund.
+    @Test func purgingAThousandOrdersKeepsReadsConsistent() throws {
         var (world, event) = World.withEvent()
         var answers = Answers(events: [event])
         for number in 0..<Self.count {
@@ -100,7 +100,7 @@ private struct Answers {
         try expectSameAfterRestart(world, answers)
     }
 
-    @Test func eventsNobodyMissesThem() throws {
+    @Test func purgingAThousandEventsKeepsReadsConsistent() throws {
         var (world, first) = World.withEvent()
         var answers = Answers(events: [first])
         try world.letPass(first)
@@ -122,7 +122,7 @@ private struct Answers {
 }
 
 extension World {
-    /// Another event in the shard.
+    /// Creates another event in the shard.
     mutating func eventOnSale(in shard: ShardID) throws -> EventID {
         let index = index
         let key = (0..<1_000).lazy.map { "\(index) \($0)" }.first {

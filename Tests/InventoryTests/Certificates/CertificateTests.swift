@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 /// A sale of 13 seats, of which a user may have 4.
-@Suite struct ACertificate {
+@Suite struct CertificateTests {
     private var world: World
     private let event: EventID
     private let opening = World.start + .seconds(60)
@@ -70,7 +70,7 @@ import Testing
         return try pay(world.hold(event, seats: new, user: user, exchange: exchange))
     }
 
-    @Test mutating func countsTheSeatsAtTheOpeningOnce() throws {
+    @Test mutating func certificateCountsSeatsOnceAtTheOpening() throws {
         let opening = opening
         world.change(event) { $0.onSaleAt = opening }
         allot([0, 1, 2])
@@ -95,13 +95,13 @@ import Testing
         #expect(orders == ["1 0 4 presale - -", "1 0 4 open - -"])
     }
 
-    @Test mutating func ofADraftHasNoOpening() throws {
+    @Test mutating func certificateOfADraftHasNoOpening() throws {
         world.change(event) { $0.status = .paused }
         #expect(world.hold(event, [0]).hold == nil)
         #expect(try finish().facts.last == "opened_at never")
     }
 
-    @Test mutating func saysHowEachOrderPassedTheLine() throws {
+    @Test mutating func certificateShowsHowEachOrderPassedTheWaitingRoom() throws {
         allot([0, 1])
         let tickets = try world.admittedAndWaiting(event)
         try pay(world.hold(event, seats: [0], user: "fan", allotment: fans))
@@ -122,7 +122,7 @@ import Testing
             ])
     }
 
-    @Test mutating func tellsAnOfferFromARequest() throws {
+    @Test mutating func certificateDistinguishesOffersFromRequests() throws {
         _ = world.block(event, Array(2..<13))
         // A buyer can choose any key.
         try pay(world.hold(event, [0], user: "ann", key: "wish_1"))
@@ -136,7 +136,7 @@ import Testing
         #expect(try finish().orders == ["1 0 4 open - -", "1 0 4 wish - -"])
     }
 
-    @Test mutating func showsTheHighestLimitWhileAnOrderWasOpen() throws {
+    @Test mutating func certificateShowsTheHighestLimitWhileAnOrderWasOpen() throws {
         func setLimit(_ limit: UInt32?) {
             world.now = world.now + .seconds(1)
             world.change(event) { $0.maxSeatsPerUser = .some(limit) }
@@ -156,7 +156,7 @@ import Testing
             try finish().orders.map { $0.dropLast(9) } == ["1 0 4", "5 0 6", "1 0 none", "1 0 2"])
     }
 
-    @Test mutating func doesNotCountAGiftForItsHolder() throws {
+    @Test mutating func certificateDoesNotCountAGiftAgainstItsRecipient() throws {
         let gift = try pay(world.hold(event, [0, 1], user: "ann"))
         try pay(world.hold(event, [2, 3, 4, 5], user: "bob"))
         world.apply(.shard(event.shard, .giveOrder(GiveOrder(order: gift, user: "bob"))))
@@ -165,7 +165,7 @@ import Testing
         #expect(try finish().orders.map { $0.prefix(3) } == ["0 0", "4 0", "1 2", "1 1"])
     }
 
-    @Test mutating func namesNobody() throws {
+    @Test mutating func certificateNamesNoUsers() throws {
         let orders = try ["ann", "bob", "ann"].enumerated().map {
             try pay(world.hold(event, [UInt32($0)], user: $1))
         }
@@ -179,13 +179,13 @@ import Testing
         let hashes = orders.map { Hex.encode(SHA256.digest(Array($0.text.utf8)).bytes) }
         #expect(rows.map { String($0[0]) } == hashes)
         #expect(rows[0][1] == rows[2][1] && rows[0][1] != rows[1][1])
-        // Pseudonyms can't follow from user ids alone.
+        // Pseudonyms must not be derivable from user ids alone.
         _ = world.cancel(orders[1])
         #expect(try columns()[0][1] != rows[0][1])
     }
 
     /// No time passes before the archive, so nothing here depends on the order of stamps.
-    @Test mutating func neverChangesUntilItsEventIsDeleted() throws {
+    @Test mutating func certificateNeverChangesUntilItsEventIsPurged() throws {
         let orders = try (0..<3).map { try pay(world.hold(event, [$0, $0 + 3], user: "u\($0)")) }
         let open = try world.begun(world.held(event, [6], user: "slow").id)
         let now = world.now
@@ -220,7 +220,7 @@ import Testing
         try world.expectSameAfterRestart()
     }
 
-    @Test mutating func needsAFinishedSale() throws {
+    @Test mutating func certificateNeedsAFinishedSale() throws {
         let unfinished = Refusal.feature(.certificate(.saleNotFinished))
         _ = world.block(event, Array(2..<13))
         try pay(world.hold(event, [0]))
@@ -237,7 +237,7 @@ import Testing
         #expect(text(cancelled)?.contains("sale cancelled\n") == true)
     }
 
-    @Test mutating func isOneOfALimitedNumber() throws {
+    @Test mutating func numberOfCertificatesIsLimited() throws {
         world.change(event) { $0.status = .ended }
         for number in 0..<IssueCertificate.countMax {
             #expect(issue().tag == "certificate")
@@ -246,7 +246,7 @@ import Testing
         #expect(issue().refusal == .feature(.certificate(.tooMany)))
     }
 
-    @Test mutating func isRefusedForAnEventOfAnEarlierVersion() {
+    @Test mutating func certificateIsRefusedForAnEventOfAnEarlierVersion() {
         world = World()
         world.level = .chosenSeats
         world.makeVenue()

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-@Suite struct WheelchairPlacesAndCompanions {
+@Suite struct CompanionTests {
     private var world = World()
     private let event: EventID
 
@@ -36,7 +36,7 @@ import Testing
             .joined(separator: " ")
     }
 
-    @Test mutating func aPartyGetsExactlyThePlacesThatItAsksFor() {
+    @Test mutating func partyGetsExactlyTheWheelchairPlacesItRequests() {
         #expect(pick(5, accessible: 1) == "refused too few, 3 free")
         #expect(pick(4, accessible: 1, key: "k") == "A-3 A-4 A-5 A-6")
         #expect(pick(4, accessible: 1, key: "k") == "A-3 A-4 A-5 A-6")
@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    mutating func othersGetTheCompanionsSeatsLast(restarts: Bool) throws {
+    mutating func companionSeatsAreSoldToOthersLast(restarts: Bool) throws {
         var seats: [String] = []
         for _ in 0..<6 {
             seats.append(pick(1))
@@ -62,7 +62,7 @@ import Testing
         #expect(seats == ["A-5", "A-6", "B-2", "B-3", "A-4", "A-1"])
     }
 
-    @Test mutating func aSeatIsOnlySparedWhileThePlaceBesideItIsFree() throws {
+    @Test mutating func companionSeatIsSparedOnlyWhileItsWheelchairPlaceIsFree() throws {
         #expect(pick(2) == "A-5 A-6")
         let place = try world.held(event, [1])
         #expect(
@@ -73,7 +73,7 @@ import Testing
         #expect(pick(1) == "A-1")
     }
 
-    @Test mutating func nothingIsSparedWhileMembersAreOlder() {
+    @Test mutating func companionSeatsAreNotSparedWhileMembersAreOlder() {
         world.level = .chosenSeats
         #expect(pick(1) == "A-4")
     }

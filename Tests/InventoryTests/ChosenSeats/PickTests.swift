@@ -4,7 +4,7 @@ import Testing
 
 /// Seats that are chosen for the buyer.
 @Suite struct PickTests {
-    /// Rows of six seats; an aisle in `C`, places for wheelchairs in `D`, and room to stand.
+    /// Rows of six seats, an aisle in `C`, wheelchair places in `D`, and standing room.
     private static let sections = [
         LayoutSection(
             id: "S", name: "Stalls", color: nil,
@@ -42,7 +42,7 @@ import Testing
         #expect(world.apply(new).tag == "event")
     }
 
-    /// The seats that are chosen; what was refused otherwise.
+    /// Returns the chosen seats, or the refusal.
     private mutating func pick(_ pick: SeatPick, key: String? = nil) -> String {
         let outcome = world.hold(event, pick, key: key)
         guard let hold = outcome.hold else { return outcome.tag }
@@ -55,14 +55,14 @@ import Testing
         #expect(pick(SeatPick(quantity: 3)) == "S-B-1 S-B-2 S-B-3")
     }
 
-    @Test mutating func whoNamesNoSectionSits() {
+    @Test mutating func pickWithoutASectionAvoidsStandingRoom() {
         #expect(pick(SeatPick(quantity: 2, priceMax: 900)) == "S-A-3 S-A-4")
         #expect(pick(SeatPick(quantity: 20, isTogether: false)) == "refused too few, 16 free")
         #expect(pick(SeatPick(quantity: 1, sections: [1])) == "PIT-1")
     }
 
-    @Test mutating func nobodyIsLeftWithASingleSeatWhereThatIsPossible() {
-        // Of three free neighbours two would leave one.
+    @Test mutating func pickAvoidsLeavingASingleSeat() {
+        // Taking two of three adjacent free seats would leave one.
         #expect(pick(SeatPick(quantity: 3)) == "S-A-1 S-A-2 S-A-3")
         #expect(pick(SeatPick(quantity: 2)) == "S-B-3 S-B-4")
         #expect(pick(SeatPick(quantity: 3)) == "S-A-4 S-A-5 S-A-6")
@@ -78,14 +78,14 @@ import Testing
         #expect(pick(apart) == "S-D-1 S-D-4")
     }
 
-    @Test mutating func anAisleParts() {
+    @Test mutating func pickDoesNotSpanAnAisle() {
         _ = world.hold(event, Array(0..<12))
         #expect(pick(SeatPick(quantity: 3, sections: [0])) == "refused too few, 6 free")
         #expect(pick(SeatPick(quantity: 2, sections: [0])) == "S-C-1 S-C-2")
         #expect(pick(SeatPick(quantity: 2, sections: [0])) == "S-C-3 S-C-4")
     }
 
-    @Test mutating func accessibleSeatsAreForThoseWhoAsk() {
+    @Test mutating func accessibleSeatsArePickedOnlyOnRequest() {
         #expect(pick(SeatPick(quantity: 1, isAccessible: true)) == "S-D-2")
         #expect(pick(SeatPick(quantity: 2, isAccessible: true)) == "S-D-3 S-D-4")
         #expect(pick(SeatPick(quantity: 1, isAccessible: true)) == "refused too few, 0 free")
@@ -100,7 +100,7 @@ import Testing
         #expect(pick(SeatPick(quantity: 2, sections: [1])) == "PIT-4 PIT-5")
     }
 
-    @Test mutating func placesToStandAreGivenBackAndTakenAgain() throws {
+    @Test mutating func releasedStandingPlacesArePickedAgain() throws {
         let first = try #require(world.hold(event, SeatPick(quantity: 2, sections: [1])).hold)
         _ = pick(SeatPick(quantity: 38, sections: [1]))
         #expect(pick(SeatPick(quantity: 1, sections: [1])) == "refused too few, 0 free")
@@ -108,7 +108,7 @@ import Testing
         #expect(pick(SeatPick(quantity: 2, sections: [1])) == "PIT-1 PIT-2")
     }
 
-    /// They are there for whoever names them, so for whoever lets them be chosen, too.
+    /// A request can take these seats by name, so a pick must be able to take them too.
     @Test mutating func seatsOfLapsedHoldsCanBeChosen() {
         _ = world.hold(event, Array(0..<20), ttl: 10)
         #expect(pick(SeatPick(quantity: 2, sections: [0])) == "refused too few, 0 free")
@@ -116,7 +116,7 @@ import Testing
         #expect(pick(SeatPick(quantity: 2, sections: [0])) == "S-A-3 S-A-4")
     }
 
-    @Test mutating func aRetryIsToldOfTheSameSeats() {
+    @Test mutating func retriedPickReturnsTheSameSeats() {
         #expect(pick(SeatPick(quantity: 2), key: "k") == "S-A-3 S-A-4")
         #expect(pick(SeatPick(quantity: 2), key: "k") == "S-A-3 S-A-4")
         #expect(pick(SeatPick(quantity: 3), key: "k") == "refused key reused")
@@ -125,8 +125,8 @@ import Testing
         #expect(pick(SeatPick(quantity: 2), key: "k") == "refused expired")
     }
 
-    /// Two inventories, one of which was restored: choices follow from the seats alone.
-    @Test mutating func aRestartChangesNoChoice() throws {
+    /// One of the two inventories is restored. Picks must depend only on the seats.
+    @Test mutating func restartDoesNotChangePicks() throws {
         var random = PRNG(seed: 7)
         for _ in 0..<40 {
             let quantity = UInt32(random.next(in: 1...4))

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-// What banks take back, and why cards are declined: both are told for good.
+// Disputes and decline reasons are both recorded permanently.
 
 extension World {
     fileprivate mutating func dispute(
@@ -21,7 +21,7 @@ extension World {
     }
 }
 
-/// Messages come twice, late, and out of order.
+/// Messages arrive twice, late, and out of order.
 @Test(
     arguments: [
         ([.open], ["paymentDisputed"], .open),
@@ -29,7 +29,7 @@ extension World {
         ([.lost, .open, .lost], ["disputeLost"], .lost),
         ([.open, .lost, .won, .open], ["paymentDisputed", "disputeLost"], .lost),
     ] as [([Dispute.Status], [String], Dispute.Status)])
-func aDisputeIsToldOnceAndStaysClosed(
+func disputeIsReportedOnceAndStaysClosed(
     _ words: [Dispute.Status], _ told: [String], _ end: Dispute.Status
 ) throws {
     var (world, event) = World.withEvent()
@@ -40,14 +40,14 @@ func aDisputeIsToldOnceAndStaysClosed(
     for word in words { #expect(world.dispute(payment, word) == "done") }
     #expect(world.disputes(payment) == [end])
     #expect(world.feed.dropFirst().map { String($0.prefix { $0 != " " }) } == told)
-    // The sale is what it was.
+    // The sale is unchanged.
     #expect(world.status(hold.id) == .booked && world.inventory.money(of: event) == money)
     let restored = try world.restored()
     #expect(restored.digest == world.inventory.digest)
     #expect(restored.order(payment.order)?.payments.map(\.disputes.count) == [1])
 }
 
-/// The order may have come to its end long before the bank says anything.
+/// The order may have ended long before the bank reports a dispute.
 @Test func everyPaymentThatIsKnownCanBeDisputed() throws {
     var (world, event) = World.withEvent()
     let payment = try world.begun(try world.held(event, [1]).id)
@@ -63,7 +63,7 @@ func aDisputeIsToldOnceAndStaysClosed(
     #expect(world.dispute(unknown, .open) == "refused no payment")
 }
 
-@Test func aPaymentHasFewDisputes() throws {
+@Test func disputesPerPaymentAreLimited() throws {
     var (world, event) = World.withEvent()
     let payment = try world.begun(try world.held(event, [1]).id)
     _ = world.observe(payment, .succeeded)
@@ -74,7 +74,7 @@ func aDisputeIsToldOnceAndStaysClosed(
     #expect(world.dispute(payment, .lost, "dp_16") == "done")
 }
 
-/// The same commit gets the same answer, whatever has happened since.
+/// A retried commit gets the same answer, whatever has happened since.
 @Test(arguments: DeclineCause.allCases)
 func aDeclinedPaymentKeepsItsReason(cause: DeclineCause) throws {
     var (world, event) = World.withEvent()
@@ -96,7 +96,7 @@ func aDeclinedPaymentKeepsItsReason(cause: DeclineCause) throws {
     word.cause = .tryAgain
     _ = world.apply(.shard(payment.id.shard, .observePayment(word)))
     #expect(told(world.inventory) == cause)
-    // Money that comes late for seats that are gone doesn't change the answer.
+    // A late payment for seats that are gone doesn't change the answer.
     _ = world.release(payment.hold)
     _ = try world.held(event, [1], user: "v")
     _ = world.observe(payment, .succeeded)

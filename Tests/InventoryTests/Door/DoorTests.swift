@@ -44,15 +44,15 @@ import Testing
             .joined(separator: " ")
     }
 
-    /// Tickets are printed long before the show, so no version may make other codes.
-    @Test func codesNeverChange() {
+    /// Tickets are printed long before the show, so every version must produce the same codes.
+    @Test func ticketCodesNeverChange() {
         let id = OrderID(shard: ShardID(3), bits: 0x0123_4567_89AB_CDEF_0011_2233_4455_6677)
         let code = TicketCode(order: id, number: 5_000_001, seat: SeatIndex(999_999))
         #expect(code.text == "JS59EQ0KFZ1HGS4G9FVD")
         #expect(code.digest == "40dedf3864169ee4")
     }
 
-    @Test mutating func admitsEachTicketOnce() throws {
+    @Test mutating func doorAdmitsEachTicketOnce() throws {
         let typed = code.lowercased().replacing("0", with: "o").replacing("1", with: "l")
         #expect(admit(Scan(code: " \(typed)-", gate: "north", id: "1")) == "S-A-1")
         #expect(admit(Scan(code: code, gate: "north", id: "1")) == "S-A-1")
@@ -64,7 +64,7 @@ import Testing
         #expect(try [attendance(), attendance(in: world.restored())] == ["1/1 1/1", "1/1 1/1"])
     }
 
-    @Test mutating func knowsNoCodeWithAWrongCharacter() {
+    @Test mutating func ticketCodeWithAWrongCharacterIsUnknown() {
         for place in code.indices {
             var wrong = code
             wrong.replaceSubrange(place...place, with: code[place] == "7" ? "8" : "7")
@@ -75,7 +75,7 @@ import Testing
         #expect(admit(Scan(code: code), at: other.event) == "unknown")
     }
 
-    @Test mutating func remembersWhatTwoScannersAdmitted() throws {
+    @Test mutating func doorRecordsATicketThatTwoScannersAdmitted() throws {
         let north = Scan(code: code, gate: "north", at: world.now)
         let south = Scan(code: code, gate: "south", at: world.now + .seconds(-5))
         for _ in 1...2 { #expect(admit(north, south) == "S-A-1, in at north") }
@@ -83,7 +83,7 @@ import Testing
         #expect(attendance(in: try world.restored()) == attendance())
     }
 
-    @Test mutating func letsAGuestComeBack() throws {
+    @Test mutating func guestWhoWasLetOutCanReenter() throws {
         let first = Scan(code: code, gate: "north", id: "1", at: world.now)
         _ = admit(first)
         letOut()
@@ -126,7 +126,7 @@ import Testing
         #expect(world.inventory.order(order.id)?.tickets.isEmpty == (status == .cancelled))
     }
 
-    @Test mutating func endsWithTheArchive() throws {
+    @Test mutating func archivingAnEventClosesTheDoor() throws {
         _ = admit(Scan(code: code))
         world.now = world.now + .seconds(400 * 86_400)
         _ = world.archive(event)

@@ -20,7 +20,7 @@ import Testing
 
     private var drawn: Set<UInt8> { Set(world.inventory.drawing(of: World.venue)?.document ?? []) }
 
-    @Test mutating func appearsWholeOrNotAtAll() throws {
+    @Test mutating func drawingAppearsWholeOrNotAtAll() throws {
         try apply(parts(1))
         // A leader fails after two parts, and so does the next one.
         for byte: UInt8 in [2, 3] { try apply(parts(byte).dropLast()) }
@@ -30,7 +30,7 @@ import Testing
         #expect(drawn == [3] && world.inventory.drawing(of: World.venue)?.document.count == 70_000)
     }
 
-    @Test mutating func replacesOnlyWhatTheOrganizerSaw() throws {
+    @Test mutating func drawingReplacesOnlyTheVersionTheOrganizerSaw() throws {
         let first = parts(1, replacing: DrawingPart.noDrawing)
         for _ in 1...2 { #expect(try apply(first)?.tag == "drawing") }
         try apply(parts(2, replacing: first[0].hash))

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-@Suite struct AnEventCreatedWithTerms {
+@Suite struct DraftTests {
     private var world = World()
     private var creation: CreateEvent
 
@@ -11,7 +11,7 @@ import Testing
         creation = world.newEvent("draft", onSaleAt: WallTime(1))
     }
 
-    @Test mutating func isNotSoldUntilItIsPublished() throws {
+    @Test mutating func draftIsNotSoldUntilItIsPublished() throws {
         (creation.terms.isPaused, creation.terms.isListed) = (true, false)
         #expect(world.apply(creation).tag == "event")
         let draft = try #require(world.content(creation.event))
@@ -19,12 +19,12 @@ import Testing
         #expect(!world.hold(creation.event, [0]).isEffect)
 
         world.change(creation.event) { ($0.status, $0.isListed) = (.onSale, true) }
-        // A late repetition of the first request must not pause the sale again.
+        // A late retry of the first request must not pause the sale again.
         #expect(!world.apply(creation).isEffect)
         #expect(world.hold(creation.event, [0]).isEffect)
     }
 
-    @Test mutating func isFoundAgainOnlyWithTheSameTerms() {
+    @Test mutating func eventCreationReplaysOnlyWithTheSameTerms() {
         var other = creation
         creation.terms.isPaused = true
         _ = world.apply(creation)
@@ -34,13 +34,13 @@ import Testing
         #expect(world.apply(other).tag == "refused key reused")
     }
 
-    @Test mutating func isFoundAgainIfAReleaseHasIgnoredItsTerms() {
+    @Test mutating func eventCreationReplaysIfAnOlderVersionIgnoredItsTerms() {
         _ = world.apply(creation)
         creation.terms.isPaused = true
         #expect(world.apply(creation).tag == "event again")
     }
 
-    @Test mutating func endsItsSaleOnTime() {
+    @Test mutating func saleEndsAtTheTimeSetAtCreation() {
         creation.terms.offSaleAt = world.now + .seconds(60)
         _ = world.apply(creation)
         #expect(world.hold(creation.event, [0]).isEffect)
@@ -48,7 +48,7 @@ import Testing
         #expect(!world.hold(creation.event, [1]).isEffect)
     }
 
-    @Test mutating func isNotCreatedIfItsSaleEndsBeforeItBegins() {
+    @Test mutating func eventWhoseSaleEndsBeforeItOpensIsRefused() {
         creation.terms.offSaleAt = creation.onSaleAt
         #expect(!world.apply(creation).isEffect)
         #expect(world.content(creation.event) == nil)

@@ -7,7 +7,7 @@ private let closing = start + .seconds(600)
 
 private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400) }
 
-@Suite struct AFestivalOfTenDays {
+@Suite struct FestivalTests {
     private var (world, concert) = World.withEvent()
     private let event: EventID
 
@@ -23,7 +23,7 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
             .map(\.content.event.event)
     }
 
-    @Test func isListedUntilItEnds() throws {
+    @Test func festivalIsListedUntilItEnds() throws {
         for inventory in [world.inventory, try world.restored()] {
             #expect(listed(from: start, in: inventory).count == 2)
             #expect(listed(from: day(2), in: inventory) == [event])
@@ -32,7 +32,7 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
         }
     }
 
-    @Test mutating func isArchivedAndForgottenByItsEnd() throws {
+    @Test mutating func festivalIsArchivedAndPurgedByItsEndTime() throws {
         world.now = day(10)
         _ = (world.archive(event), world.archive(concert))
         #expect(world.hold(concert, [0]).tag == "refused archived")
@@ -48,7 +48,7 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
         try world.expectSameAfterRestart()
     }
 
-    @Test mutating func endsAfterItStarts() {
+    @Test mutating func eventMustEndAfterItStarts() {
         #expect(world.change(event) { $0.startsAt = day(10) }.tag == "refused event startAfterEnd")
         #expect(world.change(event) { $0.endsAt = start }.tag == "refused event endBeforeStart")
         #expect(world.change(event) { ($0.startsAt, $0.endsAt) = (day(20), day(30)) }.isEffect)
@@ -61,7 +61,7 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
     }
 }
 
-@Suite struct TheTill {
+@Suite struct BoxOfficeTests {
     private var (world, event) = World.withEvent()
 
     private mutating func hold(_ seat: UInt32, for exchange: SeatExchange? = nil) -> Outcome {
@@ -73,7 +73,7 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
         return world.apply(.shard(event.shard, .hold(hold)))
     }
 
-    @Test mutating func sellsAndExchangesAfterThePublicSale() throws {
+    @Test mutating func boxOfficeSellsAndExchangesAfterThePublicSale() throws {
         #expect(world.change(event) { $0.offSaleAt = closing }.isEffect)
         world.now = start + .seconds(1)
         #expect(world.hold(event, [9]).isEffect)
@@ -94,12 +94,12 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
     }
 
     @Test(arguments: [EventStatus.paused, .ended, .cancelled])
-    mutating func closesWithTheEvent(_ status: EventStatus) {
+    mutating func boxOfficeClosesWithTheEvent(_ status: EventStatus) {
         world.change(event) { $0.status = status }
         #expect(hold(0).refusal == .saleClosed(status))
     }
 
-    @Test mutating func closesWithThePublicSaleWhileMembersAreOlder() {
+    @Test mutating func boxOfficeClosesWithThePublicSaleWhileMembersAreOlder() {
         world.level = .chosenSeats
         let late = world.change(event) { $0.offSaleAt = closing }
         #expect(late.tag == "refused event offSaleAfterStart")

@@ -18,14 +18,14 @@ extension World {
 
     func content(_ event: EventID) -> EventContent? { inventory.event(event)?.content }
 
-    /// What the leader proposes when something is due.
+    /// Applies the expiry step that a leader would propose.
     mutating func expire(_ event: EventID, limit: UInt32 = 1_000) -> Outcome {
         apply(.shard(event.shard, .expireDue(ExpireDue(limit: limit))))
     }
 }
 
-@Suite struct AnEventThatChanges {
-    @Test func takesWhatItsOrganizerSays() throws {
+@Suite struct EventChangeTests {
+    @Test func eventTakesTheOrganizersChanges() throws {
         var (world, event) = World.withEvent()
         let outcome = world.change(event) {
             $0.name = "The Other Show"
@@ -50,13 +50,13 @@ extension World {
         try world.expectSameAfterRestart()
     }
 
-    @Test func isChangedOnceHoweverOftenItIsSaid() throws {
+    @Test func repeatedEventChangeIsAppliedOnce() throws {
         var (world, event) = World.withEvent()
         for _ in 0..<3 { world.change(event) { $0.status = .paused } }
         #expect(world.inventory.event(event)?.revision == Revision(1))
     }
 
-    @Test func takesANameThatLooksTheSame() throws {
+    @Test func lookalikeEventNameCountsAsAChange() throws {
         var (world, event) = World.withEvent()
         world.change(event) { $0.name = "Cafe\u{301}" }
         #expect(world.change(event) { $0.name = "Caf\u{E9}" }.tag == "event")
@@ -67,7 +67,7 @@ extension World {
         try world.expectSameAfterRestart()
     }
 
-    @Test func isNotChangedByWhoHasNotSeenTheLastChange() throws {
+    @Test func eventChangeWithAStaleRevisionIsRefused() throws {
         var (world, event) = World.withEvent()
         _ = try world.held(event, [0])
         let seen = try #require(world.inventory.event(event)?.revision)
@@ -77,7 +77,7 @@ extension World {
             $0.seen = seen
         }
         #expect(late.tag == "refused event changedSince")
-        // Seats that are sold meanwhile are no change of his.
+        // Seats that are sold meanwhile don't count as a change of the event.
         let now = try #require(world.inventory.event(event)?.revision)
         _ = try world.held(event, [1])
         let next = world.change(event) {
@@ -87,7 +87,7 @@ extension World {
         #expect(next.tag == "event" && world.content(event)?.event.name == "Two")
     }
 
-    @Test func isNotSoldWhileItIsPausedOrAfterItsEnd() throws {
+    @Test func pausedOrEndedEventSellsNothing() throws {
         var (world, event) = World.withEvent()
         let hold = try world.held(event, [0])
         world.change(event) { $0.status = .paused }
@@ -110,7 +110,7 @@ extension World {
         try world.expectSameAfterRestart()
     }
 
-    @Test func refusesTimesThatMakeNoSense() throws {
+    @Test func eventChangeWithInconsistentTimesIsRefused() throws {
         var (world, event) = World.withEvent()
         let time = World.start + .seconds(60)
         let backwards = world.change(event) {
@@ -124,8 +124,8 @@ extension World {
         #expect(world.inventory.event(event)?.revision == .zero)
     }
 
-    /// Prices count for later holds, also where some seats are given back afterwards.
-    @Test func keepsThePricesOfFormerHolds() throws {
+    /// New prices apply only to later holds, even if an earlier hold then releases some seats.
+    @Test func priceChangeLeavesEarlierHoldsAlone() throws {
         var (world, event) = World.withEvent()
         let first = try world.held(event, [0, 1, 10])
         #expect(first.amount == 1_900)
@@ -140,7 +140,7 @@ extension World {
         try world.expectSameAfterRestart()
     }
 
-    @Test func countsTheSeatsOfThoseWhoHaveSomeWhenALimitComes() throws {
+    @Test func newSeatLimitCountsSeatsThatUsersAlreadyHave() throws {
         var (world, event) = World.withEvent()
         _ = try world.held(event, [0, 1, 2], user: "ann")
         world.change(event) { $0.maxSeatsPerUser = .some(4) }
@@ -153,8 +153,8 @@ extension World {
     }
 }
 
-@Suite struct ACancelledEvent {
-    @Test func releasesHoldsAndGivesMoneyBackStepByStep() throws {
+@Suite struct CancelledEventTests {
+    @Test func cancelledEventReleasesHoldsAndRefundsInSteps() throws {
         var (world, event) = World.withEvent()
         let orders = try (0..<3).map { seat in
             try world.paid(event, [seat], user: "u\(seat)")
@@ -183,12 +183,12 @@ extension World {
         try world.expectSameAfterRestart()
     }
 
-    /// Its organizer is told at once how much there is to give back, and the number stays true.
-    @Test func saysFromTheBeginningWhatIsDue() throws {
+    /// The organizer sees the total to refund at once, and the total stays correct.
+    @Test func cancelledEventReportsItsRefundsFromTheStart() throws {
         var (world, event) = World.withEvent()
         let order = try world.paid(event, [0, 1], user: "ann")
         _ = try world.paid(event, [2], user: "ben")
-        // Then one order has the money of two payments.
+        // After this exchange, one order has the money of two payments.
         let exchange = SeatExchange(order: order, seats: [SeatIndex(0)], changesHands: true)
         let dearer = try #require(world.hold(event, seats: [10], exchange: exchange).hold)
         _ = world.observe(try world.begun(dearer.id, key: "more"), .succeeded)
@@ -207,8 +207,8 @@ extension World {
         #expect(refunds.due == 3 && refunds.done == 1)
     }
 
-    /// The provider speaks after the event is cancelled: the money goes back all the same.
-    @Test func givesBackWhatIsPaidLate() throws {
+    /// The provider reports a success after the event is cancelled.
+    @Test func latePaymentForACancelledEventIsRefunded() throws {
         var (world, event) = World.withEvent()
         let hold = try world.held(event, [0])
         let payment = try world.begun(hold.id)

@@ -6,16 +6,16 @@ private func type(_ id: String, _ prices: KeyValuePairs<String, Int64> = [:]) ->
     TicketType(id: id, name: id, prices: prices.map { SectionPrice(section: $0, amount: $1) })
 }
 
-@Suite struct TicketTypes {
+@Suite struct TicketTypeTests {
     private var (world, event) = World.withEvent()
 
-    /// Of a seat in each of `S-A`, `S-B` and `T-Z`.
+    /// The prices of one seat in each of `S-A`, `S-B` and `T-Z`.
     private func prices(asType place: Int, in inventory: Inventory? = nil) -> [Int64?] {
         let content = (inventory ?? world.inventory).event(event)?.content
         return [0, 5, 10].map { content?.price(of: SeatIndex($0), asType: place) }
     }
 
-    @Test mutating func havePricesThatWinOverTheEvents() throws {
+    @Test mutating func ticketTypePricesOverrideEventPrices() throws {
         #expect(prices(asType: 0) == [500, 500, 900])
         world.change(event) {
             $0.ticketTypes = [
@@ -33,7 +33,7 @@ private func type(_ id: String, _ prices: KeyValuePairs<String, Int64> = [:]) ->
         try world.expectSameAfterRestart()
     }
 
-    @Test mutating func areReplacedAndRemoved() {
+    @Test mutating func ticketTypesAreReplacedAndRemoved() {
         let before = world.inventory.digest
         #expect(world.change(event) { $0.ticketTypes = [] }.tag == "event again")
         #expect(world.inventory.digest == before)
@@ -50,7 +50,7 @@ private func type(_ id: String, _ prices: KeyValuePairs<String, Int64> = [:]) ->
         }
     }
 
-    @Test mutating func nameOnlySeatsOfTheVenue() {
+    @Test mutating func ticketTypePriceForAnUnknownSectionIsRefused() {
         let types = [type("adult"), type("child", ["BOX": 1])]
         let refusal = Refusal.eventInvalid(.pricesOfType(1, .unknownSection("BOX")))
         #expect(world.change(event) { $0.ticketTypes = types }.refusal == refusal)
@@ -59,7 +59,7 @@ private func type(_ id: String, _ prices: KeyValuePairs<String, Int64> = [:]) ->
         #expect(world.apply(creation).refusal == refusal)
     }
 
-    @Test mutating func arePartOfTheRequestThatCreatesAnEvent() {
+    @Test mutating func eventCreationReplaysOnlyWithTheSameTicketTypes() {
         var creation = world.newEvent("other")
         creation.ticketTypes = [type("child", ["S": 1, "T": 2])]
         #expect(world.apply(creation).tag == "event")
@@ -69,7 +69,7 @@ private func type(_ id: String, _ prices: KeyValuePairs<String, Int64> = [:]) ->
         #expect(world.apply(creation).tag == "refused key reused")
     }
 
-    @Test mutating func decideWhatAPickCanAffordByTheFirstOne() {
+    @Test mutating func pickPriceLimitUsesTheFirstTicketType() {
         world.change(event) {
             $0.ticketTypes = [type("adult", ["S": 800, "S-B": 400]), type("child", ["*": 1])]
         }

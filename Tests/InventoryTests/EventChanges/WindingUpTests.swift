@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-/// How a cancelled event is wound up: step by step, each going on where the last one stopped.
+/// A cancelled event is wound up in steps. Each step resumes where the last one stopped.
 struct WindingUpTests {
     /// The seats that are free after one step of this size.
     private func freed(_ limit: UInt32, by level: FeatureLevel) throws -> [UInt32] {
@@ -14,8 +14,8 @@ struct WindingUpTests {
         return (0..<6).filter { world.state(event, $0) == .available }
     }
 
-    /// A hold may have a hundred seats: so a step counts them.
-    @Test func aStepEndsSoManySeats() throws {
+    /// A hold may have a hundred seats, so a step's limit counts seats.
+    @Test func windUpStepIsLimitedBySeats() throws {
         #expect(try freed(1, by: .current) == [0, 1])
         #expect(try freed(2, by: .current) == [0, 1])
         #expect(try freed(3, by: .current) == [0, 1, 2, 3])
@@ -23,7 +23,7 @@ struct WindingUpTests {
     }
 
     @Test(arguments: [FeatureLevel.chosenSeats, .current])
-    func timeEndsSoManySeatsAtOnce(level: FeatureLevel) throws {
+    func expiryStepIsLimitedBySeats(level: FeatureLevel) throws {
         var (world, event) = World.withEvent()
         world.level = level
         for seats in [[0, 1], [2, 3], [4, 5]] as [[UInt32]] { _ = try world.held(event, seats) }
@@ -31,9 +31,9 @@ struct WindingUpTests {
         #expect(world.inventory.counts(of: event)?.held == (level == .current ? 4 : 2))
     }
 
-    /// A buyer's bank speaks when all before his seat and all later orders are wound up.
+    /// A bank reports a payment after the wind-up has passed its seat and all later orders.
     @Test(arguments: [ObservePayment.Status.declined, .succeeded])
-    func whatComesBackIsWoundUpToo(word: ObservePayment.Status) throws {
+    func paymentSettledDuringWindUpIsWoundUpToo(word: ObservePayment.Status) throws {
         var (world, event) = World.withEvent()
         let payment = try world.begun(world.held(event, [0], user: "slow").id)
         _ = try world.held(event, [3, 4])
@@ -54,9 +54,9 @@ struct WindingUpTests {
         }
     }
 
-    /// Nodes restart at different moments, and must go on alike.
+    /// Nodes restart at different moments, and must continue identically.
     @Test(arguments: [FeatureLevel.chosenSeats, .current])
-    func aRestartChangesNoStep(level: FeatureLevel) throws {
+    func restartDoesNotChangeWindUpSteps(level: FeatureLevel) throws {
         var (world, event) = World.withEvent()
         world.level = level
         let others = (1...100).map { world.newEvent("\($0)") }
@@ -80,9 +80,9 @@ struct WindingUpTests {
         #expect(world.inventory.dueRefundCount == 10)
     }
 
-    /// A stadium has a million seats, and tens of thousands of holds: no step looks at those again
-    /// that others have looked at.
-    @Test func aSearchGoesOnWhereItStopped() {
+    /// A stadium has a million seats and tens of thousands of holds, so a step must not revisit
+    /// those that earlier steps checked.
+    @Test func searchResumesWhereItStopped() {
         var search = ResumedSearch()
         var looks = 0
         var found: [Int] = []

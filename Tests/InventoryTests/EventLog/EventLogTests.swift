@@ -31,7 +31,7 @@ import Testing
         world.apply(.shard(event.shard, .setBlocked(block)))
     }
 
-    @Test mutating func recordsOnlyWhatHadAnEffect() throws {
+    @Test mutating func eventLogRecordsOnlyCommandsWithAnEffect() throws {
         let order = try sell([0, 1])
         world.signer = "bob"
         block([0], .blocked)
@@ -47,7 +47,7 @@ import Testing
         try world.expectSameAfterRestart()
     }
 
-    @Test mutating func outlivesTheArchiveButNotThePurge() throws {
+    @Test mutating func eventLogSurvivesTheArchiveButNotThePurge() throws {
         let order = try sell([0])
         world.now = world.now + .seconds(400 * 86_400)
         _ = world.archive(event)
@@ -66,7 +66,7 @@ import Testing
         try world.expectSameAfterRestart()
     }
 
-    @Test mutating func dropsItsOldestEntries() throws {
+    @Test mutating func eventLogDropsItsOldestEntries() throws {
         for number in 1...90 {
             var change = AmendEvent(event: event)
             change.name = String(repeating: "-", count: 50_000) + "\(number)"
@@ -93,7 +93,7 @@ import Testing
         #expect(inventory.wasSold(older, by: "ann") == false)
     }
 
-    @Test mutating func anOrganizationsFeedSkipsOthersInSteps() throws {
+    @Test mutating func organizationsFeedSkipsOtherOrganizationsInSteps() throws {
         for number in 0..<2_600 { block([0], number % 2 == 0 ? .blocked : .available) }
         let own = try #require(world.inventory.changes(after: nil, limit: 5, in: "globe"))
         #expect(own.changes.count == 5)

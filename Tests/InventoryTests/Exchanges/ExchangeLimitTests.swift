@@ -2,12 +2,12 @@ import Inventory
 import Primitives
 import Testing
 
-/// Exchanges where a user may have only so many seats. However many of his holds are paid, he never
-/// has more; and he is never refused what leaves him no more.
+/// Exchanges under a per-user seat limit. A user never exceeds the limit, however many of their
+/// holds are paid, and may always make an exchange that adds no seats.
 @Suite struct ExchangeLimitTests {
     private var world: World
     private let event: EventID
-    /// Of seats 0 and 1, which are all that its buyer may have.
+    /// The order for seats 0 and 1, which uses up its buyer's limit.
     private let former: OrderID
     private static let refused = "refused limit seatsPerUser(max: 2)"
 
@@ -21,7 +21,7 @@ import Testing
         return world.hold(event, seats: seats, exchange: exchange)
     }
 
-    @Test mutating func seatsThatGoBackMakeRoom() throws {
+    @Test mutating func seatsGivenUpInAnExchangeMakeRoomUnderTheLimit() throws {
         #expect(world.hold(event, [2]).tag == Self.refused)
         let hold = try #require(exchange([0, 1], for: [2]).hold)
         #expect(world.amend(hold.id, adding: [3]).tag == "hold held")
@@ -45,7 +45,7 @@ import Testing
         #expect(world.hold(event, [4]).tag == Self.refused)
     }
 
-    @Test mutating func anExchangeLeavesRoomForWhatWasFreeBefore() throws {
+    @Test mutating func exchangeDoesNotUseUpTheRemainingLimit() throws {
         _ = world.cancel(former, seats: [1])
         _ = try #require(exchange([0], for: [2]).hold)
         #expect(world.hold(event, [3]).tag == "hold held")
@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func nothingIsCountedOfAnOrderThatIsCancelledMeanwhile(isBeingPaid: Bool) throws {
+    func orderCancelledDuringAnExchangeNoLongerCounts(isBeingPaid: Bool) throws {
         var test = self
         let hold = try #require(test.exchange([0, 1], for: [10, 11]).hold)
         let payment = isBeingPaid ? try test.world.begun(hold.id, key: "more") : nil
@@ -66,7 +66,7 @@ import Testing
         #expect(test.world.inventory.dueRefunds().map(\.amount).sorted() == [800, 1_000])
     }
 
-    @Test mutating func whoHasTooManySeatsSinceTheLimitFellMayExchangeThem() throws {
+    @Test mutating func userAboveALoweredLimitMayStillExchange() throws {
         world.change(event) { $0.maxSeatsPerUser = .some(1) }
         #expect(exchange([0], for: [2, 3]).tag == "refused limit seatsPerUser(max: 1)")
         let hold = try #require(exchange([0], for: [2]).hold)
@@ -74,8 +74,8 @@ import Testing
         #expect(world.amend(hold.id, drop: [2], adding: [3]).tag == "hold held")
     }
 
-    /// They count for their buyer until then.
-    @Test mutating func whoWasGivenSeatsMayExchangeThem() throws {
+    /// Until the exchange, the seats count against their buyer.
+    @Test mutating func recipientOfAnOrderMayExchangeItsSeats() throws {
         _ = try world.paid(event, [3, 4], user: "friend")
         _ = world.apply(.shard(event.shard, .giveOrder(GiveOrder(order: former, user: "friend"))))
         let exchange = SeatExchange(order: former, seats: [SeatIndex(0)])
@@ -87,8 +87,8 @@ import Testing
         #expect(world.hold(event, [5]).tag == "hold held")
     }
 
-    /// Its hold has ended, and nobody has taken the seats since.
-    @Test mutating func aLatePaymentCountsWhatGoesBack() throws {
+    /// The exchange's hold has ended, and nobody has taken the seats since.
+    @Test mutating func lateExchangePaymentDeductsTheSeatsGivenUp() throws {
         let hold = try #require(exchange([0, 1], for: [10, 11]).hold)
         let payment = try world.begun(hold.id, key: "more")
         _ = world.observe(payment, .cancelled)
@@ -98,7 +98,7 @@ import Testing
         #expect(world.inventory.dueRefunds().isEmpty)
     }
 
-    @Test mutating func membersOfTheVersionBeforeCountAsTheyDid() throws {
+    @Test mutating func exchangeLimitFollowsTheOldRulesWhileMembersAreOlder() throws {
         world.level = .chosenSeats
         let hold = try #require(exchange([0, 1], for: [2]).hold)
         #expect(world.amend(hold.id, adding: [3]).tag == Self.refused)

@@ -2,14 +2,14 @@ import Inventory
 import Primitives
 import Testing
 
-/// Seats that are paid with others, orders with another holder, holds that grow.
+/// Exchanges, order transfers, and holds that grow.
 @Suite struct ExchangeTests {
     private var world: World
     private let event: EventID
 
     init() { (world, event) = World.withEvent() }
 
-    /// An order that a card has paid.
+    /// An order paid by card.
     private mutating func ordered(_ seats: [UInt32], key: String = "pay") throws -> OrderView {
         let hold = try world.held(event, seats)
         return try paid(hold.id, key: key)
@@ -27,7 +27,7 @@ import Testing
 
     private var due: [Int64] { world.inventory.dueRefunds().map(\.amount).sorted() }
 
-    @Test mutating func dearerSeatsCostTheDifference() throws {
+    @Test mutating func exchangeForMoreExpensiveSeatsCostsTheDifference() throws {
         let former = try ordered([0, 1])
         let exchange = SeatExchange(order: former.id, seats: [SeatIndex(0)])
         let hold = try #require(world.hold(event, seats: [10], exchange: exchange).hold)
@@ -39,7 +39,7 @@ import Testing
         #expect(try order(former).amount == 500)
         #expect(try order(former).seats == [SeatIndex(1)])
         #expect(world.state(event, 0) == .available)
-        // All of it goes back to the cards that have paid it.
+        // The whole amount is refunded to the cards that paid it.
         _ = world.cancel(new.id)
         #expect(due == [400, 500])
         #expect(try order(new).refunded == 900)
@@ -48,7 +48,7 @@ import Testing
         #expect(due == [400, 500, 500])
     }
 
-    @Test mutating func cheaperSeatsNeedNoPaymentAndTheDifferenceGoesBack() throws {
+    @Test mutating func exchangeForCheaperSeatsRefundsTheDifference() throws {
         let former = try ordered([10, 11])
         let exchange = SeatExchange(order: former.id, seats: [SeatIndex(10), SeatIndex(11)])
         let hold = try #require(world.hold(event, seats: [0], exchange: exchange).hold)
@@ -59,7 +59,7 @@ import Testing
         #expect(try order(former).status == .cancelled)
         #expect(try order(former).seats.isEmpty)
         #expect(world.inventory.takeFurtherRefunds(of: event.shard).count == 1)
-        // Exchanged once more, the money moves on.
+        // A second exchange moves the money on.
         let next = SeatExchange(order: new.id, seats: [SeatIndex(0)])
         let last = try #require(world.hold(event, seats: [1], exchange: next).hold)
         #expect(last.amount == 0)
@@ -70,14 +70,14 @@ import Testing
         #expect(restored.digest == world.inventory.digest)
     }
 
-    @Test mutating func whatWasExchangedCantBeExchangedAgain() throws {
+    @Test mutating func seatCannotBeExchangedTwice() throws {
         let former = try ordered([0])
         let exchange = SeatExchange(order: former.id, seats: [SeatIndex(0)])
         let first = try #require(world.hold(event, seats: [1], exchange: exchange).hold)
         let second = try #require(world.hold(event, seats: [10], exchange: exchange).hold)
         let late = try world.begun(second.id, key: "late")
         _ = try #require(world.begin(first.id, key: "first").order)
-        // The difference was paid for nothing: it goes back, and the seats are free.
+        // The difference bought nothing, so it is refunded and the seats are freed.
         _ = world.observe(late, .succeeded)
         #expect(due == [400])
         #expect(world.state(event, 10) == .available)
@@ -87,7 +87,7 @@ import Testing
     }
 
     @Test(arguments: ["cancel", "cancel a seat", "exchange"])
-    func whatIsHeldForSeatsThatAreGoneIsFree(way: String) throws {
+    func exchangeHoldIsReleasedWhenTheOldSeatsAreGone(way: String) throws {
         var test = self
         let former = try test.ordered([0, 1])
         let exchange = SeatExchange(order: former.id, seats: [SeatIndex(0)])
@@ -108,8 +108,8 @@ import Testing
         _ = good
     }
 
-    /// His request may be older than the exchange.
-    @Test mutating func whoCancelsASeatThatWasExchangedIsToldOfWhatIsLeft() throws {
+    /// The request may be older than the exchange.
+    @Test mutating func cancellingAnExchangedSeatReturnsTheRemainingOrder() throws {
         let former = try ordered([0, 1])
         let exchange = SeatExchange(order: former.id, seats: [SeatIndex(0)])
         let hold = try #require(world.hold(event, seats: [2], exchange: exchange).hold)
@@ -124,7 +124,7 @@ import Testing
         #expect(due.isEmpty)
     }
 
-    @Test mutating func anOrderThatIsCancelledMeanwhileFreesNothing() throws {
+    @Test mutating func exchangeCannotBePaidAfterTheOldSeatIsCancelled() throws {
         let former = try ordered([0, 1])
         let exchange = SeatExchange(order: former.id, seats: [SeatIndex(0)])
         let hold = try #require(world.hold(event, seats: [2], exchange: exchange).hold)
@@ -132,12 +132,12 @@ import Testing
         #expect(world.begin(hold.id, key: "k").tag == "refused released")
     }
 
-    /// A cluster begins with a backup, while the provider knows all that was given back since. What
-    /// is given back for something else must not pass for that.
-    @Test func aRefundsIDStandsForWhatIsGivenBack() throws {
+    /// A cluster is restored from a backup, but the provider remembers every refund made since. A
+    /// new refund for something else must not get the id of one of those.
+    @Test func refundIDIdentifiesWhatIsRefunded() throws {
         var backup = self
         let former = try backup.ordered([10, 11])
-        /// The ids of what is due after other decisions were made with the same backup.
+        /// The ids of the refunds that are due after other decisions from the same backup.
         func due(_ decide: (inout ExchangeTests) throws -> Void) throws -> Set<RefundID> {
             var history = backup
             try decide(&history)
@@ -163,10 +163,10 @@ import Testing
         let ids = try ways.map(due)
         #expect(ids.allSatisfy { $0.count == 1 })
         #expect(Set(ids).count == ways.count, "\(ids)")
-        // What was decided again is not paid twice.
+        // A decision that is made again isn't refunded twice.
         #expect(try ways.map(due) == ids)
         #expect(try due { _ = $0.world.cancel(former.id) } == [former.payments[0].id.refund])
-        // All that is due in one history has an id of its own.
+        // Within one history, every refund has its own id.
         let both = try due { history in
             try exchange(10, for: 0, key: "a")(&history)
             try exchange(11, for: 1, key: "b")(&history)
@@ -175,8 +175,8 @@ import Testing
         #expect(both.count == 2)
     }
 
-    /// Its refund got an id before the exchange was decided.
-    @Test mutating func aCancellationMayMeetAnExchange() throws {
+    /// The cancellation's refund got its id before the exchange was decided.
+    @Test mutating func cancellationMayRaceWithAnExchange() throws {
         let former = try ordered([10, 1])
         let payment = try #require(former.payments.first?.id)
         let exchange = SeatExchange(order: former.id, seats: [SeatIndex(10)])
@@ -189,7 +189,7 @@ import Testing
         #expect(due == [400, 500])
     }
 
-    @Test mutating func anotherHolderFindsTheOrder() throws {
+    @Test mutating func transferredOrderIsListedForItsNewUser() throws {
         let order = try ordered([0])
         let command = ShardCommand.giveOrder(GiveOrder(order: order.id, user: "friend"))
         #expect(world.apply(.shard(event.shard, command)).tag == "order confirmed")
@@ -203,7 +203,7 @@ import Testing
         #expect(world.feed.last == "orderChanged confirmed 500 0")
     }
 
-    @Test mutating func aHoldTakesFurtherSeatsAndNoFurtherTime() throws {
+    @Test mutating func addingSeatsDoesNotExtendAHold() throws {
         let hold = try world.held(event, [0, 1])
         _ = try world.held(event, [5], user: "v")
         func grow(_ seats: [UInt32], drop: [UInt32] = []) -> Command {

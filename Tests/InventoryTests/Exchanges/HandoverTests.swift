@@ -2,11 +2,11 @@ import Inventory
 import Primitives
 import Testing
 
-/// Whose seats an exchange may take.
+/// An exchange may take only certain users' seats.
 @Suite struct HandoverTests {
     private var world: World
     private let event: EventID
-    /// Of seats 0 and 1.
+    /// The order for seats 0 and 1.
     private let former: OrderID
 
     init() throws {
@@ -40,16 +40,16 @@ import Testing
         #expect((order.user, order.terms?.exchange?.changesHands) == ("w", true))
     }
 
-    @Test mutating func aRequestIsKnownAgainWhoeverHasTheOrderSince() throws {
+    @Test mutating func exchangeRetryReplaysAfterTheOrderIsTransferred() throws {
         let hold = try #require(exchange(0, for: 2, by: "u", key: "k").hold)
         _ = try #require(world.begin(hold.id, key: "pay again").order)
         _ = give(to: "v")
         #expect(exchange(0, for: 2, by: "u", key: "k").tag == "hold booked again")
     }
 
-    /// Whoever has the order now was not asked.
+    /// The order's new user never agreed to the exchange.
     @Test(arguments: [false, true])
-    func whatIsHeldForSeatsThatAreGivenAwayIsFree(changesHands: Bool) throws {
+    func transferringAnOrderReleasesItsExchangeHolds(changesHands: Bool) throws {
         var test = self
         let user = changesHands ? "w" : "u"
         let hold = try #require(
@@ -61,9 +61,9 @@ import Testing
         #expect(test.world.inventory.digest == (try test.world.restored()).digest)
     }
 
-    /// The money was on its way, or comes when all seems to be over.
+    /// The payment is either in progress, or succeeds after it was cancelled.
     @Test(arguments: [false, true])
-    func aPaymentTakesNoSeatsThatWereGivenAway(isLate: Bool) throws {
+    func exchangePaymentTakesNoSeatsFromATransferredOrder(isLate: Bool) throws {
         var test = self
         let hold = try #require(test.exchange(0, for: 10, by: "u").hold)
         let payment = try test.world.begun(hold.id, key: "more")
@@ -76,7 +76,7 @@ import Testing
         #expect(test.world.state(test.event, 10) == .available)
     }
 
-    @Test mutating func membersOfTheVersionBeforeAskNobody() throws {
+    @Test mutating func exchangeIgnoresTheOrdersUserWhileMembersAreOlder() throws {
         world.level = .chosenSeats
         let hold = try #require(exchange(0, for: 2, by: "v").hold)
         #expect(give(to: "w").tag == "order confirmed")

@@ -75,7 +75,7 @@ struct MoveTests {
     }
 
     @Test(arguments: [1, 2])
-    func theBuyerPaysTheDifference(event: Int) throws {
+    func moveChargesTheDifference(event: Int) throws {
         var test = self
         let new = try test.move([10], at: event)
         let order = try #require(test.world.inventory.order(new))
@@ -96,7 +96,7 @@ struct MoveTests {
         try test.expectBalance(sold: 500)
     }
 
-    @Test mutating func theSurplusIsRefunded() throws {
+    @Test mutating func moveRefundsTheSurplus() throws {
         let new = try move([10], for: [0, 1])
         #expect(refunds == [100])
         #expect(world.inventory.order(former.id)?.status == .cancelled)
@@ -105,7 +105,7 @@ struct MoveTests {
     }
 
     /// The refund goes back through every event and order that the money has passed.
-    @Test mutating func moneyFindsItsWayBackThroughSeveralExchanges() throws {
+    @Test mutating func refundTracesBackThroughSeveralMoves() throws {
         let second = try move([2, 3], for: [0, 1])
         let exchange = SeatExchange(order: second, seats: [SeatIndex(2)])
         let local = try #require(world.hold(events[1], seats: [4], exchange: exchange).hold)
@@ -122,7 +122,7 @@ struct MoveTests {
         try expectBalance(sold: 500, retained: 380)
     }
 
-    @Test mutating func pledgedSeatsGoNowhereElse() throws {
+    @Test mutating func pledgedSeatsCannotBeCancelledOrExchanged() throws {
         let (first, second) = (try hold([10]), try hold([11]))
         let exchange = SeatExchange(order: former.id, seats: [SeatIndex(0)])
         let local = try #require(world.hold(events[0], seats: [4], exchange: exchange).hold)
@@ -174,14 +174,14 @@ struct MoveTests {
         try expectBalance(sold: 0, retained: 400)
     }
 
-    @Test mutating func seatsThatAreGoneCanNotBePledged() throws {
+    @Test mutating func cancelledSeatsCannotBePledged() throws {
         let hold = try hold([10])
         _ = world.cancel(former.id, seats: [0])
         #expect(try pledge(hold) == "refused released")
     }
 
     /// The old seats are free for other uses once the hold has ended.
-    @Test mutating func latePaymentsAreRefunded() throws {
+    @Test mutating func latePaymentForAMoveIsRefunded() throws {
         let hold = try hold([10])
         try pledge(hold)
         let payment = try world.begun(hold.id, key: "late")
@@ -210,7 +210,7 @@ struct MoveTests {
     }
 
     @Test(arguments: [false, true])
-    func theNewEventIsCancelledAfterTheOldOneIsPast(isPurged: Bool) throws {
+    func cancellingAMovesNewEventWorksAfterTheOldOneIsArchived(isPurged: Bool) throws {
         var test = self
         _ = try test.move([2])
         test.world.now = WallTime(20_000_000)

@@ -2,12 +2,12 @@ import Inventory
 import Primitives
 import Testing
 
-/// Seats that replace others, and whose seller takes the money himself: whatever happens first,
-/// nothing stays pending, and all money is in the books.
+/// Exchanges in which the seller takes the money. In any order of events, nothing stays pending and
+/// the books balance.
 struct SellerExchangeTests {
     private var world: World
     private let event: EventID
-    /// Seat 0, which a card has paid.
+    /// The order for seat 0, paid by card.
     private let former: OrderView
 
     init() throws {
@@ -53,7 +53,7 @@ struct SellerExchangeTests {
     }
 
     @Test(arguments: Loss.allCases)
-    func moneyForSeatsThatAreGoneIsDueBack(loss: Loss) throws {
+    func sellersPaymentForAFailedExchangeIsDueBack(loss: Loss) throws {
         var test = self
         let payment = try test.beginPayment()
         try test.lose(loss)
@@ -64,7 +64,7 @@ struct SellerExchangeTests {
             test.world.inventory.dueRefunds().first { $0.payment == payment.id })
         #expect(refund.isByHand && refund.amount == 400 && refund.reason == "seats_taken")
         try test.expectNothingPending()
-        // Said again, it changes nothing, whatever is said.
+        // A second report changes nothing, whatever it says.
         #expect(test.world.settle(payment.id, isPaid: true).tag == "order failed again")
         #expect(test.world.settle(payment.id, isPaid: false).tag == "order failed again")
         #expect(test.world.refund(refund.id, .paidOut).tag == "done")
@@ -72,21 +72,21 @@ struct SellerExchangeTests {
     }
 
     @Test(arguments: Loss.allCases)
-    func aPaymentThatFailsFreesTheSeat(loss: Loss) throws {
+    func failedSellerPaymentForAnExchangeFreesTheSeat(loss: Loss) throws {
         var test = self
         let payment = try test.beginPayment()
         try test.lose(loss)
         #expect(test.world.settle(payment.id, isPaid: false).tag == "order failed")
         #expect(test.world.state(event, 10) == .available)
         try test.expectNothingPending()
-        // He has the money after all, and is told that the seat is gone.
+        // The seller gets the money after all, and learns that the seat is gone.
         #expect(test.world.settle(payment.id, isPaid: true).tag == "refused released")
         try test.expectNothingPending()
     }
 
-    /// The seller was to have the money by then.
+    /// The seller reports the payment after its deadline.
     @Test(arguments: [nil] + Loss.allCases)
-    func aLateWordCountsWhileTheOldSeatsAreThere(loss: Loss?) throws {
+    func lateSellerReportCountsWhileTheOldSeatsRemain(loss: Loss?) throws {
         var test = self
         let payment = try test.beginPayment(.free)
         test.world.pass(.seconds(600))
@@ -98,9 +98,8 @@ struct SellerExchangeTests {
         try test.expectNothingPending()
     }
 
-    /// Cash for seats whose exchange has come to nothing.
     @Test(arguments: Loss.allCases)
-    func cashComesTooLate(loss: Loss) throws {
+    func cashForAFailedExchangeIsRefused(loss: Loss) throws {
         var test = self
         let exchange = SeatExchange(order: former.id, seats: [SeatIndex(0)])
         let hold = try #require(test.world.hold(event, seats: [10], exchange: exchange).hold)
@@ -109,9 +108,9 @@ struct SellerExchangeTests {
         try test.expectNothingPending()
     }
 
-    /// A paused or ended sale sells nothing new. What was begun goes on.
+    /// A paused or ended sale refuses only new purchases.
     @Test(arguments: [EventStatus.paused, .ended])
-    func aSaleThatStopsFinishesWhatWasBegun(status: EventStatus) throws {
+    func stoppedSaleFinishesASellersOpenPayment(status: EventStatus) throws {
         var test = self
         let payment = try test.beginPayment()
         test.world.change(event) { $0.status = status }
@@ -119,8 +118,8 @@ struct SellerExchangeTests {
         try test.expectNothingPending()
     }
 
-    /// The sale of a cancelled event goes back, also what is paid while it is being wound up.
-    @Test mutating func aCancelledEventGivesBackWhatIsPaidMeanwhile() throws {
+    /// This includes payments that succeed while the event is being wound up.
+    @Test mutating func cancelledEventRefundsAllSellerPayments() throws {
         let payment = try beginPayment()
         world.change(event) { $0.status = .cancelled }
         #expect(world.settle(payment.id, isPaid: true).tag == "order confirmed")
@@ -130,8 +129,8 @@ struct SellerExchangeTests {
         try expectNothingPending()
     }
 
-    /// An event isn't archived while a payment is open, and afterwards its seller is told.
-    @Test mutating func aPastEventWaitsForTheSellersWord() throws {
+    /// An event isn't archived while a payment is open. A later success is refused.
+    @Test mutating func archivingWaitsForASellersOpenPayment() throws {
         let payment = try beginPayment(.free)
         world.now = WallTime(9_000_000 + 10_000_000)
         let step = RetireEvent(event: event, ageMinSeconds: 1, limit: 100)
@@ -145,8 +144,8 @@ struct SellerExchangeTests {
         try expectNothingPending()
     }
 
-    /// Members of the last release refuse the seller's word, and so does everybody beside them.
-    @Test mutating func olderRulesStayAsTheyWere() throws {
+    /// Members of the last release refuse the seller's report, so newer members must too.
+    @Test mutating func sellersReportFollowsTheOldRulesWhileMembersAreOlder() throws {
         world.level = .chosenSeats
         let payment = try beginPayment()
         try lose(.cancellation)
@@ -158,9 +157,9 @@ struct SellerExchangeTests {
     }
 }
 
-/// Money that comes after its hold has ended, for seats that are to replace others.
+/// Payments for an exchange that succeed after its hold has ended.
 struct LateExchangeTests {
-    /// Two seats of one user, where each may have three.
+    /// One user has two seats, and the limit is three.
     private func exchange(
         _ seats: [UInt32], by level: FeatureLevel = .current
     ) throws -> (World, EventID, PaymentDetails) {
@@ -175,7 +174,7 @@ struct LateExchangeTests {
         return (world, event, payment)
     }
 
-    @Test func theSeatsThatGoBackDoNotCountAgainstTheLimit() throws {
+    @Test func seatsGivenUpInALateExchangeDoNotCountAgainstTheLimit() throws {
         var (world, event, payment) = try exchange([10])
         #expect(world.observe(payment, .succeeded).tag == "payment succeeded")
         #expect(world.state(event, 10) == .booked)
@@ -184,14 +183,14 @@ struct LateExchangeTests {
         try world.expectSameAfterRestart()
     }
 
-    @Test func theOthersDo() throws {
+    @Test func lateExchangeAboveTheLimitIsRefunded() throws {
         var (world, event, payment) = try exchange([10, 11])
         _ = world.observe(payment, .succeeded)
         #expect(world.state(event, 10) == .available)
         #expect(world.inventory.dueRefunds().map(\.amount) == [1_300])
     }
 
-    @Test func olderRulesStayAsTheyWere() throws {
+    @Test func lateExchangeFollowsTheOldRulesWhileMembersAreOlder() throws {
         var (world, event, payment) = try exchange([10], by: .chosenSeats)
         _ = world.observe(payment, .succeeded)
         #expect(world.state(event, 10) == .available)
@@ -200,7 +199,7 @@ struct LateExchangeTests {
 }
 
 extension World {
-    /// An order that a card has paid.
+    /// An order paid by card.
     mutating func paidOrder(
         _ event: EventID, _ seats: [UInt32], user: String = "u"
     ) throws -> OrderView? {

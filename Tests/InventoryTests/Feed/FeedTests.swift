@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-/// What a shop's own database follows.
+/// The feed of changes that a shop's own database follows.
 struct FeedTests {
     private static let days = UInt32(86_400)
 
@@ -11,7 +11,7 @@ struct FeedTests {
         world.apply(.shard(event.shard, .expireDue(step)))
     }
 
-    @Test func whoKeepsHisPlaceMissesNothing() throws {
+    @Test func feedReaderThatKeepsItsCursorMissesNothing() throws {
         var world = World()
         world.makeVenue()
         // In different shards.
@@ -36,7 +36,7 @@ struct FeedTests {
         #expect(world.inventory.feedCount == 12)
     }
 
-    @Test func oldChangesGoAndWhoIsBehindIsTold() throws {
+    @Test func oldChangesExpireAndALaggingReaderIsTold() throws {
         var (world, event) = World.withEvent()
         _ = world.sell(try world.held(event, [1]).id, for: 500, key: "1")
         let first = try #require(world.inventory.changes(after: nil, limit: 1)?.last)
@@ -56,7 +56,7 @@ struct FeedTests {
 
     /// A cancellation is an entry with two changes, and a reader may stop between them.
     @Test(arguments: [(1, false), (2, true)])
-    func entriesAreForgottenWhole(read count: Int, missesNothing: Bool) throws {
+    func changesOfOneEntryExpireTogether(read count: Int, missesNothing: Bool) throws {
         var (world, event) = World.withEvent()
         let hold = try world.held(event, [1])
         let order = try #require(world.sell(hold.id, for: 500, key: "1").order)
@@ -70,7 +70,7 @@ struct FeedTests {
         #expect((world.inventory.changes(after: page.last, limit: 9) != nil) == missesNothing)
     }
 
-    @Test func aRefundIsFollowedToItsEnd() throws {
+    @Test func feedFollowsARefundToItsEnd() throws {
         var (world, event) = World.withEvent()
         let payment = try world.begun(try world.held(event, [1]).id)
         _ = world.observe(payment, .succeeded)
@@ -80,7 +80,7 @@ struct FeedTests {
         #expect(world.refund(refund.id, .failed).tag == "done")
         #expect(world.inventory.refund(refund.id)?.isByHand == true)
         #expect(world.inventory.dueRefunds().count == 1)
-        // A message that was late.
+        // A late message.
         _ = world.refund(refund.id, .succeeded)
         #expect(world.inventory.dueRefunds().count == 1)
         _ = world.refund(refund.id, .paidOut)
@@ -94,7 +94,7 @@ struct FeedTests {
     }
 
     /// Nodes of two versions apply one log.
-    @Test func olderRulesKeepNone() throws {
+    @Test func feedIsEmptyWhileMembersAreOlder() throws {
         var (world, event) = World.withEvent()
         world.level = .strictSales
         let payment = try world.begun(try world.held(event, [1]).id)
@@ -102,7 +102,7 @@ struct FeedTests {
         #expect(world.inventory.feedCount == 0)
     }
 
-    @Test func whatCostsNothingNeedsNoProvider() throws {
+    @Test func freeOrderNeedsNoProvider() throws {
         var world = World()
         world.makeVenue()
         var free = world.newEvent("free")

@@ -36,7 +36,7 @@ import Testing
         #expect(revoke(1).tag == "done" && issue(998, in: "globe").tag == "key")
     }
 
-    @Test func theClusterHasALimit() {
+    @Test func clusterLimitsItsNumberOfKeys() {
         var inventory = Inventory(shardCount: 1)
         inventory.beginEntry(LogIndex(1), stamp: .zero, level: .current)
         let refusals = (0...Keyring.countMax).compactMap { number in

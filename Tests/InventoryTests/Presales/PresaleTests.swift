@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 /// Allotments at an event with a waiting room.
-@Suite struct APresale {
+@Suite struct PresaleTests {
     private var world: World
     private let event: EventID
     private let fans = AllotmentKey(name: "fans", code: "F4N")
@@ -22,7 +22,7 @@ import Testing
         world.apply(.shard(event.shard, .setAllotment(terms)))
     }
 
-    @Test mutating func withACodeNeedsNoTurn() throws {
+    @Test mutating func presaleWithACodeNeedsNoTurn() throws {
         allot([0, 1, 2], code: "F4N")
         allot([3], code: nil, to: "friends")
         _ = world.setQueue(event)
@@ -38,7 +38,7 @@ import Testing
         #expect(world.hold(event, SeatPick(quantity: 1), allotment: fans).tag == "hold held")
     }
 
-    @Test mutating func endsNoTurn() throws {
+    @Test mutating func presalePurchaseDoesNotEndATurn() throws {
         allot([0, 1, 2], code: "F4N")
         let tickets = try world.admittedAndWaiting(event)
         let hold = try #require(world.hold(event, seats: [0], user: "ann", allotment: fans).hold)

@@ -2,8 +2,8 @@ import Inventory
 import Primitives
 import Testing
 
-/// Whose a seat was, for a dispute at the door.
-@Suite struct TheHistoryOfASeat {
+/// The owners of a seat over time, for disputes at the door.
+@Suite struct SeatHistoryTests {
     private var world: World
     private let event: EventID
 
@@ -29,7 +29,7 @@ import Testing
         _ = try #require(world.begin(hold.id, key: "\(world.index)").order)
     }
 
-    /// Equal before and after a restart. A moment without a time has a `?`.
+    /// The history must be equal before and after a restart. A `?` marks a moment without a time.
     private func story(_ seat: UInt32) throws -> [String] {
         let stories = try [world.inventory, world.tables.restarted()].map { inventory in
             try #require(inventory.history(of: SeatIndex(seat), at: event)).moments.map {
@@ -40,7 +40,7 @@ import Testing
         return stories[0]
     }
 
-    @Test mutating func goesOnAfterAnExchange() throws {
+    @Test mutating func seatHistoryContinuesAfterAnExchange() throws {
         let order = try bought([0, 1], user: "ann")
         try exchange([0], of: order, for: [2], user: "ann")
         #expect(try story(0) == ["booked ann", "exchanged ann"])
@@ -48,13 +48,13 @@ import Testing
         #expect(
             try story(0) == ["booked ann", "exchanged ann", "held ben", "booked ben"])
         #expect(try story(1) == ["held ann", "booked ann"])
-        // What is only held for it is no exchange yet.
+        // A hold for an exchange isn't an exchange yet.
         let held = SeatExchange(order: order, seats: [SeatIndex(1)], changesHands: true)
         _ = try #require(world.hold(event, seats: [3], exchange: held).hold)
         #expect(try story(1) == ["held ann", "booked ann"])
     }
 
-    @Test mutating func namesEachHolder() throws {
+    @Test mutating func seatHistoryNamesEachOwner() throws {
         let order = try bought([0, 1], user: "ann")
         hand(order, to: "ben")
         world.now = world.now + .seconds(1)
@@ -68,7 +68,7 @@ import Testing
         #expect(try story(1) == ["booked ann", "transferred ben", "cancelled ben"])
     }
 
-    @Test mutating func outlivesTheSeats() throws {
+    @Test mutating func seatHistorySurvivesTheArchive() throws {
         let order = try bought([0, 1, 2], user: "ann")
         try exchange([0], of: order, for: [3], user: "ann")
         world.pass(.seconds(86_400 * 30))

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-/// Money that no provider of ours takes.
+/// Payments that a seller takes without a payment provider.
 struct SellerPaymentTests {
     @Test func cashBooksAtOnce() throws {
         var (world, event) = World.withEvent()
@@ -18,14 +18,14 @@ struct SellerPaymentTests {
         #expect(world.feed == ["orderConfirmed confirmed 1400 0"])
     }
 
-    /// The buyer has paid twice: nobody would know of the second time.
+    /// The buyer has paid twice, and the second payment would go unrecorded.
     @Test func moneyForPaidSeatsIsRefused() throws {
         var (world, event) = World.withEvent()
         let hold = try world.held(event, [1])
         let order = try #require(world.sell(hold.id, for: 500).order)
         let second = world.sell(hold.id, for: 500, key: "other", reference: "R-18")
         #expect(second.refusal == .holdCommitted(order.id))
-        // A till that has forgotten its key asks about the same money.
+        // A till that has lost its key reports the same payment again.
         #expect(world.sell(hold.id, for: 500, key: "third").tag == "order confirmed again")
     }
 
@@ -52,7 +52,7 @@ struct SellerPaymentTests {
         #expect(world.sell(hold.id, for: 500).tag == "refused expired")
     }
 
-    @Test func itsRefundIsAPersonsWord() throws {
+    @Test func refundOfACashPaymentIsConfirmedByHand() throws {
         var (world, event) = World.withEvent()
         let order = try #require(world.sell(try world.held(event, [1]).id, for: 500).order)
         _ = world.cancel(order.id)
@@ -71,7 +71,7 @@ struct SellerPaymentTests {
             world.begin(hold, provider: PaymentRow.external, deadline: .seconds(600), rule).payment)
     }
 
-    @Test func theSellersWordBooksTheSeats() throws {
+    @Test func sellersReportBooksTheSeats() throws {
         var (world, event) = World.withEvent()
         let hold = try world.held(event, [1], ttl: 10)
         let payment = try checkout(&world, hold.id)
@@ -83,18 +83,18 @@ struct SellerPaymentTests {
         #expect(world.inventory.payment(payment.id)?.reference == "INV-1")
     }
 
-    @Test func withoutAWordTheSeatsAreFreeAtTheDeadline() throws {
+    @Test func seatsAreFreedAtTheDeadlineWithoutASellersReport() throws {
         var (world, event) = World.withEvent()
         let payment = try checkout(&world, try world.held(event, [1]).id)
         world.pass(.seconds(600))
         #expect(world.state(event, 1) == .available)
         #expect(world.inventory.openPayments().isEmpty)
-        // Late, and nobody has taken the seat.
+        // The report is late, but nobody has taken the seat.
         #expect(world.settle(payment.id, isPaid: true).tag == "order confirmed")
         #expect(world.state(event, 1) == .booked)
     }
 
-    @Test func aLateWordDoesNotTakeSomebodysSeats() throws {
+    @Test func lateSellerReportDoesNotTakeAnotherBuyersSeats() throws {
         var (world, event) = World.withEvent()
         let payment = try checkout(&world, try world.held(event, [1, 2]).id)
         world.pass(.seconds(600))
@@ -105,7 +105,7 @@ struct SellerPaymentTests {
         #expect(world.inventory.dueRefunds().isEmpty)
     }
 
-    @Test func aFailureGivesTheHoldBack() throws {
+    @Test func failedSellerPaymentRestoresTheHold() throws {
         var (world, event) = World.withEvent()
         let hold = try world.held(event, [1])
         let payment = try checkout(&world, hold.id)
@@ -115,7 +115,7 @@ struct SellerPaymentTests {
         #expect(world.settle(payment.id, isPaid: true).tag == "order confirmed")
     }
 
-    @Test func anInvoiceKeepsItsSeatsAndIsToldOf() throws {
+    @Test func overdueInvoiceKeepsItsSeatsAndIsReported() throws {
         var (world, event) = World.withEvent()
         let payment = try checkout(&world, try world.held(event, [1]).id, .report)
         world.pass(.seconds(600))
@@ -127,13 +127,13 @@ struct SellerPaymentTests {
         #expect(world.inventory.overduePaymentCount == 0)
     }
 
-    @Test func aProvidersPaymentIsNotTheSellersToSettle() throws {
+    @Test func sellerCannotSettleAProvidersPayment() throws {
         var (world, event) = World.withEvent()
         let payment = try world.begun(try world.held(event, [1]).id)
         #expect(world.settle(payment.id, isPaid: true).tag == "refused no payment")
     }
 
-    // MARK: prices of his own
+    // MARK: the seller's own prices
 
     @Test func aSellerSetsWhatEachSeatCosts() throws {
         var (world, event) = World.withEvent()

@@ -51,14 +51,14 @@ struct FareTests {
         outcome.hold?.terms?.fares.map { "\($0.type ?? "none") \($0.amount)" } ?? []
     }
 
-    @Test mutating func aTypesPriceWinsOverTheEvents() throws {
+    @Test mutating func holdUsesTheTicketTypesPrice() throws {
         let outcome = hold([0, 1, 10], choice(1, "child"), choice(10, "child"))
         #expect(fares(outcome) == ["adult 500", "child 200", "child 900"])
         #expect(outcome.hold?.amount == 1_600)
         try world.expectSameAfterRestart()
     }
 
-    @Test mutating func typesChangeUntilThePayment() throws {
+    @Test mutating func ticketTypesCanChangeUntilThePayment() throws {
         let id = try #require(hold([0, 1], choice(1, "child")).hold).id
         setChildPrice(250)
         let changed = change(id, choice(0, "child"), choice(1, "child"), adding: [2])
@@ -73,14 +73,14 @@ struct FareTests {
         try world.expectSameAfterRestart()
     }
 
-    @Test mutating func aBuyerCanNotEscapeASellersPrice() throws {
+    @Test mutating func changingTheTicketTypeKeepsASellersPrice() throws {
         let id = try #require(hold([0, 1], choice(0, nil, 700)).hold).id
         #expect(
             fares(change(id, choice(0, "child"), choice(1, "child"))) == ["child 700", "child 200"])
         #expect(change(id, choice(0, nil, 0)).hold?.amount == 200)
     }
 
-    @Test mutating func addedSeatsCostWhatTheEventSaidThen() throws {
+    @Test mutating func addedSeatsCostThePriceAtTheHoldsCreation() throws {
         let id = try #require(hold([0]).hold).id
         world.change(event) { $0.prices = [SectionPrice(section: "*", amount: 3_000)] }
         #expect(
@@ -91,7 +91,7 @@ struct FareTests {
         #expect(change(id, adding: [2]).hold?.amount == 6_000)
     }
 
-    @Test mutating func wrongChoicesChangeNothing() throws {
+    @Test mutating func invalidTicketChoiceChangesNothing() throws {
         #expect(
             hold([0], choice(0, "dog")).refusal
                 == .fareInvalid(.unknownType(seat: "S-A-1", known: ["adult", "child"])))
@@ -109,7 +109,7 @@ struct FareTests {
         #expect(world.amend(id, drop: [0]).hold?.amount == 50)
     }
 
-    /// Older members have left out the ticket types of the first request.
+    /// Older members ignored the ticket types of the first request.
     @Test mutating func aRetryAfterAnUpgradeFindsItsHold() {
         world.change(event) { $0.ticketTypes = [] }
         #expect(hold([0]).tag == "hold held")

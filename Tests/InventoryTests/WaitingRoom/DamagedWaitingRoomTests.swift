@@ -10,14 +10,14 @@ extension World {
     }
 }
 
-extension ADamagedImage {
-    @Test func isRefusedWhicheverRowOfAWaitingRoomItLacks() {
+extension DamagedImageTests {
+    @Test func imageMissingAWaitingRoomRowIsRefused() {
         expectAllMissed(\.features.queues.rows)
         expectAllMissed(\.features.queues.places)
         expectAllMissed(\.features.queues.admissions)
     }
 
-    @Test func isRefusedWhateverNumbersItsWaitingRoomHas() {
+    @Test func imageWithDamagedWaitingRoomNumbersIsRefused() {
         let changes: [(inout ShardImage) -> Void] = [
             { $0.features.queues.rows[0].eventNumber = 0 },
             { $0.features.queues.rows[0].lobbyCount = .max },

@@ -3,10 +3,10 @@ import Testing
 
 @testable import Inventory
 
-/// Two tickets whose codes begin with the same 32 bits, as a hundred pairs of a million do: the
-/// whole codes decide. Found by trying; `isFirst` as Python's `hmac` has it.
+/// Two tickets whose codes share their first 32 bits, as a hundred pairs in a million tickets do.
+/// The pairs were found by search, and `isFirst` comes from Python's `hmac`.
 @Test(arguments: [(57_825, 209_965, false), (47_440, 233_118, true)] as [(UInt128, UInt128, Bool)])
-func codesThatBeginAlikeAreComparedToTheirEnd(
+func drawCodesWithEqualPrefixesAreComparedInFull(
     _ one: UInt128, _ other: UInt128, _ isFirst: Bool
 ) {
     let tickets = [one << 32, other << 32 | 1]

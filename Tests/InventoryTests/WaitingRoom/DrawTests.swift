@@ -22,7 +22,7 @@ extension World {
 
     fileprivate func draw(_ event: EventID) -> DrawView? { inventory.queue(of: event)?.draw }
 
-    /// The numbers that follow from what the draw shows.
+    /// The numbers that follow from the draw's public data.
     fileprivate func promisedStates(_ tickets: [TicketID], _ event: EventID) throws -> [String] {
         let draw = try #require(self.draw(event))
         let list = tickets.map { Hex.encode($0.entry.bytes) + "\n" }.joined()
@@ -40,9 +40,9 @@ extension World {
     }
 }
 
-/// Those who come before the sale are put in an order that nobody can foresee, and that anybody can
-/// check afterwards.
-@Suite struct ADraw {
+/// Buyers who join before the sale are put in an order that nobody can predict, and that anybody
+/// can check afterwards.
+@Suite struct DrawTests {
     private static let value = Digest256(high: 5, low: 6)
     private var world: World
     private let event: EventID
@@ -55,7 +55,7 @@ extension World {
         world.admit(event, after: .zero)
     }
 
-    @Test mutating func takesInAllWhoCame() throws {
+    @Test mutating func drawIncludesEveryoneInTheLobby() throws {
         _ = world.setQueue(event, .paused, draw: true)
         let tickets = try world.joined(event, count: 50)
         world.admit(event, after: .seconds(99))
@@ -66,7 +66,7 @@ extension World {
         #expect(world.inventory.drawEntries(of: event, from: 0) == nil)
         try world.expectSameRoomsAfterRestart()
 
-        // The first after the opening stands behind them all.
+        // The first buyer to join after the opening is behind them all.
         world.now = opensAt
         let late = try world.joined(event, "late")[0]
         #expect(world.state(late, event) == "waiting 51 behind 50")
@@ -81,7 +81,7 @@ extension World {
     }
 
     /// A backup from before the sale has the secret and all tickets.
-    @Test mutating func isNotKnownToWhoeverHasABackup() throws {
+    @Test mutating func backupDoesNotRevealTheDraw() throws {
         _ = world.setQueue(event, .paused, draw: true)
         let tickets = try world.joined(event, count: 50)
         let secret = try #require(world.tables[event.shard].features.queues.rows.first?.secret)
@@ -96,7 +96,7 @@ extension World {
         #expect(numbers != foreseen.indices.map { "waiting \($0 + 1) behind \($0)" })
     }
 
-    @Test mutating func waitsForThePublicValueThatItWasPromised() throws {
+    @Test mutating func drawWaitsForItsAnnouncedBeacon() throws {
         _ = world.setQueue(event, draw: true)
         #expect(world.setBeacon(event, round: 9).tag == "queue open")
         let tickets = try world.joined(event, count: 20)
@@ -122,7 +122,7 @@ extension World {
         #expect(world.inventory.queue(of: event)?.serving == 21)
     }
 
-    @Test mutating func goesOnWithoutThatValueAfterAMinute() throws {
+    @Test mutating func drawProceedsWithoutTheBeaconAfterAMinute() throws {
         _ = world.setQueue(event, .paused, draw: true)
         _ = world.setBeacon(event, round: 9)
         let tickets = try world.joined(event, count: 20)
@@ -134,7 +134,7 @@ extension World {
         #expect(world.setBeacon(event, value: Self.value).tag == "refused draw drawStands")
     }
 
-    @Test mutating func isPromisedBeforeAnybodyJoins() throws {
+    @Test mutating func drawMustBeAnnouncedBeforeAnybodyJoins() throws {
         _ = world.setQueue(event, draw: true)
         _ = world.setQueue(event, draw: false)
         #expect(world.setBeacon(event, round: 9).tag == "refused draw noBeacon")
@@ -143,8 +143,8 @@ extension World {
         #expect(world.setBeacon(event, value: Self.value).tag == "refused draw noBeacon")
     }
 
-    /// Nobody can come before a sale that has begun, and nobody is waited for.
-    @Test mutating func ofAnEventOnSaleChangesNobodysPlace() throws {
+    /// The sale has begun, so there is no lobby and nothing to wait for.
+    @Test mutating func drawOfAnOpenSaleKeepsTheOrderOfArrival() throws {
         world.now = opensAt
         _ = world.setQueue(event, rate: 1, draw: true)
         #expect(world.setBeacon(event, round: 9).tag == "queue open")
@@ -156,8 +156,8 @@ extension World {
         try world.expectSameRoomsAfterRestart()
     }
 
-    /// What was published when the lobby closed stays, whenever the sale goes on.
-    @Test mutating func takesInNobodyWhoComesWhenTheOpeningWasMoved() throws {
+    /// The list that was published when the lobby closed is final.
+    @Test mutating func movingTheOpeningDoesNotReopenTheLobby() throws {
         _ = world.setQueue(event, .paused, draw: true)
         let tickets = try world.joined(event, count: 3)
         open()
@@ -169,8 +169,8 @@ extension World {
         try world.expectSameRoomsAfterRestart()
     }
 
-    /// People were told that the secret decides, and how.
-    @Test mutating func staysAsAnEarlierVersionHasPromisedIt() throws {
+    /// Buyers were told that the secret decides, and how.
+    @Test mutating func drawAnnouncedByAnEarlierVersionKeepsItsRules() throws {
         world.level = .chosenSeats
         _ = world.setQueue(event, rate: 10_000, draw: true)
         var tickets = try world.joined(event, count: 100)
@@ -199,7 +199,7 @@ extension World {
 }
 
 // Attempts to cheat within the rules. `DrawCommandTests` has those that break them.
-extension ADraw {
+extension DrawTests {
     /// The ticket's state if the lobby closed now. An insider computes this from a backup.
     private func forecast(_ ticket: TicketID, value: Digest256?) -> String {
         var copy = self
@@ -211,7 +211,7 @@ extension ADraw {
 
     /// The insider joins under new names until their latest ticket would come first.
     @Test(arguments: [false, true])
-    mutating func canBeChosenByTheLastToJoinUnlessItHasABeacon(hasBeacon: Bool) throws {
+    mutating func lastToJoinCanRigADrawUnlessItHasABeacon(hasBeacon: Bool) throws {
         let best = "waiting 1 behind 0"
         _ = world.setQueue(event, .paused, draw: true)
         if hasBeacon { _ = world.setBeacon(event, round: 1) }
@@ -224,14 +224,14 @@ extension ADraw {
         #expect(forecast(ticket, value: nil) == best)
     }
 
-    @Test mutating func givesEachUserOneChance() throws {
+    @Test mutating func drawGivesEachUserOneChance() throws {
         _ = world.setQueue(event, .paused, draw: true)
         let tickets = try world.joined(event, count: 1_000)
         for _ in 0..<1_000 { _ = world.join(event, "u0") }
         let masks = try (0..<1_000).map { try world.joined(event, "mask \($0)")[0] }
         open()
         #expect(world.draw(event)?.entries?.count == 2_000)
-        // A thousand names are a thousand chances, but no better ones than anybody else's.
+        // A thousand names get a thousand chances, but each is no better than anybody else's.
         let front = Set((1...400).map { "waiting \($0) behind \($0 - 1)" })
         for group in [tickets, masks] {
             #expect(170...230 ~= world.states(group, event).count(where: front.contains))
@@ -239,7 +239,7 @@ extension ADraw {
     }
 
     /// An empty lobby is drawn, which publishes the secret. Then the sale is postponed.
-    @Test mutating func beginsAnewWithAnotherSecret() throws {
+    @Test mutating func repeatedDrawUsesANewSecret() throws {
         _ = world.setQueue(event, .paused, draw: true)
         open()
         #expect(world.draw(event)?.secret == World.secret)

@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 /// Ten seats cost 500 and three cost 900.
-@Suite struct WhatIsLeftAtEachPrice {
+@Suite struct PriceStockTests {
     private var world: World
     private let event: EventID
 
@@ -18,7 +18,7 @@ import Testing
         }
     }
 
-    @Test mutating func followsTheSeats() throws {
+    @Test mutating func stockByPriceFollowsSeatChanges() throws {
         let early = try world.held(event, [0, 10])
         _ = world.setQueue(event, .off)
         try expect([500: 9, 900: 2])
@@ -34,7 +34,7 @@ import Testing
         try expect([500: 10, 900: 1])
     }
 
-    @Test mutating func followsThePrices() throws {
+    @Test mutating func stockByPriceFollowsPriceChanges() throws {
         _ = world.setQueue(event, .off)
         _ = try world.held(event, [0])
         world.change(event) {

@@ -59,16 +59,16 @@ extension World {
         }
     }
 
-    /// Everything that a start would find is what there is, and as many people wait.
+    /// Expects a restart to give the same state and the same number of waiting buyers.
     func expectSameRoomsAfterRestart() throws {
         try expectSameAfterRestart()
         #expect(try tables.restarted().queueCounts == inventory.queueCounts)
     }
 }
 
-/// Who may buy when.
-@Suite struct AWaitingRoom {
-    @Test func hasOnePlaceForEachUser() throws {
+/// A waiting room decides who may buy, and when.
+@Suite struct WaitingRoomTests {
+    @Test func waitingRoomHasOnePlacePerUser() throws {
         var (world, event) = World.withEvent()
         #expect(world.join(event, "ann").tag == "refused no queue")
         #expect(world.setQueue(event).tag == "queue open")
@@ -80,7 +80,7 @@ extension World {
         try world.expectSameRoomsAfterRestart()
     }
 
-    @Test func letsNobodyHoldBeforeHisTurn() throws {
+    @Test func holdBeforeTheBuyersTurnIsRefused() throws {
         var (world, event) = World.withEvent()
         #expect(world.hold(event, 0, user: "early", ticket: nil).tag == "hold held")
         _ = world.setQueue(event, rate: 1, session: 60)
@@ -108,7 +108,7 @@ extension World {
         try world.expectSameRoomsAfterRestart()
     }
 
-    @Test func givesThePlaceOfWhoeverHasHisOrderToTheNext() throws {
+    @Test func completedOrderPassesTheTurnToTheNextBuyer() throws {
         var (world, event) = World.withEvent()
         _ = world.setQueue(event, rate: 50, active: 2, session: 600)
         let tickets = try world.joined(event, "ann", "bob", "cem", "dan")
@@ -123,14 +123,14 @@ extension World {
         world.admit(event)
         #expect(
             tickets.map { world.state($0, event) }[2...3] == ["admitted 3", "waiting 4 behind 0"])
-        // The others have their time, and no more.
+        // The others' turns end on time.
         world.serve(event, for: 599)
         #expect(
             tickets.map { world.state($0, event) }[1...3] == ["over 2", "admitted 3", "admitted 4"])
         try world.expectSameRoomsAfterRestart()
     }
 
-    @Test func admitsNoFasterThanItsRate() throws {
+    @Test func waitingRoomAdmitsNoFasterThanItsRate() throws {
         var (world, event) = World.withEvent()
         _ = world.setQueue(event, rate: 3)
         for user in 0..<30 { _ = world.join(event, "u\(user)") }
@@ -140,14 +140,14 @@ extension World {
             world.admit(event, after: .zero)
         }
         #expect(world.inventory.queue(of: event)?.serving == 6)
-        // Nobody led for a minute: that saves up one second.
+        // A minute without a leader saves up only one second of admissions.
         world.admit(event, after: .seconds(60))
         #expect(world.inventory.queue(of: event)?.serving == 9)
         try world.expectSameRoomsAfterRestart()
     }
 
-    /// He may have to wait until somebody's time is over.
-    @Test func estimatesTheLongestWaitByWholeSessions() throws {
+    /// A buyer may have to wait until somebody else's turn ends.
+    @Test func longestWaitIsEstimatedInWholeSessions() throws {
         var (world, event) = World.withEvent()
         _ = world.setQueue(event, rate: 10, active: 2)
         let tickets = try world.joined(event, "ann", "bob", "cid", "dan", "eve")
@@ -158,7 +158,7 @@ extension World {
         #expect(longest == [nil, nil, 600, 600, 1_200])
     }
 
-    @Test func keepsPlacesWhileItIsPaused() throws {
+    @Test func pausedWaitingRoomKeepsItsPlaces() throws {
         var (world, event) = World.withEvent()
         _ = world.setQueue(event, rate: 1)
         let tickets = try world.joined(event, "ann", "bob")
@@ -179,7 +179,7 @@ extension World {
         try world.expectSameRoomsAfterRestart()
     }
 
-    @Test func admitsNobodyToAnEventThatIsSoldOut() throws {
+    @Test func waitingRoomAdmitsNobodyWhileSoldOut() throws {
         var (world, event) = World.withEvent()
         _ = world.block(event, Array(1..<13))
         _ = world.setQueue(event, rate: 1)
@@ -197,7 +197,7 @@ extension World {
         #expect(world.state(tickets[1], event) == "admitted 2")
     }
 
-    @Test func goesWithItsEvent() throws {
+    @Test func waitingRoomIsRemovedWithItsEvent() throws {
         var (world, event) = World.withEvent()
         let other = world.newEvent("other")
         _ = world.apply(other)

@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 /// Ann is admitted for 60 s, and Bob is next.
-@Suite struct AMissedTurn {
+@Suite struct RejoinTests {
     private var world: World
     private let event: EventID
     private let first: TicketID
@@ -32,7 +32,7 @@ import Testing
         world.apply(.shard(event.shard, .setQueue(change)))
     }
 
-    @Test mutating func bringsOneNewPlaceAtTheEnd() throws {
+    @Test mutating func missedTurnAllowsOneNewPlaceAtTheEnd() throws {
         world.serve(event, for: 59)
         #expect(try join() == first)
         world.serve(event, for: 1)
@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test(arguments: ["kept", "cancelled", "handed over"])
-    mutating func isNotMissedWithAnOrder(thatIs fate: String) throws {
+    mutating func buyerWithAnOrderCannotRejoin(thatIs fate: String) throws {
         let order = try #require(world.sell(try hold(), for: 500).order).id
         if fate == "cancelled" { _ = world.cancel(order) }
         if fate == "handed over" {
@@ -58,12 +58,12 @@ import Testing
         #expect(try join() == first)
         world.serve(event, for: 130)
         #expect(try join() == first)
-        // Bob has bought nothing, whatever he was given.
+        // Bob has bought nothing, even if he was given an order.
         let again = try world.joined(event, "bob")[0]
         #expect(world.state(again, event) == "waiting 3 behind 0")
     }
 
-    @Test mutating func waitsForAnOpenPayment() throws {
+    @Test mutating func rejoiningWaitsForAnOpenPayment() throws {
         let payment = try world.begun(try hold())
         world.serve(event, for: 60)
         #expect(try join() == first)
@@ -71,7 +71,7 @@ import Testing
         #expect(try join() != first)
     }
 
-    @Test mutating func losesItsNewPlaceToALateOrder() throws {
+    @Test mutating func lateOrderEndsTheBuyersNewPlace() throws {
         let hold = try hold()
         world.serve(event, for: 60)
         let second = try join()
@@ -87,7 +87,7 @@ import Testing
         }
     }
 
-    @Test mutating func isTheLastIfTheOrganizerSaysSo() throws {
+    @Test mutating func organizerCanForbidRejoining() throws {
         allowRejoin(false)
         world.serve(event, for: 60)
         #expect(try join() == first)
@@ -97,7 +97,7 @@ import Testing
         #expect(try join() == second && second != first)
     }
 
-    @Test mutating func isTheLastInARoomOfAnEarlierVersion() throws {
+    @Test mutating func rejoiningIsOffInARoomOfAnEarlierVersion() throws {
         world = World()
         world.level = .chosenSeats
         world.makeVenue()

@@ -3,13 +3,13 @@ import Primitives
 import Testing
 
 extension World {
-    /// Time passes while somebody leads.
+    /// Lets time pass while a leader runs the waiting room.
     mutating func serve(_ event: EventID, for seconds: Int64) {
         for _ in 0..<(seconds / 5) { admit(event, after: .seconds(5)) }
         if seconds % 5 > 0 { admit(event, after: .seconds(seconds % 5)) }
     }
 
-    /// A waiting room with one who may buy for 60 s, and one who is next.
+    /// A waiting room in which one buyer is admitted for 60 s, and another is next.
     mutating func admittedAndWaiting(_ event: EventID) throws -> [TicketID] {
         _ = setQueue(event, rate: 1, active: 1, session: 60)
         let tickets = try joined(event, "ann", "bob")
@@ -23,14 +23,14 @@ extension World {
     }
 }
 
-/// A turn is time in which one could buy.
-@Suite struct ATurn {
+/// A turn counts only the time in which its buyer can buy.
+@Suite struct TurnTests {
     private var world: World
     private let event: EventID
 
     init() { (world, event) = World.withEvent(onSaleAt: World.start) }
 
-    /// The sale stands still, and goes on with whoever was there.
+    /// Stops the sale, and checks that it resumes with the same buyers.
     private mutating func interrupt(
         _ stop: (inout AmendEvent) -> Void, _ resume: (inout AmendEvent) -> Void
     ) throws {
@@ -49,34 +49,34 @@ extension World {
         try world.expectSameRoomsAfterRestart()
     }
 
-    @Test mutating func standsStillWhileTheSaleIsPaused() throws {
+    @Test mutating func turnClockStopsWhileTheSaleIsPaused() throws {
         try interrupt({ $0.status = .paused }, { $0.status = .onSale })
     }
 
-    @Test mutating func standsStillWhenTheSaleHasEndedAndOpensAgain() throws {
+    @Test mutating func turnClockStopsUntilAnEndedSaleReopens() throws {
         let end = world.now + .seconds(41)
         try interrupt({ $0.offSaleAt = .some(end) }, { $0.offSaleAt = .some(nil) })
     }
 
-    @Test mutating func standsStillWhenTheOpeningIsMoved() throws {
+    @Test mutating func turnClockStopsWhenTheOpeningIsMoved() throws {
         let opening = world.now + .seconds(641)
         try interrupt({ $0.onSaleAt = .some(opening) }, { $0.name = "The Show after all" })
     }
 
-    @Test mutating func standsStillWhileNobodyNeedsOne() throws {
+    @Test mutating func turnClockStopsWhileTheWaitingRoomIsOff() throws {
         let tickets = try world.admittedAndWaiting(event)
         _ = world.setQueue(event, .off)
         world.serve(event, for: 600)
         _ = world.setQueue(event, .open)
         #expect(world.state(tickets[0], event) == "admitted 1")
-        // Where nobody else is admitted, whoever was may buy, and his time runs.
+        // In a paused room admitted buyers may still buy, so their time runs.
         _ = world.setQueue(event, .paused)
         world.serve(event, for: 60)
         #expect(world.states(tickets, event) == ["over 1", "waiting 2 behind 0"])
     }
 
-    /// As when the cluster had lost its majority, or was restored from a backup.
-    @Test mutating func standsStillWhileNobodyLeads() throws {
+    /// This happens when the cluster loses its majority, or is restored from a backup.
+    @Test mutating func turnClockStopsWithoutALeader() throws {
         let tickets = try world.admittedAndWaiting(event)
         world.now = world.now + .seconds(600)
         #expect(world.hold(event, 1, user: "ann", ticket: tickets[0]).tag == "hold held")
@@ -86,8 +86,8 @@ extension World {
         #expect(world.states(tickets, event) == ["over 1", "admitted 2"])
     }
 
-    /// He was admitted when members of the last release took part.
-    @Test mutating func goesOnAfterAnUpgrade() throws {
+    /// The buyer was admitted while members ran the last release.
+    @Test mutating func turnContinuesAfterAnUpgrade() throws {
         world.level = .chosenSeats
         let tickets = try world.admittedAndWaiting(event)
         world.serve(event, for: 40)
@@ -102,8 +102,8 @@ extension World {
         try world.expectSameRoomsAfterRestart()
     }
 
-    /// Its nodes apply the same log.
-    @Test mutating func runsOnByTheRulesOfTheLastRelease() throws {
+    /// Nodes of the last release apply the same log.
+    @Test mutating func turnClockKeepsRunningWhileMembersAreOlder() throws {
         world.level = .chosenSeats
         let tickets = try world.admittedAndWaiting(event)
         let hold = try #require(world.hold(event, 0, user: "ann", ticket: tickets[0]).hold)
@@ -114,8 +114,8 @@ extension World {
         #expect(world.grow(hold.id, by: [1]).tag == "hold held")
     }
 
-    /// What a page shows is when the turn ends if all goes on as it is.
-    @Test mutating func tellsWhenItEnds() throws {
+    /// A page shows when the turn will end if nothing changes.
+    @Test mutating func ticketShowsWhenItsTurnEnds() throws {
         func end(_ ticket: TicketID) -> WallTime? {
             if case .admitted(_, let end)? = world.inventory.ticket(ticket, of: event)?.state {
                 end
@@ -138,7 +138,7 @@ extension World {
         #expect(end(ticket) == world.now + .seconds(40))
     }
 
-    @Test mutating func comesToNobodyWhileNothingIsSold() throws {
+    @Test mutating func nobodyIsAdmittedWhileTheSaleIsClosed() throws {
         _ = world.setQueue(event, rate: 1)
         let ticket = try world.joined(event, "ann")[0]
         world.change(event) { $0.status = .paused }
@@ -155,13 +155,13 @@ extension World {
 }
 
 /// Buyers get seats only during their turn, whatever the request.
-@Suite struct SeatsWithoutATurn {
+@Suite struct TurnRequirementTests {
     private var world: World
     private let event: EventID
 
     init() { (world, event) = World.withEvent() }
 
-    @Test mutating func areNotAddedToABasket() throws {
+    @Test mutating func seatsCannotBeAddedToAHoldWithoutATurn() throws {
         let early = try #require(world.hold(event, 5, user: "bob", ticket: nil, key: "b").hold)
         let tickets = try world.admittedAndWaiting(event)
         let hold = try #require(world.hold(event, 0, user: "ann", ticket: tickets[0]).hold)
@@ -169,14 +169,14 @@ extension World {
         #expect(world.grow(early.id, by: [6]).tag == "refused admission waiting")
         world.serve(event, for: 60)
         #expect(world.grow(hold.id, by: [2]).tag == "refused admission over")
-        // Nor is one seat given for another.
+        // Nor can one seat be swapped for another.
         #expect(world.grow(hold.id, by: [2], without: [1]).tag == "refused admission over")
         #expect(world.amend(hold.id, extend: 60, drop: [1]).hold?.seats == [SeatIndex(0)])
         #expect(world.grow(early.id, by: [6]).tag == "hold held")
     }
 
-    /// Whoever sends his buyer's ticket lets him wait like others.
-    @Test mutating func areThoseOfSellers() throws {
+    /// If a seller sends a buyer's ticket, that buyer waits like the others.
+    @Test mutating func sellersNeedNoTurn() throws {
         let tickets = try world.admittedAndWaiting(event)
         func hold(_ seat: UInt32, _ user: String, _ ticket: TicketID? = nil) throws -> Outcome {
             let bits = world.bits()
@@ -196,7 +196,7 @@ extension World {
         #expect(world.grow(ann.id, by: [4], isBySeller: true).tag == "refused admission over")
     }
 
-    @Test mutating func areThoseThatAreExchangedForAsMany() throws {
+    @Test mutating func exchangeForAsManySeatsNeedsNoTurn() throws {
         let order = try world.paid(event, [0, 1], user: "u")
         _ = world.setQueue(event)
         let exchange = SeatExchange(order: order, seats: [SeatIndex(0)])

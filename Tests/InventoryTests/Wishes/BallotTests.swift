@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 /// Forty parties of one to three wish for thirteen seats.
-@Suite struct ABallot {
+@Suite struct BallotTests {
     private var world: World
     private let event: EventID
     private let opensAt = World.start + .seconds(100)
@@ -49,7 +49,7 @@ import Testing
             }
     }
 
-    /// Takes small steps until somebody has an offer.
+    /// Takes small steps until a wish has an offer.
     private mutating func firstWinner() throws -> WishID {
         open()
         for _ in 0..<100 {
@@ -61,7 +61,7 @@ import Testing
         throw Refusal.wishes(.noWish)
     }
 
-    @Test mutating func tellsNothingBeforeItsTime() throws {
+    @Test mutating func ballotRevealsNothingBeforeTheOpening() throws {
         #expect(try Set(world.words(wishes, event)) == ["waiting in the lobby"])
         #expect(try world.inventory.wishes(of: event).draw?.secret == nil)
         #expect((try? lines(.entries)) == nil)
@@ -72,7 +72,7 @@ import Testing
     }
 
     @Test(arguments: [1, 7, 1_000] as [UInt32], [false, true])
-    mutating func hasOneResultWhateverItsSteps(limit: UInt32, restarting: Bool) throws {
+    mutating func ballotResultDoesNotDependOnStepSize(limit: UInt32, restarting: Bool) throws {
         open()
         try world.catchUp(event, limit: limit, restarting: restarting)
         #expect(try lines(.results) == recomputed())
@@ -80,7 +80,7 @@ import Testing
         try world.expectSameAfterRestart()
     }
 
-    @Test mutating func comesBeforeThePublicAndLateWishes() throws {
+    @Test mutating func ballotRunsBeforePublicHoldsAndLateWishes() throws {
         world.now = opensAt
         let late = try world.wished(event, "late", SeatPick(quantity: 1))
         #expect(world.hold(event, [0]).refusal == .wishes(.ballotRuns))
@@ -93,8 +93,8 @@ import Testing
         #expect(world.setWishes(event, nil, value: value).tag == "refused draw drawStands")
     }
 
-    /// As after a restore.
-    @Test mutating func waitsForTheBeaconWhileTheSaleIsPaused() throws {
+    /// A restore pauses the sale in this way.
+    @Test mutating func ballotWaitsForTheBeaconWhileTheSaleIsPaused() throws {
         _ = world.change(event) { $0.status = .paused }
         world.pass(.seconds(100))
         world.pass(.seconds(3_600))
@@ -106,7 +106,7 @@ import Testing
         #expect(try lines(.results) == recomputed())
     }
 
-    @Test mutating func keepsAWaitingRoomShut() throws {
+    @Test mutating func waitingRoomAdmitsNobodyUntilTheBallotEnds() throws {
         _ = world.setQueue(event, .open)
         _ = world.join(event, "ann")
         for wish in wishes.dropFirst() { _ = world.withdraw(wish, event) }
@@ -119,7 +119,7 @@ import Testing
         #expect(world.inventory.queue(of: event)?.serving == 1)
     }
 
-    @Test mutating func passesOverWithdrawnWishes() throws {
+    @Test mutating func ballotSkipsWithdrawnWishes() throws {
         let absent = Set(stride(from: 0, to: 40, by: 2))
         for place in absent { _ = world.withdraw(wishes[place], event) }
         open()
@@ -128,7 +128,7 @@ import Testing
         #expect(try lines(.results).contains { $0.hasSuffix("absent") })
     }
 
-    @Test mutating func keepsSeatsThatComeBackMeanwhileForTheWaitingList() throws {
+    @Test mutating func seatsReleasedDuringABallotGoToTheWaitingList() throws {
         let winner = try firstWinner()
         #expect(world.withdraw(winner, event).tag == "released")
         try world.catchUp(event, limit: 1, restarting: true)
@@ -136,7 +136,7 @@ import Testing
         #expect(world.inventory.seatMap(event)?.states.contains(.available) == false)
     }
 
-    @Test mutating func standsStillWhileTheSaleIsPaused() throws {
+    @Test mutating func ballotStopsWhileTheSaleIsPaused() throws {
         _ = try firstWinner()
         _ = world.change(event) { $0.status = .paused }
         #expect(try world.catchUp(event) == 0)
@@ -145,7 +145,7 @@ import Testing
         #expect(try lines(.results) == recomputed())
     }
 
-    @Test mutating func saysWhereTheOrganizerInterruptedIt() throws {
+    @Test mutating func ballotResultsEndWhereAPriceChangeInterruptedIt() throws {
         _ = try firstWinner()
         _ = world.change(event) { $0.prices = [SectionPrice(section: "*", amount: 501)] }
         try world.catchUp(event)
@@ -156,7 +156,7 @@ import Testing
         #expect(offers.count > 1 && offers.count { $0.1.priceMax != nil } <= 1)
     }
 
-    @Test mutating func endsIfTheEventIsCancelledFirst() throws {
+    @Test mutating func ballotEndsIfTheEventIsCancelledFirst() throws {
         _ = world.change(event) { $0.status = .cancelled }
         open()
         try world.catchUp(event)
@@ -165,7 +165,7 @@ import Testing
     }
 
     @Test(arguments: [4, 5] as [UInt128])
-    func isRenewedIfTheSaleIsPostponedAfterAnEmptyDraw(secret: UInt128) throws {
+    func ballotIsRenewedIfTheSaleIsPostponedAfterAnEmptyDraw(secret: UInt128) throws {
         var (world, event) = World.withEvent(onSaleAt: opensAt)
         world.setWishes(event, .open, .lot)
         world.pass(.seconds(100))
@@ -177,7 +177,7 @@ import Testing
         #expect(try world.words([wish], event) == ["waiting in the lobby"])
     }
 
-    @Test mutating func doesNotHoldUpAnotherEventOfItsShard() throws {
+    @Test mutating func ballotDoesNotDelayAnotherEventOfItsShard() throws {
         let events = (0..<100).map { world.newEvent("other\($0)", onSaleAt: opensAt) }
         let other = try #require(events.first { $0.event.shard == event.shard })
         _ = world.apply(other)
@@ -191,7 +191,7 @@ import Testing
         #expect(try world.inventory.wishes(of: event).ballot?.endedAt == nil)
     }
 
-    @Test func needsASaleThatIsStillToCome() {
+    @Test func ballotNeedsASaleThatHasNotOpened() {
         var (world, event) = World.withEvent()
         #expect(world.setWishes(event, .open, .lot).refusal == .wishes(.lotTooLate))
     }

@@ -2,8 +2,8 @@ import Inventory
 import Primitives
 import Testing
 
-/// The show is sold out: 0…4 and 5…9 are the rows of the stalls, 10…12 the dearer terrace.
-@Suite struct AWaitingList {
+/// The show is sold out. Seats 0…4 and 5…9 are the stalls, and 10…12 the more expensive terrace.
+@Suite struct WaitingListTests {
     private var world: World
     private let event: EventID
     private var orders: [OrderID] = []
@@ -22,7 +22,7 @@ import Testing
         try picks.enumerated().map { try world.wished(event, "u\($0)", $1) }
     }
 
-    @Test mutating func givesSeatsToTheFirstPartyThatTheyFit() throws {
+    @Test mutating func waitingListOffersSeatsToTheFirstPartyThatFits() throws {
         let wishes = try line(three, two, two)
         #expect(try world.words(wishes, event) == ["waiting 1", "waiting 2", "waiting 3"])
         _ = world.cancel(orders[0])
@@ -37,7 +37,7 @@ import Testing
         try world.expectSameAfterRestart()
     }
 
-    @Test mutating func keepsToPricesAndSections() throws {
+    @Test mutating func offersRespectPriceLimitsAndSections() throws {
         let wishes = try line(
             SeatPick(quantity: 2, priceMax: 899), SeatPick(quantity: 2, sections: [0]),
             SeatPick(quantity: 3, sections: [1], priceMax: 900))
@@ -46,14 +46,14 @@ import Testing
             try world.words(wishes, event) == ["waiting 1", "waiting 2", "offered [10, 11, 12]"])
     }
 
-    @Test mutating func splitsOnlyPartiesThatAllowIt() throws {
+    @Test mutating func offersSplitOnlyPartiesThatAllowIt() throws {
         let wishes = try line(two, SeatPick(quantity: 2, isTogether: false))
         _ = world.cancel(orders[0], seats: [0])
         _ = world.cancel(orders[3], seats: [11])
         #expect(try world.words(wishes, event) == ["waiting 1", "offered [0, 11]"])
     }
 
-    @Test mutating func passesAnOfferOnWhenItEnds() throws {
+    @Test mutating func endedOfferPassesToTheNextWish() throws {
         let wishes = try line(two, two, two)
         _ = world.cancel(orders[0])
         #expect(world.withdraw(wishes[0], event).tag == "released")
@@ -66,7 +66,7 @@ import Testing
         #expect(world.wish(event, "u0", two).wish?.id == again)
     }
 
-    @Test mutating func comesBeforeSomebodyWhoNamesALapsedSeat() throws {
+    @Test mutating func waitingListGetsALapsedSeatBeforeADirectHold() throws {
         _ = world.cancel(orders[0])
         _ = try world.held(event, [0, 1], ttl: 10)
         let wishes = try line(two)
@@ -75,26 +75,26 @@ import Testing
         #expect(try world.words(wishes, event) == ["offered [0, 1]"])
     }
 
-    @Test mutating func leavesToThePublicWhatNoWishFits() throws {
+    @Test mutating func seatsThatFitNoWishGoOnPublicSale() throws {
         _ = try line(three)
         _ = world.cancel(orders[0])
         #expect(world.hold(event, [0]).tag == "hold held")
     }
 
-    @Test mutating func offersFreeSeatsAtOnce() throws {
+    @Test mutating func newWishIsOfferedFreeSeatsAtOnce() throws {
         _ = world.cancel(orders[1])
         let wishes = try line(three)
         #expect(try world.words(wishes, event) == ["offered [2, 3, 4]"])
     }
 
-    @Test mutating func isNoWayPastAWaitingRoom() throws {
+    @Test mutating func wishCannotBypassAWaitingRoom() throws {
         _ = world.setQueue(event, .open)
         _ = world.cancel(orders[0])
         #expect(world.wish(event, "bot", two).refusal == .wishes(.needsTurn))
         #expect(world.wish(event, "ann", three).tag == "wish")
     }
 
-    @Test mutating func takesOneWishAUser() throws {
+    @Test mutating func userCanHaveOnlyOneWish() throws {
         let wish = try world.wished(event, "ann", two)
         #expect(world.wish(event, "ann", two).tag == "wish again")
         #expect(world.wish(event, "ann", three).refusal == .wishes(.exists(wish)))
@@ -103,7 +103,7 @@ import Testing
         #expect(world.wish(event, "ann", three).tag == "wish")
     }
 
-    @Test mutating func keepsTheLimitOfSeats() throws {
+    @Test mutating func wishesRespectThePerUserSeatLimit() throws {
         #expect(world.wish(event, "buyer 2", three).tag == "refused limit seatsPerUser(max: 5)")
         let wishes = [try world.wished(event, "buyer 2", two), try world.wished(event, "bob", two)]
         _ = world.change(event) { $0.maxSeatsPerUser = .some(4) }
@@ -111,7 +111,7 @@ import Testing
         #expect(try world.words(wishes, event) == ["over_limit", "offered [0, 1]"])
     }
 
-    @Test mutating func dropsWishesWhoseTimeIsUp() throws {
+    @Test mutating func wishesExpireAtTheirDeadline() throws {
         let now = world.now
         #expect(world.wish(event, "ann", two, until: now).refusal == .wishes(.validUntilPassed))
         let wishes = [
@@ -126,14 +126,14 @@ import Testing
         #expect(try world.words(wishes, event) == ["expired", "expired", "offered [0, 1]"])
     }
 
-    @Test mutating func isServedWhenPricesFall() throws {
+    @Test mutating func wishIsServedWhenPricesFall() throws {
         let wishes = try line(SeatPick(quantity: 3, priceMax: 600))
         _ = world.cancel(orders[3])
         _ = world.change(event) { $0.prices = [SectionPrice(section: "*", amount: 600)] }
         #expect(try world.words(wishes, event) == ["offered [10, 11, 12]"])
     }
 
-    @Test mutating func waitsWhileTheSaleIsPaused() throws {
+    @Test mutating func waitingListStopsWhileTheSaleIsPaused() throws {
         let wishes = try line(two)
         _ = world.change(event) { $0.status = .paused }
         _ = world.cancel(orders[0])
@@ -144,7 +144,7 @@ import Testing
         #expect(try world.words(wishes, event) == ["offered [0, 1]"])
     }
 
-    @Test mutating func isServedWhileClosedButNotWhileOff() throws {
+    @Test mutating func waitingListIsServedWhileClosedButNotWhileOff() throws {
         let wishes = try line(two, three)
         world.setWishes(event, .closed)
         #expect(world.wish(event, "late", two).refusal == .wishes(.closed))
@@ -158,7 +158,7 @@ import Testing
     }
 
     @Test(arguments: [EventStatus.ended, .cancelled])
-    mutating func endsWithTheSale(_ status: EventStatus) throws {
+    mutating func waitingListEndsWithTheSale(_ status: EventStatus) throws {
         let wishes = try line(two)
         _ = world.change(event) { $0.status = status }
         _ = world.cancel(orders[0])
@@ -168,7 +168,7 @@ import Testing
     }
 
     /// Otherwise a chain of offers that nobody takes would keep the event from being archived.
-    @Test mutating func endsWithTheShow() throws {
+    @Test mutating func waitingListEndsWhenTheShowStarts() throws {
         _ = world.cancel(orders[0])
         let wishes = try line(two, two)
         world.now = try #require(world.content(event)).event.startsAt
@@ -176,7 +176,7 @@ import Testing
         #expect(try world.words(wishes, event) == ["offer_ended", "sale_over"])
     }
 
-    @Test mutating func getsItsOffersBackAfterARestore() throws {
+    @Test mutating func offersAreMadeAgainAfterARestore() throws {
         let wishes = try line(two, two)
         _ = world.cancel(orders[0])
         let lost = try #require(try world.offer(of: wishes[0], event))
@@ -187,7 +187,7 @@ import Testing
         #expect(offer.seats == lost.seats && offer.hold != lost.hold)
     }
 
-    /// The world's audit doesn't expect what a restore does, so this passes it by.
+    /// Bypasses the world's audit, which doesn't expect the changes that a restore makes.
     private mutating func resume(after commands: [ShardCommand] = []) {
         var change = AmendEvent(event: event)
         change.status = .onSale
@@ -198,7 +198,7 @@ import Testing
         world.inventory.endEntry()
     }
 
-    @Test mutating func keepsRestoredOffersFromEarlierWishes() throws {
+    @Test mutating func restoredOffersDoNotGoToEarlierWishes() throws {
         let wishes = try line(SeatPick(quantity: 5), two, three)
         _ = world.cancel(orders[0])
         _ = world.cancel(orders[1])
@@ -209,7 +209,7 @@ import Testing
         #expect(try world.words(wishes, event) == before)
     }
 
-    @Test mutating func endsARestoredOfferWhoseSeatsAreKeptForALostOrder() throws {
+    @Test mutating func restoredOfferEndsIfItsSeatsAreKeptForALostOrder() throws {
         let wishes = try line(two, three)
         _ = world.cancel(orders[0])
         _ = world.cancel(orders[1])
@@ -220,7 +220,7 @@ import Testing
     }
 
     /// Each of these wishes has to be tried, because nothing simple rules it out.
-    @Test mutating func keepsThePublicOutWhileALongSearchRuns() throws {
+    @Test mutating func publicHoldsAreRefusedDuringALongWishSearch() throws {
         for number: Int64 in 0..<1_500 {
             let pick = SeatPick(
                 quantity: 2, sections: [0], priceMax: 500 + number, isTogether: false)
@@ -235,8 +235,8 @@ import Testing
         #expect(world.hold(event, [11]).tag == "hold held")
     }
 
-    /// Every change of the event begins the search again, like a seat that comes back.
-    @Test mutating func isNotStoppedByWishesThatNeverFit() throws {
+    /// Every change of the event restarts the search, as a released seat does.
+    @Test mutating func wishSearchIsNotStarvedByWishesThatNeverFit() throws {
         for number: Int64 in 0..<1_500 {
             let pick = SeatPick(
                 quantity: 2, sections: [0], priceMax: 500 + number, isTogether: false)

@@ -2,7 +2,7 @@ import NodeCore
 import Primitives
 import Testing
 
-/// A time server that errs must not cost anybody an order.
+/// A faulty time server must never cause an order to be purged.
 @Suite struct RetirementClockTests {
     private static let start = WallTime(1_700_000_000_000)
     private static let day = Milliseconds.seconds(86_400)
@@ -11,7 +11,7 @@ import Testing
         .zero + Milliseconds.seconds(seconds + 3_600)
     }
 
-    /// A clock that has stood for an hour.
+    /// A clock that has been steady for an hour.
     private static func trustedClock() -> RetirementClock {
         var clock = RetirementClock(archiveAge: Self.day, last: Self.start, at: Self.moment(-3_600))
         clock.follow(Self.start + .seconds(-3_600), at: Self.moment(-3_600))
@@ -19,7 +19,7 @@ import Testing
         return clock
     }
 
-    @Test func aStepAheadCountsOnceItHasStoodForAnHour() {
+    @Test func forwardClockStepCountsAfterAnHour() {
         var clock = Self.trustedClock()
         let ahead = Self.start + Milliseconds(800 * Self.day.rawValue)
         for second in Int64(1)..<3_600 {
@@ -30,16 +30,16 @@ import Testing
         #expect(clock.time(at: Self.moment(3_601)) == ahead + .seconds(3_601))
     }
 
-    @Test func aStepThatIsTakenBackNeverCounts() {
+    @Test func revertedClockStepNeverCounts() {
         var clock = Self.trustedClock()
         clock.follow(Self.start + Self.day, at: Self.moment(1))
         clock.follow(Self.start + .seconds(2), at: Self.moment(2))
-        // The next one's hour is its own.
+        // The next step has to last for its own hour.
         clock.follow(Self.start + Self.day, at: Self.moment(3_700))
         #expect(clock.time(at: Self.moment(3_700)) == Self.start + .seconds(3_700))
     }
 
-    @Test func whatIsNearAndWhatIsBehindCountsAtOnce() {
+    @Test func smallOrBackwardClockStepCountsAtOnce() {
         var clock = Self.trustedClock()
         clock.follow(Self.start + .seconds(3_000), at: Self.moment(1))
         #expect(clock.time(at: Self.moment(2)) == Self.start + .seconds(3_001))
@@ -47,8 +47,8 @@ import Testing
         #expect(clock.time(at: Self.moment(3)) == Self.start)
     }
 
-    /// A node that starts while its clock errs must not take that time for the right one.
-    @Test func noTimeIsBelievedAtTheStart() {
+    /// A node that starts while its clock is wrong must not trust that time.
+    @Test func clockIsNotTrustedAtStartup() {
         var clock = RetirementClock(archiveAge: Self.day, last: Self.start, at: Self.moment(0))
         clock.follow(Self.start, at: Self.moment(1))
         #expect(clock.time(at: Self.moment(3_600)) < Self.start)
@@ -56,8 +56,8 @@ import Testing
         #expect(clock.time(at: Self.moment(3_601)) == Self.start + .seconds(3_600))
     }
 
-    /// The hour is that of the time which is accepted in the end.
-    @Test func aSecondStepHasAnHourOfItsOwn() {
+    /// The hour must pass with the time that is finally accepted.
+    @Test func secondClockStepRestartsTheHour() {
         var clock = RetirementClock(archiveAge: Self.day, last: Self.start, at: Self.moment(0))
         clock.follow(Self.start, at: Self.moment(0))
         let ahead = Self.start + Milliseconds(800 * Self.day.rawValue)
@@ -66,7 +66,7 @@ import Testing
         #expect(clock.time(at: Self.moment(3_610)) < Self.start)
     }
 
-    @Test func whereEventsGoAtOnceAStartGoesOnFromTheLogsTime() {
+    @Test func withAZeroArchiveAgeStartupContinuesFromTheLogsTime() {
         var new = RetirementClock(archiveAge: .zero, last: .zero, at: Self.moment(0))
         new.follow(Self.start, at: Self.moment(1))
         #expect(new.time(at: Self.moment(1)) == Self.start)

@@ -6,7 +6,7 @@ import Simulation
 import Testing
 import Wire
 
-/// Past events leave by themselves, whoever leads.
+/// Past events are archived and purged automatically, under any leader.
 @Suite struct RetirementTests {
     private static func cluster(
         archive: Int64, purge: Int64, stepMax: UInt32 = 2, old: NodeID? = nil
@@ -57,8 +57,8 @@ import Wire
         #expect(cluster.safety.violations == [])
     }
 
-    /// The log's time follows a clock that errs, and never goes back.
-    @Test func aClockThatErrsForAMomentPurgesNothing() {
+    /// The log's time follows a wrong clock, and never goes back.
+    @Test func brieflyWrongClockPurgesNothing() {
         var cluster = NodeCluster(nodes: 1) {
             $0.retirement = Retirement(
                 archiveAge: .seconds(10), purgeAge: Self.day, stepMax: 2)
@@ -75,7 +75,7 @@ import Wire
         #expect(Self.stages(cluster, sale.event) == [.archived])
     }
 
-    @Test func aStartWhileTheClockErrsArchivesNothing() {
+    @Test func startWithAWrongClockArchivesNothing() {
         var cluster = NodeCluster(nodes: 1) {
             $0.retirement = Retirement(archiveAge: Self.day, purgeAge: Self.day, stepMax: 2)
         }
@@ -107,9 +107,9 @@ import Wire
         #expect(Self.stages(cluster, sale.event) == [.archived])
     }
 
-    /// The step of a leader that is gone must not keep the next one from proposing its own; and a
-    /// node that starts again in between goes on where the rows are.
-    @Test func theNextLeaderGoesOn() throws {
+    /// A former leader's step must not keep the next leader from proposing its own. A node that
+    /// restarts in between continues from its rows.
+    @Test func nextLeaderContinuesArchiving() throws {
         var cluster = Self.cluster(archive: 5, purge: 1_000, stepMax: 1)
         let sale = cluster.openSale()
         for seat in 0..<12 {
@@ -129,8 +129,8 @@ import Wire
         #expect(cluster.safety.violations == [])
     }
 
-    /// Years, told in minutes: events come and go, nodes crash, and nothing piles up.
-    @Test func nothingPilesUpOverTheYears() throws {
+    /// Years compressed into minutes, in which events come and go and nodes crash.
+    @Test func retiredEventsDoNotAccumulateOverTheYears() throws {
         var cluster = Self.cluster(archive: 4, purge: 8, stepMax: 3)
         cluster.timings.checkpointInterval = Milliseconds(500)
         _ = cluster.openSale()

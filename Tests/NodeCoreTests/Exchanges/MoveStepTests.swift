@@ -37,7 +37,7 @@ struct MoveStepTests {
 
     private var cancellation: WriteOperation { .cancelOrder(former, refundBits: 1) }
 
-    @Test mutating func theAnswerWaitsForTheOldOrder() {
+    @Test mutating func moveIsAnsweredAfterTheOldOrderIsUpdated() {
         #expect(checkout.cluster.answer(to: purchase()).word == "order confirmed")
         #expect(checkout.inventory.order(former)?.successor?.order == other.orderID(15))
         #expect(checkout.cluster.answer(to: hold(5)).word == "booked again")
@@ -65,8 +65,8 @@ struct MoveStepTests {
     }
 
     /// The leader dies at every moment of the purchase and of the cancellation after it. Nobody
-    /// retries until the next leader has finished what was begun.
-    @Test func survivesTheLeadersDeath() throws {
+    /// retries until the next leader has finished the steps.
+    @Test func moveSurvivesTheLeadersDeath() throws {
         var outcomes: Set<Bool> = []
         for delay in stride(from: 0, to: 120, by: 3) {
             var test = try Self()

@@ -4,7 +4,7 @@ import Primitives
 import Simulation
 import Testing
 
-/// Sellers who take money themselves, and those who follow what is sold.
+/// Sellers who take money themselves, and readers of the feed.
 @Suite struct SellerTests {
     private func purchase(
         _ checkout: Checkout, _ form: PurchaseForm, key: String = "c", number: Int = 2
@@ -27,8 +27,8 @@ import Testing
         #expect(checkout.cluster.safety.violations == [])
     }
 
-    /// Seats that he names no price for cost what the event said when they were held.
-    @Test func aRequestWithSomePricesIsKnownAgainWhenOthersHaveChanged() {
+    /// Seats without a seller's price cost the event's price at the time of the hold.
+    @Test func partlyPricedHoldReplaysAfterAPriceChange() {
         var cluster = NodeCluster(nodes: 1)
         let sale = cluster.openSale()
         func hold(_ amounts: [String: Int64]) -> WriteOperation {
@@ -49,7 +49,7 @@ import Testing
         }
     }
 
-    @Test func aCheckoutOfHisOwnHasTwoSteps() throws {
+    @Test func sellersOwnCheckoutHasTwoSteps() throws {
         var checkout = Checkout()
         let begin = purchase(checkout, .paying(seconds: 600))
         #expect(checkout.cluster.answer(to: begin).word == "seller takes money")
@@ -64,7 +64,7 @@ import Testing
         #expect(checkout.cluster.provider.log.isEmpty)
     }
 
-    @Test func aPurchaseWithoutATokenIsForWhatCostsNothing() {
+    @Test func purchaseWithoutATokenIsRefusedUnlessTheProviderHasAWindow() {
         var checkout = Checkout()
         #expect(
             checkout.cluster.answer(to: purchase(checkout, .token(""))).word == "token missing")
@@ -74,7 +74,7 @@ import Testing
     }
 
     /// A member that is not updated yet could not read these commands.
-    @Test func olderMembersAreWaitedFor() {
+    @Test func sellerCommandsWaitForOlderMembers() {
         var checkout = Checkout { $0.featureLevel = .strictSales }
         #expect(checkout.cluster.answer(to: purchase(checkout, cash)).word == "membersAreOlder")
         let part = WriteOperation.cancelOrder(
@@ -112,7 +112,7 @@ import Testing
         }
     }
 
-    @Test func aPlaceInAnotherClustersFeedIsNone() throws {
+    @Test func feedCursorOfAnotherClusterIsRejected() throws {
         var checkout = Checkout()
         checkout.commit()
         var place = try #require(feed(&checkout, .oldest)).next

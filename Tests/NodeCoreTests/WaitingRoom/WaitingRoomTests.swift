@@ -22,7 +22,7 @@ import Testing
         cluster.leader.flatMap { cluster.core($0).inventory.queue(of: sale.event)?.serving }
     }
 
-    @Test func itsLeaderAdmitsAndTheNextOneGoesOn() throws {
+    @Test func nextLeaderContinuesAdmissions() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         #expect(cluster.answer(to: Self.open(sale, rate: 4)).word == "queue open")
@@ -38,14 +38,14 @@ import Testing
         #expect(cluster.answer(to: Self.join(sale, 39)).word == "ticket again")
         cluster.run(for: .seconds(2))
         let after = try #require(serving(sale, in: cluster))
-        // What nobody led through saves up one second at most.
+        // Time without a leader saves up at most one second of admissions.
         #expect(before + 8...before + 24 ~= after)
         let early = sale.hold([0], user: "u39", key: "k", number: 900)
         #expect(cluster.answer(to: early).word == "admission noTicket")
         #expect(cluster.safety.violations == [])
     }
 
-    /// It has yet to hear what the others can do, and the waiting room is there.
+    /// It hasn't heard the others' feature levels yet, but the waiting room exists.
     @Test func aNewLeaderTakesTicketsAtOnce() throws {
         var cluster = NodeCluster(nodes: 3) { $0.gossipInterval = .seconds(1) }
         let sale = cluster.openSale()
@@ -68,8 +68,8 @@ import Testing
 
     private struct Missing: Error {}
 
-    /// Who waits for a leader that can't commit takes a part of the queue, and leaves the rest.
-    @Test func aCrowdLeavesRoomForThoseWhoBuy() throws {
+    /// Joins that wait for a leader that can't commit take only a part of the queue.
+    @Test func crowdOfJoinsLeavesQueueSpaceForBuyers() throws {
         var cluster = NodeCluster(nodes: 3) {
             $0.queueDepthMax = 8
             $0.proposalsInFlightMax = 1
@@ -79,7 +79,7 @@ import Testing
         cluster.run(for: .seconds(1))
         let leader = try #require(cluster.leader)
         cluster.isolate(leader)
-        // It is on its way for as long as the leader is alone.
+        // This entry stays in flight for as long as the leader is isolated.
         cluster.submitEvent(1, to: leader)
         cluster.run(for: Milliseconds(1))
         let joins = (0..<4).map { cluster.submit(Self.join(sale, $0), to: leader) }
@@ -91,12 +91,12 @@ import Testing
     }
 
     /// A member that is not updated yet could not read these commands.
-    @Test func olderMembersAreWaitedFor() {
+    @Test func waitingRoomCommandsWaitForOlderMembers() {
         var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .checkouts }
         let sale = cluster.openSale()
         #expect(cluster.answer(to: Self.open(sale, rate: 4)).word == "membersAreOlder")
         #expect(cluster.answer(to: Self.join(sale, 1)).word == "membersAreOlder")
-        // There can be no waiting room yet: a ticket says nothing.
+        // There can be no waiting room yet, so a ticket is ignored.
         let ticket = TicketID(shard: sale.event.shard, bits: 5)
         let hold = sale.hold([0], key: "k", ticket: ticket, number: 900)
         #expect(cluster.answer(to: hold).word == "held")

@@ -44,8 +44,8 @@ extension Inventory {
     }
 }
 
-extension ALostRow {
-    @Test func ofAnAllotmentIsNoticed() throws {
+extension LostRowTests {
+    @Test func lostAllotmentRowIsNoticed() throws {
         try Self.isMissed(\.features.allotments.rows)
         try Self.isMissed(\.features.allotments.seats)
     }

@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 extension Repertoire {
-    /// Everybody gets a turn but the last one.
+    /// Admits every buyer except the last.
     mutating func openWaitingRooms() {
         for place in shows.indices where [.strict, .late].contains(shows[place].setting) {
             let show = shows[place]
@@ -61,8 +61,8 @@ extension Attempt {
     ]
 }
 
-extension ALostRow {
-    @Test func ofAWaitingRoomIsNoticed() throws {
+extension LostRowTests {
+    @Test func lostWaitingRoomRowIsNoticed() throws {
         try Self.isMissed(\.features.queues.rows)
         try Self.isMissed(\.features.queues.places)
         try Self.isMissed(\.features.queues.admissions)

@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 extension Show {
-    /// The rows that people have. Wishes can't afford the others.
+    /// The rows of the roles. Wishes can't afford the others.
     static let cheapRows = Role.allCases.indices.map {
         SectionPrice(section: "S-\($0)", amount: 400)
     }
@@ -63,8 +63,8 @@ extension Repertoire {
     #expect(found == ["9 of 16 wait", "13 of 16 wait for the ballot"])
 }
 
-extension ALostRow {
-    @Test func ofWishesIsNoticed() throws {
+extension LostRowTests {
+    @Test func lostWishRowIsNoticed() throws {
         try Self.isMissed(\.features.wishes.lists)
         try Self.isMissed(\.features.wishes.wishes)
         try Self.isMissed(\.features.wishes.halls)

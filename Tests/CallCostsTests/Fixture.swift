@@ -1,12 +1,12 @@
 import Inventory
 import Primitives
 
-/// The state in which calls are measured: as much of everything as the limits allow, or a part of
-/// that, where a test has no time for all.
-struct Ground: Sendable {
-    /// How much there is.
+/// The state in which calls are measured. It has as much of everything as the limits allow, or a
+/// fraction of that for ordinary test runs.
+struct Fixture: Sendable {
+    /// The size of the state.
     struct Size: Sendable {
-        /// Of the great hall; each has 50 seats.
+        /// Rows of the great hall, each with 50 seats.
         var rows: Int
         /// Seats with a label of their own, all in one row.
         var labels: Int
@@ -21,7 +21,7 @@ struct Ground: Sendable {
         static let largest = Size(
             rows: Layout.rowCountMax, labels: Layout.labelCountMax, orders: 100_000,
             events: 20_000, prices: 4_000)
-        /// For tests, which have no time for more.
+        /// The size for ordinary test runs.
         static let small = Size(
             rows: 400, labels: 2_000, orders: 500, events: 200, prices: 200)
     }
@@ -55,7 +55,7 @@ struct Ground: Sendable {
         changePrices(of: .accessible, times: 1)
         fillWaitingRoom(of: .queued)
         holdBallot(of: .wished)
-        // As if all of it were in the files.
+        // Behaves as if all changes were written to the files.
         for shard in inventory.shards { _ = inventory.takeDelta(of: shard, idle: .skip) }
     }
 
@@ -67,7 +67,7 @@ struct Ground: Sendable {
     /// Applies commands, none of which is refused.
     mutating func apply(_ commands: [Command]) {
         index = index.next
-        // One after the other, within the minutes before: all that is held still is.
+        // Stamps rise through the last few minutes, so no hold has lapsed yet.
         let stamp = now + Milliseconds(Int64(index.rawValue) - 400_000)
         inventory.beginEntry(index, stamp: stamp, level: .current)
         for command in commands {
@@ -102,7 +102,7 @@ struct Ground: Sendable {
         apply(.createEvent(newEvent(event, show.rawValue, in: show.hall)), to: event)
     }
 
-    /// One of many that the list has.
+    /// Creates one of the catalog's many events.
     private mutating func createListed(_ number: Int) {
         let event = EventID.derived(owner: Self.owner, key: "\(number)", shardCount: shardCount)
         let words = "Großes Köln-Konzert Nummer \(number) mit Überraschungsgästen aus Übersee "
@@ -119,7 +119,7 @@ struct Ground: Sendable {
             maxSeatsPerUser: nil)
     }
 
-    // MARK: what is sold
+    // MARK: sales
 
     /// Takes every second seat off sale, the first ones for as many allotments as there may be.
     private mutating func breakUp(_ show: Show) {
@@ -138,7 +138,7 @@ struct Ground: Sendable {
         }
     }
 
-    /// Sells four seats an order: half of all to one buyer, who holds some more.
+    /// Sells four seats per order. Half of the orders go to one buyer, who also holds more.
     private mutating func sell(_ show: Show) {
         let event = show.id(shardCount)
         for number in 0..<size.orders {
