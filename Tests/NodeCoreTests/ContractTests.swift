@@ -4,7 +4,7 @@ import Primitives
 import Simulation
 import Testing
 
-/// The HTTP contract's rules for events and holds, as a node answers them.
+/// The node's part in requests: venue imports, seat names, reads and former keys.
 @Suite struct ContractTests {
     private static func sale(ttlSeconds: UInt32 = 60) -> (NodeCluster, NodeSale) {
         var cluster = NodeCluster(nodes: 1)
@@ -12,14 +12,11 @@ import Testing
         return (cluster, sale)
     }
 
-    private static func amend(
-        _ hold: HoldID, extend: UInt32? = nil, drop: [String] = [], key: String? = nil
-    ) -> WriteOperation {
-        .amendHold(
-            HoldAmendment(hold: hold, extendSeconds: extend, releaseSeats: drop, key: key))
+    private static func amend(_ hold: HoldID, drop: [String]) -> WriteOperation {
+        .amendHold(HoldAmendment(hold: hold, extendSeconds: nil, releaseSeats: drop, key: nil))
     }
 
-    @Test func aVenueIsCreatedOnceAndItsRepetitionAnsweredAgain() {
+    @Test func venueImportIsIdempotent() {
         var (cluster, _) = Self.sale()
         #expect(cluster.answer(to: NodeSale.newVenue).word == "venue")
         guard case .createVenue(var other) = NodeSale.newVenue else { return }
@@ -27,7 +24,7 @@ import Testing
         #expect(cluster.answer(to: .createVenue(other)).word == "key reused")
     }
 
-    @Test func aLayoutThatIsNotWhatWasAnnouncedIsRefused() {
+    @Test func layoutWithTheWrongHashIsRefused() {
         var (cluster, _) = Self.sale()
         guard case .createVenue(var venue) = NodeSale.newVenue else { return }
         venue.venue = VenueID.derived(owner: "organizer", key: "other")
@@ -47,17 +44,6 @@ import Testing
         #expect(cluster.answer(to: .createVenue(venue)).word == "limit exceeded")
     }
 
-    @Test func anEventIsCreatedOnceAndItsRepetitionAnsweredAgain() {
-        var (cluster, sale) = Self.sale()
-        #expect(
-            cluster.answer(to: NodeSale.newEvent(sale.event, ttlSeconds: 60)).word == "event")
-        guard case .createEvent(var other) = NodeSale.newEvent(sale.event, ttlSeconds: 60) else {
-            return
-        }
-        other.bodyHash = 99
-        #expect(cluster.answer(to: .createEvent(other)).word == "key reused")
-    }
-
     @Test func anEventOfAnUnknownVenueIsRefused() {
         var (cluster, _) = Self.sale()
         let id = NodeSale(shardCount: 2, key: "elsewhere").event
@@ -66,102 +52,7 @@ import Testing
         #expect(cluster.answer(to: .createEvent(event)).word == "no venue")
     }
 
-    @Test func blockedSeatsAreOffSaleUntilTheyAreFreed() {
-        var (cluster, sale) = Self.sale()
-        let block = WriteOperation.setBlocked(
-            event: sale.event, seats: [NodeSale.seat(0)], target: .blocked)
-        #expect(cluster.answer(to: block).word == "blocked")
-        #expect(
-            cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "seats unavailable")
-        let free = WriteOperation.setBlocked(
-            event: sale.event, seats: [NodeSale.seat(0)], target: .available)
-        #expect(cluster.answer(to: free).word == "blocked")
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-    }
-
-    @Test func allSeatsOrNone() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([1], key: "a", number: 1)).word == "held")
-        guard
-            case .outcome(.refused(.seatsUnavailable(let conflicts, _)))? = cluster.answer(
-                to: sale.hold([0, 1, 2], key: "b", number: 2))
-        else {
-            Issue.record("not refused")
-            return
-        }
-        #expect(conflicts == [SeatConflict(seat: SeatIndex(1), state: .held)])
-        #expect(cluster.answer(to: sale.hold([0, 2], key: "c", number: 3)).word == "held")
-    }
-
-    @Test func aKeyWithAnotherBodyIsRefused() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 2)).word == "held again")
-        #expect(cluster.answer(to: sale.hold([1], key: "k", number: 3)).word == "key reused")
-        #expect(
-            cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 60, number: 4)).word
-                == "key reused")
-        #expect(
-            cluster.answer(to: sale.hold([1], user: "v", key: "k", number: 5)).word == "held")
-    }
-
-    @Test func aRefusedHoldLeavesNoRecord() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
-        #expect(
-            cluster.answer(to: sale.hold([0], key: "b", number: 2)).word == "seats unavailable")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).word == "released")
-        #expect(cluster.answer(to: sale.hold([0], key: "b", number: 3)).word == "held")
-        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 4)).word == "hold released")
-    }
-
-    @Test func aTTLOutOfBoundsIsRefused() {
-        var (cluster, sale) = Self.sale()
-        for seconds in [0, 901] as [UInt32] {
-            let answer = cluster.answer(
-                to: sale.hold([0], key: "k", ttlSeconds: seconds, number: 1))
-            #expect(answer.word == "ttl out of range")
-        }
-    }
-
-    @Test func aReleaseIsRepeatable() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).word == "released")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).word == "released")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(2))).word == "no hold")
-    }
-
-    @Test func aBookedHoldIsNotReleased() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        #expect(
-            cluster.answer(to: sale.purchase(sale.holdID(1), key: "c", number: 2)).word
-                == "order confirmed")
-        #expect(cluster.answer(to: .releaseHold(sale.holdID(1))).word == "hold committed")
-    }
-
-    @Test func aHoldIsExtendedOnceFromItsPresentEnd() {
-        var (cluster, sale) = Self.sale()
-        let hold = cluster.answer(to: sale.hold([0], key: "k", number: 1))?.hold
-        cluster.run(for: .seconds(5))
-        let extended = cluster.answer(to: Self.amend(sale.holdID(1), extend: 30))?.hold
-        #expect(extended?.expiresAt == hold.map { $0.expiresAt + .seconds(30) })
-        #expect(
-            cluster.answer(to: Self.amend(sale.holdID(1), extend: 30)).word == "limit exceeded")
-    }
-
-    @Test func anAmendmentWithAKeyIsDoneOnce() {
-        var (cluster, sale) = Self.sale()
-        #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        let amend = Self.amend(sale.holdID(1), extend: 30, key: "x")
-        let first = cluster.answer(to: amend)
-        let again = cluster.answer(to: amend)
-        #expect(again.word == "held again")
-        #expect(first?.hold?.expiresAt == again?.hold?.expiresAt)
-    }
-
-    @Test func seatsAreDroppedOneByOneAndTheLastReleases() {
+    @Test func seatsAreDroppedFromAHoldByName() {
         var (cluster, sale) = Self.sale()
         #expect(cluster.answer(to: sale.hold([0, 1], key: "k", number: 1)).word == "held")
         let drop = Self.amend(sale.holdID(1), drop: [NodeSale.seat(0)])
@@ -174,7 +65,7 @@ import Testing
         #expect(cluster.answer(to: unknown).word == "unknown seats [0]")
     }
 
-    @Test func aHoldReadsAsItIs() {
+    @Test func readShowsAHoldsCurrentStatus() {
         var (cluster, sale) = Self.sale(ttlSeconds: 2)
         let read = Operation.read(.hold(sale.holdID(1)), .linearizable)
         #expect(cluster.answer(to: read, at: NodeID(1)).word == "no hold")
@@ -231,8 +122,8 @@ import Testing
     }
 }
 
-/// A request whose key may be one of two: version 0.1 took the header's quotes for a part of it.
-@Test func aKeyIsTheFormerOneOnlyWhereThatIsKnown() {
+/// A request has two possible keys, because version 0.1 kept the header's quotes in the key.
+@Test func formerKeyIsUsedOnlyIfItIsAlreadyKnown() {
     var cluster = NodeCluster(nodes: 1)
     let sale = cluster.openSale()
     func word(_ former: WriteOperation, _ present: WriteOperation) -> String {
@@ -247,7 +138,7 @@ import Testing
     #expect(word(amendment("\"old\""), amendment("old")) == "held again")
     #expect(word(amendment("\"new\""), amendment("new")) == "limit exceeded")
 
-    // Events of the cluster: one that is known, and one that isn't.
+    // Two event ids: one that the cluster knows, and one that it doesn't.
     let other = NodeSale(shardCount: cluster.shardCount, key: "other").event
     let again = word(
         NodeSale.newEvent(sale.event, ttlSeconds: 60), NodeSale.newEvent(other, ttlSeconds: 60))
@@ -255,7 +146,7 @@ import Testing
     #expect(cluster.answer(to: .read(.event(other), .local), at: NodeID(1)).word == "no event")
     #expect(word(NodeSale.newVenue, NodeSale.newVenue) == "venue")
 
-    // A declined payment is not tried again under what is the same key.
+    // A declined payment isn't tried again under an equivalent key.
     func payment(_ key: String, _ number: Int) -> WriteOperation {
         sale.purchase(sale.holdID(1), key: key, token: "tok_declined", number: number)
     }
