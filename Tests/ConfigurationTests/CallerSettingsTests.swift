@@ -7,12 +7,12 @@ private func limits(_ objects: String...) -> [String: String?] {
     ["limits": "[\(objects.joined(separator: ","))]"]
 }
 
-@Suite struct TheSettingsForCallers {
-    @Test func limitNobodyByDefault() throws {
+@Suite struct CallerSettingsTests {
+    @Test func nobodyIsLimitedByDefault() throws {
         #expect(try load().callRules == CallRules())
     }
 
-    @Test func saveLimitsInTheirOrder() throws {
+    @Test func limitsKeepTheirOrder() throws {
         let rules = try load(
             limits(
                 #"{"calls": "holds", "by": "user", "quota": 20, "window_seconds": 60}"#,
@@ -32,21 +32,21 @@ private func limits(_ objects: String...) -> [String: String?] {
         ("reads", "user"), ("commits", "user"), ("back_office", "address"), ("door", "user"),
         ("door", "address"),
     ])
-    func refuseALimitOfWhatIsNotKnown(calls: String, caller: String) {
+    func aLimitByAnUnavailableKindOfCallerIsRefused(calls: String, caller: String) {
         let object =
             #"{"calls": "\#(calls)", "by": "\#(caller)", "quota": 1, "window_seconds": 1}"#
         #expect(refusal(limits(object))?.key == "limits[0].by")
     }
 
     @Test(arguments: ["quota", "window_seconds"])
-    func refuseALimitOfNothing(_ key: String) {
+    func aLimitOfZeroIsRefused(_ key: String) {
         let object = #"{"calls": "holds", "by": "user", "quota": 1, "window_seconds": 1}"#
         let error = refusal(
             limits(object, object.replacing("\"\(key)\": 1", with: "\"\(key)\": 0")))
         #expect(error?.key == "limits[1].\(key)")
     }
 
-    @Test func nameProxiesByTheirNetworks() throws {
+    @Test func trustedProxiesAreListedAsNetworks() throws {
         let names = #"["10.0.0.0/8", "fd00::/8", "192.0.2.1"]"#
         let rules = try load(["trusted_proxies": names]).callRules
         #expect(
@@ -57,7 +57,7 @@ private func limits(_ objects: String...) -> [String: String?] {
         #expect(refusal(["trusted_proxies": "[10]"])?.key == "trusted_proxies")
     }
 
-    @Test func nameThePagesThatMayCall() throws {
+    @Test func corsOriginsMustBeOrigins() throws {
         let api = try load(["cors_origins": #"["https://shop.example"]"#]).api
         #expect(api.corsOrigins == [WebOrigin("https://shop.example")])
         #expect(

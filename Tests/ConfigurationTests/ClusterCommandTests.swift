@@ -3,10 +3,10 @@ import Foundation
 import SystemIO
 import Testing
 
-// What `scripts/cluster` refuses, and that it says what to do. No node runs here: where a program
-// is needed, one of a line stands for it.
+// `scripts/cluster` refuses mistakes and says what to do. No node runs here. Where a program is
+// needed, a one-line script stands in for it.
 
-@Suite struct TheClusterCommand {
+@Suite struct ClusterCommandTests {
     private struct Ending {
         var code: Int32
         var output: String
@@ -60,8 +60,8 @@ import Testing
         try Data(text.utf8).write(to: URL(filePath: "\(folder)/\(name)"))
     }
 
-    /// Written by a process of its own: a child that another test starts meanwhile would inherit a
-    /// descriptor open for writing, and a program that is being written can't be run (ETXTBSY).
+    /// A separate process writes the program. Otherwise another test's child could inherit a
+    /// descriptor that is open for writing, and the program could not be run (ETXTBSY).
     private func makeProgram(_ script: String) throws {
         let writer = Process()
         writer.executableURL = URL(filePath: "/bin/bash")
@@ -81,7 +81,7 @@ import Testing
     private func clean() { try? FileManager.default.removeItem(atPath: folder) }
 
     @Test(arguments: ["0", "8", "9", "three"])
-    func takesNoMoreNodesThanAConfigurationMembers(_ count: String) throws {
+    func upRefusesANodeCountThatNoConfigurationAllows(_ count: String) throws {
         let ending = try run("up", "--nodes", count, "--dir", folder)
         #expect(ending.code == 2)
         #expect(ending.errors.hasPrefix("error: --nodes must be 1…7, not '\(count)'"))
@@ -90,13 +90,13 @@ import Testing
     }
 
     @Test(arguments: ["restart", "--node", "statuses"])
-    func pointsToItsHelp(_ argument: String) throws {
+    func anUnknownArgumentPointsToTheHelp(_ argument: String) throws {
         let ending = try run(argument, "--dir", folder)
         #expect(ending.code == 2)
         #expect(ending.errors.hasSuffix("'\(argument)'; see scripts/cluster --help\n"))
     }
 
-    @Test func findsATakenPortBeforeItMakesAnything() throws {
+    @Test func upDetectsAPortInUseBeforeCreatingAnything() throws {
         let taken = try ListeningSocket(at: .ipv4(0x7F00_0001, port: 0))
         let port = taken.address.port
         let ending = try run("up", "--dir", folder, "--base-port", "\(port - 1)")
@@ -107,8 +107,8 @@ import Testing
         withExtendedLifetime(taken.address) {}
     }
 
-    /// One that is wiped comes back by itself; of three, two don't.
-    @Test func doesNotGoOnWithoutAMajoritysData() throws {
+    /// One wiped node recovers by itself, but two out of three don't.
+    @Test func upStopsIfAMajorityHasLostItsData() throws {
         try makeCluster()
         defer { clean() }
         for node in [2, 3] {
@@ -122,7 +122,7 @@ import Testing
         #expect(!exists("node-2/identity") && !exists("provider"))
     }
 
-    @Test func doesNotMakeAClusterOverTheDataOfOne() throws {
+    @Test func upDoesNotCreateAClusterOverExistingData() throws {
         try makeCluster()
         defer { clean() }
         for node in 1...3 {
@@ -134,9 +134,9 @@ import Testing
         #expect(!exists("node-1/config.json"))
     }
 
-    /// All nodes' folders are gone, and something tells that there was a cluster.
+    /// All nodes' folders are gone, but another file shows that there was a cluster.
     @Test(arguments: ["demo-event", "provider"])
-    func doesNotBeginAgainWhereAClusterWas(_ trace: String) throws {
+    func upDoesNotStartOverWhereAClusterWas(_ trace: String) throws {
         try makeCluster()
         defer { clean() }
         for node in 1...3 { try FileManager.default.removeItem(atPath: "\(folder)/node-\(node)") }
@@ -148,8 +148,8 @@ import Testing
         #expect(!exists("node-1"))
     }
 
-    /// One that has lost its data takes it from the others, and founds nothing.
-    @Test func letsAWipedNodeJoin() throws {
+    /// A node that has lost its data gets it from the others, and founds no cluster.
+    @Test func upLetsAWipedNodeJoin() throws {
         try makeCluster()
         defer { clean() }
         try FileManager.default.removeItem(atPath: "\(folder)/node-2/identity")
@@ -160,8 +160,8 @@ import Testing
         #expect(calls.hasPrefix("init --join --config \(folder)/node-2/config.json\n"), "\(calls)")
     }
 
-    /// The first one is no exception: without it nobody would know which processes to end, either.
-    @Test func everyNodesConfigurationComesBackFromAnothers() throws {
+    /// This includes the first node's, which also tells the script which processes to end.
+    @Test func aMissingConfigurationIsRestoredFromAnotherNodes() throws {
         try makeCluster()
         defer { clean() }
         let file = "\(folder)/node-1/config.json"
@@ -171,14 +171,14 @@ import Testing
         #expect(try String(contentsOfFile: file, encoding: .utf8) == original)
     }
 
-    /// What the node said last, and not its backtrace, at once.
+    /// The script shows the node's last message at once, without its backtrace.
     @Test(
         arguments: [
             ("holdfast serve: boom", "'A node that won't start'"),
             ("holdfast serve: x: http_listen is y: bind: Address already in use", "--base-port P"),
             ("Primitives/Invariant.swift:25: Fatal error: INV-02: boom", "RUNBOOK.md"),
         ])
-    func showsWhyANodeHasEnded(_ words: String, advice: String) throws {
+    func upShowsWhyANodeExited(_ words: String, advice: String) throws {
         try makeCluster()
         defer { clean() }
         try makeProgram("echo '\(words)' >&2\necho '  0 0x00 frame' >&2")
@@ -189,7 +189,7 @@ import Testing
         #expect(!ending.errors.contains("frame"))
     }
 
-    @Test func namesTheClusterThatWasMeantInItsHints() throws {
+    @Test func hintsNameTheIntendedCluster() throws {
         let none = try run("down", "--dir", folder, "--base-port=2100")
         #expect(none.code == 1)
         #expect(
@@ -204,7 +204,7 @@ import Testing
         #expect(nodes.errors.contains("a cluster of 3 nodes, not 5: leave --nodes out"))
     }
 
-    @Test func saysThatALeaderCanBeMeant() throws {
+    @Test func aMissingNodeArgumentMentionsLeaderAsAChoice() throws {
         try makeCluster()
         defer { clean() }
         for verb in ["kill", "stop", "pause"] {
@@ -214,7 +214,7 @@ import Testing
         }
     }
 
-    @Test func saysHowToHaveAnEdgeWhereThereIsNone() throws {
+    @Test func killingAMissingEdgeSaysHowToStartOne() throws {
         try makeCluster()
         defer { clean() }
         let ending = try run("kill", "edge", "--dir", folder)
@@ -222,7 +222,7 @@ import Testing
         #expect(ending.errors.contains("no edge: 'scripts/cluster up --edge --dir \(folder)'"))
     }
 
-    @Test func saysHowANodeComesBackWhoseFolderIsGone() throws {
+    @Test func startingANodeWithoutAFolderSaysHowToRestoreIt() throws {
         try makeCluster()
         defer { clean() }
         try FileManager.default.removeItem(atPath: "\(folder)/node-2")
@@ -231,7 +231,7 @@ import Testing
         #expect(ending.errors.hasPrefix("error: node 2 has lost its folder: 'scripts/cluster up"))
     }
 
-    @Test func failsToShowAStatusWithoutALeader() throws {
+    @Test func statusFailsWithoutALeader() throws {
         try makeCluster()
         defer { clean() }
         let ending = try run("status", "--dir", folder)

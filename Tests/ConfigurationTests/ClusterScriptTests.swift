@@ -4,7 +4,7 @@ import Foundation
 import Primitives
 import Testing
 
-// The files that `scripts/cluster up` writes must be what a node reads.
+// A node must be able to read the files that `scripts/cluster up` writes.
 
 @Test func theClusterScriptWritesConfigurationsThatLoad() throws {
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()

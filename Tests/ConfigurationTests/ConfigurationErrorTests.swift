@@ -2,27 +2,27 @@ import NodeDirectory
 import Primitives
 import Testing
 
-// What is refused, and in which words: an operator reads these at three in the morning.
+// Which configurations are refused, and how. An operator reads these errors at 3 a.m.
 
-@Suite struct ABadConfiguration {
+@Suite struct ConfigurationErrorTests {
     @Test(
         arguments: [
             "cluster_id", "node_id", "data_dir", "http_listen", "raft_listen", "http_url",
             "cluster_secret_file",
         ])
-    func lacksAKey(_ key: String) {
+    func aMissingKeyIsNamed(_ key: String) {
         let error = refusal([key: nil])
         #expect(error?.description == "/etc/holdfast/node.json: \(key): is missing")
     }
 
-    @Test func lacksAKeyInside() {
+    @Test func aMissingNestedKeyIsNamed() {
         #expect(refusal(["payment_provider": nil])?.key == "payment_provider.kind")
         let error = refusal(["members": "[{\"node_id\": 2, \"raft_address\": \"a:1\"}]"])
         #expect(error?.key == "members[0].http_url")
         #expect(error?.reason == .missing)
     }
 
-    @Test func hasAKeyThatNobodyKnows() {
+    @Test func anUnknownKeyIsRefused() {
         let error = refusal(["election_timeout": "5"])
         #expect(error?.key == "election_timeout")
         #expect(error?.value == "5")
@@ -45,7 +45,7 @@ import Testing
                 """, "payment_provider.x"
             ),
         ])
-    func hasABadKeyInside(_ key: String, value: String, place: String) {
+    func aBadNestedKeyIsNamed(_ key: String, value: String, place: String) {
         #expect(refusal([key: value])?.key == place)
     }
 
@@ -67,14 +67,14 @@ import Testing
                 "must be 32 lowercase hexadecimal digits"
             ),
         ])
-    func hasTheWrongType(_ key: String, value: String, words: String) {
+    func aValueOfTheWrongTypeIsRefused(_ key: String, value: String, words: String) {
         let error = refusal([key: value])
         #expect(
             error?.description == "/etc/holdfast/node.json: \(key) is \(value): \(words)")
     }
 
     @Test(arguments: ["[7]", "[{}, null]"])
-    func hasAMemberThatIsNone(_ members: String) {
+    func anInvalidMemberIsRefused(_ members: String) {
         #expect(refusal(["members": members])?.key.hasPrefix("members[") == true)
     }
 
@@ -85,7 +85,7 @@ import Testing
             ("seatmap_max_age_seconds", "16", 5...15),
             ("header_bytes_max", "65536", 1_024...65_535),
         ] as [(String, String, ClosedRange<Int64>)])
-    func isOutOfRange(_ key: String, value: String, range: ClosedRange<Int64>) {
+    func aNumberOutOfRangeIsRefused(_ key: String, value: String, range: ClosedRange<Int64>) {
         let error = refusal([key: value])
         #expect(error?.key == key)
         #expect(error?.value == value)
@@ -99,12 +99,12 @@ import Testing
             "", "8102", ":8102", "host:", "host:65536", "host:+1", "host:1:2", "[::1]", "::1:80",
             "a b:80", "host:80/", "[]:80",
         ])
-    func listensNowhere(_ address: String) {
+    func anInvalidListenAddressIsRefused(_ address: String) {
         #expect(refusal(["http_listen": "\"\(address)\""])?.key == "http_listen")
         #expect(refusal(["raft_listen": "\"\(address)\""])?.key == "raft_listen")
     }
 
-    @Test func givesAMemberNoPort() {
+    @Test func aMemberWithPortZeroIsRefused() {
         let members = sampleKeys["members"]?.replacing("b:9102", with: "b:0")
         #expect(refusal(["members": members])?.key == "members[1].raft_address")
     }
@@ -114,13 +114,13 @@ import Testing
             "", "127.0.0.1:8102", "ftp://a", "http://", "http://a/", "http://a:80/path",
             "http://a:0", "http://a?x", "http://a b", "http://[::1",
         ])
-    func isReachedNowhere(_ url: String) {
+    func anInvalidHTTPURLIsRefused(_ url: String) {
         #expect(refusal(["http_url": "\"\(url)\""])?.key == "http_url")
     }
 
-    /// A client may come by way of a proxy that speaks TLS; this node's own call can't.
+    /// A client may connect through a proxy that speaks TLS, but the node's own calls can't.
     @Test(arguments: ["https://pay.example.org", "https://127.0.0.1:10100", "https://[::1]:1"])
-    func wouldPayByTLS(_ url: String) {
+    func anHTTPSProviderURLIsRefused(_ url: String) {
         let provider = sampleKeys["payment_provider"]?
             .replacing("http://127.0.0.1:10100", with: url)
         #expect(
@@ -146,23 +146,23 @@ import Testing
             ("raft_listen", "\"127.0.0.1:8102\"", "must differ from http_listen"),
             ("members", "[]", "must be a list of 1 to 7"),
         ])
-    func contradictsItself(_ key: String, value: String, words: String) {
+    func contradictoryValuesAreRefused(_ key: String, value: String, words: String) {
         let error = refusal([key: value, "import_bytes_max": "16777215"])
         #expect(error?.key == key)
         #expect(error?.description.contains("\(key) is \(value): ") == true)
         #expect(error?.description.contains(words) == true)
     }
 
-    /// A follower could not pass a larger one on.
+    /// A follower could not forward a larger import.
     @Test func importsMustFitAForward() {
         let error = refusal(["leader_routing": "\"forward\"", "import_bytes_max": "16777217"])
         #expect(error?.key == "import_bytes_max")
         #expect(refusal(["import_bytes_max": "16777217"]) == nil)
     }
 
-    /// Others would dial themselves.
+    /// The other nodes would dial themselves.
     @Test(arguments: ["0.0.0.0:9103", "[::]:9103"])
-    func isReachedEverywhere(_ address: String) {
+    func aWildcardMemberAddressIsRefused(_ address: String) {
         let error = refusal(["members": sampleKeys["members"]?.replacing("c:9103", with: address)])
         #expect(error?.key == "members")
         #expect(error?.description.contains("other nodes can't reach it") == true)
@@ -179,13 +179,13 @@ import Testing
                 "two members have the same http_url, http://127.0.0.1:8101"
             ),
         ])
-    func hasTwins(_ text: String, other: String, words: String) {
+    func duplicateMembersAreRefused(_ text: String, other: String, words: String) {
         let error = refusal(["members": sampleKeys["members"]?.replacing(text, with: other)])
         #expect(error?.key == "members")
         #expect(error?.reason == .inconsistent(words))
     }
 
-    @Test func hasTooManyMembers() {
+    @Test func tooManyMembersAreRefused() {
         let error = refusal(["members": sampleMembers(8)])
         #expect(error?.key == "members")
         #expect(error?.reason == .badForm(expected: "a list of 1 to 7"))
@@ -193,7 +193,7 @@ import Testing
         #expect(refusal(["members": sampleMembers(7)]) == nil)
     }
 
-    @Test func namesAKeyTwice() {
+    @Test func aDuplicateAPIKeyIsRefused() {
         let twos = String(repeating: "2", count: 64)
         let ones = String(repeating: "1", count: 64)
         func keys(
@@ -204,7 +204,7 @@ import Testing
             }
             return "[\(keys.joined(separator: ","))]"
         }
-        // The old key and the new one of one holder.
+        // One holder's old key and new key may share a name.
         #expect(refusal(["api_keys": keys(("a", twos), ("a", ones))]) == nil)
         let sameName = refusal(["api_keys": keys(("a", twos), ("a", ones), role: "buyer")])
         #expect(sameName?.reason == .inconsistent("the keys named a have different roles"))
@@ -212,11 +212,11 @@ import Testing
         #expect(sameKey?.reason == .inconsistent("b is listed twice with the same key"))
         let noDigest = refusal(["api_keys": keys(("a", twos), ("b", "00"))])
         #expect(noDigest?.key == "api_keys[1].sha256")
-        // It may be the key itself.
+        // The value may be the key itself.
         #expect(noDigest?.value == nil)
     }
 
-    @Test func keepsSecretsSecret() {
+    @Test func errorsDoNotRevealSecrets() {
         let changes = ["cluster_secret_file": nil, "cluster_secret": "\"too short\""]
         let error = refusal(changes)
         #expect(
@@ -228,12 +228,12 @@ import Testing
                 + "must be at least 16 bytes, but has 4")
     }
 
-    @Test func hasTwoSecrets() {
+    @Test func givingTheSecretInTwoWaysIsRefused() {
         let error = refusal(["cluster_secret": "\"0123456789abcdef\""])
         #expect(error?.key == "cluster_secret_file")
     }
 
-    @Test func namesAFileThatIsNotThere() {
+    @Test func aMissingSecretFileIsNamed() {
         let error = refusal(["cluster_secret_file": "\"gone\""])
         #expect(error?.key == "cluster_secret_file")
         #expect(error?.value == "\"gone\"")
@@ -242,7 +242,7 @@ import Testing
         #expect(error?.description.contains("open /etc/holdfast/gone: No such") == true)
     }
 
-    @Test func isNotThere() {
+    @Test func aMissingConfigurationFileIsAnError() {
         #expect(throws: ConfigurationError.self) {
             try NodeConfiguration(file: "nowhere.json") { path throws(DiskError) in
                 throw DiskError(operation: "open", path: path, errno: 2)
@@ -260,18 +260,18 @@ import Testing
                 "line 2, column 2: U+201C LEFT DOUBLE QUOTATION MARK"
             ),
         ])
-    func isNotJSON(_ text: String, words: String) {
+    func invalidJSONIsRefused(_ text: String, words: String) {
         let error = #expect(throws: ConfigurationError.self) { try load(text: text) }
         #expect(error?.description.contains(words) == true, "\(String(describing: error))")
     }
 
-    @Test func namesACharacterThatNobodySees() {
+    @Test func anInvisibleCharacterIsNamed() {
         let error = refusal(["http_listen": "\"127.0.0.1:8102\u{A0}\""])
         #expect(error?.description.contains(", which contains U+00A0 NO-BREAK SPACE: ") == true)
     }
 
     @Test(arguments: ["[]", "7", "\"{}\""])
-    func isNoObject(_ text: String) {
+    func aRootThatIsNotAnObjectIsRefused(_ text: String) {
         let error = #expect(throws: ConfigurationError.self) { try load(text: text) }
         #expect(error?.reason == .wrongType(expected: "an object"))
     }

@@ -3,16 +3,16 @@ import Glibc
 import Primitives
 import Testing
 
-// Whatever the configuration's rules let through, Raft must be able to work with: times are
-// counted in ticks of 10 ms, so different figures may become the same number.
+// Raft must work with every configuration that the rules accept. Times are counted in ticks of 10
+// ms, so different values may become the same number of ticks.
 
-@Suite struct ElectionTimes {
+@Suite struct ElectionTimeTests {
     @Test(
         arguments: [
             (10, 40, 50), (11, 44, 54), (19, 76, 86), (19, 79, 89), (24, 96, 106),
             (50, 300, 310), (1_000, 4_000, 4_010), (1_000, 60_000, 120_000),
         ])
-    func atTheirLimitsStillWork(_ heartbeat: Int, _ min: Int, _ max: Int) throws {
+    func electionTimesAtTheirLimitsStillWork(_ heartbeat: Int, _ min: Int, _ max: Int) throws {
         let configuration = try load(times(heartbeat, min, max))
         let ticks = { (span: Milliseconds) in Swift.max(1, span.rawValue / 10) }
         let elections = configuration.elections
@@ -21,7 +21,7 @@ import Testing
     }
 
     @Test(arguments: [(50, 300, 300), (50, 300, 309), (10, 40, 49)])
-    func mustDifferByATick(_ heartbeat: Int, _ min: Int, _ max: Int) {
+    func electionTimeoutsMustDifferByATick(_ heartbeat: Int, _ min: Int, _ max: Int) {
         let error = refusal(times(heartbeat, min, max))
         #expect(error?.key == "election_timeout_max_ms")
     }
@@ -34,9 +34,9 @@ import Testing
     }
 }
 
-/// The least and the most that each number may be, and every size of a cluster: what the rules let
-/// through must not break the node that is made of it.
-@Suite struct LimitsOfNumbers {
+/// The minimum and maximum of each number, and every cluster size. A configuration that the rules
+/// accept must not break the node.
+@Suite struct NumberLimitTests {
     private static let least: [String: String] = [
         "heartbeat_ms": "10", "election_timeout_min_ms": "40", "election_timeout_max_ms": "50",
         "staleness_max_ms": "50", "commit_patience_ms": "0", "payment_deadline_seconds": "1",
@@ -58,9 +58,9 @@ import Testing
         "snapshot_bytes_per_second_max": "10737418240",
     ]
 
-    @Test func makeANodeThatWorks() async {
+    @Test func extremeNumbersGiveAWorkingNode() async {
         await #expect(processExitsWith: .exitCode(0)) {
-            for numbers in [LimitsOfNumbers.least, LimitsOfNumbers.most] {
+            for numbers in [NumberLimitTests.least, NumberLimitTests.most] {
                 for members in 2...7 {
                     var keys = numbers
                     keys["members"] = sampleMembers(members)

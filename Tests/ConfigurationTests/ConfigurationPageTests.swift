@@ -7,16 +7,16 @@ import Raft
 import Telemetry
 import Testing
 
-// cluster-configs/ held against the parser: what the page says is what the parser does.
+// Checks that the documentation of the configuration agrees with the parser.
 
-@Suite struct TheConfigurationPage {
-    @Test func namesEveryKeyAndNoOther() throws {
+@Suite struct ConfigurationPageTests {
+    @Test func thePageListsExactlyTheParsersKeys() throws {
         let named = try Page.rows().map(\.key)
         #expect(Set(named).count == named.count)
         #expect(Set(named) == Set(try parserKeys()))
     }
 
-    @Test func tellsWhichKeysAreRequired() throws {
+    @Test func thePageSaysWhichKeysAreRequired() throws {
         for row in try Page.rows() where row.fallback == "required" {
             let error = refusal(withoutKey(row.key))
             #expect(error?.key == row.key.replacing("[]", with: "[0]"))
@@ -25,7 +25,7 @@ import Testing
         }
     }
 
-    @Test func tellsTheRangeOfEveryNumber() throws {
+    @Test func thePageGivesTheRangeOfEveryNumber() throws {
         let rows = try Page.rows().filter { $0.range != nil && !$0.key.contains("[") }
         #expect(rows.count > 20)
         for row in rows {
@@ -42,7 +42,7 @@ import Testing
         }
     }
 
-    @Test func tellsEveryDefault() throws {
+    @Test func thePageGivesEveryDefault() throws {
         let rows = try Page.rows().filter { !["required", "", "none"].contains($0.fallback) }
         #expect(rows.count > 25)
         for row in rows {
@@ -52,7 +52,7 @@ import Testing
         }
     }
 
-    @Test func tellsEveryChoice() throws {
+    @Test func thePageListsEveryChoice() throws {
         for (key, choices) in [
             ("log_level", LogLevel.allCases.map(\.rawValue)),
             ("leader_routing", LeaderRouting.allCases.map(\.rawValue)),
@@ -67,8 +67,8 @@ import Testing
     }
 }
 
-@Suite struct TheExampleConfigurations {
-    /// Where everybody has to put something of their own.
+@Suite struct ExampleConfigurationTests {
+    /// The values that every user must replace with their own.
     private static let placeholders = [
         zeros(32): "00112233445566778899aabbccddeeff",
         zeros(64): String(repeating: "0f", count: 32),
@@ -78,7 +78,7 @@ import Testing
     private static func zeros(_ count: Int) -> String { String(repeating: "0", count: count) }
 
     @Test(arguments: [("one", 1), ("three", 3), ("five", 5)])
-    func loadOnceIdAndKeysAreDrawn(folder: String, count: Int) throws {
+    func examplesLoadOnceTheirPlaceholdersAreReplaced(folder: String, count: Int) throws {
         let nodes = try (1...count).map {
             try Page.example("\(folder)/node-\($0).json", drawn: Self.placeholders)
         }
@@ -88,7 +88,7 @@ import Testing
             let isAlone = count == 1
             #expect(node.warnings.count { $0.contains("any token pays") } == (isAlone ? 0 : 1))
             #expect(node.warnings.count == (isAlone ? 0 : 1))
-            // Only what tells the nodes apart may differ.
+            // Only the settings that identify a node may differ.
             var other = node
             other.file = nodes[0].file
             other.httpURL = nodes[0].httpURL
@@ -102,7 +102,7 @@ import Testing
         arguments: [
             (32, "cluster_id", "head -c 16 /dev/urandom"), (64, "api_keys[0].sha256", "sha256sum"),
         ])
-    func areRefusedUntilThen(digits: Int, key: String, command: String) throws {
+    func examplesWithPlaceholdersAreRefused(digits: Int, key: String, command: String) throws {
         let rest = Self.placeholders.filter { $0.key != Self.zeros(digits) }
         let error = #expect(throws: ConfigurationError.self) {
             try Page.example("three/node-1.json", drawn: rest)
@@ -113,12 +113,12 @@ import Testing
     }
 }
 
-/// The sample's, and one of each kind that it does without.
+/// The sample's objects, and one of each kind that the sample lacks.
 private let objects = sampleKeys.merging([
     "limits": #"[{"calls": "holds", "by": "user", "quota": 9, "window_seconds": 60}]"#
 ]) { $1 }
 
-/// Every key that the parser asks for, learnt from its own refusals of an unknown one.
+/// Every key that the parser knows, taken from its errors about an unknown key.
 private func parserKeys() throws -> [String] {
     var keys: [String] = []
     for (object, prefix) in [
@@ -189,7 +189,7 @@ private enum Page {
         }
     }
 
-    /// An example with such texts replaced, read with a secret wherever it names one's file.
+    /// Loads an example with these texts replaced, supplying a secret for each secret file.
     static func example(
         _ path: String, drawn: [String: String]
     ) throws -> NodeConfiguration {

@@ -7,8 +7,8 @@ import Primitives
 import Telemetry
 import Testing
 
-@Suite struct AConfiguration {
-    @Test func readsWhatItSays() throws {
+@Suite struct NodeConfigurationTests {
+    @Test func settingsAreReadFromTheFile() throws {
         let configuration = try load([
             "shards": "16", "leader_routing": "\"forward\"", "open_sales": "true",
             "log_level": "\"debug\"", "heartbeat_ms": "20", "election_timeout_min_ms": "80",
@@ -41,7 +41,7 @@ import Testing
         #expect(configuration.core.queueDepthMax == 16)
     }
 
-    @Test func needsFewKeys() throws {
+    @Test func omittedSettingsHaveDefaults() throws {
         let configuration = try load()
         #expect(configuration.shardCount == 8)
         #expect(configuration.api.leaderRouting == .forwardKeyed)
@@ -54,7 +54,7 @@ import Testing
         #expect(configuration.warnings.isEmpty)
     }
 
-    @Test func readsItsKeys() throws {
+    @Test func apiKeysAreRead() throws {
         let digest = SHA256.digest(Array("secret key".utf8))
         let text = Hex.encode(digest.bytes)
         let configuration = try load([
@@ -71,7 +71,7 @@ import Testing
         #expect(configuration.api.keys.first?.digest == digest)
     }
 
-    @Test func readsSecretsFromFilesWithoutTheirLineFeed() throws {
+    @Test func secretFilesAreReadWithoutTheirLineFeed() throws {
         let configuration = try load()
         #expect(configuration.clusterSecret.bytes == Array("0123456789abcdef".utf8))
         #expect(configuration.payments.webhookSecret?.bytes == Array("fedcba9876543210".utf8))
@@ -79,8 +79,8 @@ import Testing
         #expect(configuration.payments.url == "http://127.0.0.1:10100")
     }
 
-    /// Only the kind has to be changed in a copy of a node's file. It can't be overlooked later.
-    @Test func warnsWhereNothingCanBePaid() throws {
+    /// Only the kind needs changing in a copied file. The warning keeps it from being forgotten.
+    @Test func havingNoPaymentProviderGivesAWarning() throws {
         let provider = #"{"kind": "none", "url": "http://127.0.0.1:10100"}"#
         let configuration = try load(["payment_provider": provider])
         #expect(configuration.payments.url == nil)
@@ -88,7 +88,7 @@ import Testing
         #expect(configuration.warnings.contains { $0.contains("payment_provider.kind is none") })
     }
 
-    /// What a node of version 0.1 takes for the secret of the same file stays what it is.
+    /// The secret that a node of version 0.1 reads from the same file must not change.
     @Test(arguments: [
         ("0123456789abcdef\r\n", "0123456789abcdef\r", "line 1, column 17: U+000D CARRIAGE RETURN"),
         ("0123456789abcdef \n", "0123456789abcdef ", "line 1, column 17: U+0020 SPACE"),
@@ -98,7 +98,9 @@ import Testing
             "line 1, column 11: U+00A0 NO-BREAK SPACE"
         ),
     ])
-    func knowsASecretHoweverItWasSaved(_ file: String, _ former: String, _ warning: String) throws {
+    func aSecretIsRecognisedHoweverItWasSaved(_ file: String, _ former: String, _ warning: String)
+        throws
+    {
         var files = sampleFiles
         files["/etc/holdfast/hook"] = file
         let configuration = try load(files: files)
@@ -113,7 +115,7 @@ import Testing
         #expect(configuration.api.webhookSecrets.count == 2)
     }
 
-    @Test func isReadHoweverItWasSaved() throws {
+    @Test func aConfigurationIsReadHoweverItWasSaved() throws {
         let members = sampleKeys.map { "\"\($0.key)\": \($0.value)" }.joined(separator: ",\r\n")
         let text = "{\(members)}"
         let little = text.utf16.flatMap { unit -> [UInt8] in [UInt8(unit & 0xFF), UInt8(unit >> 8)]
@@ -131,7 +133,7 @@ import Testing
         }
     }
 
-    @Test func takesTheSecretItself() throws {
+    @Test func theSecretMayBeGivenInline() throws {
         let configuration = try load([
             "cluster_secret_file": nil, "cluster_secret": "\"sixteen bytes ok\"",
         ])
@@ -143,11 +145,11 @@ import Testing
             ("data", "/etc/holdfast/data"), (".", "/etc/holdfast"), ("/var/lib", "/var/lib"),
             ("../data", "/etc/holdfast/../data"),
         ])
-    func meansPathsFromItsOwnFolder(given: String, meant: String) throws {
+    func pathsAreRelativeToTheConfigurationsFolder(given: String, meant: String) throws {
         #expect(try load(["data_dir": "\"\(given)\""]).dataDirectory == meant)
     }
 
-    @Test func takesNoBlanksForPartsOfAFoldersName() throws {
+    @Test func trailingBlanksInAFolderNameAreIgnoredUnlessItHasData() throws {
         let blank = ["data_dir": "\"data\u{A0} \""]
         #expect(try load(blank).dataDirectory == "/etc/holdfast/data")
         var files = sampleFiles
@@ -155,7 +157,7 @@ import Testing
         #expect(try load(blank, files: files).dataDirectory == "/etc/holdfast/data\u{A0} ")
     }
 
-    @Test func mayBeNamedWithoutAFolder() throws {
+    @Test func theFileMayBeNamedWithoutAFolder() throws {
         let members = sampleKeys.map { "\"\($0.key)\": \($0.value)" }.joined(separator: ",")
         let files = [
             "node.json": "{\(members)}", "../cluster-secret": "0123456789abcdef",
@@ -170,7 +172,7 @@ import Testing
         #expect(configuration.dataDirectory == "data")
     }
 
-    @Test func mayHaveCommentsAndTrailingCommas() throws {
+    @Test func theFileMayHaveCommentsAndTrailingCommas() throws {
         let members = sampleKeys.map { "\"\($0.key)\": \($0.value), // why" }
         let text = "// A node.\n{\n\(members.joined(separator: "\n"))\n}\n"
         #expect(try load(text: text) == load())
@@ -178,7 +180,7 @@ import Testing
 
     @Test(
         arguments: ["[::1]:0", "localhost:8102", "node-1.example.org:80", "0.0.0.0:65535"])
-    func listensOn(_ address: String) throws {
+    func validListenAddressesAreAccepted(_ address: String) throws {
         #expect(try load(["http_listen": "\"\(address)\""]).httpListen == address)
     }
 
@@ -187,13 +189,13 @@ import Testing
             "http://127.0.0.1:8102", "https://tickets.example.org", "http://[::1]:8102",
             "http://[::1]",
         ])
-    func isReachedAt(_ url: String) throws {
+    func validHTTPURLsAreAccepted(_ url: String) throws {
         let members = sampleKeys["members"]?.replacing("http://127.0.0.1:8102", with: url)
         let configuration = try load(["http_url": "\"\(url)\"", "members": members])
         #expect(configuration.httpURL == url)
     }
 
-    @Test func warnsOfAnEvenNumberOfMembers() throws {
+    @Test func anEvenNumberOfMembersGivesAWarning() throws {
         let two = """
             [{"node_id": 1, "raft_address": "a:1", "http_url": "http://127.0.0.1:8101"},
              {"node_id": 2, "raft_address": "b:1", "http_url": "http://127.0.0.1:8102"}]
@@ -206,7 +208,7 @@ import Testing
         arguments: [
             ("127.0.0.1", 0), ("localhost", 0), ("[::1]", 0), ("10.0.0.7", 1), ("payments", 1),
         ])
-    func warnsOfASimulatedProviderElsewhere(_ host: String, _ warnings: Int) throws {
+    func aRemoteSimulatedProviderGivesAWarning(_ host: String, _ warnings: Int) throws {
         let provider = sampleKeys["payment_provider"]?.replacing("127.0.0.1", with: host)
         let configuration = try load(["payment_provider": provider])
         #expect(configuration.payments.url == "http://\(host):10100")
@@ -214,11 +216,11 @@ import Testing
     }
 
     /// Balancers keep connections for up to 600 s.
-    @Test func keepsIdleConnectionsForLongerThanLoadBalancersDo() throws {
+    @Test func theIdleTimeoutExceedsThatOfLoadBalancers() throws {
         #expect(try load().server.idleTimeout > .seconds(600))
     }
 
-    @Test func warnsWhenNobodyCanCreateAnEvent() throws {
+    @Test func havingNoKeyThatCanCreateEventsGivesAWarning() throws {
         let configuration = try load(["api_keys": "[]"])
         #expect(configuration.warnings.count == 1)
         #expect(configuration.warnings.first?.contains("organizer") == true)

@@ -1,9 +1,9 @@
 import Foundation
 import Testing
 
-/// What a pod runs before each start of its node.
-@Suite struct APod {
-    /// With a program in place of `holdfast` that says what it was called for.
+/// The script that a pod runs before each start of its node.
+@Suite struct PodTests {
+    /// Runs the script with a fake `holdfast` that prints its arguments.
     private func prepare(_ values: [String: String]) throws -> String {
         let folder = FileManager.default.temporaryDirectory
             .appending(path: "holdfast-pod-\(UUID().uuidString)").path
@@ -35,18 +35,18 @@ import Testing
         return String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     }
 
-    /// Its volume may be new because the former one is lost, and so may those of all others.
+    /// A pod's volume may be new because the old one was lost, and so may all the others.
     @Test(arguments: ["holdfast-1", "holdfast-3", "holdfast-4"])
-    func foundsNoCluster(_ name: String) throws {
+    func aPodNeverFoundsACluster(_ name: String) throws {
         let words = try prepare(["POD_NAME": name])
         #expect(words.hasPrefix("init --join --config "), "\(words)")
     }
 }
 
-/// `cluster-configs/kubernetes/update`, with programs in place of `kubectl` and `sleep`.
-@Suite struct AnUpdateOfPods {
-    /// The pods that it deletes while these lines stay true: a pod, its revision, whether it is
-    /// ready. The present revision is `new`.
+/// `cluster-configs/kubernetes/update`, with fake `kubectl` and `sleep` programs.
+@Suite struct PodUpdateTests {
+    /// The pods that the script deletes while the cluster's state stays as given. Each line has a
+    /// pod, its revision, and whether it is ready. The current revision is `new`.
     private func deleted(_ pods: [String]) throws -> [String] {
         let folder = FileManager.default.temporaryDirectory
             .appending(path: "holdfast-update-\(UUID().uuidString)").path
@@ -86,15 +86,17 @@ import Testing
         arguments: [
             (["a old True", "b old True", "c new True"], "b"),
             (["a new True", "b new True", "c new True"], nil),
-            // Another one is down, ends, or isn't there.
+            // Another pod is down, terminating, or missing.
             (["a old True", "b new False", "c new True"], nil),
             (["a old True", "b new True2026-12-23T10:00:00Z", "c new True"], nil),
             (["a old True", "c new True"], nil),
-            // An update that does not start is taken back, but not while two are down.
+            // An update that does not start is rolled back, but not while two pods are down.
             (["a new True", "b bad False", "c new True"], "b"),
             (["a new False", "b bad False", "c new True"], nil),
         ])
-    func restartsANodeOnlyWhileAllOthersAreReady(_ pods: [String], _ restarted: String?) throws {
+    func anUpdateRestartsANodeOnlyWhileAllOthersAreReady(_ pods: [String], _ restarted: String?)
+        throws
+    {
         #expect(try deleted(pods).first == restarted)
     }
 }

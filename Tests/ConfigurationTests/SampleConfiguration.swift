@@ -1,7 +1,7 @@
 import NodeDirectory
 import Primitives
 
-/// A configuration that is in order, to be changed key by key. Values are JSON.
+/// A valid configuration, to be changed key by key. Values are JSON.
 let sampleKeys: [String: String] = [
     "cluster_id": "\"00112233445566778899aabbccddeeff\"",
     "node_id": "2",
@@ -23,7 +23,7 @@ let sampleKeys: [String: String] = [
     """,
 ]
 
-/// So many members, of whom the second is the sample's own node.
+/// A list of `count` members, of which the second is the sample's own node.
 func sampleMembers(_ count: Int) -> String {
     let members = (1...count).map {
         """
@@ -34,7 +34,7 @@ func sampleMembers(_ count: Int) -> String {
     return "[\(members.joined(separator: ","))]"
 }
 
-/// Beside the configuration's own `/etc/holdfast/node.json`.
+/// The files other than the configuration's own `/etc/holdfast/node.json`.
 let sampleFiles: [String: String] = [
     "/etc/holdfast/../cluster-secret": "0123456789abcdef\n",
     "/etc/holdfast/hook": "fedcba9876543210",
@@ -62,7 +62,7 @@ func load(
     }
 }
 
-/// The error that the changed sample is refused with; nil when it is taken.
+/// The error for the changed sample, or nil if it is accepted.
 func refusal(
     _ changes: [String: String?], files: [String: String] = sampleFiles
 ) -> ConfigurationError? {

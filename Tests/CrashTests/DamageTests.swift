@@ -5,11 +5,11 @@ import Primitives
 import SystemIO
 import Testing
 
-/// Something has happened to one file of a node that was killed: a start either finds exactly what
-/// the log comes to, or refuses and names a file. It never goes on with another state.
-@Suite struct Damage {
+/// One file of a killed node is damaged. A start either recovers exactly the state that the log
+/// gives, or refuses and names a file. It never continues with a different state.
+@Suite struct DamageTests {
     @Test(arguments: Effort.damageSeeds)
-    func isFoundOrWithoutConsequence(_ seed: UInt64) throws {
+    func damageIsDetectedOrHarmless(_ seed: UInt64) throws {
         var node = try KilledNode(seed: seed)
         var random = PRNG(seed: seed)
         var tally = DamageTally()
@@ -28,10 +28,10 @@ import Testing
         Effort.report("damage, seed \(seed)", "\(tally)")
     }
 
-    /// Only this node is left: a new cluster begins with everything that its log gives, committed
-    /// or not; with one that is damaged at least with all that its shards' files have.
+    /// Only this node is left. A new cluster begins with everything in its log, committed or not.
+    /// If the log is damaged, it begins with at least everything in the shards' files.
     @Test(arguments: Effort.damageSeeds)
-    func ofALogLeavesWhatCanBeRead(_ seed: UInt64) throws {
+    func aNewClusterKeepsWhatCanBeReadOfALog(_ seed: UInt64) throws {
         var node = try KilledNode(seed: seed)
         let (whole, isEqual) = try node.successor(of: try node.folder { $1 })
         #expect(whole == node.logEnd && isEqual, "seed \(seed): \(whole) of \(node.logEnd)")
@@ -47,24 +47,23 @@ import Testing
         }
     }
 
-    /// `holdfast verify` finds nothing where there is nothing.
     @Test(arguments: Effort.damageSeeds)
-    func isNotFoundWhereThereIsNone(_ seed: UInt64) throws {
+    func verifyFindsNoDamageInSoundFiles(_ seed: UInt64) throws {
         let node = try KilledNode(seed: seed)
         let folder = try node.folder { $1 }
         let verification = try node.verification(of: folder.path)
         #expect(verification.isSound, "seed \(seed): \(verification.text)")
-        // Without the node, its files say themselves whose they are.
+        // The files identify their owner even without the node.
         let files = Verification(
             shards: "\(folder.path)/shards", log: "\(folder.path)/wal")
         #expect(files.isSound && files.digest == verification.digest, "\(files.text)")
     }
 }
 
-/// A node's files as a killed process has left them, with entries in the log that no shard has,
-/// and transactions in the WALs that no database has.
+/// A node's files as a killed process left them, with log entries that no shard has, and
+/// transactions in the WALs that no database has.
 private struct KilledNode {
-    /// By their path in the node's directory.
+    /// Keyed by their path in the node's directory.
     private(set) var files: [String: [UInt8]] = [:]
     private let promises: Promises
     private var history: History
@@ -96,8 +95,8 @@ private struct KilledNode {
     var logEnd: LogIndex { promises.log }
     var written: LogIndex { promises.written.max() ?? .zero }
 
-    /// What a cluster begins with that is made from such a directory, which must stay as it is.
-    /// - Returns: its first position, and whether its state is the one that the log has there.
+    /// Founds a cluster from such a directory, which must stay unchanged.
+    /// - Returns: its first position, and whether its state equals the log's at that position.
     mutating func successor(of folder: TemporaryFolder) throws -> (LogIndex, isEqual: Bool) {
         let heir = try TemporaryFolder(in: .memory)
         var configuration = try NodeFiles.directory("\(heir.path)/data").configuration
@@ -135,13 +134,13 @@ private struct KilledNode {
             }
             return judge(recovered)
         } catch {
-            // The other way round it may be: SQLite's own check reads pages that no start reads.
+            // The reverse is allowed, because SQLite's check reads pages that no start reads.
             if verification.isSound { return .differs("verify finds nothing, a start \(error)") }
             return .refused("\(error)", namesFile: "\(error)".contains("\(folder.path)/"))
         }
     }
 
-    /// The files in a folder of their own, each as `left` leaves it.
+    /// Copies the files into a new folder, each as `left` returns it.
     func folder(_ left: (String, [UInt8]) -> [UInt8]?) throws -> TemporaryFolder {
         let folder = try TemporaryFolder(in: .memory)
         for directory in ["wal", "shards"] {
@@ -155,7 +154,7 @@ private struct KilledNode {
         return folder
     }
 
-    /// What `holdfast verify` says, which must leave every file as it is.
+    /// The result of `holdfast verify`, which must leave every file unchanged.
     func verification(of path: String) throws -> Verification {
         let before = try contents(of: path)
         let verification = try Verification(

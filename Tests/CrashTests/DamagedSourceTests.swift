@@ -7,10 +7,10 @@ import Testing
 
 @testable import NodeDirectory
 
-/// A row has changed in the file of a node that runs. It doesn't notice, for it works from memory;
-/// whoever takes a copy must not get it.
-@Suite struct SnapshotsOfADamagedFile {
-    @Test func areNotMade() throws {
+/// A row has changed in the file of a running node. The node doesn't notice, because it works from
+/// memory, but the change must not get into a copy.
+@Suite struct DamagedSourceTests {
+    @Test func noSnapshotIsMadeOfADamagedFile() throws {
         let folder = try NodeFiles.makeFolder()
         var storage = try NodeStorage(
             try NodeFiles.recover(folder.path, on: PosixDisk()), seed: 1, instance: 0)
@@ -43,7 +43,7 @@ import Testing
         }
     }
 
-    /// - Returns: whether there was one.
+    /// - Returns: whether there was a hold to change.
     private func changeAHold(in file: String) throws -> Bool {
         var database: OpaquePointer?
         defer { sqlite3_close_v2(database) }

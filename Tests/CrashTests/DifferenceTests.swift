@@ -4,8 +4,8 @@ import SystemIO
 import Testing
 
 /// `holdfast state diff`: nodes that were stopped at different entries of one log.
-@Suite struct TwoNodesOfOneLog {
-    /// A node that has done so many steps of the seed's log, and ended in order.
+@Suite struct DifferenceTests {
+    /// A node that ran the given number of steps of the seed's log, and stopped cleanly.
     private func folder(steps: Int, instance: UInt64) throws -> TemporaryFolder {
         let folder = try TemporaryFolder(in: .memory)
         var disk = PosixDisk()
@@ -17,7 +17,7 @@ import Testing
         return folder
     }
 
-    @Test func areEqualOnceTheyAreAtOneEntry() throws {
+    @Test func twoNodesAreEqualOnceBroughtToTheSameEntry() throws {
         let folders = [try folder(steps: 150, instance: 1), try folder(steps: 400, instance: 2)]
         for (one, other) in [(0, 1), (1, 0)] {
             let difference = try StateDifference(

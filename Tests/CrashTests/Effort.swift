@@ -1,14 +1,14 @@
 import Foundation
 
-/// How much the crash tests try. `scripts/crash` asks for more than every run of the tests can.
+/// How much the crash tests try. `scripts/crash` asks for more than an ordinary run can afford.
 enum Effort {
-    /// From `HOLDFAST_CRASH_ITERATIONS`; one for the tests of every day.
+    /// From `HOLDFAST_CRASH_ITERATIONS`. An ordinary run does one.
     private static let iterations = number("HOLDFAST_CRASH_ITERATIONS", otherwise: 1)
     /// From `HOLDFAST_CRASH_SEED`: where the seeds begin.
     private static let firstSeed = number("HOLDFAST_CRASH_SEED", otherwise: 1)
 
     static let powerCutSeeds = seeds(2)
-    /// Of so many operations one is chosen at which power fails.
+    /// Power fails at one in this many operations.
     static let powerCutsOneIn: UInt64 = 4
     static let killSeeds = seeds(2)
     static let killsPerSeed: UInt64 = 4

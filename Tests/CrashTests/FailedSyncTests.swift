@@ -6,11 +6,11 @@ import Testing
 
 @testable import NodeDirectory
 
-/// A sync of a shard's file fails once; the node ends, as it must, starts again, and goes on.
-@Suite struct AFailedSyncOfAShard {
+/// A sync of a shard's file fails once. The node exits, as it must, then restarts and continues.
+@Suite struct FailedSyncTests {
     private static let seed: UInt64 = 3
 
-    /// Of a node that has sold for a while, with every row in its database.
+    /// The storage of a node that has sold for a while, with every row in its database.
     private static func storage(on disk: SharedDisk) throws -> NodeStorage<SharedDisk> {
         var disk = disk
         try NodeFiles.make(disk.medium.name, on: &disk)
@@ -21,9 +21,9 @@ import Testing
         return storage
     }
 
-    /// A backup, or a person, had read the file a moment before.
+    /// A backup or a person may have read the file a moment before.
     @Test(arguments: [true, false])
-    func takesNothingOnceTheNodeHasStartedAgain(_ wasRead: Bool) throws {
+    func aFailedShardSyncLosesNothingAfterARestart(_ wasRead: Bool) throws {
         let medium = Medium(SimulatedDisk())
         try medium.mount {
             let disk = SharedDisk(medium: medium)
@@ -41,7 +41,7 @@ import Testing
                 for _ in 0..<30 { try storage.stepWithoutCheckpoint() }
                 medium.failsNextSyncOf = "00.sqlite"
                 #expect(throws: StoreError.self) { try storage.store.shards[0].checkpoint() }
-                // The node ends, and closes its files.
+                // The node exits and closes its files.
             }
             var promises = Promises.none
             do {
@@ -50,7 +50,7 @@ import Testing
                 for shard in storage.store.shards {
                     #expect(try shard.checkpoint().outcome == .complete)
                 }
-                // From here on the log may be cut up to the smallest of these.
+                // From now on, the log may be cut up to the smallest of these.
                 promises = Promises(
                     log: storage.promises.log, written: storage.promises.written,
                     durable: storage.store.shards.map(\.durableIndex))
@@ -68,9 +68,9 @@ import Testing
         }
     }
 
-    /// The WAL's sync fails, the node ends and starts again; power fails while it copies the WAL.
+    /// The WAL's sync fails and the node restarts. Power then fails while it copies the WAL.
     @Test(arguments: [false, true])
-    func ofItsWALAndAPowerCutTakeNothing(_ fails: Bool) throws {
+    func aFailedWALSyncAndAPowerCutLoseNothing(_ fails: Bool) throws {
         let medium = Medium(SimulatedDisk())
         try medium.mount {
             let disk = SharedDisk(medium: medium)
@@ -82,7 +82,7 @@ import Testing
                     medium.failsNextSyncOf = "00.sqlite-wal"
                     #expect(throws: StoreError.self) { try storage.store.shards[0].checkpoint() }
                 }
-                // The process ends without closing anything, as by a second fault.
+                // The process ends without closing anything, as after a second fault.
                 medium.shared = [:]
                 try withExtendedLifetime(storage) {
                     let recovered = try NodeFiles.recover(medium.name, on: disk)
@@ -115,7 +115,7 @@ import Testing
     }
 
     /// The kernel may drop the pages that it failed to write. Closing must not copy what is left.
-    @Test func whileRowsAreWrittenLeavesTheWALForTheNextStart() throws {
+    @Test func aFailedSyncDuringAWriteLeavesTheWALForTheNextStart() throws {
         let medium = Medium(SimulatedDisk())
         try medium.mount {
             // A snapshot under way closes the file last.

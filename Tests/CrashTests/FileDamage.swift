@@ -1,12 +1,12 @@
 import Primitives
 
-/// What can happen to a file.
+/// The kinds of damage to a file.
 enum FileDamage: Hashable {
     case deleted
     case emptied
     case cut(bytes: Int)
     case flipped(bit: Int)
-    /// Two blocks of `blockBytes` have changed places.
+    /// Two blocks of `blockBytes` are swapped.
     case exchanged(Int, Int)
     /// A block reads as zeros.
     case zeroed(Int)
@@ -14,8 +14,8 @@ enum FileDamage: Hashable {
     /// SQLite's page, and the unit of most disks.
     private static let blockBytes = 4_096
 
-    /// Each kind for a file, those with a place at random ones. Half of the bits are in bytes that
-    /// are not zero: most of a log segment is.
+    /// Draws each kind of damage for a file, at random offsets where it has one. Half of the
+    /// flipped bits are in nonzero bytes, because most of a log segment is zeros.
     static func draw(_ count: Int, of bytes: [UInt8], _ random: inout PRNG) -> [FileDamage] {
         guard !bytes.isEmpty else { return [.deleted] }
         let used = bytes.indices.filter { bytes[$0] != 0 }
@@ -34,7 +34,7 @@ enum FileDamage: Hashable {
         return [.deleted, .emptied] + drawn
     }
 
-    /// What is left of the bytes; nil: no file.
+    /// The damaged bytes, or nil if the file is gone.
     func applied(to bytes: [UInt8]) -> [UInt8]? {
         var bytes = bytes
         switch self {
@@ -70,19 +70,18 @@ enum FileDamage: Hashable {
     }
 }
 
-/// What a start makes of damage.
+/// How a start responds to damage.
 enum DamageOutcome: Hashable, CustomStringConvertible {
-    /// Everything is as it was promised: the damage was where nothing depends on it, or the log
-    /// had what was lost.
+    /// Every promise is kept: nothing depended on the damaged bytes, or the log had what was lost.
     case recovered
-    /// Everything that is there is right, and the newest entries are gone.
+    /// Everything that remains is correct, but the newest entries are gone.
     case shorter(by: UInt64)
     case refused(String, namesFile: Bool)
-    /// Another state than the log's.
+    /// The state differs from the log's.
     case differs(String)
 
-    /// What the log's last segment has lost at its end, no other file tells of: an entry that is
-    /// not known to be committed, and is not there, might never have been written.
+    /// No other file reveals a loss at the end of the log's last segment. A missing entry that is
+    /// not known to be committed might never have been written.
     func isAcceptable(for damage: FileDamage, newestSegment: Bool) -> Bool {
         switch self {
         case .recovered: true
@@ -115,7 +114,7 @@ enum DamageOutcome: Hashable, CustomStringConvertible {
     }
 }
 
-/// How often damage of each kind in each kind of file had which outcome.
+/// Counts outcomes by kind of damage and kind of file.
 struct DamageTally: CustomStringConvertible {
     private var counts: [String: Int] = [:]
     private(set) var refusals = 0

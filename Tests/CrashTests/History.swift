@@ -4,8 +4,8 @@ import Primitives
 import Raft
 import Simulation
 
-/// What a seed's log comes to: every shard's rows, and its position, after each entry. Neither
-/// SQLite nor a file had a part in it.
+/// The state that a seed's log gives: every shard's rows and position after each entry. It is
+/// computed without SQLite or any file.
 struct History {
     private(set) var entries: [Entry] = []
     private var positions: [[ShardPosition]] = []
@@ -14,7 +14,7 @@ struct History {
     private var inventory = Inventory(shardCount: Workload.shardCount)
     private var shards: [ShardID] { inventory.shards }
 
-    /// Before the seed's first entry.
+    /// The state before the seed's first entry.
     init(seed: UInt64) {
         workload = Workload(seed: seed)
         tables = [
@@ -25,7 +25,7 @@ struct History {
         notePositions()
     }
 
-    /// Goes on up to the entry at `index`.
+    /// Continues up to the entry at `index`.
     mutating func extend(to index: LogIndex) throws {
         while entries.count < index.rawValue {
             let entry = workload.next()
@@ -48,7 +48,7 @@ struct History {
         positions.append(shards.map { [inventory] in inventory.position(of: $0) })
     }
 
-    /// The shard's rows once everything up to `index` was applied; nil beyond the history's end.
+    /// The shard's rows after applying everything up to `index`, or nil past the history's end.
     func rows(of shard: ShardID, at index: LogIndex) -> ShardRows? {
         guard let place = shards.firstIndex(of: shard), index.rawValue < tables.count else {
             return nil
@@ -56,11 +56,11 @@ struct History {
         return ShardRows(tables[Int(index.rawValue)][place].image())
     }
 
-    /// Every shard's position once everything up to `index` was applied.
+    /// Every shard's position after applying everything up to `index`.
     func positions(at index: LogIndex) -> [ShardPosition] { positions[Int(index.rawValue)] }
 }
 
-/// All that an image holds, put into one order, so that images can be compared.
+/// Everything in an image, in a canonical order, so that images can be compared.
 struct ShardRows: Equatable {
     private struct Seats: Hashable {
         var event: UInt32
@@ -93,7 +93,7 @@ struct ShardRows: Equatable {
         webhooks = image.webhooks.sorted { $0.content.bodyHash < $1.content.bodyHash }
     }
 
-    /// The names of the tables in which two differ.
+    /// The names of the tables that differ.
     func differences(from other: ShardRows) -> [String] {
         let comparisons = [
             ("index", appliedIndex == other.appliedIndex), ("meta", stated == other.stated),

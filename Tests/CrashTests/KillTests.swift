@@ -6,16 +6,16 @@ import Testing
 
 @testable import NodeDirectory
 
-/// A process at work on real files is killed at a moment that nothing in it chose: life after life,
-/// each from what the one before has left.
-@Suite(.serialized) struct AKill {
+/// A process that works on real files is killed at an arbitrary moment, again and again. Each run
+/// starts from what the previous one left.
+@Suite(.serialized) struct KillTests {
     @Test(arguments: Effort.killSeeds)
-    func takesNothingThatTheKernelHad(_ seed: UInt64) async throws {
+    func aKillLosesNothingThatTheKernelHad(_ seed: UInt64) async throws {
         let folder = try NodeFiles.makeFolder()
         let path = folder.path
         var history = History(seed: seed)
         for instance in 0..<4 * Effort.killsPerSeed {
-            // On a busy machine all of them may end in their start: then more follow, longer ones.
+            // On a busy machine, all runs may die during startup. Then longer runs follow.
             if instance >= Effort.killsPerSeed, try DoomedProcess.promises(in: path).log > .zero {
                 break
             }
@@ -36,10 +36,10 @@ import Testing
 
 /// The process that is killed.
 enum DoomedProcess {
-    /// Some lives end in their start, most at work.
+    /// Some runs are killed during startup, and most while working.
     private static let lifeMicrosecondsMax: UInt64 = 400_000
 
-    /// Works until it is killed. The file `promises` says what was promised.
+    /// Works until it is killed. The file `promises` records what was promised.
     static func live(in path: String, seed: UInt64, instance: UInt64) throws {
         var random = PRNG(seed: mix64(seed) &+ instance)
         let isExtra = instance >= Effort.killsPerSeed
@@ -66,7 +66,7 @@ enum DoomedProcess {
         return writer.bytes
     }
 
-    /// What the newest life to get that far has promised.
+    /// The promises of the latest run that got far enough to record them.
     static func promises(in path: String) throws -> Promises {
         var promises = Promises.none
         guard let bytes = FileManager.default.contents(atPath: "\(path)/promises"), !bytes.isEmpty

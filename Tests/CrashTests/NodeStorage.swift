@@ -8,12 +8,12 @@ import Wire
 
 @testable import NodeDirectory
 
-/// A node's storage at work, without its network: entries go into the log, and rows behind them
-/// into the shards' files, in the order that a node keeps. What is done when follows from the seed.
+/// A working node's storage, without its network. Entries go into the log, and then rows into the
+/// shards' files, in the same order as in a node. The seed decides what is done when.
 struct NodeStorage<D: Disk> {
     private(set) var log: WriteAheadLog<D>
     let store: SeatStore
-    /// What this node knows that the disk has to keep.
+    /// The data that this node knows the disk must keep.
     private(set) var promises: Promises
     private var inventory: Inventory
     private var workload: Workload
@@ -23,8 +23,8 @@ struct NodeStorage<D: Disk> {
     /// Rows that wait until their entries are safe.
     private var staged: [(index: LogIndex, deltas: [ShardDelta])] = []
 
-    /// Goes on from what a start has found.
-    /// - Parameter life: tells the doings of one life of the process from those of another.
+    /// Continues from what a start recovered.
+    /// - Parameter instance: distinguishes one run of the process from another.
     init(_ recovered: RecoveredNode<D>, seed: UInt64, instance: UInt64) throws {
         log = recovered.log
         inventory = recovered.inventory
@@ -35,7 +35,7 @@ struct NodeStorage<D: Disk> {
         promises = Promises(
             log: appended, written: store.shards.map(\.appliedIndex),
             durable: store.shards.map(\.durableIndex))
-        // Beyond what the shards knew to be committed the entries are applied as they come.
+        // Entries beyond what the shards knew to be committed are applied as they arrive.
         for _ in 0..<appended.rawValue {
             let entry = workload.next()
             if entry.index > inventory.smallestAppliedIndex { try inventory.replay(entry) }
@@ -47,10 +47,10 @@ struct NodeStorage<D: Disk> {
         return store
     }
 
-    /// One thing of those that a node's threads do.
+    /// Does one of the things that a node's threads do.
     mutating func step() throws { try step(random.next(below: 20)) }
 
-    /// The same, but nothing is moved from a WAL into its database.
+    /// Like `step`, but moves nothing from a WAL into its database.
     mutating func stepWithoutCheckpoint() throws { try step(random.next(below: 17)) }
 
     private mutating func step(_ choice: UInt64) throws {
@@ -107,7 +107,7 @@ struct NodeStorage<D: Disk> {
         }
     }
 
-    /// States in the log that all of it was synced, as a node does within 20 ms.
+    /// Records in the log that all of it was synced, as a node does within 20 ms.
     mutating func rest() throws {
         try sync()
         try log.appendIdleMark()
@@ -119,22 +119,22 @@ struct NodeStorage<D: Disk> {
     }
 }
 
-/// What a disk has to keep, as its node knows it at a moment.
+/// The data that a disk must keep, as far as its node knows at one moment.
 struct Promises {
     /// Entries up to here were acknowledged as durable.
     var log: LogIndex
-    /// What each shard's last transaction brought it to: a dead process does not take it back.
+    /// Each shard's position after its last transaction. It survives the process's death.
     var written: [LogIndex]
-    /// What each shard's last complete checkpoint covers: a power cut does not take it back.
+    /// Each shard's position at its last complete checkpoint. It survives a power cut.
     var durable: [LogIndex]
 
-    /// Of a node that has just been made.
+    /// The promises of a new node.
     static let none = Promises(
         log: .zero, written: [LogIndex](repeating: .zero, count: Workload.shardCount + 1),
         durable: [LogIndex](repeating: .zero, count: Workload.shardCount + 1))
 }
 
-/// What was found after a crash and must not have been.
+/// Something that must not be found after a crash.
 struct CrashFailure: Error, CustomStringConvertible {
     let description: String
     init(_ description: String) { self.description = description }

@@ -6,9 +6,9 @@ import Testing
 
 @testable import NodeDirectory
 
-/// Power fails at any operation of a node's storage, log and SQLite on one simulated disk: of what
-/// was not synced any sector and any name is lost or kept.
-@Suite struct APowerCut {
+/// Power fails at any operation of a node's storage, with log and SQLite on one simulated disk.
+/// Each unsynced sector and file name may be lost or kept.
+@Suite struct PowerCutTests {
     /// The disk as it was when the power failed.
     private struct Moment {
         var disk: SimulatedDisk
@@ -18,10 +18,10 @@ import Testing
     private static let lives: UInt64 = 3
     private static let stepsPerLife = 120
 
-    /// Several lives, each from what a power cut has left of the one before. Power cuts at many
-    /// operations of each are looked at, starts included; the last one is suffered.
+    /// Several runs, each starting from what a power cut left of the previous one. Power cuts at
+    /// many operations of each run are checked, including startup. The last one takes effect.
     @Test(arguments: Effort.powerCutSeeds)
-    func takesNothingThatWasPromisedAndMakesNothingUp(_ seed: UInt64) throws {
+    func aPowerCutLosesNothingPromisedAndInventsNothing(_ seed: UInt64) throws {
         var random = PRNG(seed: seed)
         let medium = Medium(SimulatedDisk())
         try medium.mount {
@@ -81,9 +81,9 @@ import Testing
         try history.check(recovered, store, after: .ofTheMachine, promises)
     }
 
-    /// Either there is no node yet, which a start says, or a whole one.
+    /// Either a start reports that there is no node yet, or the node is complete.
     @Test(arguments: UInt64(0)..<6)
-    func duringAnInitialisationLeavesNoNodeOrAWholeOne(_ seed: UInt64) throws {
+    func aPowerCutDuringInitialisationLeavesNoNodeOrAWholeOne(_ seed: UInt64) throws {
         var random = PRNG(seed: seed)
         let medium = Medium(SimulatedDisk())
         try medium.mount {

@@ -6,7 +6,7 @@ import Storage
 import SystemIO
 import Wire
 
-/// Whom the files belong to.
+/// The files of the node under test, and their owner.
 enum NodeFiles {
     static let identity = DirectoryIdentity(
         node: NodeIdentity(
@@ -21,7 +21,7 @@ enum NodeFiles {
     /// Small, so that a log has several.
     static let segmentBytes = 16_384
 
-    /// The node's directory at a path of this machine, or of a simulated one.
+    /// The node's directory at a real or a simulated path.
     static func directory(_ path: String) throws -> DataDirectory {
         var configuration = try NodeConfiguration(file: "\(path)/config.json") {
             path throws(DiskError) in
@@ -51,7 +51,7 @@ enum NodeFiles {
         try directory.make(identity, &disk)
     }
 
-    /// A folder of this machine with an empty log and empty shards.
+    /// A real folder with an empty log and empty shards.
     static func makeFolder() throws -> TemporaryFolder {
         let folder = try TemporaryFolder()
         var disk = PosixDisk()
@@ -59,7 +59,7 @@ enum NodeFiles {
         return folder
     }
 
-    /// What a start of the node finds.
+    /// Recovers the files as a starting node does.
     static func recover<D: Disk>(_ path: String, on disk: D) throws -> RecoveredNode<D> {
         try RecoveredNode(try directory(path), identity, on: disk)
     }
@@ -67,17 +67,17 @@ enum NodeFiles {
 
 /// Which promises a crash leaves in force.
 enum Crash {
-    /// The process was killed: what it had given to the kernel is there.
+    /// The process was killed. Everything that it gave to the kernel survives.
     case ofTheProcess
-    /// The power failed: what it had synced is there.
+    /// The power failed. Everything that was synced survives.
     case ofTheMachine
-    /// Something was damaged: nothing is promised but that what is there is right.
+    /// Something was damaged. The only promise is that what remains is correct.
     case ofTheMedium
 }
 
 extension History {
-    /// Holds what a start has found against what the seed's log comes to.
-    /// - Returns: the last entry that the log has.
+    /// Compares what a start recovered with the state that the seed's log gives.
+    /// - Returns: the last entry in the log.
     @discardableResult
     mutating func check<D: Disk>(
         _ recovered: RecoveredNode<D>, _ store: SeatStore, after crash: Crash,
@@ -86,7 +86,7 @@ extension History {
         try extend(to: recovered.log.last.index)
         var log = recovered.log
         let found = try log.read(from: log.base.index.next, bytesMax: .max)
-        // A log that has lost its oldest segment is one that was cut there.
+        // A log that has lost its oldest segment looks as if it was cut there.
         let expected = entries.dropFirst(Int(log.base.index.rawValue))
         guard found.elementsEqual(expected.prefix(found.count)) else {
             throw CrashFailure("the log's entries are others")

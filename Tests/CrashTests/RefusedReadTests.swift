@@ -10,9 +10,9 @@ import Testing
 
 @testable import NodeDirectory
 
-/// The disk refuses one read of a shard's file, and works again.
-@Suite struct AReadThatIsRefusedOnce {
-    @Test func isNoDamage() throws {
+/// The disk refuses one read of a shard's file, and then works again.
+@Suite struct RefusedReadTests {
+    @Test func aReadThatFailsOnceIsNotTakenForDamage() throws {
         let folder = try NodeFiles.makeFolder()
         let refused = try RefusedRead(of: "\(folder.path)/shards/00.sqlite")
         let logger = Logger(level: .error, node: nil, now: { .zero }, sink: { _ in })
@@ -23,7 +23,7 @@ import Testing
 }
 
 /// One sector of the log can't be read any more.
-@Suite struct ASectorOfTheLog {
+@Suite struct UnreadableSectorTests {
     /// A node that has sold for a while, with every row in its databases, and its log's files.
     private func withStorage(
         _ body: (Medium, SharedDisk, [String]) throws -> Void
@@ -46,7 +46,7 @@ import Testing
     }
 
     @Test(arguments: [100, 5_000])
-    func thatNobodyNeedsAnyMoreKeepsNoNodeFromStarting(_ offset: Int) throws {
+    func anUnneededBadSectorDoesNotPreventStartup(_ offset: Int) throws {
         try withStorage { medium, disk, files in
             medium.disk.faults.unreadable = (files[0], offset)
             let recovered = try NodeFiles.recover(medium.name, on: disk)
@@ -55,7 +55,7 @@ import Testing
         }
     }
 
-    @Test func thatIsNeededIsNamed() throws {
+    @Test func aNeededBadSectorIsNamedInTheError() throws {
         try withStorage { medium, disk, files in
             let newest = files[files.count - 1]
             medium.disk.faults.unreadable = (newest, 600)
@@ -67,8 +67,8 @@ import Testing
     }
 }
 
-/// Has SQLite's next read of a file fail, from the third page on: the first two it reads before it
-/// looks for damage. For as long as the value lives SQLite reads by way of it
+/// Makes SQLite's next read of a file fail, from the third page on, because SQLite reads the first
+/// two before it looks for damage. SQLite reads through this value for as long as it lives
 /// (sqlite.org/c3ref/vfs.html, `xSetSystemCall`).
 private final class RefusedRead {
     /// The file whose next read fails.

@@ -1,11 +1,11 @@
 import Foundation
 
-/// A folder of a test's own, gone with the value.
+/// A folder for one test, which is deleted with the value.
 final class TemporaryFolder {
-    /// Where it lies.
+    /// Where the folder is created.
     enum Place {
         case disk
-        /// Where the machine has such a folder: syncing costs nothing there.
+        /// In memory, if the machine has such a folder, because syncing is free there.
         case memory
     }
 

@@ -4,9 +4,9 @@ import Primitives
 import Raft
 import Wire
 
-/// The entries of a log, one after the other, as a seed has them: venues and events, holds of few
-/// seats by many, payments with every end, webhooks, and time that passes. Most commands take
-/// effect; some are refused, as in life.
+/// Generates a log's entries from a seed: venues and events, many buyers holding few seats,
+/// payments with every outcome, webhooks, and passing time. Most commands take effect, and some are
+/// refused, as in a real sale.
 struct Workload {
     static let shardCount = 2
     private static let seatsPerEvent: UInt64 = 24
@@ -37,7 +37,7 @@ struct Workload {
 
     private static let venue = VenueID.derived(owner: "organizer", key: "arena")
 
-    /// The entry that follows.
+    /// The next entry.
     mutating func next() -> Entry {
         index = index.next
         now = now + Milliseconds(Int64(random.next(below: 900)))
@@ -146,7 +146,7 @@ struct Workload {
             KeepWebhook(provider: "simulated", bodyHash: hash, body: bytes(count: 300)))
     }
 
-    /// Of a venue that is never sealed.
+    /// A part of a venue that is never sealed.
     private mutating func part() -> SystemCommand {
         .importVenuePart(
             ImportVenuePart(
@@ -163,7 +163,7 @@ struct Workload {
         return drawn << 64 | UInt128(random.next())
     }
 
-    /// Mostly one of the newest.
+    /// Picks an element, usually one of the newest.
     private mutating func pick<Element>(_ elements: [Element]) -> Element? {
         let eligible = random.next(below: 4) == 0 ? elements[...] : elements.suffix(8)
         guard !eligible.isEmpty else { return nil }

@@ -1,4 +1,4 @@
-/// Something that has to hold for every input, and does not for this one.
+/// A property that must hold for every input, but fails for this one.
 package struct BrokenProperty: Error, Hashable, Sendable, CustomStringConvertible {
     package let description: String
     package init(_ description: String) { self.description = description }
@@ -11,7 +11,7 @@ func require(
     if !condition { throw BrokenProperty(property()) }
 }
 
-/// The value, which has to be there.
+/// Unwraps the value, or throws.
 func require<Value>(
     _ value: Value?, _ property: @autoclosure () -> String
 ) throws(BrokenProperty) -> Value {

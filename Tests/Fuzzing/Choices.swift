@@ -1,8 +1,8 @@
 import Primitives
 
-/// An input read as a list of decisions, for targets whose bytes no mutation would get past a
-/// checksum or a signature. Behind its end every decision is zero, so that a short input is a
-/// simple case and any prefix of an input is one.
+/// An input read as a list of decisions, for targets where no mutation would get past a checksum or
+/// a signature. Past its end every decision is zero, so a short input is a simple case, and any
+/// prefix of an input is a valid input.
 struct Choices {
     private var rest: ArraySlice<UInt8>
 
@@ -12,7 +12,7 @@ struct Choices {
 
     mutating func byte() -> UInt8 { rest.popFirst() ?? 0 }
 
-    /// Below `bound`, which is 1…256.
+    /// A number below `bound`, which must be in 1…256.
     mutating func number(below bound: Int) -> Int { Int(byte()) % bound }
 
     mutating func number16() -> Int { Int(byte()) << 8 | Int(byte()) }
@@ -24,7 +24,7 @@ struct Choices {
     /// True for one byte in four.
     mutating func seldom() -> Bool { byte() >= 192 }
 
-    /// The next bytes, as many as there are.
+    /// The next `count` bytes, or as many as are left.
     mutating func bytes(atMost count: Int) -> [UInt8] {
         let taken = rest.prefix(count)
         rest = rest.dropFirst(count)
@@ -48,6 +48,6 @@ extension [UInt8] {
         return pieces
     }
 
-    /// Every byte a piece of its own.
+    /// Each byte as a separate piece.
     var singleBytes: [[UInt8]] { map { [$0] } }
 }

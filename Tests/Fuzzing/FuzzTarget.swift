@@ -1,12 +1,12 @@
-/// Whether an input meant something to what read it: tests see by it that a target's properties
-/// are reached at all.
+/// Whether an input meant something to the code that read it. Tests use this to check that a
+/// target's properties are reached at all.
 package enum Verdict: Hashable, Sendable {
     case accepted
     case refused
 }
 
-/// What reads bytes from outside, one name each. Everything about a target is a plain function of
-/// an input: libFuzzer calls it, and so do the unit tests.
+/// Names each piece of code that reads bytes from outside. A target is a plain function of an
+/// input, so both libFuzzer and the unit tests can call it.
 package enum FuzzTarget: String, CaseIterable, Sendable {
     case request
     case response
@@ -22,7 +22,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case node
     case api
 
-    /// Reads the input and checks what must hold for any. It may also trap; that is a finding too.
+    /// Reads the input and checks the properties that must always hold. A trap is a finding too.
     @discardableResult
     package func check(_ input: [UInt8]) throws(BrokenProperty) -> Verdict {
         switch self {

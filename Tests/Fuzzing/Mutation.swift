@@ -1,12 +1,12 @@
 package import Primitives
 
-/// Inputs near to others, from a seed: what a fuzzer does, without its view of the code.
+/// Mutates inputs from a seed, as a fuzzer does, but without coverage feedback.
 package struct Mutator: Sendable {
     private var random: PRNG
     private let inputs: [[UInt8]]
     private let bytesMax: Int
 
-    /// Inputs near to these, which must be some.
+    /// Mutates these inputs. There must be at least one.
     package init(_ inputs: [[UInt8]], bytesMax: Int, random: PRNG) {
         invariant(!inputs.isEmpty, "nothing to mutate")
         self.inputs = inputs
@@ -24,7 +24,7 @@ package struct Mutator: Sendable {
     private mutating func anyInput() -> [UInt8] { inputs[random.next(in: 0...inputs.count - 1)] }
 
     private mutating func anyByte() -> UInt8 {
-        // Bytes at the borders of what integers hold find more than others do.
+        // Bytes at the limits of integer types find more bugs than others do.
         let borders: [UInt8] = [0, 1, 0x7F, 0x80, 0xFE, 0xFF]
         return random.next(below: 3) == 0
             ? borders[random.next(in: 0...borders.count - 1)]

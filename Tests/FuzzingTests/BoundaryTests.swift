@@ -2,12 +2,12 @@ import Fuzzing
 import Testing
 
 struct BoundaryTests {
-    /// A lone node without a payment program refuses every request of these.
+    /// A single node without a payment program refuses every request to these calls.
     private static let refused = [
         "backup", "killNode", "readPaymentForm", "removeMember", "transferLeadership",
     ]
 
-    @Test(arguments: BoundarySweep.calls) func noBoundaryValueEndsANode(call: String) throws {
+    @Test(arguments: BoundarySweep.calls) func noBoundaryValueCrashesANode(call: String) throws {
         let sweep = try BoundarySweep(of: call, carryingOnAfter: 16)
         #expect(sweep.acceptedCount < sweep.requestCount)
         #expect(

@@ -1,7 +1,7 @@
 import Fuzzing
 import Primitives
 
-/// An input that once broke something, and what that was. `scripts/fuzz` prints the line to add.
+/// An input that once broke something, and what it broke. `scripts/fuzz` prints the line to add.
 struct Finding: Sendable {
     let target: FuzzTarget
     let input: [UInt8]
@@ -17,12 +17,12 @@ struct Finding: Sendable {
     }
 
     static let all = [
-        // A refund that was made, in the form for all else that is said of one: it had two.
+        // A successful refund, encoded in the form for its other statuses: it had two encodings.
         Finding(
             .commands, "01060005000000000000002300050100000000000000000000000000d600017200"),
-        // A forward of a request that HTTP/1.0 allows to be without Host: the leader refused it.
+        // A forwarded HTTP/1.0 request, which may omit Host: the leader refused it.
         Finding(.request, text: "GET / HTTP/1.0\r\n\r\n"),
-        // With as many headers as are allowed, and no length: the forward's own was one too many.
+        // The maximum of headers and no length: the forward's own length header was one too many.
         Finding(
             .request,
             text: "GET / HTTP/1.1\r\nHost:\r\n" + String(repeating: "A:\r\n", count: 99) + "\r\n"),
@@ -31,13 +31,13 @@ struct Finding: Sendable {
             .frames,
             "0228002c040000000000000000000000011b474554202f20485454502f312e310d0a486f73743a20"
                 + "610d0a583a012f00"),
-        // A forwarded 204 with a body: writing it ended the node.
+        // A forwarded 204 with a body: writing it crashed the node.
         Finding(.frames, "0328001204000000000000000000000001cc00007b7d"),
         // A forwarded answer with a length of its own: its reader closed the connection.
         Finding(
             .frames,
             "0328002304000000000000000000000001c800010e636f6e74656e742d6c656e67746801317b7d"),
-        // An entry behind the last index that is allowed.
+        // An entry beyond the largest allowed index.
         Finding(
             .frames,
             "012800320303000000000000000100000000000000ffffffffffffff7f09000000000000000100000003"

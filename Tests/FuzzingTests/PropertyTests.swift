@@ -2,15 +2,15 @@ import Fuzzing
 import Primitives
 import Testing
 
-/// Every target's properties over its seeds, what they once failed for, and thousands of inputs
-/// near to both.
+/// Checks every target's properties on its seeds, on past findings, and on thousands of mutations
+/// of both.
 struct PropertyTests {
-    @Test(arguments: FuzzTarget.allCases) func holdForInputsNearToSeeds(target: FuzzTarget) {
+    @Test(arguments: FuzzTarget.allCases) func propertiesHoldForMutatedSeeds(target: FuzzTarget) {
         let findings = Finding.all.filter { $0.target == target }.map(\.input)
         var mutator = Mutator(
             target.seeds + findings, bytesMax: target.inputBytesMax, random: PRNG(seed: 1))
         var verdicts: Set<Verdict> = []
-        // Each of its inputs has a node of its own.
+        // Each input of the API target needs its own node.
         for _ in 0..<(target == .api ? 200 : 2_000) {
             let input = mutator.next()
             do throws(BrokenProperty) {
@@ -24,13 +24,13 @@ struct PropertyTests {
         #expect(verdicts == [.accepted, .refused])
     }
 
-    @Test(arguments: FuzzTarget.allCases) func areReachedFromTheSeeds(target: FuzzTarget) throws {
+    @Test(arguments: FuzzTarget.allCases) func seedsReachTheProperties(target: FuzzTarget) throws {
         let verdicts = try target.seeds.map { seed in try target.check(seed) }
         #expect(verdicts.contains(.accepted))
         #expect(target.seeds.allSatisfy { $0.count <= target.inputBytesMax })
     }
 
-    @Test(arguments: Finding.all.indices) func holdForWhatTheyOnceFailed(number: Int) {
+    @Test(arguments: Finding.all.indices) func propertiesHoldForPastFindings(number: Int) {
         let finding = Finding.all[number]
         #expect(!finding.input.isEmpty)
         #expect(throws: Never.self) { try finding.target.check(finding.input) }

@@ -7,9 +7,9 @@ import Storage
 
 @testable import Fuzzing
 
-/// What the properties rely on besides the code that they are about.
+/// The support code that the properties rely on.
 struct SupportTests {
-    @Test func aMutatorRepeatsItselfAndKeepsToItsLength() {
+    @Test func aMutatorIsDeterministicAndKeepsItsLengthLimit() {
         let seeds: [[UInt8]] = [[1, 2, 3, 4], Array(repeating: 9, count: 30)]
         var mutators = (0..<2).map { _ in
             Mutator(seeds, bytesMax: 20, random: PRNG(seed: 7))
@@ -33,7 +33,7 @@ struct SupportTests {
         #expect(bytes.singleBytes.count == 256)
     }
 
-    @Test func decisionsBehindTheEndAreZero() {
+    @Test func decisionsPastTheEndAreZero() {
         var choices = Choices([5, 1, 2, 200])
         #expect(choices.number(below: 3) == 2)
         #expect(choices.number16() == 0x102)
@@ -45,7 +45,7 @@ struct SupportTests {
         #expect(choices.number64() == 0)
     }
 
-    @Test func aFrameMadeByHandIsTheCodecsOwn() {
+    @Test func aHandBuiltFrameMatchesTheCodecs() {
         let heartbeat = Message.heartbeat(
             Heartbeat(term: Term(3), commit: LogIndex(9), round: ReadRound(5)))
         var encoded: [UInt8] = []
@@ -57,7 +57,7 @@ struct SupportTests {
         #expect(FrameBytes.first(in: (encoded + [1, 2, 3])[...]) == encoded)
     }
 
-    @Test func theChainOfARealLogIsFoundByHand() throws {
+    @Test func theIndependentReaderFindsARealLogsChain() throws {
         var disk = SimulatedDisk()
         try disk.makeDirectory("node-1")
         try WriteAheadLog.create(
@@ -78,7 +78,7 @@ struct SupportTests {
         #expect(
             LogBytes.chain(in: bytes, number: 1).entries == entries.map(LogBytes.body(of:)))
         #expect(LogBytes.chain(in: bytes, number: 2).entries.isEmpty)
-        // The third entry's data; it and what follows are lost.
+        // Damages the third entry's data. That entry and those after it are lost.
         let third = LogBytes.body(of: entries[2])
         let place = try #require(bytes.indices.first { bytes[$0...].starts(with: third) })
         bytes[place + 17] ^= 1
@@ -98,7 +98,7 @@ struct SupportTests {
         #expect(crafted.chainedEntries.count == 4)
     }
 
-    @Test func whatDoesNotHoldIsThrown() {
+    @Test func requireThrowsUnlessItsConditionHolds() {
         #expect(throws: BrokenProperty("so")) { try require(false, "so") }
         #expect(throws: BrokenProperty("there")) { try require(Int?.none, "there") }
         #expect(throws: Never.self) { try require(true, "so") }

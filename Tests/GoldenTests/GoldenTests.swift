@@ -1,11 +1,11 @@
 import Testing
 
-/// Scenarios with their expected traces, in `Scripts`; `README.md` beside this file explains their
-/// language. `HOLDFAST_REWRITE_GOLDEN=1 scripts/test --filter GoldenTests` writes what is printed
-/// now into the files, to be read as a diff before it is committed.
+/// Scenarios with their expected traces, in `Scripts`. `README.md` beside this file explains their
+/// language. `HOLDFAST_REWRITE_GOLDEN=1 scripts/test --filter GoldenTests` writes the current
+/// output into the files. Read the diff before you commit it.
 @Suite struct GoldenTests {
     @Test(arguments: ScriptFolder.scripts)
-    func theTraceIsAsWritten(_ path: String) throws {
+    func eachScriptPrintsItsRecordedTrace(_ path: String) throws {
         let text = try ScriptFolder.read(path)
         let script = Script(text)
         let (played, violations) = try script.played()

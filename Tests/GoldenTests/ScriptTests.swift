@@ -16,7 +16,7 @@ import Testing
 
         """
 
-    @Test func aPlayedScriptKeepsEverythingButWhatIsPrinted() throws {
+    @Test func playingAScriptReplacesOnlyItsOutput() throws {
         let wrong = Self.text.replacing("leader            t1", with: "candidate\nand more")
         #expect(Script(wrong).text == wrong)
         let (played, violations) = try Script(wrong).played()
@@ -50,12 +50,12 @@ import Testing
         ("> nodes 1\n> hold k Z-1", "line 2: no seat `Z-1`"),
         ("> nodes 1\n> sell k A-1", "line 2: no command `sell`"),
     ])
-    func whatAScriptCannotMeanIsSaidWithItsLine(_ text: String, _ message: String) {
+    func aScriptErrorNamesItsLine(_ text: String, _ message: String) {
         let error = #expect(throws: ScriptError.self) { try Script(text).played() }
         #expect(error?.message.hasPrefix(message) == true, "\(error?.message ?? "")")
     }
 
-    @Test func aFileOutsideOfTheTwoFoldersIsAnOrphan() {
+    @Test func aFileOutsideTheTwoFoldersIsNotAScript() {
         #expect(ScriptFolder.isScript("Raft/figure-8.txt"))
         for path in ["figure-8.txt", "Raft/Old/a.txt", "Raft/a.text", "Wire/a.txt", "Raft/A b.txt"]
         {
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    @Test func aDifferenceIsShownWithItsSurroundings() {
+    @Test func aDifferenceIsShownWithContext() {
         let expected = (1...9).map { "line \($0)" }
         var actual = expected
         actual[4] = "another"
@@ -82,7 +82,7 @@ import Testing
                 """)
     }
 
-    @Test func runsOfEntriesAreDrawnTogether() throws {
+    @Test func theLogTableShowsEachEntrysTerm() throws {
         let script = Script(
             "> raft 2\n> given 1 terms=1,1,2,3,3\n> given 2 terms=1\n> elect 1\n> log")
         let printed = try script.played().script.steps.last?.printed

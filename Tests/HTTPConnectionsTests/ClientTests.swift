@@ -5,9 +5,9 @@ import Primitives
 import SystemIO
 import Testing
 
-/// What a client's user learns of each request, whatever the server does.
+/// The outcome that a client reports for each request, whatever the server does.
 struct ClientTests {
-    /// Until the client has looked at its deadlines.
+    /// Long enough for the client to check its deadlines.
     private let sweep = Milliseconds(51)
     private let ok = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
 
@@ -48,7 +48,7 @@ struct ClientTests {
     @Test func oneRequestTooManyIsNotSent() throws {
         let server = try ScriptedServer(connectionsMax: 1, waitingMax: 2)
         for number in 1...3 { try server.send(.get, "/\(number)") }
-        // Not before `send` has returned.
+        // The completion is not called before `send` returns.
         #expect(server.outcomes.isEmpty)
         try server.turn { server.outcomes.count == 1 }
         #expect(server.labels == ["not sent"])
@@ -72,8 +72,8 @@ struct ClientTests {
         #expect(client.requestsUnderWay == 0)
     }
 
-    /// Nobody listens at one of the others, and a link-local one without its scope is no place.
-    @Test func aServerIsFoundWhicheverOfItsAddressesItHas() throws {
+    /// Nobody listens at one other address, and a link-local one without a scope is unreachable.
+    @Test func aClientTriesEachOfTheServersAddresses() throws {
         let closed = try ListeningSocket(at: .ipv4(0x7F02_0003, port: 0)).address
         let server = try ScriptedServer(
             after: [closed, .ipv6(high: 0xFE80 << 48, low: 1, port: 1)], connectionsMax: 2)
@@ -92,7 +92,7 @@ struct ClientTests {
         #expect(server.outcomes.isEmpty)
         try server.pass(sweep)
         #expect(server.labels == ["timed out"])
-        // The late answer must not be the next request's.
+        // The late answer must not be taken for the next request's.
         try server.peers[0].send("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nlate")
         try server.send()
         try server.turn { server.peers.count == 2 && !server.peers[1].text.isEmpty }
@@ -112,7 +112,7 @@ struct ClientTests {
         #expect(server.client?.requestsUnderWay == 1)
     }
 
-    @Test func waitingForAConnectionTakesNothingFromTheResponsesTimeout() throws {
+    @Test func waitingForAConnectionDoesNotShortenTheResponseTimeout() throws {
         let server = try ScriptedServer(connectionsMax: 1)
         for _ in 1...2 { try server.send(timeout: .seconds(5)) }
         try server.turn { server.peers.first?.text.isEmpty == false }
@@ -128,7 +128,7 @@ struct ClientTests {
     @Test(arguments: [
         "", "HTTP/1.1 200 OK\r\nContent-Len", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhal",
     ])
-    func aServerThatClosesInsteadLeavesARequestUnanswered(_ part: String) throws {
+    func aServerThatClosesEarlyLeavesARequestUnanswered(_ part: String) throws {
         let server = try ScriptedServer()
         try server.send()
         try server.turn { server.peers.first?.text.isEmpty == false }
@@ -138,7 +138,7 @@ struct ClientTests {
         #expect(server.labels == ["unanswered"])
     }
 
-    @Test func anAnswerThatIsNoneIsUnanswered() throws {
+    @Test func aMalformedResponseLeavesARequestUnanswered() throws {
         let server = try ScriptedServer()
         try server.send()
         try server.turn { server.peers.first?.text.isEmpty == false }
@@ -193,7 +193,7 @@ struct ClientTests {
         try server.turn { server.peers.count == 2 }
     }
 
-    /// The server closed the kept connection, and the loop has not turned since.
+    /// The server closed the kept-alive connection, and the loop has not turned since.
     @Test func aStaleConnectionIsNotUsed() throws {
         let server = try ScriptedServer()
         try server.send()
@@ -210,12 +210,12 @@ struct ClientTests {
 
     /// Otherwise a server could answer the next request before it is asked.
     @Test(arguments: ["", "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nevil", "H"])
-    func bytesThatNobodyAskedForEndTheConnection(_ unasked: String) throws {
+    func unsolicitedBytesEndTheConnection(_ unasked: String) throws {
         let server = try ScriptedServer(connectionsMax: 1)
         try server.send()
         try server.turn { server.peers.first?.text.isEmpty == false }
         try server.peers[0].send(ok + unasked)
-        // The next request waits already for the first one's end.
+        // The next request is already waiting for the first to finish.
         try server.send()
         let answering = unasked.isEmpty ? 0 : 1
         try server.turn {
@@ -228,7 +228,7 @@ struct ClientTests {
     }
 
     /// A server may refuse a body that it has not read; the answer is what counts.
-    @Test func anAnswerBeforeTheRequestIsSentWholeCounts() throws {
+    @Test func aResponseBeforeTheRequestIsFullySentCounts() throws {
         let server = try ScriptedServer(connectionsMax: 1)
         try server.send(.post, "/", body: String(repeating: "b", count: 32 << 20))
         try server.turn { server.peers.count == 1 }
@@ -260,7 +260,7 @@ struct ClientTests {
         #expect(client.requestsUnderWay == 0)
     }
 
-    @Test func aClientThatIsLetGoLeavesNothingOnTheLoop() throws {
+    @Test func aReleasedClientLeavesNothingOnTheLoop() throws {
         let server = try ScriptedServer()
         try server.send()
         try server.turn { server.peers.first?.text.isEmpty == false }
@@ -270,7 +270,7 @@ struct ClientTests {
         #expect(server.outcomes.isEmpty)
     }
 
-    @Test func aConnectionThatDoesNotComeIsGivenUp() throws {
+    @Test func aConnectionAttemptTimesOut() throws {
         let clock = ManualClock()
         let loop = try EventLoop(wakeup: Wakeup(), clock: .manual(clock))
         // A full backlog: the kernel drops further attempts to connect.

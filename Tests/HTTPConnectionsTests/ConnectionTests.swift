@@ -5,7 +5,7 @@ import Testing
 
 @testable import HTTPConnections
 
-/// Connections as such: how many there may be, and how they end.
+/// How many connections there may be, and how they end.
 struct ConnectionTests {
     @Test func connectionsBeyondTheLimitWaitAndAreServedWhenOthersEnd() throws {
         var limits = HTTPServerLimits()
@@ -20,7 +20,7 @@ struct ConnectionTests {
         #expect(server.requests.count == 2)
         for number in 3...4 {
             clients.removeFirst()
-            // Within a few turns, not with the next sweep.
+            // This happens within a few turns, not at the next sweep.
             var turns = 0
             server.turn {
                 turns += 1
@@ -74,8 +74,8 @@ struct ConnectionTests {
         for client in slow { client.awaitEnd() }
     }
 
-    /// A connection that one server closes is room for the other's.
-    @Test func serversWithOneAllowanceCountTogether() throws {
+    /// Closing a connection on one server makes room on the other.
+    @Test func serversWithOneAllowanceShareTheLimit() throws {
         let allowance = ConnectionAllowance(connectionsMax: 3)
         let servers = try (0..<2).map { _ in try TestServer(.atOnce, allowance) }
         func turn(until isDone: () -> Bool) {
@@ -98,8 +98,8 @@ struct ConnectionTests {
         }
     }
 
-    /// The answer makes the client's kernel break the connection before the server has ended it.
-    @Test func aClientThatAsksForTheEndAndDoesNotWaitForItBreaksNothing() throws {
+    /// The answer makes the client's kernel reset the connection before the server has closed it.
+    @Test func aClientThatSendsConnectionCloseAndLeavesIsHarmless() throws {
         let server = try TestServer()
         var client: RawClient? = try RawClient(server)
         try client?.send(get("/", "Connection: close"))
@@ -118,7 +118,7 @@ struct ConnectionTests {
         server.answer(1)
         server.answer(0)
         server.turn()
-        // The next connection has its slot: a late response must not go there.
+        // The next connection reuses the slot, and must not get a late response.
         let next = try RawClient(server)
         try next.send(get("/c"))
         server.turn { server.requests.count == 3 }
@@ -130,7 +130,7 @@ struct ConnectionTests {
         #expect(next.responses(1).map(\.body) == ["/c"])
     }
 
-    @Test func aClientThatVanishesWhileItIsSentToIsForgotten() throws {
+    @Test func aClientThatVanishesDuringAResponseIsForgotten() throws {
         let server = try TestServer()
         server.answerBody = [UInt8](repeating: 0x78, count: 32 << 20)
         var client: RawClient? = try RawClient(server)
@@ -144,7 +144,7 @@ struct ConnectionTests {
 
     @Test func aSlowReadersFurtherRequestsAreNotRead() throws {
         let server = try TestServer()
-        // Beyond what the kernel's buffers and the server's own hold together.
+        // More than the kernel's buffers and the server's own hold together.
         server.answerBody = [UInt8](repeating: 0x78, count: 500_000)
         let client = try RawClient(server)
         try client.send((0..<60).map { get("/\($0)") }.joined())
@@ -171,11 +171,11 @@ struct ConnectionTests {
         server.turn()
     }
 
-    /// The service may abandon a request from within `respond`: what follows on that connection
+    /// The service may abandon a request from within `respond`. Later requests on that connection
     /// must not be read.
-    @Test func nothingIsReadBehindAnAbandonedRequest() throws {
+    @Test func nothingIsReadAfterAnAbandonedRequest() throws {
         let loop = try EventLoop(wakeup: Wakeup())
-        let service = Abandoning()
+        let service = AbandoningService()
         let listener = try ListeningSocket(at: .ipv4(0x7F00_0001, port: 0))
         let address = listener.address
         let server = try HTTPServer(
@@ -195,8 +195,8 @@ struct ConnectionTests {
         service.server = nil
     }
 
-    private final class Abandoning: HTTPService {
-        weak var server: HTTPServer<Abandoning>?
+    private final class AbandoningService: HTTPService {
+        weak var server: HTTPServer<AbandoningService>?
         var count = 0
         func screen(_ head: RequestHead, on _: ConnectionID) -> Screening {
             .accept(bodyBytesMax: 0)
@@ -210,7 +210,7 @@ struct ConnectionTests {
         }
     }
 
-    @Test func aServerThatIsLetGoLeavesNothingOnTheLoop() throws {
+    @Test func aReleasedServerLeavesNothingOnTheLoop() throws {
         let server = try TestServer(.whenTold)
         let client = try RawClient(server)
         try client.send(get("/"))

@@ -37,14 +37,14 @@ struct DeadlineTests {
         clients[1].awaitEnd()
         try clients[0].send("\r\nConnection: close\r\n\r\n")
         clients[0].awaitEnd()
-        // The room is free again.
+        // The memory is free again.
         try clients[2].begin(start)
         try clients[2].send("\r\nConnection: close\r\n\r\n")
         clients[2].awaitEnd()
         #expect(clients.map { $0.parsed().map(\.status) } == [[200], [503], [200]])
     }
 
-    @Test func bytesThatTrickleInDoNotHelp() throws {
+    @Test func tricklingBytesDoNotExtendTheDeadline() throws {
         let client = try RawClient(TestServer(limits: .with(\.requestTimeout, .seconds(1))))
         try client.begin("GET / HTTP/1.1\r\nHost: a\r\nX: ")
         for _ in 0..<99 {
@@ -80,7 +80,7 @@ struct DeadlineTests {
         #expect(client.server.connectionCount == 0)
     }
 
-    @Test func aKeptConnectionEndsWhenItStaysIdle() throws {
+    @Test func aKeptAliveConnectionEndsWhenItStaysIdle() throws {
         let client = try RawClient(TestServer(limits: .with(\.idleTimeout, .seconds(1))))
         client.server.turn { client.server.connectionCount == 1 }
         client.server.pass(Milliseconds(900))
@@ -93,10 +93,10 @@ struct DeadlineTests {
         #expect(client.server.connectionCount == 0)
     }
 
-    /// The service's timeout is its own: no deadline of the server's cuts it short, whatever the
+    /// The service has its own timeout. No deadline of the server cuts it short, whatever the
     /// connection waited for before.
     @Test(arguments: [get("/"), get("/", "Connection: close"), get("/") + "GET /par"])
-    func anAnswerIsWaitedFor(_ request: String) throws {
+    func noDeadlineAppliesWhileTheServiceWorks(_ request: String) throws {
         var limits = HTTPServerLimits()
         limits.idleTimeout = .seconds(1)
         limits.requestTimeout = .seconds(1)
@@ -112,7 +112,7 @@ struct DeadlineTests {
         #expect(client.responses(1).map(\.status) == [200])
     }
 
-    @Test func aClientThatDoesNotCloseIsClosedInTime() throws {
+    @Test func aLingeringClientIsClosedAfterTheTimeout() throws {
         let client = try RawClient(TestServer(limits: .with(\.lingerTimeout, .seconds(1))))
         try client.send("BAD\r\n\r\n")
         client.awaitEnd()
@@ -122,9 +122,9 @@ struct DeadlineTests {
         #expect(client.server.connectionCount == 0)
     }
 
-    @Test func aReaderThatStopsIsClosedInTimeAndOneThatReadsIsNot() throws {
+    @Test func aStalledReaderIsClosedButASlowOneIsNot() throws {
         let server = try TestServer(limits: .with(\.idleTimeout, .seconds(1)))
-        // More than the kernel takes for both ends.
+        // More than the kernel buffers for both ends.
         server.answerBody = [UInt8](repeating: 0x78, count: 32 << 20)
         let stopped = try RawClient(server)
         let slow = try RawClient(server)
@@ -148,6 +148,6 @@ struct DeadlineTests {
         #expect(stopped.parsed().isEmpty)
     }
 
-    /// A second's deadline is looked at every quarter of a second.
+    /// A deadline of one second is checked every quarter of a second.
     private let sweep = Milliseconds(251)
 }

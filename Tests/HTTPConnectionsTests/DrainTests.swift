@@ -5,9 +5,9 @@ import Testing
 
 @testable import HTTPConnections
 
-/// How a server ends: all requests that have arrived are answered, and idle connections are closed.
+/// How a server shuts down: it answers all requests that have arrived, and closes idle connections.
 struct DrainTests {
-    @Test func idleConnectionsEndAtOnce() throws {
+    @Test func drainingClosesIdleConnectionsAtOnce() throws {
         let server = try TestServer()
         let fresh = try RawClient(server)
         let used = try RawClient(server)
@@ -21,7 +21,7 @@ struct DrainTests {
         #expect(fresh.end == .closed && used.end == .closed)
     }
 
-    /// So that few clients send a request on a connection that is being closed.
+    /// This way, few clients send a request on a connection that is being closed.
     @Test func withoutKeepAliveEachConnectionEndsWithItsNextResponse() throws {
         let server = try TestServer()
         let used = try RawClient(server)
@@ -36,7 +36,7 @@ struct DrainTests {
         }
     }
 
-    @Test func requestsUnderWayAreAnsweredAndTheLastSaysSo() throws {
+    @Test func drainingAnswersPendingRequestsAndTheLastSaysClose() throws {
         let server = try TestServer(.whenTold)
         let client = try RawClient(server)
         try client.send(get("/a") + get("/b"))
@@ -54,7 +54,7 @@ struct DrainTests {
         #expect(server.connectionCount == 0)
     }
 
-    /// Each waits for the answer before it; all had arrived.
+    /// All the requests have arrived, and each waits for the answer before it.
     @Test func writesThatWaitForOneAnotherAreAllAnswered() throws {
         let server = try TestServer(.whenTold)
         let client = try RawClient(server)
@@ -71,7 +71,7 @@ struct DrainTests {
         #expect(client.parsed().map(\.closes) == [false, false, false, true])
     }
 
-    @Test func aRequestThatHasBegunMayEnd() throws {
+    @Test func aPartlyReceivedRequestMayFinishDuringTheDrain() throws {
         let server = try TestServer()
         let client = try RawClient(server)
         try client.send("GET /a HTT")
@@ -115,8 +115,8 @@ struct DrainTests {
         #expect(clients.allSatisfy { $0.parsed().count == 1 })
     }
 
-    /// Else a client would wait for an answer until the process ends.
-    @Test func laterConnectionsAreRefusedAtOnce() throws {
+    /// Otherwise a client would wait for an answer until the process ends.
+    @Test func connectionsAfterTheDrainAreRefusedAtOnce() throws {
         let server = try TestServer()
         let address = try #require(server.server?.address)
         let early = try RawClient(server)

@@ -10,7 +10,7 @@ struct ExpectTests {
     private let expecting = post("/a", "", "Expect: 100-continue")
         .replacing("Length: 0", with: "Length: 4")
 
-    @Test func aBodyThatMayComeIsAskedFor() throws {
+    @Test func anAcceptableBodyGets100Continue() throws {
         let client = try RawClient(TestServer())
         try client.send(expecting)
         client.server.turn {
@@ -23,7 +23,7 @@ struct ExpectTests {
         #expect(client.responses(2).map(\.body) == ["/abody", "/b"])
     }
 
-    @Test func aRefusedBodyIsNotAskedForAndTheConnectionEnds() throws {
+    @Test func aRejectedRequestGetsNo100ContinueAndIsClosed() throws {
         let server = try TestServer()
         server.screenings["/a"] = .reject(HTTPResponse(.forbidden))
         let client = try RawClient(server)
@@ -33,15 +33,15 @@ struct ExpectTests {
         #expect(client.parsed().map(\.closes) == [true])
     }
 
-    @Test func aBodyTooLargeIsRefusedUnasked() throws {
+    @Test func anOversizedBodyIsRefusedWithout100Continue() throws {
         let client = try RawClient(TestServer())
         try client.send(expecting.replacing("Length: 4", with: "Length: 1001"))
         client.awaitEnd()
         #expect(client.text.hasPrefix("HTTP/1.1 413 "))
     }
 
-    /// An interim response before the answer to an earlier request would be taken for that one's.
-    @Test func theBodyIsAskedForAfterEarlierAnswers() throws {
+    /// An interim response sent before an earlier request's answer would seem to belong to that.
+    @Test func continueIsSentAfterEarlierAnswers() throws {
         let client = try RawClient(TestServer(.whenTold))
         try client.send(get("/first") + expecting)
         client.server.turn { client.server.requests.count == 1 }

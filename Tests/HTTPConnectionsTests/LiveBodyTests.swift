@@ -13,8 +13,8 @@ extension TestServer {
     }
 }
 
-/// Two threads once took the last place at the same moment.
-@Test func placesForLiveAnswersAreTakenOnce() {
+/// Two threads must not both take the last slot.
+@Test func slotsForLiveAnswersAreTakenOnce() {
     let allowance = ConnectionAllowance(connectionsMax: 1_000)
     let taken = Atomic(0)
     DispatchQueue.concurrentPerform(iterations: 4) { _ in
@@ -25,8 +25,8 @@ extension TestServer {
     #expect(allowance.takeLive() && !allowance.takeLive())
 }
 
-/// Answers that go on as things happen.
-@Suite struct ALiveAnswer {
+/// Answers that stay open and are written as events happen.
+@Suite struct LiveBodyTests {
     private static let bytesMax = 100_000
 
     private func client(_ requests: [String]) throws -> RawClient {
@@ -49,7 +49,7 @@ extension TestServer {
         }
     }
 
-    @Test func arrivesPieceByPieceAndEnds() throws {
+    @Test func aLiveAnswerArrivesPieceByPieceAndEnds() throws {
         let client = try client([get("/0"), get("/1")])
         let server = client.server
         let place = server.requests[1].place
@@ -58,7 +58,7 @@ extension TestServer {
         server.turn()
         client.receive()
         #expect(client.received.isEmpty)
-        // It begins once the one before it is answered.
+        // The live answer begins once the request before it is answered.
         server.answer(0)
         receive(client) { $0.contains("one") }
         #expect(client.text.contains("Transfer-Encoding: chunked"))
@@ -67,13 +67,13 @@ extension TestServer {
         #expect(!client.text.hasSuffix("0\r\n\r\n"))
         server.server?.end(at: place)
         #expect(client.responses(2).last?.body == "onetwo")
-        // Nothing comes after its end.
+        // Nothing is sent after the end.
         _ = write("three", to: 1, server)
         client.awaitEnd()
         #expect(client.responses(2).last?.body == "onetwo")
     }
 
-    @Test func whoReadsTooSlowlyIsCutOff() throws {
+    @Test func aSlowReaderOfALiveAnswerIsDisconnected() throws {
         let client = try client([get("/0")])
         let server = client.server
         #expect(server.beginLive(at: server.requests[0].place) == true)
@@ -87,8 +87,8 @@ extension TestServer {
         #expect(server.server?.connectionCount == 0)
     }
 
-    /// Not all at once: they come back.
-    @Test func endsAfterItsTime() throws {
+    /// They don't all end at once, because the clients reconnect.
+    @Test func liveAnswersEndAfterTheirTimeout() throws {
         var limits = HTTPServerLimits()
         limits.liveTimeout = .seconds(10)
         let server = try TestServer(.whenTold, limits: limits)
@@ -110,7 +110,7 @@ extension TestServer {
         #expect(clients.allSatisfy { $0.text.hasSuffix("0\r\n\r\n") })
     }
 
-    @Test func whoLeavesIsNoticed() throws {
+    @Test func aClientThatLeavesALiveAnswerIsNoticed() throws {
         var client: RawClient? = try client([get("/0")])
         let server = try #require(client?.server)
         #expect(server.beginLive(at: server.requests[0].place) == true)
@@ -120,7 +120,7 @@ extension TestServer {
         server.turn { server.server?.connectionCount == 0 }
     }
 
-    @Test func whoWantsTheHeadGetsNoMore() throws {
+    @Test func aLiveAnswerToHEADHasNoBody() throws {
         let client = try client(["HEAD / HTTP/1.1\r\nHost: a\r\n\r\n"])
         let server = client.server
         let place = server.requests[0].place

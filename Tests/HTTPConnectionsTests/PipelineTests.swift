@@ -24,7 +24,7 @@ struct PipelineTests {
     }
 
     @Test(arguments: [1, 2, 3] as [UInt64])
-    func theOrderHoldsHoweverRequestsAreCutAndAnswered(_ seed: UInt64) throws {
+    func theOrderHoldsHoweverRequestsAreSplitAndAnswered(_ seed: UInt64) throws {
         var random = PRNG(seed: seed)
         let client = try RawClient(TestServer(.whenTold))
         let paths = (0..<150).map { "/\($0)" }
@@ -47,8 +47,8 @@ struct PipelineTests {
         #expect(client.server.screenedPaths == client.server.paths)
     }
 
-    /// Requests before a write must not see it, and those behind it must.
-    @Test func aWriteIsWorkedOnAlone() throws {
+    /// Requests before a write must not see it, and requests after it must.
+    @Test func aWriteIsProcessedAlone() throws {
         let client = try RawClient(TestServer(.whenTold))
         try client.send(
             get("/0") + get("/1") + post("/2", "x") + post("/3", "y") + get("/4") + get("/5"))
@@ -63,9 +63,9 @@ struct PipelineTests {
         #expect(client.responses(6).map(\.body) == ["/0", "/1", "/2", "/3", "/4", "/5"])
     }
 
-    /// The service keeps what it learns of a head by the connection's slot, while other connections
-    /// come and go.
-    @Test func aHeadIsTheLastOneOfItsSlotUntilItsRequestIsWhole() throws {
+    /// The service stores what it learns from a head under the connection's slot, while other
+    /// connections come and go.
+    @Test func aSlotKeepsItsHeadUntilTheRequestIsComplete() throws {
         let server = try TestServer()
         let slow = try RawClient(server)
         let first = Array(post("/slow", "xyz").utf8)
@@ -90,7 +90,7 @@ struct PipelineTests {
         #expect(server.screenedPaths == ["/yes", "/"])
     }
 
-    @Test func noMoreRequestsAreReadThanMayWait() throws {
+    @Test func readingStopsAtThePipelineLimit() throws {
         var limits = HTTPServerLimits()
         limits.pipelinedMax = 4
         let client = try RawClient(TestServer(.whenTold, limits: limits))
@@ -112,7 +112,7 @@ struct PipelineTests {
         #expect(client.responses(10).map(\.body) == paths)
     }
 
-    @Test func aRequestByteByByteIsOneRequest() throws {
+    @Test func aRequestSentByteByByteIsOneRequest() throws {
         let client = try RawClient(TestServer())
         for byte in Array((post("/a", "xyz") + get("/b")).utf8) {
             try client.send([byte])
@@ -134,7 +134,7 @@ struct PipelineTests {
         #expect(client.server.paths == ["/a", "/b"])
     }
 
-    @Test func headIsAnsweredWithoutABodyAndTheConnectionGoesOn() throws {
+    @Test func headIsAnsweredWithoutABodyAndTheConnectionStaysOpen() throws {
         let server = try TestServer()
         server.answerBody = [UInt8](repeating: 0x78, count: 100_000)
         let client = try RawClient(server)

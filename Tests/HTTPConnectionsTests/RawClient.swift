@@ -6,13 +6,13 @@ import Testing
 
 @testable import HTTPConnections
 
-/// A client that sends exactly what it is told, and remembers every byte it is sent.
+/// A client that sends exactly what it is told, and records every byte that it receives.
 final class RawClient {
     enum End {
         case open
         /// The server has ended its stream.
         case closed
-        /// The server has broken the connection.
+        /// The server has reset the connection.
         case reset
     }
 
@@ -33,22 +33,22 @@ final class RawClient {
 
     func send(_ text: String) throws { try send(Array(text.utf8)) }
 
-    /// Sends all of it, turning the server when the socket is full.
+    /// Sends all the bytes, turning the server when the socket is full.
     func send(_ bytes: [UInt8]) throws {
         var output = OutputBuffer(byteLimit: 1)
         output.append(bytes)
         while try output.flush(to: socket) == .blocked { server.turn() }
     }
 
-    /// Sends the beginning of a request, and waits until the server has it: its deadline runs from
-    /// there.
+    /// Sends the beginning of a request, and waits until the server has it. The request's deadline
+    /// starts then.
     func begin(_ text: String) throws {
         let before = server.requestsBegun
         try send(text)
         server.turn { server.requestsBegun > before }
     }
 
-    /// Takes what has arrived, at most `most` bytes.
+    /// Reads what has arrived, up to `most` bytes.
     func receive(atMost most: Int = 1 << 16) {
         guard end == .open else { return }
         var buffer = [UInt8](repeating: 0, count: most)
@@ -71,7 +71,7 @@ final class RawClient {
         }
     }
 
-    /// Turns the server until that many whole responses have arrived, and returns them.
+    /// Turns the server until the given number of complete responses has arrived, and returns them.
     func responses(
         _ count: Int, answering method: HTTPMethod = .get,
         sourceLocation: SourceLocation = #_sourceLocation
@@ -91,7 +91,7 @@ final class RawClient {
         var closes: Bool
     }
 
-    /// The whole responses so far.
+    /// The complete responses so far.
     func parsed(answering method: HTTPMethod = .get) -> [Response] {
         var limits = HTTPLimits()
         limits.bodyBytesMax = 64 << 20
@@ -117,7 +117,7 @@ final class RawClient {
         }
     }
 
-    /// Has the connection end with a reset when this client is released, as when a process is
+    /// Makes the connection end with a reset when this client is released, as when a process is
     /// killed with unread responses.
     func resetAtEnd() {
         var value = linger(l_onoff: 1, l_linger: 0)
@@ -126,12 +126,10 @@ final class RawClient {
     }
 }
 
-/// A GET of the path.
 func get(_ path: String, _ fields: String...) -> String {
     "GET \(path) HTTP/1.1\r\nHost: a\r\n" + fields.map { $0 + "\r\n" }.joined() + "\r\n"
 }
 
-/// A POST with that body.
 func post(_ path: String, _ body: String, _ fields: String...) -> String {
     "POST \(path) HTTP/1.1\r\nHost: a\r\nContent-Length: \(body.utf8.count)\r\n"
         + fields.map { $0 + "\r\n" }.joined() + "\r\n" + body

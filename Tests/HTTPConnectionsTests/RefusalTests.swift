@@ -3,7 +3,7 @@ import Testing
 
 @testable import HTTPConnections
 
-/// Requests that the parser refuses or the service rejects, and how the connection goes on.
+/// Requests that the parser refuses or the service rejects, and what happens to the connection.
 struct RefusalTests {
     struct Case: Sendable, CustomTestStringConvertible {
         var name: String
@@ -88,7 +88,7 @@ struct RefusalTests {
         #expect(client.end == .closed)
     }
 
-    @Test func whatCameBeforeABadRequestIsAnsweredFirst() throws {
+    @Test func requestsBeforeABadRequestAreAnsweredFirst() throws {
         let client = try RawClient(TestServer(.whenTold))
         try client.send(get("/a") + get("/b") + "BAD\r\n\r\n" + get("/c"))
         client.server.turn { client.server.requests.count == 2 }
@@ -101,21 +101,21 @@ struct RefusalTests {
         #expect(client.server.requests.count == 2)
     }
 
-    /// So that the response can have the request's id.
+    /// The service needs the head to put the request's id into the response.
     @Test(
         arguments: [
             (get("/a", "Transfer-Encoding: chunked") + "zz\r\n", "/a"),
             (post("/a", "").replacing("Length: 0", with: "Length: 1001"), "/a"),
             ("GET /a HTTP/1.1\r\n\r\n", nil), (get("/a") + "BAD\r\n", nil),
         ] as [(String, String?)])
-    func theServiceIsShownTheHeadOfWhatWentWrongAfterIt(_ request: String, _ path: String?) throws {
+    func theServiceSeesTheHeadOfARequestThatFailsLater(_ request: String, _ path: String?) throws {
         let client = try RawClient(TestServer())
         try client.send(request)
         client.awaitEnd()
         #expect(client.server.refusedPaths == [path])
     }
 
-    @Test func aShortBodyOfARejectedRequestIsReadAndTheConnectionGoesOn() throws {
+    @Test func aRejectedRequestsShortBodyIsReadAndTheConnectionStaysOpen() throws {
         let server = try TestServer()
         server.screenings["/no"] = .reject(HTTPResponse(.unauthorized, body: Array("key?".utf8)))
         let client = try RawClient(server)
@@ -126,12 +126,12 @@ struct RefusalTests {
         #expect(server.paths == ["/yes"])
     }
 
-    /// A client without the right to a request is told that, not that its body is too large.
+    /// An unauthorized client is told so, and not that its body is too large.
     @Test(arguments: [
         post("/no", "").replacing("Length: 0", with: "Length: 70000"),
         get("/no", "Transfer-Encoding: chunked") + "fffff\r\n",
     ])
-    func aRejectionComesBeforeABodyTooLarge(_ request: String) throws {
+    func aRejectionTakesPrecedenceOverAnOversizedBody(_ request: String) throws {
         let server = try TestServer()
         server.screenings["/no"] = .reject(HTTPResponse(.notFound))
         let client = try RawClient(server)
@@ -146,7 +146,7 @@ struct RefusalTests {
         #expect(client.responses(2).map(\.status) == [501, 200])
     }
 
-    @Test func aRefusedClientThatGoesOnSendingStillGetsItsAnswer() throws {
+    @Test func aRefusedClientThatKeepsSendingStillGetsItsAnswer() throws {
         let client = try RawClient(TestServer())
         try client.send(post("/", "").replacing("Length: 0", with: "Length: 4000000"))
         try client.send([UInt8](repeating: 0x62, count: 4_000_000))

@@ -5,8 +5,8 @@ import Primitives
 import SystemIO
 import Testing
 
-/// A client on a loop of its own, and a server that says exactly what a test wants said. Time
-/// stands still until the test moves it.
+/// A client on its own loop, and a server that sends exactly what the test tells it to. Time
+/// advances only when the test moves it.
 final class ScriptedServer {
     typealias Outcome = Result<ClientResponse, HTTPClientError>
 
@@ -37,7 +37,7 @@ final class ScriptedServer {
     private let listener: ListeningSocket
     private(set) var client: HTTPClient?
     private(set) var peers: [Peer] = []
-    /// In the order in which they came.
+    /// In order of arrival.
     private(set) var outcomes: [Outcome] = []
 
     /// - Parameter others: addresses that the client is to try first.
@@ -58,7 +58,7 @@ final class ScriptedServer {
         for peer in peers { peer.receive() }
     }
 
-    /// Turns until the condition holds; an issue is recorded when it does not in a minute.
+    /// Turns until the condition holds. Records an issue if that takes more than a minute.
     func turn(
         sourceLocation: SourceLocation = #_sourceLocation, until isDone: () -> Bool
     ) throws {

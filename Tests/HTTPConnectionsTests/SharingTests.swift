@@ -7,7 +7,7 @@ import Testing
 
 /// One client's requests must not take all of the thread's time, nor its responses all memory.
 struct SharingTests {
-    @Test func oneRequestNeedNotWaitForAnotherConnectionsMany() throws {
+    @Test func oneRequestDoesNotWaitForAnotherConnectionsBacklog() throws {
         let server = try TestServer()
         server.workSpan = Milliseconds(10)
         let greedy = try RawClient(server)
@@ -22,7 +22,7 @@ struct SharingTests {
         #expect(modest.responses(1).map(\.body) == ["/modest"])
     }
 
-    /// Each gets its share, however many requests the others have sent.
+    /// Each connection gets its share, however many requests the others have sent.
     @Test func connectionsWithManyRequestsAlternate() throws {
         let server = try TestServer()
         server.workSpan = Milliseconds(30)
@@ -40,7 +40,7 @@ struct SharingTests {
     }
 
     /// Once its time slice is used up a turn reads no more requests.
-    @Test func aTurnEndsAlthoughClientsAskForMore() throws {
+    @Test func aTurnEndsEvenIfMoreRequestsAreWaiting() throws {
         let server = try TestServer()
         server.workSpan = Milliseconds(10)
         let clients = try (0..<30).map { _ in try RawClient(server) }
@@ -52,7 +52,7 @@ struct SharingTests {
         for client in clients { #expect(client.responses(1).count == 1) }
     }
 
-    /// Nobody reads, and the kernel takes some megabytes for each.
+    /// Nobody reads, and the kernel buffers a few megabytes for each connection.
     @Test func aTurnSendsNoMoreThanItsShare() throws {
         let server = try TestServer(.whenTold)
         let clients = try (0..<40).map { _ in try RawClient(server) }
@@ -71,7 +71,7 @@ struct SharingTests {
             #expect(before - now <= 10 << 20)
             before = now
         }
-        // Each gets all of it in the end.
+        // Each client gets its whole response in the end.
         for client in clients {
             server.turn {
                 client.receive(atMost: 1 << 20)

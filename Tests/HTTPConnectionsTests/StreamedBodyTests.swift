@@ -6,10 +6,10 @@ import Testing
 @testable import HTTPConnections
 
 /// Answers whose bodies come from another thread, piece by piece.
-@Suite struct AStreamedAnswer {
+@Suite struct StreamedBodyTests {
     private static let pieceBytes = 50_000
 
-    /// A client that has sent so many requests; none is answered yet.
+    /// A client that has sent the given number of requests, none of which is answered yet.
     private func client(
         asking count: Int = 1, limits: HTTPServerLimits = HTTPServerLimits()
     ) throws -> RawClient {
@@ -19,7 +19,7 @@ import Testing
         return client
     }
 
-    /// Begins the response to a request. Its body is what the pipe is given.
+    /// Begins the response to a request. The body comes from the returned pipe.
     private func begin(_ number: Int, _ server: TestServer, bytes: Int?) throws -> BytePipe {
         let pipe = try BytePipe(bytesMax: 128 * 1_024, receiver: server.loop.wakeup)
         server.server?.respond(
@@ -28,7 +28,7 @@ import Testing
         return pipe
     }
 
-    /// Sends pieces from a thread of its own, each of one letter, until nobody takes them.
+    /// Sends pieces of one letter each from another thread, until the pipe refuses them.
     private func send(_ pieces: Int, into pipe: BytePipe) throws -> Thread {
         try Thread.start(name: "sender") {
             for number in 0..<pieces {
@@ -50,7 +50,7 @@ import Testing
     }
 
     @Test(arguments: [40 * pieceBytes, nil])
-    func arrivesWholeAndInOrder(_ bytes: Int?) throws {
+    func aStreamedAnswerArrivesWholeAndInOrder(_ bytes: Int?) throws {
         let client = try client(asking: 3)
         client.server.answer(2)
         let pipe = try begin(1, client.server, bytes: bytes)
@@ -64,14 +64,14 @@ import Testing
         #expect(responses.first?.body == "/0" && responses.last?.body == "/2")
         expect(responses[1].body, 40)
         sender.join()
-        // The connection goes on.
+        // The connection stays open.
         try client.send(get("/3"))
         client.server.turn { client.server.requests.count == 4 }
         client.server.answer(3)
         #expect(client.responses(4).last?.body == "/3")
     }
 
-    @Test func waitsForASlowReaderWithoutGathering() throws {
+    @Test func aStreamWaitsForASlowReaderWithBoundedMemory() throws {
         let client = try client()
         let pipe = try begin(0, client.server, bytes: 400 * Self.pieceBytes)
         let sender = try send(400, into: pipe)
@@ -86,9 +86,9 @@ import Testing
         sender.join()
     }
 
-    /// The client can tell that the body is incomplete: the connection ends before it does.
+    /// The client can tell that the body is incomplete, because the connection ends first.
     @Test(arguments: [true, false])
-    func endsTheConnectionWhenSomethingIsMissing(_ senderFails: Bool) throws {
+    func anIncompleteStreamEndsTheConnection(_ senderFails: Bool) throws {
         let client = try client()
         let pipe = try begin(0, client.server, bytes: 1_000)
         #expect(pipe.send([UInt8](repeating: 0x61, count: 999)))
@@ -106,7 +106,7 @@ import Testing
         #expect(client.server.connectionCount == 0)
     }
 
-    @Test func tellsTheSenderThatTheClientIsGone() throws {
+    @Test func aStreamsSenderLearnsThatTheClientIsGone() throws {
         let server = try TestServer(.whenTold)
         var client: RawClient? = try RawClient(server)
         try client?.send(get("/"))
@@ -116,19 +116,19 @@ import Testing
         client = nil
         server.turn { server.connectionCount == 0 }
         sender.join()
-        // A body for a connection that is already closed is not taken either.
+        // A body for a connection that is already closed is refused too.
         let late = try begin(0, server, bytes: nil)
         #expect(!late.send([1]))
     }
 
-    @Test func givesUpAReaderThatReadsNothing() throws {
+    @Test func aStreamDropsAReaderThatReadsNothing() throws {
         let client = try client(limits: .with(\.idleTimeout, Milliseconds(50)))
         let pipe = try begin(0, client.server, bytes: 10_000 * Self.pieceBytes)
-        // A source that is slow is no fault of the client's.
+        // A slow source is not the client's fault.
         client.server.pass(Milliseconds(200))
         #expect(client.server.connectionCount == 1)
         let sender = try send(10_000, into: pipe)
-        // The sockets take some megabytes before they are full.
+        // The sockets buffer a few megabytes before they are full.
         client.server.turn {
             client.server.pass(Milliseconds(1))
             return client.server.connectionCount == 0
@@ -136,7 +136,7 @@ import Testing
         sender.join()
     }
 
-    @Test func isOnlyAHeadForHEAD() throws {
+    @Test func aStreamedAnswerToHEADHasNoBody() throws {
         let client = try RawClient(TestServer(.whenTold))
         try client.send("HEAD /0 HTTP/1.1\r\nHost: a\r\n\r\n")
         client.server.turn { client.server.requests.count == 1 }

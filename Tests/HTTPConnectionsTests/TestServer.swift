@@ -5,13 +5,13 @@ import Testing
 
 @testable import HTTPConnections
 
-/// A server on a loop of its own, turned by the test, with a service that remembers what it is
-/// asked and answers at once or when it is told to. Its time stands still until the test moves it.
+/// A server on its own loop, which the test turns. Its service records requests and answers at once
+/// or when told to. Time advances only when the test moves it.
 final class TestServer: HTTPService {
     enum Answering {
-        /// With the request's path and body.
+        /// Answers with the request's path and body.
         case atOnce
-        /// Through `answer`.
+        /// Answers when the test calls `answer`.
         case whenTold
     }
 
@@ -20,7 +20,7 @@ final class TestServer: HTTPService {
     var answering: Answering
     /// How long each request takes on the loop's thread.
     var workSpan = Milliseconds.zero
-    /// What `screen` returns for a path; all others are accepted with a body of 1,000 bytes.
+    /// The result of `screen` by path. Other paths are accepted with a body of up to 1,000 bytes.
     var screenings: [String: Screening] = [:]
     /// The body of immediate responses, in place of the path and the request's body.
     var answerBody: [UInt8]?
@@ -29,7 +29,7 @@ final class TestServer: HTTPService {
     private(set) var refusedPaths: [String?] = []
     /// The path that was screened last, by its connection's slot.
     private var screened: [Int: String] = [:]
-    /// For each request the path that was screened last on its connection's slot.
+    /// For each request, the path that was screened last on its connection's slot.
     private(set) var screenedPaths: [String] = []
     private(set) var server: HTTPServer<TestServer>?
     let address: SocketAddress
@@ -51,7 +51,7 @@ final class TestServer: HTTPService {
         server?.flush()
     }
 
-    /// Turns until the condition holds; an issue is recorded when it does not in a minute.
+    /// Turns until the condition holds. Records an issue if that takes more than a minute.
     func turn(sourceLocation: SourceLocation = #_sourceLocation, until isDone: () -> Bool) {
         let end = SystemClock.monotonicNow() + .seconds(60)
         while !isDone() {
@@ -81,7 +81,7 @@ final class TestServer: HTTPService {
     }
     var paths: [String] { requests.map { String(decoding: $0.request.head.path, as: UTF8.self) } }
 
-    /// Answers the request of that number.
+    /// Answers the request at this index.
     func answer(_ number: Int, _ body: String = "") {
         guard number < requests.count else {
             Issue.record("\(requests.count) requests came, not \(number + 1)")
@@ -127,7 +127,7 @@ final class TestServer: HTTPService {
 }
 
 extension HTTPServerLimits {
-    /// A timeout of its own for the deadline that a test is about.
+    /// Limits with one timeout changed: the one that a test is about.
     static func with(
         _ deadline: WritableKeyPath<HTTPServerLimits, Milliseconds>, _ timeout: Milliseconds
     ) -> Self {

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Testing
 
-/// Every one of the 256 bytes, in every place of a head where a grammar says which may stand.
+/// Tries all 256 bytes at every place in a head where a grammar restricts them.
 struct ByteGrammarTests {
     static let alphanumeric = utf8("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789")
     /// RFC 9110 §5.6.2.
@@ -28,20 +28,20 @@ struct ByteGrammarTests {
         #expect(name == Self.token.union(utf8(":")))
     }
 
-    @Test func targetsHaveTheCharactersOfAURI() {
+    @Test func targetsAllowOnlyURICharacters() {
         #expect(
             accepted(after: "GET /a", before: "z HTTP/1.1\r\nHost: a\r\n\r\n")
                 == Self.uri.union(utf8("/?@")))
     }
 
-    @Test func hostsHaveTheCharactersOfAHost() {
+    @Test func hostsAllowOnlyHostCharacters() {
         #expect(accepted(after: "GET / HTTP/1.1\r\nHost: a", before: "z\r\n\r\n") == Self.uri)
         #expect(
             accepted(after: "GET http://a", before: "z/ HTTP/1.1\r\nHost: a\r\n\r\n")
                 == Self.uri.union(utf8("/?")))
     }
 
-    /// At any distance from the value's start: eight bytes are looked at together.
+    /// Tried at every offset in the value, because eight bytes are checked at a time.
     @Test(arguments: 0..<17) func valuesHaveNoControlCharacters(length: Int) {
         let start = "GET / HTTP/1.1\r\nHost: a\r\nX: " + String(repeating: "v", count: length)
         #expect(accepted(after: start, before: "\r\n\r\n") == Self.field)

@@ -19,14 +19,14 @@ struct ChunkedBodyTests {
             ("7\r\n0\r\n\r\nX:\r\n0\r\n\r\n", "0\r\n\r\nX:"),
             ("5\r\nhello\r\n0\r\nX-Sum: 1\r\nContent-Length: 9\r\n\r\n", "hello"),
         ])
-    func isDecoded(body: String, expected: String) {
+    func aChunkedBodyIsDecoded(body: String, expected: String) {
         let head = "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"
         #expect(bodies(of: head + body) == [expected])
         #expect(bodies(of: head + body + head + body) == [expected, expected])
     }
 
     @Test(arguments: ["chunked", "Chunked", "CHUNKED", " chunked\t", ""])
-    func theCodingIsNamedInAnyCase(name: String) {
+    func theCodingsNameIsCaseInsensitive(name: String) {
         let text = "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding:\(name)\r\n\r\n0\r\n\r\n"
         #expect(bodies(of: text) == (name.isEmpty ? [] : [""]))
     }

@@ -28,7 +28,7 @@ struct EntityTagTests {
     }
 
     @Test(arguments: ["a b", "a\"b", "a\r\n", "\0", "\u{7F}"])
-    func otherTextIsNoTag(text: String) {
+    func invalidEntityTagsAreRefused(text: String) {
         #expect(EntityTag(text) == nil)
     }
 }

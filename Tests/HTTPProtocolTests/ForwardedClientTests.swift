@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Testing
 
-/// The edge is 10.0.0.1, a load balancer before it 10.0.0.2. Both are trusted.
+/// The edge is 10.0.0.1, and a load balancer in front of it is 10.0.0.2. Both are trusted.
 private func client(at peer: String = "10.0.0.1", _ fields: String...) throws -> String {
     let lines = fields.map { "\($0)\r\n" }.joined()
     let request = try #require(head(of: "GET / HTTP/1.1\r\nHost: a\r\n\(lines)\r\n"))
@@ -11,7 +11,7 @@ private func client(at peer: String = "10.0.0.1", _ fields: String...) throws ->
     return names.first { IPAddress(utf8($0)[...]) == found } ?? "somebody else"
 }
 
-@Suite struct TheClientOfAProxy {
+@Suite struct ForwardedClientTests {
     @Test(
         arguments: [
             "X-Forwarded-For: 192.0.2.1", "X-Forwarded-For: 192.0.2.2, 192.0.2.1",
@@ -20,22 +20,22 @@ private func client(at peer: String = "10.0.0.1", _ fields: String...) throws ->
             "Forwarded: for=192.0.2.2, proto=http; for=192.0.2.1, for=10.0.0.2",
             "X-Forwarded-For: junk, 192.0.2.1",
         ])
-    func isTheLastOneThatNoTrustedProxyHas(_ field: String) throws {
+    func theClientIsTheLastUntrustedAddress(_ field: String) throws {
         #expect(try client(field) == "192.0.2.1")
     }
 
     @Test(arguments: ["X-Forwarded-For: 2a00::1", "Forwarded: for=\"[2a00::1]:80\""])
-    func mayHaveAnIPv6Address(_ field: String) throws {
+    func theClientMayHaveAnIPv6Address(_ field: String) throws {
         #expect(try client(field) == "2a00::1")
     }
 
-    /// Lines of one header are one list.
-    @Test func isFoundInTheLastLine() throws {
+    /// Repeated lines of a header form one list.
+    @Test func theClientIsFoundInTheLastHeaderLine() throws {
         let lines = ["X-Forwarded-For: 192.0.2.2", "X-Forwarded-For: 192.0.2.1"]
         #expect(try client(lines[0], lines[1]) == "192.0.2.1")
     }
 
-    @Test func isWhoeverAsksWhenThatIsNoProxy() throws {
+    @Test func forwardingHeadersFromAnUntrustedPeerAreIgnored() throws {
         #expect(try client(at: "198.51.100.9", "X-Forwarded-For: 192.0.2.1") == "198.51.100.9")
         #expect(try client(at: "198.51.100.9", "Forwarded: for=192.0.2.1") == "198.51.100.9")
         #expect(try client() == "10.0.0.1")
@@ -49,12 +49,12 @@ private func client(at peer: String = "10.0.0.1", _ fields: String...) throws ->
             ("Forwarded: for=192.0.2.1 for=192.0.2.2", "10.0.0.1"),
             ("Forwarded: for=192.0.2.1, by=10.0.0.1", "10.0.0.1"),
         ])
-    func isTheLastKnownProxyWhereTheListCannotBeRead(_ field: String, found: String) throws {
+    func anUnreadableListFallsBackToTheLastKnownProxy(_ field: String, found: String) throws {
         #expect(try client(field) == found)
     }
 
-    /// The proxy has set one of them, and let through what its client has written into the other.
-    @Test func isTheProxyWhereTheHeadersDisagree() throws {
+    /// The proxy set one header, and passed on whatever its client wrote in the other.
+    @Test func conflictingHeadersFallBackToTheProxy() throws {
         let customary = "X-Forwarded-For: 192.0.2.1"
         #expect(try client(customary, "Forwarded: for=192.0.2.2") == "10.0.0.1")
         #expect(try client(customary, "Forwarded: for=192.0.2.1") == "192.0.2.1")

@@ -2,13 +2,13 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-/// Seeded random input. A trap would end the process. Besides, the events must not depend on how
-/// the bytes are cut, and no limit may be exceeded.
+/// Seeded random input. A trap would end the process. Also, the events must not depend on how the
+/// bytes are split, and no limit may be exceeded.
 struct FuzzTests {
     static let limits = HTTPLimits(
         headBytesMax: 256, targetBytesMax: 64, fieldCountMax: 8, bodyBytesMax: 64)
 
-    /// Pieces of the grammars: random bytes alone seldom get past the first line.
+    /// Pieces of the grammars, because random bytes alone rarely get past the first line.
     static let fragments: [[UInt8]] = [
         "GET ", "POST ", "OPTIONS ", "/", "/a?b", "*", "http://h/", " HTTP/1.1\r\n",
         " HTTP/1.0\r\n",
@@ -39,7 +39,7 @@ struct FuzzTests {
         return bytes
     }
 
-    @Test(arguments: 0..<8) func requestNoiseReadsTheSameHoweverItIsCut(seed: Int) {
+    @Test(arguments: 0..<8) func requestNoiseReadsTheSameHoweverItIsSplit(seed: Int) {
         var random = PRNG(seed: UInt64(seed))
         for round in 0..<400 {
             let bytes = noise(&random)
@@ -78,7 +78,7 @@ struct FuzzTests {
         }
     }
 
-    /// What is read from damaged JSON is written and read again as the same.
+    /// Damaged JSON that still parses must survive a round trip.
     @Test(arguments: 0..<8) func jsonNoiseNeverTraps(seed: Int) {
         var random = PRNG(seed: UInt64(seed) + 200)
         var accepted = 0
@@ -103,7 +103,7 @@ struct FuzzTests {
             var reader = JSONReader(bytes)
             let skips = (try? reader.skipValue()) != nil && (try? reader.finish()) != nil
             let parses = (try? JSONValue(parsing: bytes)) != nil
-            // Skipping refuses all that the tree refuses but a key that comes twice.
+            // Skipping refuses everything that the tree refuses, except a duplicate key.
             #expect(skips || !parses, "seed \(seed): \(bytes)")
         }
         #expect(accepted > 100)

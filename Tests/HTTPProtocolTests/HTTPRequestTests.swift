@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Testing
 
-/// Requests that are sent, and that our own parser takes back.
+/// Outgoing requests, which our own parser must be able to read.
 struct HTTPRequestTests {
     func written(
         _ method: HTTPMethod, headers: HeaderBlock = HeaderBlock(), body: [UInt8] = []

@@ -15,7 +15,7 @@ struct HTTPURLTests {
             ("https://[fe80::1]", .https, "fe80::1", 443, "[fe80::1]", "/"),
             ("http://a:65535/%20", .http, "a", 65_535, "a:65535", "/%20"),
         ] as [(String, HTTPURL.Scheme, String, UInt16, String, String)])
-    func isTakenApart(
+    func aURLIsSplitIntoItsParts(
         text: String, scheme: HTTPURL.Scheme, host: String, port: UInt16, authority: String,
         target: String
     ) throws {
@@ -38,7 +38,7 @@ struct HTTPURLTests {
             "http://a b/", "http://a/ b", "http://a/#f", "http://a/\r\nX: y", "http://é/",
             "http://a/é",
         ])
-    func otherTextIsNoURL(text: String) {
+    func invalidURLsAreRefused(text: String) {
         #expect(HTTPURL(text) == nil)
     }
 }

@@ -8,12 +8,12 @@ struct HeaderValueTests {
             "a\r\nSet-Cookie: x", "a\nb", "a\rb", "\0", "a\u{1B}b", "\u{7F}", "x\u{B}",
             "\r\n\r\n<html>",
         ])
-    func controlCharactersMakeNoHeaderValue(text: String) {
+    func headerValuesWithControlCharactersAreRefused(text: String) {
         #expect(HTTPHeaderValue(text) == nil)
     }
 
     @Test(arguments: ["", "a b", "a\tb", "é", "/reservations/hold_1?x=%0D%0A", "~!@#\"'"])
-    func otherTextDoes(text: String) {
+    func headerValuesWithoutControlCharactersAreAccepted(text: String) {
         #expect(HTTPHeaderValue(text) != nil)
     }
 
@@ -25,12 +25,12 @@ struct HeaderValueTests {
     }
 
     @Test(arguments: ["", "a", "events", "/a b", "/a\r\nX: y", "/\u{7F}", "/é", "/#x", "http://h/"])
-    func otherTextIsNoTarget(text: String) {
+    func invalidRequestTargetsAreRefused(text: String) {
         #expect(RequestTarget(text) == nil)
     }
 
     @Test(arguments: ["", "a b", "a/b", "a\r\n", "u@h", "hö", "a?b", "a#b"])
-    func otherTextIsNoHost(text: String) {
+    func invalidHostsAreRefused(text: String) {
         #expect(HTTPHost(text) == nil)
     }
 }

@@ -34,7 +34,7 @@ struct JSONConformanceTests {
             ("{\"\":0}", .object([.init("", .integer(0))])),
             ("{\"b\":1,\"a\":2}", .object([.init("b", .integer(1)), .init("a", .integer(2))])),
         ] as [(String, JSONValue)])
-    func isAccepted(text: String, expected: JSONValue) throws {
+    func validJSONIsAccepted(text: String, expected: JSONValue) throws {
         #expect(try value(text) == expected)
     }
 
@@ -109,7 +109,7 @@ struct JSONConformanceTests {
             ("\"\\ud800\\n\"", .loneSurrogate), ("\"\\ud800\\u12\"", .invalidEscape),
             ("\"\\é\"", .invalidEscape),
         ] as [(String, JSONError.Malformation)])
-    func isRefused(text: String, expected: JSONError.Malformation) {
+    func malformedJSONIsRefused(text: String, expected: JSONError.Malformation) {
         #expect(malformation(utf8(text)) == expected)
     }
 
@@ -121,7 +121,7 @@ struct JSONConformanceTests {
             [0xFF],
             [0x5C, 0x6E, 0xFF],
         ] as [[UInt8]])
-    func invalidUTF8IsRefusedWhereverItStands(bytes: [UInt8]) {
+    func invalidUTF8IsRefusedEverywhere(bytes: [UInt8]) {
         let quoted = [0x22] + bytes + [0x22]
         #expect(malformation(quoted) == .invalidUTF8)
         #expect(malformation([0x7B] + quoted + utf8(":1}")) == .invalidUTF8)
@@ -135,7 +135,7 @@ struct JSONConformanceTests {
         }
     }
 
-    /// No field of ours holds a NUL; what others hold is theirs.
+    /// None of our fields holds a NUL, but unknown fields may.
     @Test func aNULIsSkippedWithItsField() throws {
         var reader = JSONReader(utf8(#"{"a\u0000":"\u0000b"}"#))
         try reader.skipValue()
@@ -175,7 +175,7 @@ struct JSONConformanceTests {
         #expect(malformation(utf8(text), .configuration) != nil)
     }
 
-    @Test func aTreeHasEachKeyOnce() {
+    @Test func aTreeRefusesDuplicateKeys() {
         #expect(throws: JSONError(path: "a.b", reason: .duplicate, offset: 16)) {
             try value(#"{"a":{"b":1,"b":2}}"#)
         }
@@ -186,7 +186,7 @@ struct JSONConformanceTests {
 
     /// Small objects compare their keys, and large ones hash them.
     @Test(arguments: [1, 15, 16, 17, 40], [true, false])
-    func anObjectOfAnySizeHasEachKeyOnce(count: Int, repeatsFirst: Bool) throws {
+    func anObjectOfAnySizeRefusesDuplicateKeys(count: Int, repeatsFirst: Bool) throws {
         let members = (1...count).map { #""k\#($0)":0"# }.joined(separator: ",")
         #expect(try value("{\(members)}")["k\(count)"]?.integer == 0)
         let error = #expect(throws: JSONError.self) {
@@ -195,7 +195,7 @@ struct JSONConformanceTests {
         #expect(error?.reason == .duplicate)
     }
 
-    @Test func aTreeIsAskedForItsParts() throws {
+    @Test func aTreeCanBeSubscripted() throws {
         let tree = try value(#"{"a":[1,"x"],"b":null}"#)
         #expect(tree["a"]?[0]?.integer == 1)
         #expect(tree["a"]?[1]?.text == "x")

@@ -1,9 +1,9 @@
 import HTTPProtocol
 import Testing
 
-/// The place that an error names, whatever stands before it.
+/// The path that an error names, whatever precedes it in the text.
 struct JSONPathTests {
-    /// The path of the error that reading the text as a tree ends in.
+    /// The path in the error from parsing the text as a tree.
     func path(_ text: String, _ dialect: JSONDialect = .strict) -> String? {
         do throws(JSONError) {
             _ = try JSONValue(parsing: utf8(text), dialect: dialect)
@@ -24,11 +24,11 @@ struct JSONPathTests {
             ("{\"a\":1,\"a\":2}", "a"), ("{\"a\":[{\"b\":1,\"b\":2}]}", "a[0].b"), ("{\"a\":", "a"),
             ("{\"a\"", "a"), ("{\"", ""), ("", ""), ("{\"\":x", ""), ("[\"abc", "[0]"),
         ])
-    func isNamed(text: String, expected: String) {
+    func anErrorNamesItsPath(text: String, expected: String) {
         #expect(path(text) == expected)
     }
 
-    @Test func commentsAreNotCounted() {
+    @Test func commentsDoNotAffectThePath() {
         #expect(path("// {[\n{\"a\": // [,\n [1, // x,\"\n x", .configuration) == "a[1]")
     }
 
@@ -48,7 +48,7 @@ struct JSONPathTests {
         }
     }
 
-    @Test func aFieldOfTheCallersShapeMayComeOnce() {
+    @Test func aFieldThatTheCallerReadsMayAppearOnlyOnce() {
         #expect(throws: JSONError(path: "a.b", reason: .duplicate, offset: 17)) {
             var reader = JSONReader(utf8(#"{"a":{"b":[],"b":[]}}"#))
             var field: [Int]?

@@ -77,7 +77,7 @@ struct JSONReaderTests {
         }
     }
 
-    @Test func escapedKeysAreTheirText() throws {
+    @Test func escapedKeysMatchTheirUnescapedText() throws {
         let text = #"{"us\u0065r_id":"u","client_reservation\u005fid":"k","seat_ids":["a"]}"#
         #expect(try hold(text).user == "u")
     }
@@ -128,7 +128,7 @@ struct JSONReaderTests {
         arguments: [
             ("user_id", "\"u\""), ("seat_ids", "[]"), ("ttl_seconds", "1"), ("test", "false"),
         ])
-    func aKnownFieldMayComeOnce(field: String, value: String) {
+    func aKnownFieldMayAppearOnlyOnce(field: String, value: String) {
         let error = error("{\"\(field)\":\(value),\"x\":1,\"\(field)\":\(value)}")
         #expect(error?.path == field)
         #expect(error?.reason == .duplicate)
@@ -158,7 +158,7 @@ struct JSONReaderTests {
         }
     }
 
-    @Test func nullIsTakenWhereTheCallerAllowsIt() throws {
+    @Test func nullIsAcceptedWhereTheCallerAllowsIt() throws {
         var reader = JSONReader(utf8("[null, 1]"))
         try reader.beginArray()
         #expect(try reader.nextElement())
@@ -170,7 +170,7 @@ struct JSONReaderTests {
         try reader.finish()
     }
 
-    @Test func errorsSpeak() {
+    @Test func errorsHaveReadableMessages() {
         #expect(error(#"{"ttl_seconds":0}"#)?.message == "must be from 1 to 900")
         #expect(error(#"{"ttl_seconds":1.5}"#)?.message == "must be an integer")
         #expect(error(#"{"user_id":0}"#)?.message == "must be a string")

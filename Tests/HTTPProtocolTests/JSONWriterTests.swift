@@ -10,7 +10,7 @@ struct JSONWriterTests {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    @Test func commasStandBetweenMembersAndElementsOnly() {
+    @Test func commasAppearOnlyBetweenMembersAndElements() {
         let text = json { bytes in
             bytes.appendJSONObject { hold in
                 hold.field("hold_id", "hold_1")
@@ -43,8 +43,8 @@ struct JSONWriterTests {
         #expect(text == #"[[]{"a":1}"#)
     }
 
-    /// Wherever it stands, alone or after another, in texts shorter and longer than a word.
-    @Test func whatNeedsAnEscapeIsFoundAnywhere() {
+    /// Tried at every position, alone or after another, in texts shorter and longer than a word.
+    @Test func charactersThatNeedEscapingAreFoundAnywhere() {
         for character in (0..<0x180).compactMap(Unicode.Scalar.init) {
             let needsEscape = character.value < 0x20 || "\"\\".unicodeScalars.contains(character)
             for (before, after) in [(0, 0), (3, 2), (7, 8), (8, 0), (13, 9)] {
@@ -57,7 +57,7 @@ struct JSONWriterTests {
         }
     }
 
-    @Test func namesThatAreDataAreEscaped() {
+    @Test func dynamicKeysAreEscaped() {
         let text = json { bytes in
             bytes.appendJSONObject { sections in
                 sections.field(key: "a\"b", 1)
@@ -79,11 +79,11 @@ struct JSONWriterTests {
                 "\"a long text, without an escape, that needs the heap\""
             ),
         ])
-    func onlyWhatMustBeIsEscaped(text: String, expected: String) {
+    func onlyRequiredCharactersAreEscaped(text: String, expected: String) {
         #expect(json { text.appendJSON(to: &$0) } == expected)
     }
 
-    @Test func valuesHaveTheirText() {
+    @Test func scalarsAreWrittenCorrectly() {
         #expect(json { Int64.min.appendJSON(to: &$0) } == "-9223372036854775808")
         #expect(json { Int64.max.appendJSON(to: &$0) } == "9223372036854775807")
         #expect(json { UInt64.max.appendJSON(to: &$0) } == "18446744073709551615")
@@ -94,7 +94,7 @@ struct JSONWriterTests {
         #expect(json { JSONFragment(utf8("{\"a\":[]}")).appendJSON(to: &$0) } == "{\"a\":[]}")
     }
 
-    @Test func aBraceThatEndsATextIsNoOpening() {
+    @Test func aBraceAtTheEndOfAStringOpensNothing() {
         let text = json { bytes in
             bytes.appendJSONArray { array in
                 array.element("{")
@@ -106,7 +106,6 @@ struct JSONWriterTests {
         #expect(text == #"["{",[],"[",1]"#)
     }
 
-    /// Every value that can be read is written as a text that reads the same.
     @Test func randomTreesSurviveTheRoundTrip() throws {
         var random = PRNG(seed: 8_259)
         for _ in 0..<500 {
@@ -141,7 +140,7 @@ private func randomText(_ random: inout PRNG) -> String {
     var text = ""
     for _ in 0..<random.next(below: 20) {
         let bound: UInt64 = [0x80, 0x800, 0x1_0000, 0x11_0000][Int(random.next(below: 4))]
-        // No NUL, which is refused on the way back.
+        // No NUL, because the reader refuses it.
         if let scalar = Unicode.Scalar(UInt32(random.next(below: bound - 1)) + 1) {
             text.unicodeScalars.append(scalar)
         }

@@ -12,7 +12,7 @@ struct MediaTypeTests {
             "application/json; a=\"\\\"\"; charset=utf-8", "application/json; charset=utf-8 ",
             "application/json; charset=utf8", "application/json; charset=\"utf-16\"",
         ])
-    func isJSON(text: String) {
+    func jsonMediaTypesAreRecognised(text: String) {
         #expect(MediaType.isJSON(utf8(text)[...]))
     }
 
@@ -25,7 +25,7 @@ struct MediaTypeTests {
             "application/json; charset=\"utf-8", "application/json, text/plain",
             "application/json x", "application /json", "multipart/form-data; boundary=x",
         ])
-    func isNotJSON(text: String) {
+    func otherMediaTypesAreNotJSON(text: String) {
         #expect(!MediaType.isJSON(utf8(text)[...]))
     }
 
@@ -35,7 +35,7 @@ struct MediaTypeTests {
             (["application/json"], 1_000),
             (["Application/JSON;q=0.5"], 500), (["application/*"], 1_000), (["text/*"], 0),
             (["application/octet-stream"], 0), (["text/html, */*;q=0.1"], 100),
-            // A quote without an end has the rest of the value.
+            // An unterminated quote swallows the rest of the value.
             (["\"a, application/json", "*/*;q=0.2"], 200),
             (["*/*;q=0.1, application/*;q=0.2, application/json;q=0.3"], 300),
             (["application/json;q=0.3", "*/*"], 300), (["application/json;q=0, */*"], 0),

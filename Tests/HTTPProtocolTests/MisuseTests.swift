@@ -2,9 +2,9 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-/// A program that breaks a rule stops there, before it sends or reads anything wrong.
+/// A program that misuses the API traps before it sends or reads anything wrong.
 struct MisuseTests {
-    @Test func aBodyWithAStatusThatHasNoneStops() async {
+    @Test func aBodyWithABodilessStatusTraps() async {
         await #expect(processExitsWith: .failure) {
             var output: [UInt8] = []
             ResponseWriter.forUnreadRequest.append(
@@ -12,7 +12,7 @@ struct MisuseTests {
         }
     }
 
-    @Test func aStreamWithAStatusThatHasNoBodyStops() async {
+    @Test func aStreamWithABodilessStatusTraps() async {
         await #expect(processExitsWith: .failure) {
             var output: [UInt8] = []
             _ = ResponseWriter.forUnreadRequest.appendStreamHead(
@@ -20,26 +20,26 @@ struct MisuseTests {
         }
     }
 
-    @Test func aLiteralThatWouldSplitAHeaderStops() async {
+    @Test func aLiteralThatWouldSplitAHeaderTraps() async {
         await #expect(processExitsWith: .failure) {
             let value: HTTPHeaderValue = "a\r\nb"
             _ = value
         }
     }
 
-    @Test func aRequestWithoutMethodStops() async {
+    @Test func aRequestWithoutAMethodTraps() async {
         await #expect(processExitsWith: .failure) {
             guard let target = RequestTarget("/"), let host = HTTPHost("a") else { return }
             _ = HTTPRequest(.unknown, target, host: host)
         }
     }
 
-    @Test func limitsThatNothingFitsStop() async {
+    @Test func impossibleLimitsTrap() async {
         await #expect(processExitsWith: .failure) { _ = HTTPLimits(headBytesMax: 0) }
         await #expect(processExitsWith: .failure) { _ = HTTPLimits(headBytesMax: 65_536) }
     }
 
-    @Test func aReaderAskedForWhatIsNotOpenStops() async {
+    @Test func misusingAJSONReaderTraps() async {
         await #expect(processExitsWith: .failure) {
             var reader = JSONReader(Array("[1]".utf8))
             try reader.beginArray()

@@ -1,11 +1,10 @@
 import HTTPProtocol
 import Primitives
 
-/// The UTF-8 bytes of a text.
 func utf8(_ text: String) -> [UInt8] { Array(text.utf8) }
 
-/// Every event of a request stream that arrives in these pieces, `needsMoreBytes` left out. As a
-/// server does, it stops at a refusal.
+/// Every event of a request stream that arrives in these pieces, except `needsMoreBytes`. Like a
+/// server, it stops at a refusal.
 func events(
     ofRequests pieces: [[UInt8]], limits: HTTPLimits = HTTPLimits()
 ) -> [RequestEvent] {
@@ -29,7 +28,7 @@ func events(ofRequests text: String, limits: HTTPLimits = HTTPLimits()) -> [Requ
     events(ofRequests: [utf8(text)], limits: limits)
 }
 
-/// The error that a request stream ends in; nil when nothing is refused.
+/// The error that ends a request stream, or nil if nothing is refused.
 func refusal(of text: String, limits: HTTPLimits = HTTPLimits()) -> HTTPParseError? {
     guard case .refused(let error) = events(ofRequests: text, limits: limits).last else {
         return nil

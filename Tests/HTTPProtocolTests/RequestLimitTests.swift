@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Testing
 
-/// Each limit holds to the byte, and says so with its own status.
+/// Each limit is exact to the byte, and has its own status.
 struct RequestLimitTests {
     static let limits = HTTPLimits(
         headBytesMax: 100, targetBytesMax: 20, fieldCountMax: 3, bodyBytesMax: 10)
@@ -12,12 +12,12 @@ struct RequestLimitTests {
         return start + String(repeating: "x", count: headBytes - start.utf8.count - 4) + "\r\n\r\n"
     }
 
-    @Test func aHeadMayFillItsLimitAndNotPassIt() {
+    @Test func aHeadMayReachItsLimitButNotExceedIt() {
         #expect(refusal(of: Self.request(headBytes: 100), limits: Self.limits) == nil)
         #expect(refusal(of: Self.request(headBytes: 101), limits: Self.limits) == .headTooLarge)
     }
 
-    @Test func aHeadTooLargeIsRefusedBeforeItEnds() {
+    @Test func anOversizedHeadIsRefusedBeforeItEnds() {
         let endless = "GET / HTTP/1.1\r\nX: " + String(repeating: "x", count: 90)
         #expect(refusal(of: endless, limits: Self.limits) == .headTooLarge)
         let byteByByte = utf8(endless).map { [$0] }
@@ -25,7 +25,7 @@ struct RequestLimitTests {
         #expect(events == [.refused(.headTooLarge)])
     }
 
-    @Test func aWrongByteBeforeTheLimitIsWhatIsReported() {
+    @Test func aSyntaxErrorBeforeTheLimitIsReportedFirst() {
         let text = "GET / HTTP/1.1\r\nX : " + String(repeating: "x", count: 200)
         #expect(refusal(of: text, limits: Self.limits) == .spaceBeforeColon)
     }
@@ -39,18 +39,18 @@ struct RequestLimitTests {
         #expect(events.last == expected.map { .refused($0) } ?? .body([]))
     }
 
-    @Test func aTargetTooLongIsRefusedBeforeItEnds() {
+    @Test func anOverlongTargetIsRefusedBeforeItEnds() {
         let text = "GET /" + String(repeating: "x", count: 20)
         #expect(refusal(of: text, limits: Self.limits) == .targetTooLong)
     }
 
-    @Test func fieldsAreCounted() {
+    @Test func tooManyFieldsAreRefused() {
         let three = "GET / HTTP/1.1\r\nHost: a\r\nA: 1\r\nB: 2\r\n"
         #expect(refusal(of: three + "\r\n", limits: Self.limits) == nil)
         #expect(refusal(of: three + "C", limits: Self.limits) == .tooManyFields)
     }
 
-    @Test func aDeclaredBodyTooLargeIsRefusedBeforeItComes() {
+    @Test func anOversizedDeclaredBodyIsRefusedBeforeItArrives() {
         let head = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: "
         #expect(bodies(of: head + "10\r\n\r\n0123456789", limits: Self.limits) == ["0123456789"])
         #expect(refusal(of: head + "11\r\n\r\n", limits: Self.limits) == .bodyTooLarge)
@@ -58,14 +58,14 @@ struct RequestLimitTests {
             refusal(of: head + "9223372036854775807\r\n\r\n", limits: Self.limits) == .bodyTooLarge)
     }
 
-    @Test func aWaitingClientIsNotAskedForABodyTooLarge() {
+    @Test func aWaitingClientIsNotAskedForAnOversizedBody() {
         let text =
             "POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 11\r\n\r\n"
         let limits = HTTPLimits(bodyBytesMax: 10)
         #expect(events(ofRequests: text, limits: limits).dropFirst() == [.refused(.bodyTooLarge)])
     }
 
-    @Test func aChunkedBodyIsCountedAsItIsDeclared() {
+    @Test func aChunkedBodyIsLimitedByItsDeclaredSizes() {
         let head = "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"
         let fits = head + "8\r\n01234567\r\n2\r\n89\r\n0\r\n\r\n"
         #expect(bodies(of: fits, limits: Self.limits) == ["0123456789"])
@@ -100,7 +100,7 @@ struct RequestLimitTests {
                 == .chunkExtensionsTooLarge)
     }
 
-    @Test func trailersHaveAHeadsLimits() {
+    @Test func trailersHaveTheSameLimitsAsAHead() {
         let head = "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n"
         let line = "T: " + String(repeating: "x", count: 40) + "\r\n"
         #expect(bodies(of: head + line + line + "\r\n", limits: Self.limits) == [""])

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Testing
 
-/// What a well-formed request reads as (RFC 9110, RFC 9112).
+/// How well-formed requests are parsed (RFC 9110, RFC 9112).
 struct RequestParserTests {
     @Test func aRequestWithoutBodyIsAHeadAndAnEmptyBody() throws {
         let events = events(ofRequests: "GET /events?limit=5 HTTP/1.1\r\nHost: a\r\n\r\n")
@@ -73,7 +73,7 @@ struct RequestParserTests {
         #expect(head(of: "GET / \(version)\r\nHost: a\r\n\(lines)\r\n")?.persistence == expected)
     }
 
-    @Test func aRequestIn10NeedsNoHost() {
+    @Test func anHTTP10RequestNeedsNoHost() {
         let head = head(of: "GET / HTTP/1.0\r\n\r\n")
         #expect(head?.version == .http10)
     }
@@ -95,7 +95,7 @@ struct RequestParserTests {
             events(ofRequests: text + "ok").dropFirst() == [.continueExpected, .body(utf8("ok"))])
     }
 
-    @Test func nobodyWaitsWhereNoBodyComes() {
+    @Test func expectIsIgnoredWithoutABodyOrInHTTP10() {
         let lines = "Host: a\r\nExpect: 100-continue\r\n\r\n"
         #expect(events(ofRequests: "GET / HTTP/1.1\r\n\(lines)").dropFirst() == [.body([])])
         let old = "POST / HTTP/1.0\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\nx"

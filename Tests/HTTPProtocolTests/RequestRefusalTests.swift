@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Testing
 
-/// One refusal: its name in a failure, the bytes, the error.
+/// One refusal: its name in test output, the bytes, and the error.
 struct Refusal: CustomTestStringConvertible, Sendable {
     let name: String
     let text: String
@@ -16,8 +16,8 @@ struct Refusal: CustomTestStringConvertible, Sendable {
     var testDescription: String { name }
 }
 
-/// Everything that the HTTP contract and RFC 9112 have us refuse. The limits have a suite of their
-/// own.
+/// Everything that the HTTP contract and RFC 9112 require us to refuse. Limits have their own
+/// suite.
 let refusals: [Refusal] = startLineRefusals + fieldRefusals + framingRefusals + chunkRefusals
 
 private let startLineRefusals = [
@@ -171,12 +171,14 @@ private func chunked(_ name: String, _ body: String, _ error: HTTPParseError) ->
 }
 
 struct RequestRefusalTests {
-    @Test(arguments: refusals) func isRefused(_ refusal: Refusal) {
+    @Test(arguments: refusals) func aMalformedRequestIsRefused(_ refusal: Refusal) {
         #expect(HTTPProtocolTests.refusal(of: refusal.text) == refusal.error)
     }
 
-    /// Byte by byte, nothing is refused before the byte that is wrong, and that one is.
-    @Test(arguments: refusals) func isRefusedAtOneByte(_ refusal: Refusal) throws {
+    /// Fed byte by byte, the parser refuses nothing before the wrong byte, and refuses that one.
+    @Test(arguments: refusals) func aMalformedRequestIsRefusedAtItsFirstWrongByte(
+        _ refusal: Refusal
+    ) throws {
         let bytes = utf8(refusal.text)
         let first = try #require(
             bytes.indices.first { end in
@@ -192,7 +194,7 @@ struct RequestRefusalTests {
         #expect(events(ofRequests: pieces).last == .refused(refusal.error))
     }
 
-    @Test func everyErrorHasAStatusThatRefuses() {
+    @Test func everyParseErrorHasAnErrorStatus() {
         for error in HTTPParseError.allCases {
             #expect(error.status.rawValue >= 400, "\(error)")
             #expect(error.detail.utf8CodeUnitCount > 10, "\(error)")

@@ -2,7 +2,7 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-/// However bytes are cut on arrival, the events are the same.
+/// However the bytes are split on arrival, the events are the same.
 struct RequestSplitTests {
     static let stream = utf8(
         "\r\nPOST /events/evt_1/reservations?a=b HTTP/1.1\r\nHost: 127.0.0.1:8101\r\n"
@@ -55,7 +55,7 @@ struct RequestSplitTests {
         }
     }
 
-    @Test func aCallerMayStopBetweenEventsAndGoOnLater() {
+    @Test func aCallerMayPauseBetweenEvents() {
         var parser = RequestParser()
         parser.feed(Self.stream)
         var seen: [RequestEvent] = []

@@ -36,7 +36,7 @@ struct RequestTargetTests {
             "http://?q", "http://user@h/", "http://user:pw@h/", "http://h^/", "**", "/a#b", "/a\"b",
             "/a<b>", "/a\\b", "/a^b", "/a`b", "/a{b}", "/a|b", "/\u{7F}", "/\u{1}", "/é",
         ])
-    func otherFormsAndBytesAreRefused(target: String) {
+    func invalidTargetsAreRefused(target: String) {
         #expect(refusal(of: "GET \(target) HTTP/1.1\r\nHost: h\r\n\r\n") == .invalidTarget)
     }
 }

@@ -2,7 +2,7 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-/// The client's side: what a response reads as, and what is refused.
+/// The client's side: how responses are parsed, and which are refused.
 struct ResponseParserTests {
     /// A response as a client sees it, its body parts joined.
     enum Seen: Equatable {
@@ -75,7 +75,7 @@ struct ResponseParserTests {
                 == [.head(200, .chunked, .keepAlive), .body("ab"), .end])
     }
 
-    @Test func withoutEitherTheConnectionsEndIsTheBodys() {
+    @Test func withoutLengthOrChunksABodyEndsWithTheConnection() {
         let text = "HTTP/1.1 200 OK\r\n\r\nabc"
         #expect(seen(text, .get, .closes) == [.head(200, .untilClose, .close), .body("abc"), .end])
         #expect(seen(text) == [.head(200, .untilClose, .close), .body("abc"), .unfinished])
@@ -128,7 +128,7 @@ struct ResponseParserTests {
             ("HTTP/1.1 299 \u{E9}\t!\r\nContent-Length: 0\r\n\r\n", 299),
             ("HTTP/1.1 999 x\r\nContent-Length: 0\r\n\r\n", 999),
         ])
-    func reasonsAreSkipped(text: String, code: UInt16) {
+    func reasonPhrasesAreSkipped(text: String, code: UInt16) {
         #expect(seen(text) == [.head(code, .empty, .keepAlive), .end])
     }
 
@@ -161,7 +161,8 @@ struct ResponseParserTests {
         ("HTTP/1.1 200 " + String(repeating: "x", count: 20_000), .headTooLarge),
     ]
 
-    @Test(arguments: refused) func isRefused(text: String, error: HTTPParseError) {
+    @Test(arguments: refused) func aMalformedResponseIsRefused(text: String, error: HTTPParseError)
+    {
         let expected = seen(text)
         #expect(expected.last == .refused(error))
         #expect(seen(utf8(text).map { [$0] }) == expected)
@@ -182,11 +183,11 @@ struct ResponseParserTests {
             "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n",
             "HTTP/1.1 100 Continue\r\n\r\nH",
         ])
-    func anEndWithinAResponseIsAnError(text: String) {
+    func closingWithinAResponseIsAnError(text: String) {
         #expect(seen(text, .get, .closes).last == .refused(.unexpectedEnd))
     }
 
-    @Test func anEndBetweenResponsesIsNone() {
+    @Test func closingBetweenResponsesIsNotAnError() {
         #expect(seen("", .get, .closes) == [])
         let whole = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\na"
         #expect(seen(whole, .get, .closes) == seen(whole))
@@ -221,7 +222,7 @@ struct ResponseParserTests {
         }
     }
 
-    @Test func aStreamIsReadAsItFlows() {
+    @Test func aStreamIsReadAsItArrives() {
         var parser = ResponseParser()
         parser.feed(
             utf8("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n5\r\nde"))
@@ -251,7 +252,7 @@ struct ResponseParserTests {
             ])
     }
 
-    @Test func itIsIdleBetweenResponsesOnly() {
+    @Test func theParserIsIdleOnlyBetweenResponses() {
         var parser = ResponseParser()
         #expect(parser.isIdle)
         let response = utf8("HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nx")

@@ -2,7 +2,7 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-/// What goes over the wire, byte for byte.
+/// The exact bytes on the wire.
 struct ResponseWriterTests {
     static let date = HTTPDate(WallTime(1_795_342_530_123))
 
@@ -31,7 +31,7 @@ struct ResponseWriterTests {
         #expect(written(HTTPResponse(.ok)).hasSuffix("\r\nContent-Length: 0\r\n\r\n"))
     }
 
-    @Test func headHasTheLengthButNotTheBody() {
+    @Test func aResponseToHEADHasTheLengthButNotTheBody() {
         let text = written(HTTPResponse(.ok, body: utf8("hello")), method: .head)
         #expect(text.hasSuffix("\r\nContent-Length: 5\r\n\r\n"))
     }
@@ -64,7 +64,7 @@ struct ResponseWriterTests {
         #expect(text.hasSuffix("\r\n\r\nx"))
     }
 
-    @Test func continueIsAHeadOfItsOwn() {
+    @Test func continueIsASeparateHead() {
         var output: [UInt8] = []
         ResponseWriter.appendContinue(to: &output)
         #expect(output == utf8("HTTP/1.1 100 Continue\r\n\r\n"))
@@ -88,7 +88,7 @@ struct ResponseWriterTests {
     }
 
     @Test(arguments: [HTTPVersion.http10, .http11])
-    func aStreamOfKnownLengthNeedsNoFrames(_ version: HTTPVersion) {
+    func aStreamOfKnownLengthIsNotChunked(_ version: HTTPVersion) {
         for method in [HTTPMethod.get, .head] {
             var output: [UInt8] = []
             let writer = ResponseWriter(method: method, version: version, persistence: .keepAlive)
@@ -156,7 +156,7 @@ struct ResponseWriterTests {
     }
 
     @Test(arguments: [HTTPMethod.get, .head])
-    func headAndBodyApartAreTheWholeResponse(method: HTTPMethod) {
+    func writingHeadAndBodySeparatelyGivesTheWholeResponse(method: HTTPMethod) {
         let response = HTTPResponse(.ok, body: utf8("hello"))
         let writer = ResponseWriter(method: method, version: .http11, persistence: .keepAlive)
         var output = utf8("|")

@@ -1,10 +1,10 @@
 import HTTPProtocol
 import Testing
 
-/// Messages that two servers in a row could cut at different places. The rule: a second request is
-/// never found where a lenient reader would find one, and a strict one would not.
+/// Messages that two servers in a chain could split at different places. The parser must never find
+/// a second request that only a lenient reader would find.
 struct SmugglingTests {
-    /// What a smuggler wants to be seen as a request of its own.
+    /// The text that a smuggler wants to be read as a separate request.
     static let hidden = "GET /admin HTTP/1.1\r\nHost: a\r\n\r\n"
 
     static let attacks: [Refusal] = {
@@ -77,7 +77,9 @@ struct SmugglingTests {
         ]
     }()
 
-    @Test(arguments: attacks) func isRefusedBeforeTheHiddenRequest(_ attack: Refusal) {
+    @Test(arguments: attacks) func aSmugglingAttemptIsRefusedBeforeTheHiddenRequest(
+        _ attack: Refusal
+    ) {
         let events = events(ofRequests: attack.text)
         #expect(events.last == .refused(attack.error))
         for case .head(let head) in events { #expect(Array(head.path) != utf8("/admin")) }
@@ -89,16 +91,16 @@ struct SmugglingTests {
             "Content-Length: \(hidden.utf8.count)", "content-length:\(hidden.utf8.count)",
             "CONTENT-LENGTH: \t\(hidden.utf8.count) \t", "Content-Length: 00\(hidden.utf8.count)",
         ])
-    func aRequestWithinABodyIsNoRequest(line: String) {
+    func aRequestWithinABodyIsNotParsed(line: String) {
         let text = "POST /outer HTTP/1.1\r\nHost: a\r\n\(line)\r\n\r\n" + Self.hidden
         #expect(bodies(of: text) == [Self.hidden])
     }
 
-    /// Only the very names count.
+    /// Only the exact names count.
     @Test(arguments: [
         "Content-Length2", "Content_Length", "X-Content-Length", "Transfer-Encoding-",
     ])
-    func fieldsThatResembleFramingAreNot(name: String) {
+    func fieldsThatOnlyResembleFramingAreIgnored(name: String) {
         let text = "GET / HTTP/1.1\r\nHost: a\r\n\(name): 5\r\n\r\n" + Self.hidden
         #expect(head(of: text)?.framing == .empty)
         #expect(bodies(of: text) == ["", ""])

@@ -16,7 +16,7 @@ struct URLTests {
             ("/%25", ["%"]), ("/%F0%9F%8E%AB", ["🎫"]), ("*", ["*"]),
             ("/a/./b/..", ["a", ".", "b", ".."]),
         ])
-    func aPathIsCutBeforeItIsDecoded(path: String, expected: [String]) throws {
+    func aPathIsSplitBeforeItIsDecoded(path: String, expected: [String]) throws {
         #expect(try segments(path) == expected)
     }
 
@@ -58,12 +58,12 @@ struct URLTests {
             ("q=x+y%2Bz", [["q", "x y+z"]]), ("a%3Db=c%26d", [["a=b", "c&d"]]),
             ("q=%E2%82%AC", [["q", "€"]]), ("a=1&a=2", [["a", "1"], ["a", "2"]]),
         ] as [(String?, [[String]])])
-    func aQueryIsCutBeforeItIsDecoded(text: String?, expected: [[String]]) throws {
+    func aQueryIsSplitBeforeItIsDecoded(text: String?, expected: [[String]]) throws {
         let query = try QueryParameters(text.map { utf8($0)[...] })
         #expect(query.parameters.map { [$0.name, $0.value] } == expected)
     }
 
-    @Test func aValueIsAskedForByName() throws {
+    @Test func aQueryValueIsLookedUpByName() throws {
         let query = try QueryParameters(utf8("limit=5&cursor=&q=a&q=b")[...])
         #expect(try query.value("limit") == "5")
         #expect(try query.value("cursor") == "")

@@ -3,8 +3,8 @@ import Testing
 
 @testable import holdfast_bench
 
-/// What a cluster says of a sale of four seats: two orders, and one that was cancelled.
-private struct Sold {
+/// A cluster's account of a sale of four seats: two confirmed orders and a cancelled one.
+private struct AuditedSale {
     let hall = Stadium(sections: 1, rowsPerSection: 1, seatsPerRow: 4)
     var promises: [Promise] = []
     var shown: [OrderReceipt] = []
@@ -47,15 +47,15 @@ private struct Sold {
 }
 
 struct AuditTests {
-    /// What is off after a change.
-    private func titles(_ change: (inout Sold) -> Void) throws -> [String] {
-        var sold = Sold()
+    /// The titles of the audit's findings after a change.
+    private func titles(_ change: (inout AuditedSale) -> Void) throws -> [String] {
+        var sold = AuditedSale()
         change(&sold)
         return try sold.audit.findings.kinds.map(\.title)
     }
 
-    @Test func aKeptPromiseHasNoFindings() throws {
-        let audit = try Sold().audit
+    @Test func aCorrectSaleHasNoFindings() throws {
+        let audit = try AuditedSale().audit
         #expect(audit.findings.isEmpty)
         #expect(audit.ordersConfirmed == 2 && audit.ordersCancelled == 1 && audit.seatsBooked == 4)
         #expect(audit.charges == 3 && audit.refunds == 1)
@@ -73,7 +73,7 @@ struct AuditTests {
         }
     }
 
-    @Test func anOrderIsOnceInTheListOfItsUser() throws {
+    @Test func anOrderMustAppearOnceInItsUsersList() throws {
         #expect(
             try titles { $0.shown.append($0.shown[0]) } == [
                 "an order does not appear exactly once in its user's list"
@@ -95,17 +95,17 @@ struct AuditTests {
         }
     }
 
-    @Test func aSeatInTwoOrders() throws {
+    @Test func aSeatInTwoOrdersIsReported() throws {
         #expect(try titles { $0.add("ord_4", [1], .confirmed) } == ["a seat was sold twice"])
     }
 
-    @Test func aSeatMapShowsWhatTheOrdersHave() throws {
+    @Test func aSeatMapMustMatchTheOrders() throws {
         let title = ["a seat map and the orders differ"]
         #expect(try titles { $0.booked.removeLast() } == title)
         #expect(try titles { $0.booked = [0, 1] } == title)
     }
 
-    @Test func anOrderThatNobodyWasPromised() throws {
+    @Test func anUnacknowledgedOrderIsReported() throws {
         #expect(try titles { $0.promises.removeLast() } == ["an order was never acknowledged"])
         #expect(
             try titles {
@@ -115,7 +115,7 @@ struct AuditTests {
     }
 
     /// Somebody cancels an order whose payment was declined a moment ago.
-    @Test func whatNobodyPaidForMayFailOrBeCancelled() throws {
+    @Test func anUnpaidOrderMayFailOrBeCancelled() throws {
         for status in ["failed", "cancelled"] {
             #expect(
                 try titles {
@@ -139,7 +139,7 @@ struct AuditTests {
         #expect(try titles { $0.charges[0].amountRefunded = 7_000 } == differs)
     }
 
-    @Test func moneyForNothingMustGoBack() throws {
+    @Test func aChargeWithoutAnOrderMustBeRefunded() throws {
         let stray = Charge(attemptID: "pay-9", amount: 900, amountRefunded: 900)
         #expect(try titles { $0.charges.append(stray) } == [])
         #expect(

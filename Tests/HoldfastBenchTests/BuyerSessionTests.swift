@@ -42,7 +42,7 @@ private struct TestSession {
             status: status, amount: stadium.price(of: seats))
     }
 
-    /// Up to the decision: the hold is there and thought about.
+    /// Advances to the buyer's decision: the hold exists and the think time has passed.
     mutating func arrive(_ seats: [Int] = [3, 4]) -> SessionStep {
         #expect(session.firstStep == .call(.hold))
         #expect(receive(hold(seats)) == .pause(Self.think))
@@ -53,7 +53,7 @@ private struct TestSession {
 }
 
 struct BuyerSessionTests {
-    @Test func goesToTheBankAndPaysAgainWithTheSameKey() {
+    @Test func aBuyerAuthenticatesAndPaysAgainWithTheSameKey() {
         var test = TestSession(.buy, by: .authenticated)
         #expect(test.arrive() == .call(.purchase(.authenticated, attempt: 1)))
         var asked = test.receipt([3, 4], status: "pending")
@@ -64,7 +64,7 @@ struct BuyerSessionTests {
         #expect(test.receive(.order(order)) == .leave(.booked(order)))
     }
 
-    @Test func tellsThatTheShopHasTheMoney() {
+    @Test func aShopsOwnCheckoutReportsThePayment() {
         var test = TestSession(.buy, by: .ownCheckout)
         #expect(test.arrive() == .call(.purchase(.ownCheckout, attempt: 1)))
         var kept = test.receipt([3, 4], status: "pending")
@@ -74,7 +74,7 @@ struct BuyerSessionTests {
         #expect(test.receive(.order(order)) == .leave(.booked(order)))
     }
 
-    @Test func holdsPaysAndIsBooked() {
+    @Test func aBuyerHoldsPaysAndIsBooked() {
         var test = TestSession(.buy)
         #expect(test.arrive() == .call(.purchase(.visa, attempt: 1)))
         let order = test.receipt([3, 4])
@@ -82,20 +82,20 @@ struct BuyerSessionTests {
         #expect(test.session.seats == [SeatNumber(3), SeatNumber(4)])
     }
 
-    @Test func anotherHasTheSeat() {
+    @Test func aBuyerLeavesIfTheSeatIsTaken() {
         var test = TestSession(.buy)
         let refusal = SaleAnswer.problem(status: 409, code: "seats_unavailable")
         #expect(test.receive(refusal) == .leave(.refused))
         #expect(test.session.seats.isEmpty)
     }
 
-    @Test func aHoldMayLapseBeforeItIsHeardOf() {
+    @Test func aHoldMayLapseBeforeItsAnswerArrives() {
         var test = TestSession(.buy)
         #expect(test.receive(.problem(status: 410, code: "hold_expired")) == .leave(.lapsed))
     }
 
     @Test(arguments: [(Intent.buySlowly, PaymentMethod.slow), (.buyWithLostAnswer, .answerLost)])
-    func aPendingPaymentIsAskedForAgainWithItsKey(intent: Intent, token: PaymentMethod) {
+    func aPendingPaymentIsRetriedWithTheSameKey(intent: Intent, token: PaymentMethod) {
         var test = TestSession(intent)
         #expect(test.arrive() == .call(.purchase(token, attempt: 1)))
         for _ in 0..<3 {
@@ -110,7 +110,7 @@ struct BuyerSessionTests {
     }
 
     @Test(arguments: ["idempotency_in_progress", "payment_pending"])
-    func anAttemptUnderWayIsWaitedFor(code: String) {
+    func aBuyerWaitsForAnAttemptInProgress(code: String) {
         var test = TestSession(.buy)
         _ = test.arrive()
         guard case .pause = test.receive(.problem(status: 409, code: code)) else {
@@ -161,7 +161,7 @@ struct BuyerSessionTests {
         #expect(test.session.seats.isEmpty)
     }
 
-    @Test func aHoldLapsesAndReadsSo() {
+    @Test func aLapsedHoldReadsAsExpired() {
         var test = TestSession(.lapse)
         guard case .pause(let span) = test.arrive() else {
             Issue.record("no pause")
@@ -181,7 +181,7 @@ struct BuyerSessionTests {
     }
 
     @Test(arguments: [Intent.buy, .cancel, .buyFewer])
-    func aHoldMayExpireWhenItsTimeIsOver(intent: Intent) {
+    func aHoldMayExpireOnlyAfterItsTTL(intent: Intent) {
         let gone = SaleAnswer.problem(status: 410, code: "hold_expired")
         var late = TestSession(intent)
         _ = late.arrive()
@@ -208,17 +208,17 @@ struct WrongAnswerTests {
         }
     }
 
-    @Test func aHoldOfOtherSeats() {
+    @Test func aHoldOfOtherSeatsIsAnError() {
         var test = TestSession(.buy)
         expectWrong(test.receive(test.hold([3, 5])))
     }
 
-    @Test func aHoldOfTheWrongAmount() {
+    @Test func aHoldOfTheWrongAmountIsAnError() {
         var test = TestSession(.buy)
         expectWrong(test.receive(test.hold([3, 4], amount: 1)))
     }
 
-    @Test func aHoldThatIsNotHeld() {
+    @Test func aHoldWithTheWrongStatusIsAnError() {
         var test = TestSession(.buy)
         expectWrong(test.receive(test.hold([3, 4], status: "booked")))
     }
@@ -227,49 +227,49 @@ struct WrongAnswerTests {
         SaleAnswer.done, .unreadable(status: 200), .problem(status: 404, code: "not_found"),
         .problem(status: 422, code: "idempotency_key_reused"),
     ])
-    func noAnswerToAHold(answer: SaleAnswer) {
+    func anUnexpectedAnswerToAHoldIsAnError(answer: SaleAnswer) {
         var test = TestSession(.buy)
         expectWrong(test.receive(answer))
     }
 
-    @Test func anOrderOfOtherSeats() {
+    @Test func anOrderOfOtherSeatsIsAnError() {
         var test = TestSession(.buy)
         _ = test.arrive()
         expectWrong(test.receive(.order(test.receipt([3]))))
         #expect(test.session.seats.count == 2, "what became of the seats is not known")
     }
 
-    @Test func anOrderThatFailedWithAGoodCard() {
+    @Test func aFailedOrderWithAGoodCardIsAnError() {
         var test = TestSession(.buy)
         _ = test.arrive()
         expectWrong(test.receive(.order(test.receipt([3, 4], status: "failed"))))
     }
 
-    @Test func aGoodCardThatIsDeclined() {
+    @Test func decliningAGoodCardIsAnError() {
         var test = TestSession(.buy)
         _ = test.arrive()
         expectWrong(test.receive(.problem(status: 402, code: "payment_declined")))
     }
 
-    @Test func aBadCardThatIsTaken() {
+    @Test func acceptingABadCardIsAnError() {
         var test = TestSession(.buyAfterDecline)
         _ = test.arrive()
         expectWrong(test.receive(.order(test.receipt([3, 4]))))
     }
 
-    @Test func aDroppedSeatThatStays() {
+    @Test func keepingADroppedSeatIsAnError() {
         var test = TestSession(.buyFewer)
         _ = test.arrive()
         expectWrong(test.receive(test.hold([3, 4])))
     }
 
-    @Test func aReleaseThatIsUnknown() {
+    @Test func notFindingTheHoldToReleaseIsAnError() {
         var test = TestSession(.cancel)
         _ = test.arrive()
         expectWrong(test.receive(.problem(status: 404, code: "not_found")))
     }
 
-    @Test func aHoldThatNeverLapses() {
+    @Test func aHoldThatNeverLapsesIsAnError() {
         var test = TestSession(.lapse)
         _ = test.arrive()
         for _ in 0..<100 {
@@ -281,7 +281,7 @@ struct WrongAnswerTests {
         Issue.record("it was looked at for ever")
     }
 
-    @Test func anOrderThatStaysAfterItsCancellation() {
+    @Test func anOrderThatSurvivesCancellationIsAnError() {
         var test = TestSession(.buyThenCancel)
         _ = test.arrive()
         _ = test.receive(.order(test.receipt([3, 4])))

@@ -63,15 +63,15 @@ struct ClusterNodesTests {
     @Test(arguments: [
         "", "/events", "https://127.0.0.1:8102/", "http://127.0.0.1:9999/", "http://leader/",
     ])
-    func aLocationOfNoNodeChangesNothing(location: String) {
+    func anUnknownLocationChangesNothing(location: String) {
         nodes.follow(location: location)
         #expect(nodes.leader == NodePlace(0))
     }
 
-    @Test func aDoubtedLeaderIsFollowedByTheNextNode() {
+    @Test func aSuspectedLeaderIsReplacedByTheNextNode() {
         nodes.suspect(NodePlace(0))
         #expect(nodes.leader == NodePlace(1))
-        // Late news of a node that was doubted before.
+        // A late report about a node that is already suspected.
         nodes.suspect(NodePlace(0))
         #expect(nodes.leader == NodePlace(1))
         nodes.suspect(NodePlace(1))

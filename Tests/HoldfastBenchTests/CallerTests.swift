@@ -6,7 +6,7 @@ import Testing
 
 @testable import holdfast_bench
 
-/// A caller, the nodes that it calls, and what it was answered.
+/// A caller, the nodes that it calls, and the answers that it got.
 private final class Calls {
     let loop: EventLoop
     private let clock: ManualClock
@@ -32,7 +32,7 @@ private final class Calls {
         caller?.call(destination) { $0.appendRequest("POST", "/here", body: Array("body".utf8)) }
     }
 
-    /// Calls and turns until there is an answer, through the pauses between attempts.
+    /// Makes a call and turns the loop until it is answered, skipping pauses between attempts.
     func call(_ destination: Destination = .leader) {
         let before = answers.count
         begin(destination)
@@ -59,12 +59,12 @@ private final class Calls {
 
 struct CallerTests {
     private let loop: EventLoop
-    /// Time stands still but where a test moves it.
+    /// Time advances only when a test moves the clock.
     private let clock = ManualClock()
 
     init() throws { loop = try EventLoop(wakeup: Wakeup(), clock: .manual(clock)) }
 
-    /// Turns while time passes, a millisecond a turn.
+    /// Turns the loop while time passes, one millisecond per turn.
     private func pass(_ span: Milliseconds) {
         for _ in 0..<span.rawValue {
             clock.advance(by: Milliseconds(1))
@@ -76,7 +76,7 @@ struct CallerTests {
         _ reply: @escaping (IncomingRequest) -> TestNode.Reply
     ) throws -> TestNode { try TestNode(loop, reply) }
 
-    @Test func callsFollowEachOtherOnOneConnection() throws {
+    @Test func successiveCallsShareOneConnection() throws {
         var bodies: [[UInt8]] = []
         let only = try node { request in
             bodies.append(request.body)
@@ -106,7 +106,7 @@ struct CallerTests {
         #expect(calls.nodes.tally == CallTally(redirected: 1))
     }
 
-    @Test func nodesThatPointAtEachOtherAreNotAskedWithoutPause() throws {
+    @Test func aRedirectLoopIsFollowedWithPauses() throws {
         let first = try node { _ in .hangUp }
         let second = try node { _ in
             .answer(.temporaryRedirect, location: "http://\(first.address)/here")
@@ -135,7 +135,7 @@ struct CallerTests {
         #expect(calls.answers.map(\.status) == [201])
     }
 
-    /// Its timeout is measured by the machine's own clock.
+    /// The client's timeout uses the real clock.
     @Test func aBlockingClientWaitsForEachAnswer() throws {
         let loop = try EventLoop(wakeup: Wakeup())
         let only = try TestNode(loop) { request in
@@ -157,7 +157,7 @@ struct CallerTests {
         }
     }
 
-    @Test func aBlockingClientDoesNotWaitForEver() throws {
+    @Test func aBlockingClientTimesOut() throws {
         let loop = try EventLoop(wakeup: Wakeup())
         let silent = try TestNode(loop) { _ in .silence }
         let client = BlockingClient(loop: loop, nodes: ClusterNodes([silent.address]))
@@ -168,7 +168,7 @@ struct CallerTests {
         }
     }
 
-    /// As when only a follower was given.
+    /// This happens when the client is given only a follower's address.
     @Test func aBlockingClientNamesALeaderThatItWasNotGiven() throws {
         let loop = try EventLoop(wakeup: Wakeup())
         let follower = try TestNode(loop) { _ in

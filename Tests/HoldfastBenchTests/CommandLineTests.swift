@@ -13,7 +13,7 @@ struct CommandLineTests {
         try LoadCommand.parse(.holds, arguments[...]).0
     }
 
-    @Test func withoutOptionsTheDefaultsHold() throws {
+    @Test func omittedOptionsHaveTheirDefaults() throws {
         #expect(try sale() == SaleOptions())
         #expect(try holds() == LoadOptions())
         #expect(try holds().connections == 64)
@@ -23,7 +23,7 @@ struct CommandLineTests {
                 == ["127.0.0.1:8101", "127.0.0.1:8102", "127.0.0.1:8103"])
     }
 
-    @Test func everyOptionIsTaken() throws {
+    @Test func everyOptionIsParsed() throws {
         let options = try sale(
             "--nodes", "127.0.0.1:1,[::1]:2", "--key-file=k", "--provider", "127.0.0.1:3",
             "--buyers", "7", "--think-ms", "0", "--seed=9", "--progress-file", "p",
@@ -47,7 +47,7 @@ struct CommandLineTests {
         #expect(load.connections == 8 && load.length == .count(500) && load.holdsMax == 500)
     }
 
-    @Test func aSmallSaleHasFewerBuyersUnlessItIsTold() throws {
+    @Test func aSmallSaleHasFewerBuyersByDefault() throws {
         #expect(try sale("--small").buyers == 24)
         #expect(try sale("--buyers", "5", "--small").buyers == 5)
     }
@@ -62,7 +62,7 @@ struct CommandLineTests {
         ["--nodes", "127.0.0.1"], ["--nodes", "127.0.0.1:1,"], ["--nope"], ["stray"],
         ["--small=yes"], ["--provider", "127.0.0.1:1,127.0.0.1:2"], ["--seed", "-1"],
     ])
-    func whatIsNotUnderstoodIsNamed(arguments: [String]) {
+    func aUsageErrorNamesTheOption(arguments: [String]) {
         #expect {
             try SaleCommand.parse(arguments[...])
         } throws: { error in

@@ -28,7 +28,7 @@ struct FiguresTests {
         #expect(rate(5, in: .zero) == 0)
     }
 
-    @Test func spansEndAfterTheyBegin() {
+    @Test func spansAreNeverNegative() {
         let early = MonotonicTime(nanoseconds: 1_000)
         let late = MonotonicTime(nanoseconds: 4_500)
         #expect(Nanoseconds(from: early, to: late) == Nanoseconds(3_500))
@@ -36,7 +36,7 @@ struct FiguresTests {
         #expect(Nanoseconds(from: early, to: late).microseconds == 3)
     }
 
-    @Test func progressComesOnceASecondAtMost() {
+    @Test func progressIsShownAtMostOnceASecond() {
         var lines: [String] = []
         let progress = Progress { lines.append($0) }
         for _ in 0..<100 { progress.tick { "\($0.perSecond(5))" } }

@@ -25,7 +25,7 @@ struct GapMeterTests {
         #expect(meter.longest == span(40))
     }
 
-    @Test mutating func timeInWhichNobodyAsksDoesNotCount() {
+    @Test mutating func timeWithoutRequestsIsNotAGap() {
         meter.ask(at: at(0))
         meter.success(at: at(5))
         meter.answer(at: at(5))
@@ -44,13 +44,13 @@ struct GapMeterTests {
         #expect(meter.longest == span(90))
     }
 
-    @Test mutating func theLastRefusalOfAllEndsIt() {
+    @Test mutating func refusingTheLastOpenRequestEndsAGap() {
         meter.ask(at: at(0))
         meter.answer(at: at(30))
         #expect(meter.longest == span(30))
     }
 
-    @Test mutating func aSuccessOfAnotherKindCountsToo() {
+    @Test mutating func aSuccessOfAnotherKindAlsoEndsAGap() {
         meter.ask(at: at(0))
         meter.success(at: at(40))
         meter.success(at: at(70))
@@ -59,7 +59,7 @@ struct GapMeterTests {
         #expect(meter.longest == span(40))
     }
 
-    @Test mutating func nothingCountsAfterTheEnd() {
+    @Test mutating func nothingCountsAfterTheMeterCloses() {
         meter.ask(at: at(0))
         meter.close(at: at(15))
         meter.success(at: at(500))

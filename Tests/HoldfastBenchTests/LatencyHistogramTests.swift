@@ -24,7 +24,7 @@ struct LatencyHistogramTests {
         }
     }
 
-    @Test func quantilesOfOneToAThousand() {
+    @Test func quantilesOfOneToAThousandAreAccurate() {
         var histogram = LatencyHistogram()
         for value in (1...1_000).reversed() { histogram.record(Nanoseconds(UInt64(value))) }
         #expect(histogram.count == 1_000)
@@ -36,7 +36,7 @@ struct LatencyHistogramTests {
         }
     }
 
-    @Test func quantilesAreThoseOfTheSortedSpans() {
+    @Test func quantilesMatchTheSortedSpans() {
         var random = PRNG(seed: 7)
         var histogram = LatencyHistogram()
         var spans: [UInt64] = []
@@ -53,7 +53,7 @@ struct LatencyHistogramTests {
         }
     }
 
-    @Test func theRarestQuantileIsNeverBeyondTheLongest() {
+    @Test func noQuantileExceedsTheLongestSpan() {
         var histogram = LatencyHistogram()
         histogram.record(Nanoseconds(1_000_001))
         let summary = LatencySummary(histogram)
@@ -61,7 +61,7 @@ struct LatencyHistogramTests {
         #expect(summary.p999 == summary.longest)
     }
 
-    @Test func nothingRecordedIsZero() {
+    @Test func anEmptyHistogramReportsZeros() {
         let summary = LatencySummary(LatencyHistogram())
         #expect(summary.p50 == .zero && summary.longest == .zero)
         #expect(summary.text == "p50 0.00  p95 0.00  p99 0.00  p99.9 0.00  max 0.00")

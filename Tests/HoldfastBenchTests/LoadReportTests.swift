@@ -21,7 +21,7 @@ struct LoadReportTests {
         return figures
     }
 
-    @Test func onlyAcceptedHoldsMakeTheRate() throws {
+    @Test func onlyAcceptedHoldsCountTowardsTheRate() throws {
         let report = LoadReport(
             goal: "holds accepted", figures: figures([(201, 30), (409, 8), (422, 2)]),
             connections: 64, tally: CallTally())
@@ -41,7 +41,7 @@ struct LoadReportTests {
         #expect(report.text.contains("10.0 microseconds a request"))
     }
 
-    @Test func watchedProcessesAreSharedOutOverTheHolds() throws {
+    @Test func watchedProcessorTimeIsReportedPerHold() throws {
         var watching = figures([(201, 30), (409, 10)])
         watching.watched = [(ProcessNumber(77), Nanoseconds(600_000))]
         let report = LoadReport(
@@ -52,7 +52,7 @@ struct LoadReportTests {
         #expect(report.text.contains("process 77 CPU  20.0 microseconds each\n"))
     }
 
-    @Test func aProcessHasProcessorTimeWhileItIsThere() {
+    @Test func onlyARunningProcessHasProcessorTime() {
         #expect(ProcessNumber(Int(getpid())).processorTime != nil)
         #expect(ProcessNumber(0).processorTime == nil)
     }
@@ -86,7 +86,7 @@ struct SaleFiguresTests {
         orderID: "ord_1", holdID: "hold_1", userID: "fan",
         seats: [SeatNumber(1), SeatNumber(2)], status: "confirmed", amount: 7_000)
 
-    @Test func answersAreCountedByWhatTheyAnswer() {
+    @Test func answersAreCountedByKindOfCall() {
         let hold = SaleAnswer.hold(
             HoldReceipt(
                 holdID: "hold_1", userID: "fan", seats: [], status: "held", amount: 0))

@@ -32,7 +32,7 @@ struct LoadRunTests {
         measure(HoldWorkload(options, eventIDs: eventIDs, run: "r"), options, at: node)
     }
 
-    @Test(arguments: [1, 5]) func soManyHoldsAreAskedForEachOnce(pipelined: Int) throws {
+    @Test(arguments: [1, 5]) func aRunRequestsEachHoldOnce(pipelined: Int) throws {
         var keys: Set<String> = []
         var seats: Set<String> = []
         let node = try TestNode(loop) { request in
@@ -54,7 +54,7 @@ struct LoadRunTests {
         #expect(report.generatorCPUPerRequest > .zero)
     }
 
-    @Test func refusalsAndErrorsAreNoHolds() throws {
+    @Test func refusalsAndErrorsDoNotCountAsHolds() throws {
         var asked = 0
         let node = try TestNode(loop) { _ in
             asked += 1
@@ -68,7 +68,7 @@ struct LoadRunTests {
         #expect(!report.isClean)
     }
 
-    @Test func aLostAnswerIsAskedForAgainAndCountedOnce() throws {
+    @Test func aRequestWithALostAnswerIsRetriedAndCountedOnce() throws {
         var asked: [String: Int] = [:]
         let node = try TestNode(loop) { request in
             let body = String(decoding: request.body, as: UTF8.self)
@@ -82,8 +82,8 @@ struct LoadRunTests {
         #expect(report.tally.lost >= 10)
     }
 
-    /// Those behind it on its connection, too.
-    @Test func soItIsWhenManyWereSentAtOnce() throws {
+    /// The requests behind it on the same connection are retried too.
+    @Test func aLostPipelinedRequestIsRetriedAndCountedOnce() throws {
         var asked: [String: Int] = [:]
         let node = try TestNode(loop) { request in
             let body = String(decoding: request.body, as: UTF8.self)
@@ -108,7 +108,7 @@ struct LoadRunTests {
         #expect(report.figures.good == 0 && node.requestCount == 0)
     }
 
-    /// Many requests are due when there is nothing left to ask for.
+    /// Many requests are due when the workload runs out.
     @Test func aRunThatEndsEarlyIsMeasuredOnce() throws {
         final class ShortLoad: Workload {
             let goal = "answers"
@@ -153,7 +153,7 @@ struct LoadRunTests {
         #expect(String(decoding: request, as: UTF8.self).hasPrefix("POST /events/evt_2/res"))
     }
 
-    @Test func aPaceIsKeptWhateverAnswersTake() throws {
+    @Test func thePaceIsKeptHoweverSlowAnAnswerIs() throws {
         var asked = 0
         let node = try TestNode(loop) { _ in
             asked += 1
@@ -163,17 +163,17 @@ struct LoadRunTests {
         options.pace = .perSecond(1_000)
         let report = run(options, eventIDs: ["evt_1"], at: node)
         #expect(report.figures.good == 200 && report.figures.unasked == 0)
-        // The one that waited for the client's timeout was late, and hindered no other.
+        // The request that waited for the client's timeout was late, and delayed no other.
         #expect(report.latency.longest >= Nanoseconds(1_000_000_000))
         #expect(report.latency.p95 < Nanoseconds(1_000_000_000))
     }
 
-    /// It is no part of the rate, but of what requests had to wait.
-    @Test func anAnswerThatComesAfterTheEndIsLate() throws {
+    /// A late answer counts towards the latency, but not towards the rate.
+    @Test func anAnswerAfterTheEndOfARunCountsAsLate() throws {
         var asked = 0
         let node = try TestNode(loop) { _ in
             asked += 1
-            // Just before the end of two seconds, the first of which warms up.
+            // Just before the end of two seconds, the first of which is the warm-up.
             return asked == 195 ? .silence : .answer(.created)
         }
         var options = LoadOptions()
@@ -185,8 +185,8 @@ struct LoadRunTests {
         #expect(report.latency.longest >= Nanoseconds(1_000_000_000))
     }
 
-    /// What has to come first doesn't hide that a connection was waited for.
-    @Test func aPaymentAtAPaceIsAsLateAsItsHold() throws {
+    /// The preceding hold must not hide the time spent waiting for a connection.
+    @Test func aPacedPaymentInheritsItsHoldsDelay() throws {
         var asked = 0
         let node = try TestNode(loop) { request in
             asked += 1
@@ -202,7 +202,7 @@ struct LoadRunTests {
         #expect(report.latency.p50 >= Nanoseconds(500_000_000))
     }
 
-    @Test func paymentsFollowHoldsAndAreWhatCounts() throws {
+    @Test func aPaymentRunCountsPaymentsAndNotTheirHolds() throws {
         var paths: [String] = []
         let node = try TestNode(loop) { request in
             paths.append(request.pathText)
@@ -238,7 +238,7 @@ struct LoadRunTests {
         #expect(abs(maps - 300) <= 4 && abs(lists - 100) <= 4, "\(asked)")
     }
 
-    @Test func spansFollowOneAnotherAndAreReportedApart() throws {
+    @Test func consecutiveSpansAreReportedSeparately() throws {
         let node = try TestNode(loop) { _ in .answer(.created) }
         var options = options(1, connections: 2)
         options.length = .seconds(1)
@@ -310,11 +310,11 @@ struct ReadRoundTests {
         #expect(nodes.allSatisfy { $0.requestCount == 10 })
     }
 
-    @Test func theDeadlineEndsIt() throws {
+    @Test func aReadRoundEndsAtItsDeadline() throws {
         let clock = ManualClock()
         let loop = try EventLoop(wakeup: Wakeup(), clock: .manual(clock))
         let node = try TestNode(loop) { request in
-            // Asked for by the caller that has had its answer to the first.
+            // Requested by the caller whose first read was answered.
             if request.pathText == "/2" { clock.advance(by: .seconds(10)) }
             return request.pathText == "/0" ? .answer(.ok) : .silence
         }

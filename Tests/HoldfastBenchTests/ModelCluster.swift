@@ -6,13 +6,13 @@ import Testing
 
 @testable import holdfast_bench
 
-/// Three nodes with one inventory among them, one of which leads at a time, and their payment
-/// provider, all on the loop of the test.
+/// Three nodes that share one inventory and take turns to lead, and their payment provider, all on
+/// the test's loop.
 final class ModelCluster {
-    /// What happens to writes.
+    /// The faults that writes run into.
     enum Faults {
         case none
-        /// Leaders change, answers are lost, nodes say 503 and 504: every few writes, something.
+        /// Every few writes, the leader changes, an answer is lost, or a node says 503 or 504.
         case many
     }
 

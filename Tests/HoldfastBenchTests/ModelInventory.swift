@@ -5,7 +5,7 @@ import Primitives
 
 /// A small, correct inventory behind the HTTP contract, and ways for it to go wrong.
 struct ModelInventory {
-    /// What the model does that no cluster may do, once.
+    /// A mistake that the model makes once, and that no cluster may make.
     enum Defect: CaseIterable {
         case sellsASeatTwice
         case losesAnOrder
@@ -42,9 +42,9 @@ struct ModelInventory {
     var defect: Defect?
     private(set) var holds: [Hold] = []
     private(set) var orders: [Order] = []
-    /// The first one is of an earlier sale.
+    /// The first charge belongs to an earlier sale.
     private(set) var charges = [Charge(attemptID: "pay_early", amount: 900, amountRefunded: 0)]
-    /// By seat: the hold that has it.
+    /// The hold that claims each seat.
     private var claims: [Int?]
     private var holdByKey: [String: Int] = [:]
     private var paymentByKey: [String: Answer] = [:]
@@ -56,7 +56,7 @@ struct ModelInventory {
         claims = Array(repeating: nil, count: stadium.seatCount)
     }
 
-    /// Ends the holds whose time is over.
+    /// Ends the holds that have expired.
     mutating func expire(at now: MonotonicTime) {
         for (place, hold) in holds.enumerated() where hold.status == .held && hold.expiresAt <= now
         {
@@ -147,7 +147,7 @@ struct ModelInventory {
         return show(order: place)
     }
 
-    /// The place of a hold.
+    /// The index of a hold.
     func place(ofHold id: String) -> Int? { holds.firstIndex { $0.id == id } }
 
     func readOrder(_ id: String) -> Answer {

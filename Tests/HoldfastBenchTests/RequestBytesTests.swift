@@ -15,7 +15,7 @@ struct RequestBytesTests {
         return (head, body)
     }
 
-    @Test func aRequestWithoutABody() throws {
+    @Test func aRequestWithoutABodyIsWellFormed() throws {
         var bytes: [UInt8] = []
         bytes.appendRequest("DELETE", "/reservations/hold_1")
         let request = try #require(parse(bytes))
@@ -25,7 +25,7 @@ struct RequestBytesTests {
         #expect(request.body.isEmpty)
     }
 
-    @Test func aRequestWithABodyAndKeys() throws {
+    @Test func aRequestCarriesItsBodyAndKeys() throws {
         let key = try #require(AdminKey(file: Array("secret\n".utf8)))
         var bytes: [UInt8] = []
         bytes.appendRequest(
@@ -38,7 +38,7 @@ struct RequestBytesTests {
         #expect(request.body == Array("{\"name\":\"ü\"}".utf8))
     }
 
-    @Test func aHoldIsAWholeRequest() throws {
+    @Test func theHoldWriterWritesACompleteRequest() throws {
         var writer = HoldWriter(Offer(), eventIDs: ["evt_1", "evt_2"], run: "run")
         var bytes: [UInt8] = []
         writer.append(number: 12, event: 1, seat: SeatNumber(48), to: &bytes)

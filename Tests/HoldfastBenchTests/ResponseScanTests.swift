@@ -8,7 +8,7 @@ struct ResponseScanTests {
 
     private func scan(_ bytes: [UInt8]) -> ResponseScan { ResponseScan(bytes.span) }
 
-    @Test func findsStatusHeadAndBody() {
+    @Test func aScanFindsStatusHeadAndBody() {
         let head = "HTTP/1.1 201 Created\r\nDate: x\r\ncontent-LENGTH: 5\r\nRequest-Id: 7\r\n\r\n"
         guard case .whole(let response) = scan(head + "hello") else {
             Issue.record("not whole")
@@ -22,7 +22,7 @@ struct ResponseScanTests {
         #expect(response.ending == .keepAlive)
     }
 
-    @Test func findsTheLocation() {
+    @Test func aScanFindsTheLocation() {
         let text =
             "HTTP/1.1 307 Temporary Redirect\r\nLocation:  http://127.0.0.1:8102/a?b \r\n\r\n"
         guard case .whole(let response) = scan(text), let location = response.location else {
@@ -34,7 +34,7 @@ struct ResponseScanTests {
         #expect(response.bodyBytes == 0)
     }
 
-    @Test func seesTheEndOfTheConnection() {
+    @Test func aScanNoticesConnectionClose() {
         guard
             case .whole(let response) = scan(
                 "HTTP/1.1 400 Bad Request\r\nConnection: Close\r\nContent-Length: 0\r\n\r\n")
@@ -57,7 +57,7 @@ struct ResponseScanTests {
         #expect(Array(bytes[response.headBytes...]) == Array("{\"a\":1}".utf8))
     }
 
-    @Test func whatFollowsIsNotPartOfIt() {
+    @Test func aScanStopsAtTheEndOfTheResponse() {
         let one = "HTTP/1.1 204 No Content\r\n\r\n"
         guard case .whole(let response) = scan(one + one) else {
             Issue.record("not whole")
@@ -74,7 +74,7 @@ struct ResponseScanTests {
         "HTTP/1.1 200 OK\r\nContent-Length: 12345678901234\r\n\r\n",
         "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n", "\r\n",
     ])
-    func refusesWhatHasNoLength(text: String) {
+    func aResponseWithoutAValidLengthIsMalformed(text: String) {
         #expect(scan(text) == .malformed)
     }
 }

@@ -60,11 +60,11 @@ struct SaleAnswerTests {
         arguments: [
             (200, ""), (200, "{}"), (201, "[1]"), (409, "{}"), (500, "oops"), (302, "{}"),
         ] as [(UInt16, String)])
-    func anythingElseIsUnreadable(status: UInt16, body: String) {
+    func anUnexpectedBodyIsUnreadable(status: UInt16, body: String) {
         #expect(answer(status, body, .hold) == .unreadable(status: status))
     }
 
-    @Test func aSeatOfAnotherHallIsNoSeatOfOurs() {
+    @Test func aSeatOfAnotherHallMatchesNoneOfOurs() {
         let body = hold.replacing("S02-1-1", with: "STALLS-A-1")
         guard case .hold(let receipt) = answer(201, body, .hold) else {
             Issue.record("no hold")
@@ -73,7 +73,7 @@ struct SaleAnswerTests {
         #expect(receipt.seats == [SeatNumber(3), SeatNumber(stadium.seatCount)])
     }
 
-    @Test func aSeatMapIsTwoBitsASeat() throws {
+    @Test func aSeatMapHasTwoBitsPerSeat() throws {
         // Seats 0…4: available, held, booked, blocked, booked.
         let bytes: [UInt8] = [9, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0b1110_0100, 0b10]
         let map = try #require(SeatMap(bytes, seatCount: 5))

@@ -15,7 +15,7 @@ struct SaleTests {
 
     init() throws { loop = try EventLoop(wakeup: Wakeup()) }
 
-    /// Sells the stadium out at the model and returns what is said of it.
+    /// Sells out the stadium on the model cluster and returns the report.
     private func sell(
         _ faults: ModelCluster.Faults, defect: ModelInventory.Defect? = nil,
         limit: Milliseconds = .seconds(60), progressFile: String? = nil
@@ -60,7 +60,7 @@ struct SaleTests {
         }
     }
 
-    @Test func theReportSaysTheSameForPeopleAndPrograms() throws {
+    @Test func theTextAndJSONReportsAgree() throws {
         let (report, _) = try sell(.none)
         let json = try JSONValue(parsing: Array(report.json.utf8))
         #expect(json["event_id"]?.text == "evt_1")
@@ -87,7 +87,7 @@ struct SaleTests {
         #expect(report.text.contains("OFF: \(title)"))
     }
 
-    @Test func aSaleThatIsNotOverInTimeSaysSo() throws {
+    @Test func aSaleThatTimesOutIsReported() throws {
         let (report, _) = try sell(.none, limit: Milliseconds(40))
         #expect(!report.isClean)
         #expect(report.figures.seatsBooked < stadium.seatCount)

@@ -59,7 +59,7 @@ struct SaleWriterTests {
         #expect(second["idempotency_key"]?.text == "r-6-pay-2")
     }
 
-    @Test func aShopTakesCashAndHasACheckoutOfItsOwn() throws {
+    @Test func cashAndOwnCheckoutPurchasesAreWritten() throws {
         let (head, cash) = try request(.purchase(.cash, attempt: 1))
         #expect(head.fields.text("authorization") == "Bearer secret")
         #expect(
@@ -72,7 +72,7 @@ struct SaleWriterTests {
         #expect(path(report) == "/payments/pay_1" && word["status"]?.text == "succeeded")
     }
 
-    @Test func changesOfAHold() throws {
+    @Test func dropReleaseAndReadRequestsAreWritten() throws {
         let (drop, body) = try request(.drop(SeatNumber(4)))
         #expect(drop.method == .patch && path(drop) == "/reservations/hold_1")
         #expect(drop.fields.text("idempotency-key") == "r-6-drop")

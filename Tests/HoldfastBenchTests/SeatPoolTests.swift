@@ -4,7 +4,7 @@ import Testing
 @testable import holdfast_bench
 
 struct SeatPoolTests {
-    @Test func agreesWithASet() {
+    @Test func thePoolAgreesWithASet() {
         var random = PRNG(seed: 3)
         var pool = SeatPool(seatCount: 50)
         var model = Set(0..<50)
@@ -22,7 +22,7 @@ struct SeatPoolTests {
         }
     }
 
-    @Test func anySeatIsAFreeOneAndAllComeUp() {
+    @Test func randomPicksCoverExactlyTheFreeSeats() {
         var random = PRNG(seed: 4)
         var pool = SeatPool(seatCount: 10)
         for seat in 0..<5 { pool.take(SeatNumber(seat), for: 1) }
@@ -31,7 +31,7 @@ struct SeatPoolTests {
         #expect(seen == Set((5..<10).map(SeatNumber.init)))
     }
 
-    @Test func anEmptyPoolHasNone() {
+    @Test func anEmptyPoolOffersNoSeat() {
         var random = PRNG(seed: 5)
         var pool = SeatPool(seatCount: 1)
         pool.take(SeatNumber(0), for: 1)
@@ -40,7 +40,7 @@ struct SeatPoolTests {
         #expect(pool.any(&random) == SeatNumber(0))
     }
 
-    @Test func aSeatThatIsAnothersByNowIsNotGivenBack() {
+    @Test func aSeatTakenByAnotherSessionIsNotGivenBack() {
         var pool = SeatPool(seatCount: 2)
         pool.take(SeatNumber(0), for: 1)
         // The hold of session 1 has lapsed, and session 2 has the seat before session 1 looks.
@@ -55,11 +55,11 @@ struct SeatPoolTests {
 struct SessionPlanTests {
     private let stadium = Stadium(sections: 2, rowsPerSection: 4, seatsPerRow: 10)
 
-    @Test func theSharesOfIntentsAreAThousand() {
+    @Test func theSharesOfIntentsSumToAThousand() {
         #expect(Intent.allCases.reduce(0) { $0 + $1.perMille } == 1_000)
     }
 
-    @Test func everyIntentComesUpAboutAsOftenAsItShould() {
+    @Test func intentsAreDrawnInProportionToTheirShares() {
         var random = PRNG(seed: 11)
         var counts: [Intent: Int] = [:]
         for _ in 0..<100_000 { counts[.draw(&random), default: 0] += 1 }
@@ -69,13 +69,13 @@ struct SessionPlanTests {
         }
     }
 
-    @Test func onlyThoseWhoPayHaveAToken() {
+    @Test func onlyPayingIntentsHaveAPaymentMethod() {
         for intent in Intent.allCases {
             #expect((intent.firstMethod == nil) == (intent == .cancel || intent == .lapse))
         }
     }
 
-    @Test func plansWantOneToFourSeatsMostlyFreeOnes() {
+    @Test func plansAskForOneToFourMostlyFreeSeats() {
         var random = PRNG(seed: 12)
         var pool = SeatPool(seatCount: stadium.seatCount)
         for seat in stride(from: 0, to: stadium.seatCount, by: 2) {
@@ -92,11 +92,11 @@ struct SessionPlanTests {
             #expect((0...5).contains(plan.think.rawValue))
             if !plan.seats.allSatisfy(pool.contains) { blind += 1 }
         }
-        // One in twelve looks at an old map, and most of those run into a seat that is taken.
+        // One in twelve uses a stale seat map, and most of those pick a seat that is taken.
         #expect((50...250).contains(blind))
     }
 
-    @Test func theSameSeedWantsTheSame() {
+    @Test func theSameSeedGivesTheSamePlans() {
         func plans() -> [SessionPlan?] {
             var random = PRNG(seed: 13)
             let pool = SeatPool(seatCount: stadium.seatCount)

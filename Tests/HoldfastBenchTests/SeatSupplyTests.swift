@@ -3,7 +3,7 @@ import Testing
 @testable import holdfast_bench
 
 struct SeatSupplyTests {
-    @Test(arguments: 1...10) func everyGroupOfSeatsComesOnceWhateverItsSize(size: Int) {
+    @Test(arguments: 1...10) func everyGroupOfSeatsIsOfferedOnceWhateverItsSize(size: Int) {
         let offer = Offer(seatsPerHold: size)
         var supply = SeatSupply(offer, eventCount: 1)
         var seen = Set<Int>()
@@ -15,7 +15,7 @@ struct SeatSupplyTests {
     }
 
     @Test(arguments: [1_000, 9_999, 82_500, 1_000_000], [1, 3])
-    func everySeatOfEveryEventComesOnce(_ seats: Int, _ atOnce: Int) {
+    func everySeatOfEveryEventIsOfferedOnce(_ seats: Int, _ atOnce: Int) {
         let offer = Offer(stadium: Stadium(about: seats), eventsAtOnce: atOnce)
         let seatCount = offer.stadium.seatCount
         #expect(seatCount > seats * 9 / 10 && seatCount <= seats)
@@ -41,7 +41,7 @@ struct SeatSupplyTests {
         }
     }
 
-    @Test func neighboursComeFarApart() {
+    @Test func consecutiveOffersAreFarApart() {
         var supply = SeatSupply(Offer(), eventCount: 1)
         var last = supply.next()?.seat.rawValue ?? 0
         for _ in 0..<1_000 {
@@ -51,7 +51,7 @@ struct SeatSupplyTests {
         }
     }
 
-    @Test func theSameSeatsComeAgainIfTheyShall() {
+    @Test func theSameSeatsAreOfferedAgainIfConfigured() {
         var offer = Offer(stadium: Stadium(about: 1_000), eventsAtOnce: 2)
         offer.whenSoldOut = .sameSeats
         #expect(offer.eventsNeeded(holds: 1_000_000) == 2)
@@ -62,7 +62,7 @@ struct SeatSupplyTests {
         #expect(round() == round())
     }
 
-    @Test func eventsAreAsManyAsNeeded() {
+    @Test func enoughEventsArePlannedForTheHolds() {
         var offer = Offer()
         #expect(offer.eventsNeeded(holds: 1) == 1)
         #expect(offer.eventsNeeded(holds: offer.holdsPerEvent) == 1)

@@ -13,7 +13,7 @@ struct StadiumTests {
         #expect(Stadium.small.seatCount == 1_500)
     }
 
-    @Test func everyNameIsItsSeatsOwn() {
+    @Test func everySeatHasAUniqueName() {
         var names: Set<String> = []
         for number in 0..<stadium.seatCount {
             let name = stadium.name(of: SeatNumber(number))
@@ -28,7 +28,7 @@ struct StadiumTests {
         "", "S01-1", "S01-1-1-1", "S00-1-1", "S13-1-1", "S01-0-1", "S01-4-1", "S01-1-6", "X01-1-1",
         "S01-1-", "S01-a-1",
     ])
-    func otherNamesAreNoSeats(name: String) {
+    func unknownNamesMatchNoSeat(name: String) {
         #expect(stadium.seat(named: name) == nil)
     }
 
@@ -89,7 +89,7 @@ struct StadiumTests {
         }
     }
 
-    @Test func thereAreFewerNeighboursWhereOthersSit() {
+    @Test func takenSeatsLimitTheNeighbours() {
         let taken = [SeatNumber(1), SeatNumber(4)]
         let neighbours = stadium.neighbours(of: SeatNumber(2), size: 4) { !taken.contains($0) }
         #expect(neighbours == [SeatNumber(2), SeatNumber(3)])

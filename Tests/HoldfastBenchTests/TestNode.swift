@@ -5,7 +5,7 @@ import Synchronization
 import SystemIO
 import Testing
 
-/// A node that a test plays: an HTTP server whose every answer the test decides.
+/// A fake node: an HTTP server whose every answer the test decides.
 final class TestNode: HTTPService {
     enum Reply {
         case answer(HTTPStatus, body: String = "{}", location: String? = nil)
@@ -28,7 +28,7 @@ final class TestNode: HTTPService {
     init(_ loop: EventLoop, _ reply: @escaping (IncomingRequest) -> Reply) throws {
         self.loop = loop
         self.reply = reply
-        // Of its own, so that nobody else listens at its port once it is dead.
+        // Each node has its own address, so nobody else listens at its port once it is dead.
         let number = UInt32(Self.nodes.add(1, ordering: .relaxed).newValue)
         let listener = try ListeningSocket(at: .ipv4(0x7F03_0000 + number, port: 0))
         address = listener.address
@@ -36,7 +36,7 @@ final class TestNode: HTTPService {
             loop: loop, listener: listener, limits: HTTPServerLimits(), service: self)
     }
 
-    /// The process dies: its port refuses connections.
+    /// Simulates a crash. The port refuses connections from now on.
     func die() { server = nil }
 
     func screen(_ head: RequestHead, on _: ConnectionID) -> Screening {
@@ -68,7 +68,7 @@ final class TestNode: HTTPService {
         flushSoon()
     }
 
-    /// After this turn's handlers: whoever turns the loop does not know of this server.
+    /// Flushes after this turn's handlers, because the loop's owner doesn't know this server.
     private func flushSoon() {
         guard !isFlushDue else { return }
         isFlushDue = true

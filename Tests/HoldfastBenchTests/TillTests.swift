@@ -4,7 +4,7 @@ import Testing
 @testable import holdfast_bench
 
 struct TillTests {
-    @Test func hasALineForEachMovementOfMoney() throws {
+    @Test func theTillHasALineForEachMovementOfMoney() throws {
         let path = FileManager.default.temporaryDirectory.appending(path: "till-\(UUID())").path
         defer { try? FileManager.default.removeItem(atPath: path) }
         let till = try Till(path)

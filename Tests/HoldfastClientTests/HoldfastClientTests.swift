@@ -10,7 +10,7 @@ import Testing
 
 // Calls against a cluster that answers from a script.
 
-/// Gives each request the next answer, and keeps the requests.
+/// Gives each request the next answer, and records the requests.
 private final class Script: Sendable {
     private let state: Mutex<(answers: [WebAnswer?], requests: [URLRequest])>
     private let now = Mutex(ContinuousClock.now)
@@ -93,7 +93,7 @@ func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
     #expect(rest.holder == Holder(name: "Ann"))
 }
 
-@Test func aRefusalIsToldAtOnce() async throws {
+@Test func aRefusalIsThrownAtOnce() async throws {
     let problem = #"""
         {"code": "seats_unavailable", "status": 409, "detail": "Taken.",
          "conflicts": [{"seat_id": "A-1", "state": "held"}]}
@@ -107,8 +107,8 @@ func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
     #expect(script.requests.count == 1)
 }
 
-/// Whoever was not answered once may not be told later that nothing was done.
-@Test func whatMayBeDoneIsNotCalledRefused() async throws {
+/// After a lost answer, the caller must not be told that nothing was done.
+@Test func anUnknownOutcomeIsNotReportedAsARefusal() async throws {
     let unavailable = #"{"code": "no_leader", "status": 503, "detail": "Nothing was done."}"#
     let refused = Script([answer(503, unavailable), answer(503, unavailable)])
     await #expect(throws: Problem.self) {

@@ -7,7 +7,7 @@ import Testing
 
 @testable import holdfast_payments
 
-/// The words after `holdfast-payments`, and what its files must hold.
+/// The arguments of `holdfast-payments`, and what its files must contain.
 struct PaymentArgumentsTests {
     private let directory: TemporaryDirectory
     private let words: [String]
@@ -31,7 +31,7 @@ struct PaymentArgumentsTests {
         }
     }
 
-    @Test func theRestHasDefaults() throws {
+    @Test func optionalArgumentsHaveDefaults() throws {
         let arguments = try PaymentArguments(.stripe, words)
         #expect(arguments.providerURL == "https://api.stripe.com")
         #expect(arguments.returnURL == "http://127.0.0.1:8101/")
@@ -41,7 +41,7 @@ struct PaymentArgumentsTests {
         #expect(other.providerURL == "http://127.0.0.1:1")
     }
 
-    @Test func whatIsMissingIsNamed() {
+    @Test func aMissingArgumentIsNamed() {
         for place in stride(from: 0, to: words.count, by: 2) {
             var rest = words
             rest.removeSubrange(place...place + 1)
@@ -49,7 +49,7 @@ struct PaymentArgumentsTests {
         }
     }
 
-    @Test func aWrongFileIsNamedAndNotShown() throws {
+    @Test func anInvalidKeyFileIsNamedButNotShown() throws {
         #expect(failure(words, .razorpay)?.hasSuffix("key must contain KEY_ID:KEY_SECRET") == true)
         var rest = words
         rest[7] = try directory.write("two", "sk_test_1\nsk_test_2\n")
@@ -59,13 +59,13 @@ struct PaymentArgumentsTests {
         #expect(failure(rest)?.contains("nowhere: No such file") == true)
     }
 
-    @Test func thePaceIsThatOfTheAccount() throws {
+    @Test func theCallRateCanBeSetToTheAccounts() throws {
         let more = try PaymentArguments(.razorpay, words + ["--calls-per-second", "250"])
         #expect(more.callsPerSecond == 250)
         #expect(failure(words + ["--calls-per-second", "4"])?.hasPrefix("--calls-per") == true)
     }
 
-    @Test func stripesFormHasWordsOfItsOwn() throws {
+    @Test func stripeHasItsOwnOptions() throws {
         let arguments = try PaymentArguments(
             .stripe,
             words + [
@@ -89,18 +89,18 @@ struct PaymentArgumentsTests {
         ("--statement-suffix", "2026", "--statement-suffix: must have"),
         ("--statement-suffix", "A*B", "--statement-suffix: must have"),
     ])
-    func wrongWordsForStripeAreNamed(flag: String, value: String, reason: String) {
+    func invalidStripeOptionsAreNamed(flag: String, value: String, reason: String) {
         let found = failure(words + [flag, value])
         #expect(found?.hasPrefix(reason) == true)
         #expect(found?.contains("sk_test_1") == false)
     }
 
-    @Test func aWrongURLIsNamed() {
+    @Test func anInvalidURLIsNamedInTheError() {
         #expect(failure(words + ["--return-url", "shop"])?.hasPrefix("--return-url: shop") == true)
     }
 
     @Test(arguments: [([], 2), (["paypal"], 2), (["stripe"], 2), (["stripe", "--help"], 0)])
-    func theExitCodeSaysWhetherTheWordsWereUnderstood(words: [String], code: Int) {
+    func theExitCodeSaysWhetherTheArgumentsWereValid(words: [String], code: Int) {
         #expect(PaymentProgram.run(words) == Int32(code))
     }
 }

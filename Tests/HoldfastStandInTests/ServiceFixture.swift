@@ -7,7 +7,7 @@ import PaymentPrograms
 import SystemIO
 import TestSupport
 
-/// A stand-in for Stripe and a shop on one loop. Dropping it is a kill: nothing is closed in order.
+/// A stand-in for Stripe and a shop on one loop. Dropping it simulates a kill: nothing is closed.
 final class ServiceFixture {
     let loop: EventLoop
     let clock = ManualClock()
@@ -38,7 +38,7 @@ final class ServiceFixture {
         try TestSupport.turn(service.turn, until: isDone)
     }
 
-    /// Nil when the connection broke.
+    /// Nil if the connection broke.
     func call(_ method: HTTPMethod, _ path: String, _ body: String = "") throws -> JSONValue? {
         guard let target = RequestTarget(path) else { throw NeverHappened() }
         var headers = HeaderBlock()

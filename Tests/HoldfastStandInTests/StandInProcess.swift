@@ -6,7 +6,7 @@ final class StandInProcess {
     private let process = Process()
     private let errors = Pipe()
 
-    /// Beside the test bundle, from the same sources.
+    /// The program beside the test bundle, built from the same sources.
     private static let program = URL(filePath: "/proc/self/exe").resolvingSymlinksInPath()
         .deletingLastPathComponent().appending(path: "holdfast-stand-in")
 
@@ -19,21 +19,21 @@ final class StandInProcess {
 
     deinit { kill() }
 
-    /// Where it listens, once it says so.
+    /// Waits for the program to print its address.
     func address() throws -> String {
         let line = String(decoding: errors.fileHandleForReading.availableData, as: UTF8.self)
         guard let start = line.range(of: #""address":""#) else { throw NeverHappened() }
         return String(line[start.upperBound...].prefix { $0 != "\"" })
     }
 
-    /// SIGKILL.
+    /// Sends SIGKILL.
     func kill() {
         guard process.isRunning else { return }
         Foundation.kill(process.processIdentifier, SIGKILL)
         process.waitUntilExit()
     }
 
-    /// Runs it to its end, with this on standard input.
+    /// Runs the program until it exits, with this on standard input.
     static func run(
         _ arguments: [String], input: String = ""
     ) throws -> (exitCode: Int32, output: String) {

@@ -5,7 +5,7 @@ import SystemIO
 import TestSupport
 import Testing
 
-/// The program, from its command line to its end.
+/// The program, from its command line to its exit.
 struct StandInProgramTests {
     let directory: TemporaryDirectory
     let flags: [String]
@@ -30,7 +30,7 @@ struct StandInProgramTests {
         return String(decoding: data, as: UTF8.self)
     }
 
-    @Test func itGoesOnAfterAKill() async throws {
+    @Test func theStandInKeepsItsStateAfterAKill() async throws {
         let first = try StandInProcess(["razorpay"] + flags)
         let body = #"{"amount":45000,"currency":"INR","receipt":"pay_1"}"#
         let made = try await post("/v1/orders", body, at: try first.address())
@@ -41,7 +41,7 @@ struct StandInProgramTests {
         #expect(found.contains(made))
     }
 
-    @Test func itSignsAsTheProvidersDo() throws {
+    @Test func theSignCommandSignsAsTheProvidersDo() throws {
         let hook = Array(flags.suffix(2))
         let stripe = try StandInProcess.run(["sign", "stripe", "--time", "5"] + hook, input: "{}")
         #expect(stripe.exitCode == 0)

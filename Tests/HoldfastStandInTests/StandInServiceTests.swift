@@ -13,7 +13,7 @@ struct StandInServiceTests {
     let directory: TemporaryDirectory
     init() throws { directory = try TemporaryDirectory() }
 
-    @Test func moneyIsStillThereAfterAKill() throws {
+    @Test func paymentsSurviveAKill() throws {
         var first: ServiceFixture? = try ServiceFixture(in: directory)
         let id = try #require(try first?.pay("pay_1"))
         _ = try first?.call(.post, "/v1/refunds", "payment_intent=\(id)&amount=100")
@@ -27,7 +27,7 @@ struct StandInServiceTests {
         #expect(try second.paidAttempts() == ["pay_1", "pay_2"])
     }
 
-    @Test func theLedgerHasNoKey() throws {
+    @Test func theLedgerDoesNotContainTheAPIKey() throws {
         try ServiceFixture(in: directory).pay("pay_1")
         let text = String(decoding: try readFile(directory.file("ledger.jsonl")), as: UTF8.self)
         #expect(text.contains("pay_1"))
@@ -42,14 +42,14 @@ struct StandInServiceTests {
             try shop.call(.get, "/v1/payment_intents")?["data"]?[0]?["amount"] == .integer(4_500))
     }
 
-    @Test func aSeedBringsTrouble() throws {
+    @Test func aSeedInjectsFaults() throws {
         let shop = try ServiceFixture(in: directory, seed: 7)
         let answers = try (0..<100).map { _ in try shop.call(.get, "/v1/events") }
         #expect(answers.contains { $0 == nil })
         #expect(answers.count { $0?["data"] != nil } > 50)
     }
 
-    @Test func webhooksComeUntilTheyAreTaken() throws {
+    @Test func webhooksAreResentUntilTheyAreAccepted() throws {
         let clock = ManualClock()
         let loop = try makeLoop(.manual(clock))
         var failures = 2

@@ -6,8 +6,8 @@ import Testing
 
 @testable import NodeDirectory
 
-/// A backup in a file: taken as it was written, and in no other way.
-@Suite struct ABackupFile {
+/// A backup file is accepted only exactly as it was written.
+@Suite struct BackupFileTests {
     private static let contents: [[UInt8]] = {
         var random = PRNG(seed: 7)
         return [1_500_000, 512, 700].map { size in
@@ -23,7 +23,7 @@ import Testing
                 shard: shard, bytes: bytes.count, checksum: CRC32C.checksum(bytes))
         })
 
-    /// As a node sends it.
+    /// The archive as a node sends it.
     private static let archive: [UInt8] = {
         var archive: [UInt8] = []
         var files = contents.makeIterator()
@@ -39,7 +39,7 @@ import Testing
     private let folder = FileManager.default.temporaryDirectory
         .appending(path: "holdfast-test-\(UUID().uuidString)")
 
-    /// Opens and reads all of it.
+    /// Opens the archive and reads all of it.
     private func check(_ bytes: [UInt8]) throws -> [UInt8] {
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: folder) }
@@ -56,13 +56,13 @@ import Testing
         return read
     }
 
-    @Test func givesWhatWasPutIntoIt() throws {
+    @Test func aBackupRoundTrips() throws {
         #expect(Self.archive.count == BackupArchive(Self.manifest).bytes)
         #expect(Self.archive.count % TarHeader.blockBytes == 0)
         #expect(try check(Self.archive) == Self.contents.flatMap(\.self))
     }
 
-    @Test func isRefusedWhenItsEndIsMissing() throws {
+    @Test func aTruncatedBackupIsRefused() throws {
         let whole = Self.archive.count
         for length in [0, 1, 511, 512, 900, 1_024, 1_000_000, whole - 512, whole - 1] {
             #expect(throws: BackupError.self, "\(length)") {
@@ -72,8 +72,8 @@ import Testing
         #expect(throws: BackupError.self) { try check(Self.archive + [0]) }
     }
 
-    /// Wherever it is: in a header, in the manifest, in a file, in what fills a block.
-    @Test func isRefusedWhenOneBitIsAnother() throws {
+    /// The bit may be in a header, the manifest, a file, or a block's padding.
+    @Test func aBackupWithAFlippedBitIsRefused() throws {
         var random = PRNG(seed: 3)
         let opening = BackupArchive(Self.manifest).opening.count
         var places = Array(stride(from: 0, to: opening + 1_024, by: 37))
@@ -86,8 +86,8 @@ import Testing
         }
     }
 
-    /// An archive in order, of whatever else: names and sizes are never taken from it.
-    @Test func isRefusedWithOtherNamesAndSizes() throws {
+    /// A valid archive of something else. Names and sizes are never taken from the archive.
+    @Test func aBackupWithOtherNamesOrSizesIsRefused() throws {
         let (start, end) = (Self.archive.prefix(512), Self.archive.dropFirst(512))
         let text = Self.manifest.text.count
         for (name, bytes) in [
@@ -108,13 +108,13 @@ import Testing
         }
     }
 
-    @Test func hasHeadersThatOthersUnderstand() {
+    @Test func aBackupHasStandardTarHeaders() {
         let small = TarHeader(name: "a/b", bytes: 8, modifiedAt: WallTime(1_000)).block
         #expect(small.count == 512)
         #expect(Array(small[124..<136]) == Array("00000000010\0".utf8))
         #expect(Array(small[257..<265]) == Array("ustar\u{0}00".utf8))
         #expect(TarHeader.bytes(in: small[...]) == 8)
-        // Beyond eight gigabytes in binary, from the field's end on.
+        // Sizes beyond eight gigabytes are binary, aligned to the field's end.
         let large = TarHeader(name: "a/b", bytes: 1 << 40, modifiedAt: WallTime(1_000)).block
         #expect(Array(large[124..<136]) == [0x80, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0])
         for block in [small, large] {

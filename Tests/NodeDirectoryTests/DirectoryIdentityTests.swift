@@ -3,7 +3,7 @@ import Primitives
 import Testing
 import Wire
 
-@Suite struct ADirectoryIdentity {
+@Suite struct DirectoryIdentityTests {
     private static let sample = DirectoryIdentity(
         node: NodeIdentity(
             cluster: ClusterID(0x00FF), group: .first, node: NodeID(7),
@@ -17,12 +17,12 @@ import Wire
         return members
     }
 
-    @Test func isReadAsItWasWritten() {
+    @Test func anIdentityRoundTrips() {
         #expect(DirectoryIdentity(Self.sample.text) == Self.sample)
     }
 
-    /// The form on disk: a change of it needs a new format number.
-    @Test func isALineOfJSON() {
+    /// This is the form on disk. Changing it requires a new format number.
+    @Test func anIdentityIsALineOfJSON() {
         #expect(
             String(decoding: Self.sample.text, as: UTF8.self) == """
                 {"format":2,"cluster_id":"000000000000000000000000000000ff","group":0,\
@@ -31,7 +31,7 @@ import Wire
                 """)
     }
 
-    @Test func namesTheBackupWithWhichTheLogBegan() throws {
+    @Test func anIdentityNamesTheBackupThatTheLogBeganWith() throws {
         var restored = Self.sample
         restored.bootstrap = try #require(
             BootstrapMembers(
@@ -47,7 +47,7 @@ import Wire
         }
     }
 
-    @Test func isRefusedWhenOneByteIsAnother() {
+    @Test func aDamagedIdentityIsNeverReadAsTheOriginal() {
         let text = Self.sample.text
         for index in text.indices {
             var damaged = text
@@ -71,7 +71,7 @@ import Wire
             ("[7,9,300]", "[9,7,300]"), ("[7,9,300]", "[7,9,65536]"),
             ("[7,9,300]", "[1,2,3,4,5,6,7,8]"), ("[7,9,300]", "7"),
         ])
-    func isRefusedOutOfItsLimits(_ part: String, _ other: String) {
+    func anIdentityOutsideItsLimitsIsRefused(_ part: String, _ other: String) {
         let text = String(decoding: Self.sample.text, as: UTF8.self)
         #expect(DirectoryIdentity(Array(text.replacing(part, with: other).utf8)) == nil)
     }

@@ -7,8 +7,8 @@ import Telemetry
 import Testing
 import Wire
 
-/// What lies in a data directory from which `identity`, `wal` and `shards` were moved away.
-@Suite struct AFormerNode {
+/// The files that remain in a data directory after `identity`, `wal` and `shards` were moved away.
+@Suite struct FormerNodeTests {
     private func configuration(in folder: String) throws -> NodeConfiguration {
         let text = """
             {"cluster_id": "00112233445566778899aabbccddeeff", "node_id": 1,
@@ -20,14 +20,14 @@ import Wire
         return try NodeConfiguration(file: "node.json") { _ in Array(text.utf8) }
     }
 
-    /// Whoever runs a service may write one file beside its configuration, and make none.
-    @Test func isNotedWhereAFileIsThereForIt() throws {
+    /// A service's user may write one file beside its configuration, but may not create any.
+    @Test func theClustersBeginningIsRecordedInAnExistingFile() throws {
         let folder = FileManager.default.temporaryDirectory
             .appending(path: "holdfast-test-\(UUID().uuidString)").path
         defer { try? FileManager.default.removeItem(atPath: folder) }
         var disk = PosixDisk()
         try disk.makeDirectory(folder)
-        // A folder in the way of the draft refuses it even to root.
+        // A folder at the draft's path blocks the draft even for root.
         try disk.makeDirectory("\(folder)/node.json.began.new")
         var configuration = try configuration(in: "\(folder)/data")
         configuration.file = "\(folder)/node.json"
@@ -40,7 +40,7 @@ import Wire
         #expect(directory.hasClusterBegun)
     }
 
-    @Test func leavesNothingThatTheNextOneWouldTakeForItsOwn() throws {
+    @Test func aNewNodeAdoptsNothingOfAFormerOne() throws {
         let folder = FileManager.default.temporaryDirectory
             .appending(path: "holdfast-test-\(UUID().uuidString)").path
         defer { try? FileManager.default.removeItem(atPath: folder) }
@@ -72,7 +72,7 @@ import Wire
         #expect(try disk.list(directory: "\(folder)/incoming").isEmpty)
         let logger = Logger(level: .error, node: nil, now: { .zero }, sink: { _ in })
         #expect(try directory.recover(identity, logger).identity == identity)
-        // Who starts it need not know whether it is the first time.
+        // The operator need not know whether this is the first start.
         guard case .wasThere("to join a cluster") = try directory.initialise(as: .bootstrapNode)
         else {
             throw StartError.distrusted

@@ -6,11 +6,11 @@ import Wire
 
 @testable import NodeDirectory
 
-/// A snapshot on its way: whatever is lost between two pieces, it arrives whole.
+/// A snapshot arrives whole, whatever is lost between two pieces.
 struct SnapshotDownloadTests {
     private typealias Download = SnapshotDownload<SimulatedDisk>
 
-    /// The files of a node that gives snapshots.
+    /// The files of a node that serves snapshots.
     private struct Source {
         let manifest: SnapshotManifest
         let contents: [[UInt8]]
@@ -60,7 +60,7 @@ struct SnapshotDownloadTests {
         }
     }
 
-    @Test func arrivesPieceByPiece() throws {
+    @Test func aSnapshotArrivesPieceByPiece() throws {
         let source = Source(index: 70, seed: 1)
         var download = try open(SimulatedDisk())
         var progress = Download.Progress.more
@@ -74,8 +74,8 @@ struct SnapshotDownloadTests {
         try expectWhole(download, source)
     }
 
-    /// Late, doubled, or of somebody who means something else.
-    @Test func takesOnlyWhatItAskedFor() throws {
+    /// Other pieces are late, duplicated, or from a sender with another snapshot.
+    @Test func aDownloadAcceptsOnlyTheRequestedPiece() throws {
         let source = Source(index: 70, seed: 1)
         var download = try open(SimulatedDisk())
         let early = SnapshotPart.file(ShardID(0), snapshot: LogIndex(70), offset: 0)
@@ -92,7 +92,7 @@ struct SnapshotDownloadTests {
         #expect(try download.take(source.piece(.manifest)) == .ignored)
     }
 
-    @Test func beginsAgainWithTheNextSnapshotWhenTheFirstIsGone() throws {
+    @Test func aDownloadRestartsWithTheNextSnapshotIfTheFirstIsGone() throws {
         let (first, second) = (Source(index: 70, seed: 1), Source(index: 90, seed: 2))
         var download = try open(SimulatedDisk())
         for _ in 0..<3 { _ = try download.take(first.piece(try #require(download.wanted))) }
@@ -100,8 +100,8 @@ struct SnapshotDownloadTests {
         try expectWhole(download, second)
     }
 
-    /// Idle nodes make snapshots of one index, whose files differ all the same.
-    @Test func beginsAgainWhenAnotherSourceHasOtherFiles() throws {
+    /// Idle nodes make snapshots of the same index, whose files still differ.
+    @Test func aDownloadRestartsIfAnotherSourceHasOtherFiles() throws {
         let (first, second) = (Source(index: 70, seed: 1), Source(index: 70, seed: 2))
         var download = try open(SimulatedDisk())
         for _ in 0..<2 { _ = try download.take(first.piece(try #require(download.wanted))) }
@@ -112,7 +112,7 @@ struct SnapshotDownloadTests {
         try expectWhole(download, second)
     }
 
-    @Test func aFileThatWasDamagedOnTheWayIsAskedForAgain() throws {
+    @Test func aFileDamagedInTransitIsRequestedAgain() throws {
         let source = Source(index: 70, seed: 1)
         var download = try open(SimulatedDisk())
         var isDamaged = false
@@ -130,7 +130,7 @@ struct SnapshotDownloadTests {
         try expectWhole(download, source)
     }
 
-    @Test func survivesAPowerCutAtAnyMoment() throws {
+    @Test func aDownloadSurvivesAPowerCutAtAnyMoment() throws {
         let source = Source(index: 70, seed: 1)
         for operation in 1...40 {
             for seed in UInt64(0)..<3 {
@@ -151,8 +151,8 @@ struct SnapshotDownloadTests {
         }
     }
 
-    /// From then on the system takes the file for written, and a later sync says nothing.
-    @Test func whatCouldNotBeSyncedIsAskedForAgain() throws {
+    /// After a failed sync the kernel considers the file written, so a later sync proves nothing.
+    @Test func dataThatFailedToSyncIsRequestedAgain() throws {
         let source = Source(index: 70, seed: 1)
         var download = try open(SimulatedDisk())
         for _ in 0..<2 { _ = try download.take(source.piece(try #require(download.wanted))) }
@@ -170,7 +170,7 @@ struct SnapshotDownloadTests {
         try expectWhole(try open(disk), source)
     }
 
-    @Test func aManifestHasOneText() throws {
+    @Test func aManifestHasOneEncoding() throws {
         let manifest = Source(index: 70, seed: 1).manifest
         #expect(SnapshotManifest(manifest.text) == manifest)
         #expect(SnapshotManifest(manifest.text + [0x20]) == nil)

@@ -8,16 +8,16 @@ import Wire
 @testable import NodeRuntime
 
 @Suite struct MemberAddressesTests {
-    /// A member may come from an address where it does not listen, so to answer it is not enough.
-    @Test func whoIsToJoinDialsThoseOfItsConfiguration() throws {
+    /// A member may connect from an address where it does not listen, so replying is not enough.
+    @Test func aJoiningNodeDialsTheConfiguredMembers() throws {
         let addresses = MemberAddresses(try sampleConfiguration())
         let places = addresses.places(of: .unknown)
         #expect(places.map(\.node) == [NodeID(1), NodeID(3)])
         #expect(places.map(\.strings) == [["a:9101"], ["c:9103"]])
     }
 
-    /// It may lead one day, and then write for others where the members are.
-    @Test func whoBeginsAnewStillKnowsWhereTheMembersAre() throws {
+    /// The node may lead one day, and must then write the members' addresses for the others.
+    @Test func aReinitialisedNodeStillKnowsTheMembersAddresses() throws {
         let configuration = try sampleConfiguration()
         let identity = DirectoryIdentity(
             node: NodeIdentity(
@@ -29,8 +29,8 @@ import Wire
         #expect(raft.contacts[NodeID(3)]?.raftAddress == "c:9103")
     }
 
-    /// When all have moved, nobody can lead who would write the new ones into the log.
-    @Test func theConfigurationsAddressesAreTriedAfterTheLogs() throws {
+    /// If all members have moved, no leader can be elected to log their new addresses.
+    @Test func configuredAddressesAreTriedAfterLoggedOnes() throws {
         let addresses = MemberAddresses(try sampleConfiguration())
         let moved = Contact(raftAddress: "elsewhere:9101", httpURL: "http://elsewhere:8101")
         let same = Contact(raftAddress: "c:9103", httpURL: "http://c:8103")

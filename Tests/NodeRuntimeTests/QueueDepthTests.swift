@@ -7,9 +7,9 @@ import Testing
 
 @testable import NodeRuntime
 
-/// A node whose other threads have not begun: what it leaves for them stays where it is.
-@Suite struct AQueuesDepth {
-    @Test func ofTheLogsThreadIsWhatItHasNotBegun() throws {
+/// The node's other threads are not started, so work queued for them stays in the queue.
+@Suite struct QueueDepthTests {
+    @Test func logDepthCountsUnstartedWork() throws {
         let folder = FileManager.default.temporaryDirectory
             .appending(path: "holdfast-test-\(UUID().uuidString)").path
         defer { try? FileManager.default.removeItem(atPath: folder) }

@@ -1,7 +1,7 @@
 import NodeDirectory
 import Primitives
 
-/// A node's configuration: of the second of three members, or of a node alone.
+/// The configuration of the second of three members, or of a single node.
 /// - Parameter settings: further keys, with values as JSON.
 func sampleConfiguration(
     of node: Int = 2, among memberCount: Int = 3, _ settings: [String: String] = [:]

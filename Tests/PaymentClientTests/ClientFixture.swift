@@ -13,7 +13,7 @@ final class ClientFixture {
     let client: PaymentClient
     private let turn: () throws -> Void
     private var lastCall: UInt64 = 0
-    /// In the order of their arrival.
+    /// In order of arrival.
     private(set) var results: [(call: ProviderCallID, result: ProviderResult)] = []
 
     init(

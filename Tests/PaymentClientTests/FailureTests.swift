@@ -8,7 +8,7 @@ import SystemIO
 import TestSupport
 import Testing
 
-/// What the client makes of a provider that is gone, slow, or talks nonsense.
+/// How the client handles a provider that is gone, is slow, or sends nonsense.
 struct FailureTests {
     private let loop: EventLoop
     init() throws { loop = try makeLoop() }
@@ -21,7 +21,7 @@ struct FailureTests {
         ]
     }
 
-    @Test func silenceIsUnknownAfterTheTimeout() throws {
+    @Test func noAnswerIsUnknownAfterTheTimeout() throws {
         let clock = ManualClock()
         let loop = try makeLoop(.manual(clock))
         let stub = try StubServer(loop: loop) { _ in .silence }
@@ -36,7 +36,7 @@ struct FailureTests {
         #expect(client.results.allSatisfy { $0.result.unknownReason == "no response in time" })
     }
 
-    /// A proxy that hangs keeps all connections open, and each would cost a call its timeout.
+    /// A hung proxy keeps all connections open, and each would cost a call its full timeout.
     @Test func aTimeoutClosesTheIdleConnectionsToo() throws {
         let clock = ManualClock()
         let loop = try makeLoop(.manual(clock))
@@ -64,7 +64,7 @@ struct FailureTests {
     }
 
     @Test func aRefusedConnectionIsUnknown() throws {
-        // Bound and closed again: nobody listens there, and no other test comes to this address.
+        // Bound and then closed, so nobody listens there. No other test uses this address.
         let address = try ListeningSocket(at: .ipv4(0x7F04_0001, port: 0)).address
         let loop = loop
         let client = try ClientFixture(loop: loop, address: address) {
@@ -88,9 +88,9 @@ struct FailureTests {
         }
     }
 
-    /// To calls for a payment that was made it says nothing.
+    /// These statuses say nothing about a payment that already exists.
     @Test(arguments: [HTTPStatus.badRequest, .paymentRequired, .unprocessableContent])
-    func onlyWhatIsToBeMadeIsRefused(status: HTTPStatus) throws {
+    func onlyCreatesAndRefundsCanBeRefused(status: HTTPStatus) throws {
         let problem = #"{"status":\#(status.rawValue),"detail":"why not"}"#
         let stub = try StubServer(loop: loop) { _ in .json(status, problem) }
         let client = try ClientFixture(to: stub, loop: loop)
@@ -107,7 +107,7 @@ struct FailureTests {
         }
     }
 
-    /// A card that was declined is the buyer's matter, a request that was rejected is ours.
+    /// A declined card is the buyer's problem, and a rejected request is ours.
     @Test func aRefusalSaysWhoseFaultItIs() throws {
         for (status, expected) in [
             (HTTPStatus.badRequest, DeclineCause.requestRefused),
@@ -125,7 +125,7 @@ struct FailureTests {
         }
     }
 
-    @Test func onlyTheProviderItselfRefuses() throws {
+    @Test func aRejectionWithoutAProblemDocumentIsUnknown() throws {
         let stub = try StubServer(loop: loop) { _ in .json(.badRequest, "<html>no</html>") }
         let client = try ClientFixture(to: stub, loop: loop)
         for request in requests {
@@ -149,7 +149,7 @@ struct FailureTests {
         "", "{", "[]", "{}", "null", "{\"payment_id\":\"pi_1\",\"status\":\"succeeded\"}",
         "{\"refund_id\":\"ref_1\"}",
     ])
-    func anAnswerThatSaysNothingIsUnknown(body: String) throws {
+    func anAnswerWithoutUsableContentIsUnknown(body: String) throws {
         let stub = try StubServer(loop: loop) { _ in .json(.ok, body) }
         let client = try ClientFixture(to: stub, loop: loop)
         for request in requests {
@@ -157,7 +157,7 @@ struct FailureTests {
         }
     }
 
-    /// An answer that got onto the wrong connection must not book another's seats.
+    /// An answer that arrives on the wrong connection must not book another buyer's seats.
     @Test func anAnswerAboutAnotherPaymentIsUnknown() throws {
         let other = PaymentDetails.sample(9).id.text
         let body = """
@@ -171,15 +171,15 @@ struct FailureTests {
         }
     }
 
-    @Test func absenceIsOnlySaidOfPaymentsThatWereAskedAfter() throws {
+    @Test func onlyCallsAboutAnExistingPaymentReportAbsence() throws {
         let stub = try StubServer(loop: loop) { _ in .json(.notFound, #"{"status":404}"#) }
         let client = try ClientFixture(to: stub, loop: loop)
         let isAbsent = try requests.map { try client.call($0).isAbsent }
         #expect(isAbsent == [false, true, true, true, false])
     }
 
-    /// A proxy that knows no way to the provider says 404, too.
-    @Test func absenceIsTheProvidersOwnWord() throws {
+    /// A proxy with no route to the provider also answers 404.
+    @Test func a404WithoutAProblemDocumentIsUnknown() throws {
         let stub = try StubServer(loop: loop) { _ in .json(.notFound, "") }
         let client = try ClientFixture(to: stub, loop: loop)
         for request in requests {
@@ -187,7 +187,7 @@ struct FailureTests {
         }
     }
 
-    @Test func requestsCarryKeysOfOurOwnIDs() throws {
+    @Test func idempotencyKeysComeFromOurOwnIDs() throws {
         let stub = try StubServer(loop: loop) { _ in .json(.serviceUnavailable, "") }
         let client = try ClientFixture(to: stub, loop: loop)
         for request in requests { _ = try client.call(request) }
@@ -207,8 +207,8 @@ struct FailureTests {
         #expect(stub.requests[4].json?["payment_id"]?.text == "pi_1")
     }
 
-    /// A provider that stands still must not fill the node's memory.
-    @Test func moreCallsThanMayWaitAreUnknownAtOnce() throws {
+    /// A stalled provider must not fill the node's memory.
+    @Test func callsBeyondTheQueueLimitAreUnknownAtOnce() throws {
         let stub = try StubServer(loop: loop) { _ in .silence }
         let loop = loop
         let client = try ClientFixture(
@@ -220,8 +220,8 @@ struct FailureTests {
         #expect(client.results.allSatisfy { $0.result.unknownReason != nil })
     }
 
-    /// Nobody waits for a refund. Whoever pays does.
-    @Test func refundsTakeNoPaymentsConnection() throws {
+    /// Nobody waits for a refund, but buyers wait for their payments.
+    @Test func refundsDoNotUseThePaymentsConnections() throws {
         let stub = try StubServer(loop: loop) { request in
             request.path.hasPrefix("/v1/refunds")
                 ? .silence : .json(.notFound, #"{"status":404}"#)
@@ -238,7 +238,7 @@ struct FailureTests {
         #expect(client.results.count == 1)
     }
 
-    /// The provider was restarted, or closed what was idle: the next call has a new connection.
+    /// The provider restarted or closed an idle connection, so the next call opens a new one.
     @Test func aConnectionThatWasClosedWhileIdleIsNotUsedAgain() throws {
         let listener = try ListeningSocket(at: .loopback)
         let loop = loop
@@ -248,7 +248,7 @@ struct FailureTests {
         let registrations = loop.registrationCount
         for number in 1...3 {
             let call = client.start(.fetch(.sample(UInt128(number))))
-            // Leaving it closes the connection, which the answer said would stay.
+            // Returning closes the connection, although the answer promised to keep it alive.
             try answerOnce(on: listener)
             try loop.turn { client.results.contains { $0.call == call } }
             #expect(client.results.last?.result.isAbsent == true)

@@ -10,13 +10,12 @@ import Testing
 
 @testable import NodeRuntime
 
-/// What a node asks besides payments: how the provider's form is shown. And what it tells: what a
-/// payment is for.
+/// A node asks how to show the provider's form, and tells the provider what each payment is for.
 struct FormTests {
     private let loop: EventLoop
     init() throws { loop = try makeLoop() }
 
-    /// What comes of one call: nil without a usable answer.
+    /// The result of one call, or nil if there is no usable answer.
     private func form(_ answer: StubServer.Answer) throws -> PaymentForm? {
         let stub = try StubServer(loop: loop) { _ in answer }
         let client = try ClientFixture(to: stub, loop: loop, timeout: Milliseconds(200))
@@ -28,19 +27,19 @@ struct FormTests {
         return answers[0]
     }
 
-    @Test func theFormIsThePrograms() throws {
+    @Test func theFormComesFromThePaymentProgram() throws {
         let text = #"{"provider":"stripe","publishable_key":"pk_1","sources":{}}"#
         let form = try #require(try form(.json(.ok, text)))
         #expect(form.members.map(\.key) == ["provider", "publishable_key"])
     }
 
     /// An earlier version has no such call.
-    @Test func aProgramWithoutTheCallHasNothingButAName() throws {
+    @Test func anOlderProgramGivesAFormWithOnlyAName() throws {
         #expect(
             try form(.json(.notFound, #"{"status":404}"#)) == PaymentForm(ofProvider: "stripe"))
     }
 
-    @Test func whatSaysNothingIsNoForm() throws {
+    @Test func anUnusableAnswerGivesNoForm() throws {
         for answer in [
             StubServer.Answer.json(.ok, "{}"), .json(.ok, "<html>"),
             .json(.serviceUnavailable, "{}"), .hangUp, .silence,

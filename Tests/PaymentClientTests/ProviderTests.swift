@@ -8,7 +8,6 @@ import Testing
 
 @testable import PaymentPrograms
 
-/// The client and the simulated provider as they work together.
 struct ProviderTests {
     private let directory: TemporaryDirectory
     private let provider: ProviderService
@@ -57,14 +56,14 @@ struct ProviderTests {
         }
     }
 
-    @Test func aCancelledPaymentTakesNothing() throws {
+    @Test func aCancelledPaymentChargesNothing() throws {
         let payment = try created(.sample())
         #expect(try client.call(.cancel(payment)).payment?.status == .cancelled)
         #expect(try client.call(.confirm(payment)).payment?.status == .cancelled)
         #expect(charges.isEmpty)
     }
 
-    @Test func aDeclineIsTheProvidersWord() throws {
+    @Test func aDeclinedCardIsReportedAsDeclined() throws {
         let payment = try created(.sample(token: "tok_declined"))
         #expect(try client.call(.confirm(payment)).payment?.status == .declined)
     }
@@ -85,7 +84,7 @@ struct ProviderTests {
         #expect(charges.map(\.amountRefunded) == [700])
     }
 
-    /// "Absent" would be tried again at once, for ever.
+    /// "Absent" would be retried at once, forever.
     @Test func aRefundOfAnUnknownPaymentIsUnknownNotAbsent() throws {
         let refund = RefundView.sample(of: .sample(), reference: "pi_gone")
         #expect(try client.call(.refund(refund)).unknownReason?.contains("404") == true)

@@ -4,7 +4,7 @@ import Testing
 
 @testable import PaymentGateway
 
-/// The provider's limits, kept from our side.
+/// The gateway keeps within the provider's limits.
 struct CallQueueTests {
     private var limits = CallLimits(
         StripeAdapter(key: "sk_live_1", webhookSecrets: [], returnURL: ""))
@@ -42,7 +42,7 @@ struct CallQueueTests {
         #expect((80...100).contains(all))
     }
 
-    @Test mutating func paymentsGoFirstAndWithinAnOperationTheOldest() {
+    @Test mutating func paymentsGoFirstAndEachOperationKeepsItsOrder() {
         limits.callsPerSecond = 5
         var queue = CallQueue<String>(limits)
         queue.add("refund", for: .createRefund)
@@ -56,8 +56,8 @@ struct CallQueueTests {
         #expect(queue.opensAt == nil)
     }
 
-    /// Also with calls of a kind that payments need, too. A slow provider answers none of them.
-    @Test mutating func refundsHaveAShareOfTheCallsUnderWay() {
+    /// This includes operations that payments need too. A slow provider answers none of them.
+    @Test mutating func refundsAreLimitedToAShareOfTheCallsUnderWay() {
         limits.refundCallsMax = 3
         var queue = CallQueue<String>(limits)
         for _ in 1...4 { queue.add("refund", for: .listTries, ofRefund: true) }
@@ -72,7 +72,7 @@ struct CallQueueTests {
         #expect(queue.next(at: time(9_000)) == nil)
     }
 
-    @Test func aLongLineRefusesNewConversations() {
+    @Test func aLongQueueRefusesNewConversations() {
         var queue = CallQueue<Int>(limits)
         for number in 0..<25 {
             #expect(!queue.isFull(for: .createPayment))
@@ -80,14 +80,14 @@ struct CallQueueTests {
         }
         #expect(queue.isFull(for: .createPayment))
         #expect(!queue.isFull(for: .confirmPayment))
-        // Looks let payments pass, and so wait for all of them.
+        // Fetches yield to payments, so they wait for all of them.
         for number in 0..<75 { queue.add(number, for: .confirmPayment) }
         #expect(queue.isFull(for: .fetchPayment))
         #expect(!queue.isFull(for: .cancelPayment))
     }
 
-    /// An account that may make more calls a second may have more under way.
-    @Test func fiftyCallsAreUnderWayAtMost() {
+    /// An account with a higher rate limit may have more calls under way.
+    @Test func atMostFiftyCallsAreUnderWayByDefault() {
         let adapter = StripeAdapter(key: "sk_live_1", webhookSecrets: [], returnURL: "")
         #expect(limits.connectionsMax == 50)
         #expect(CallLimits(adapter, operationsPerSecond: 5).connectionsMax == 50)
@@ -96,7 +96,7 @@ struct CallQueueTests {
         #expect(CallLimits(adapter, callsAtOnce: 20).refundCallsMax == 2)
     }
 
-    @Test func pausesGrowAndDifferByChance() {
+    @Test func pausesGrowAndHaveJitter() {
         let pauses = (1...6).map { limits.pause(afterTries: $0, share: 0).rawValue }
         #expect(pauses == [500, 1_000, 2_000, 4_000, 5_000, 5_000])
         #expect(limits.pause(afterTries: 1, share: 249).rawValue == 251)

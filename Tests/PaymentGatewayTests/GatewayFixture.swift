@@ -9,15 +9,15 @@ import TestSupport
 
 @testable import PaymentGateway
 
-/// A gateway, nodes that take its notices, and a client that asks as they do, on one loop. The
-/// provider is a server whose answers a test decides, or a stand-in.
+/// A gateway, nodes that receive its notices, and a client that calls it as a node does, on one
+/// loop. The provider is a stub server or a stand-in.
 final class GatewayFixture {
     let loop: EventLoop
     let nodes: [StubServer]
     let gateway: PaymentGateway
     private let client: HTTPClient
 
-    /// - Parameter loop: with the machine's clock, as Foundation has no other.
+    /// - Parameter loop: must use the real clock, because Foundation has no other.
     init(
         provider: SocketAddress, loop: EventLoop,
         _ adjust: (inout CallLimits) -> Void = { _ in }
@@ -47,7 +47,7 @@ final class GatewayFixture {
         client = HTTPClient(loop: loop, addresses: [address], connectionsMax: 64, waitingMax: 64)
     }
 
-    /// In short turns: a stand-in on the same loop may have taken the signal of an answer.
+    /// Uses short turns, because a stand-in on the same loop may consume an answer's wakeup.
     func turn(until isDone: () -> Bool) throws {
         try TestSupport.turn({ gateway.turn(waitingAtMost: Milliseconds(5)) }, until: isDone)
     }
@@ -95,7 +95,7 @@ final class GatewayFixture {
 }
 
 extension StubServer {
-    /// What Stripe answers about a payment in this status.
+    /// Stripe's answer for a payment in this status.
     static func intent(_ status: String, id: String = "pi_1") -> Answer {
         .json(
             .ok,

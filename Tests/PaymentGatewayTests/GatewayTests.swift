@@ -9,7 +9,7 @@ import Testing
 
 @testable import PaymentGateway
 
-/// What nodes and the provider meet with at the gateway.
+/// The gateway as the nodes and the provider see it.
 struct GatewayTests {
     private let loop: EventLoop
     private let provider: StubServer
@@ -45,7 +45,7 @@ struct GatewayTests {
         #expect(!metrics.contains("sk_test"))
     }
 
-    @Test func aCallIsRepeatedWhereStripeSaysSo() throws {
+    @Test func aCallIsRetriedWhenStripeSaysSo() throws {
         var count = 0
         provider.answer = { _ in
             count += 1
@@ -57,7 +57,7 @@ struct GatewayTests {
         #expect(count == 3)
     }
 
-    /// Whoever redirects is not the provider, and must not get the key.
+    /// A redirect's target is not the provider, and must not get the key.
     @Test func aRedirectIsNotFollowed() throws {
         let other = try StubServer(loop: loop) { _ in StubServer.intent("succeeded") }
         provider.answer = { _ in .redirect("http://\(other.address)/") }
@@ -65,8 +65,8 @@ struct GatewayTests {
         #expect(other.requests.isEmpty)
     }
 
-    /// The bank takes its time: the node hears `processing`, and later what came of it.
-    @Test func aSlowConfirmIsProcessingAndGoesOn() throws {
+    /// The bank is slow, so the node is told `processing` first and the result later.
+    @Test func aSlowConfirmReportsProcessingAndContinues() throws {
         let fixture = try fixture()
         provider.answer = { _ in StubServer.intent("requires_payment_method") }
         _ = try fixture.create()
@@ -82,7 +82,7 @@ struct GatewayTests {
         #expect(replies.allSatisfy { $0.body?["status"]?.text == "processing" })
         #expect(replies.first?.body?["amount"]?.integer == 4_500)
         #expect(calls("confirm") == 1)
-        // A look must not say that it can be confirmed.
+        // A fetch must not report that the payment can be confirmed.
         provider.answer = { _ in StubServer.intent("requires_payment_method") }
         let look = try fixture.call(.get, "/v1/payments?attempt_id=pay_1&payment_id=pi_1")
         #expect(look.body?["status"]?.text == "processing")
@@ -91,8 +91,8 @@ struct GatewayTests {
         #expect(fixture.nodes[0].requests[0].json?["data"]?["status"]?.text == "succeeded")
     }
 
-    /// Nobody asks again soon: so the nodes are told when it is made.
-    @Test func aSlowRefundIsToldOf() throws {
+    /// Nobody asks again soon, so the nodes are notified when the refund is made.
+    @Test func nodesAreNotifiedOfASlowRefund() throws {
         let fixture = try fixture()
         provider.answer = { $0.head.method == .get ? .json(.ok, #"{"data":[]}"#) : .silence }
         let terms =
@@ -112,7 +112,7 @@ struct GatewayTests {
     }
 
     /// The node asks again, or the next leader does, while the first call is under way.
-    @Test func aRefundIsAskedForOnceWhoeverAsks() throws {
+    @Test func concurrentRequestsMakeOneRefund() throws {
         let fixture = try fixture()
         provider.answer = { _ in .silence }
         let terms = #"{"refund_id":"ref_1","payment_id":"pi_1","amount":4500,"currency":"EUR"}"#
@@ -134,8 +134,8 @@ struct GatewayTests {
         #expect(provider.requests.map(\.head.method) == [.get, .post])
     }
 
-    /// A node that has waited long enough asks again. More calls would make a slow provider slower.
-    @Test func aPaymentIsMadeOnceWhoeverAsks() throws {
+    /// A node retries after its timeout. More calls would make a slow provider slower.
+    @Test func concurrentRequestsMakeOnePayment() throws {
         let fixture = try fixture()
         provider.answer = { _ in .silence }
         let terms = #"{"attempt_id":"pay_1","amount":4500,"currency":"EUR","token":"t"}"#
@@ -151,7 +151,7 @@ struct GatewayTests {
         try fixture.turn { replies.count == 3 }
         #expect(replies.allSatisfy { $0.body?["payment_id"]?.text == "pi_1" })
         #expect(provider.requests.count == 1)
-        // It need not be looked for among all the others.
+        // The payment need not be searched for among all the others.
         provider.answer = { _ in StubServer.intent("requires_payment_method") }
         #expect(try fixture.call(.get, "/v1/payments?attempt_id=pay_1").status == 200)
         #expect(provider.requests.last?.path == "/v1/payment_intents/pi_1")
@@ -176,12 +176,12 @@ struct GatewayTests {
         ("POST", "/healthz", 405), ("POST", "/webhooks", 400), ("GET", "/webhooks", 405),
         ("POST", "/v1/payments", 400), ("GET", "/v1/payments", 400),
     ])
-    func eachPathHasItsAnswer(method: String, path: String, status: UInt16) throws {
+    func eachPathAnswersWithItsStatus(method: String, path: String, status: UInt16) throws {
         let fixture = try fixture()
         #expect(try fixture.call(method == "GET" ? .get : .post, path).status == status)
     }
 
-    /// It is read while the payment is made, so that nobody waits for it.
+    /// The address is read while the payment is created, so that nobody waits for it.
     @Test func theReceiptGoesToTheAddressInTheForm() throws {
         provider.answer = { request in
             request.path.hasPrefix("/v1/confirmation_tokens/")
@@ -201,9 +201,10 @@ struct GatewayTests {
         #expect(calls("confirmation_tokens") == 1)
     }
 
-    /// A stand-in serves the form's script, and a proxy before the provider does not.
+    /// A stand-in serves the form's script, and a proxy in front of the provider does not.
     @Test(arguments: [(HTTPStatus.ok, true), (.notFound, false), (.unauthorized, false)])
-    func theFormIsTheProvidersOrTheStandIns(status: HTTPStatus, isStandIns: Bool) throws {
+    func theFormsScriptComesFromTheProviderOrItsStandIn(status: HTTPStatus, isStandIns: Bool) throws
+    {
         provider.answer = { _ in .json(status, "") }
         let fixture = try fixture()
         for _ in 1...2 {
@@ -228,8 +229,8 @@ struct GatewayTests {
         return headers
     }
 
-    /// Stripe sends it again until a node has taken it.
-    @Test func aWebhookIsTakenOnceANodeHasTakenIt() throws {
+    /// Stripe resends the webhook until a node has accepted it.
+    @Test func aWebhookIsAcknowledgedOnceANodeAcceptsIt() throws {
         let fixture = try fixture()
         for node in fixture.nodes { node.answer = { _ in .json(.serviceUnavailable, "") } }
         let body =

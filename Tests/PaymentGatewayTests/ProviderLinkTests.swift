@@ -9,7 +9,7 @@ import Testing
 
 @testable import PaymentGateway
 
-/// Both ways to a provider. Foundation's is tried without TLS, but for what only TLS has.
+/// Both links to a provider. Foundation's is tested without TLS, except for TLS's own features.
 struct ProviderLinkTests {
     enum Kind: CaseIterable {
         case plain
@@ -46,7 +46,7 @@ struct ProviderLinkTests {
     }
 
     @Test(arguments: Kind.allCases)
-    func aCallHasItsAnswer(_ kind: Kind) throws {
+    func aCallGetsItsAnswer(_ kind: Kind) throws {
         let server = try StubServer(loop: loop) { _ in .json(.paymentRequired, "{}") }
         let link = try link(kind, to: "http://\(server.address)/base")
         let request = WebRequest(
@@ -66,7 +66,7 @@ struct ProviderLinkTests {
         #expect(received.body == request.body)
     }
 
-    /// A hundred of Stripe's payments have some hundred KiB.
+    /// A list of a hundred Stripe payments takes a few hundred KiB.
     @Test(arguments: Kind.allCases)
     func aLongListIsRead(_ kind: Kind) throws {
         let list = String(repeating: "x", count: 500_000)
@@ -76,9 +76,9 @@ struct ProviderLinkTests {
         #expect(response?.body.count == 500_000)
     }
 
-    /// Whoever redirects an API's callers is not to get our key.
+    /// The target of a redirect must not get our key.
     @Test(arguments: Kind.allCases)
-    func aRedirectIsAnAnswer(_ kind: Kind) throws {
+    func aRedirectIsReturnedNotFollowed(_ kind: Kind) throws {
         let other = try StubServer(loop: loop) { _ in .json(.ok, "{}") }
         let server = try StubServer(loop: loop) { _ in .redirect("http://\(other.address)/") }
         let link = try link(kind, to: "http://\(server.address)")
@@ -87,7 +87,7 @@ struct ProviderLinkTests {
     }
 
     @Test(arguments: Kind.allCases)
-    func aRequestForAPasswordIsAnAnswer(_ kind: Kind) throws {
+    func anAuthenticationChallengeIsReturnedAsIs(_ kind: Kind) throws {
         let server = try StubServer(loop: loop) { _ in .challenge("{}") }
         let link = try link(kind, to: "http://\(server.address)")
         for count in 1...10 {
@@ -98,7 +98,7 @@ struct ProviderLinkTests {
     }
 
     @Test(arguments: Kind.allCases)
-    func nobodyThereIsNoAnswer(_ kind: Kind) throws {
+    func aRefusedConnectionGivesNoResponse(_ kind: Kind) throws {
         let address: SocketAddress
         do { address = try ListeningSocket(at: .loopback).address }
         let found = try answer(
@@ -107,8 +107,8 @@ struct ProviderLinkTests {
         #expect(!found.failure.isEmpty)
     }
 
-    /// A server that speaks no TLS stands for all that can't prove who they are.
-    @Test func whoDoesNotProveHimselfGetsNoRequest() throws {
+    /// A server without TLS stands in for any server that can't prove its identity.
+    @Test func anUnverifiedServerGetsNoRequest() throws {
         let server = try StubServer(loop: loop) { _ in .json(.ok, "{}") }
         let link = try link(.secure, to: "https://\(server.address)")
         #expect(try answer(to: WebRequest("GET", "/"), by: link).response == nil)

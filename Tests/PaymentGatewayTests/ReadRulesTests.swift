@@ -12,8 +12,8 @@ import Testing
 /// Stripe allows 10,000 reads a month in any case, and 500 for each payment
 /// (docs.stripe.com/rate-limits).
 struct ReadRulesTests {
-    /// Three programs may run that nobody uses.
-    @Test func anIdleProgramReadsSeldom() throws {
+    /// Three programs may be running while nobody uses them.
+    @Test func anIdleProgramRarelyReads() throws {
         let clock = ManualClock()
         let loop = try makeLoop(.manual(clock))
         let provider = try StubServer(loop: loop) { _ in .json(.ok, #"{"data":[]}"#) }
@@ -27,8 +27,8 @@ struct ReadRulesTests {
         #expect(provider.requests.count * 30 * 3 < 10_000)
     }
 
-    /// For days nobody has taken a webhook: each review goes on where the last one has ended.
-    @Test func whatOneReviewLeavesTheNextOneTells() throws {
+    /// No webhook has been accepted for days. Each review continues where the last one ended.
+    @Test func theNextReviewReportsWhatTheLastOneLeft() throws {
         let clock = ManualClock()
         let loop = try makeLoop(.manual(clock))
         let provider = try StubServer(loop: loop) { request in
@@ -58,8 +58,8 @@ struct ReadRulesTests {
         RefundTerms(id: id, paymentReference: "pi", amount: amount, currency: currency)
     }
 
-    /// Nodes ask for each refund every four minutes. The first one finds out for all.
-    @Test func refundsWithoutMoneyAreRarelyTried() {
+    /// Nodes request each refund every four minutes. One attempt finds the answer for all of them.
+    @Test func refundsAreRarelyRetriedWhileTheBalanceIsLow() {
         var pauses = RefundPauses()
         let problem = ProviderProblem(.paymentRequired, "balance_insufficient")
         var now = MonotonicTime.zero
@@ -82,8 +82,8 @@ struct ReadRulesTests {
         #expect(pauses.problem(of: terms("ref_2"), at: now) == nil)
     }
 
-    /// The balance is 500 euros; dollars have their own.
-    @Test func aLowBalanceKeepsBackOnlyWhatItCannotPay() {
+    /// The balance is 500 euros. Dollars have a separate balance.
+    @Test func aLowBalanceDelaysOnlyRefundsThatItCannotPay() {
         var pauses = RefundPauses()
         let problem = ProviderProblem(.paymentRequired, "balance_insufficient")
         let large = terms("ref_1", 90_000)
@@ -100,7 +100,7 @@ struct ReadRulesTests {
         pauses.note(.problem(problem), of: terms("ref_4", 40_000), at: .zero)
         #expect(pauses.problem(of: terms("ref_5", 40_000), at: .zero) == problem)
         #expect(pauses.problem(of: terms("ref_6", 30_000), at: .zero) == nil)
-        // After a while, any of those that wait finds out what can be paid.
+        // After a while, any waiting refund may probe what can be paid.
         let later = MonotonicTime.zero + .seconds(300)
         #expect(pauses.problem(of: large, at: later) == nil)
         pauses.note(.problem(problem), of: large, at: later)
@@ -118,7 +118,7 @@ struct ReadRulesTests {
         #expect(pauses.problem(of: terms("ref_1"), at: .zero + .seconds(300)) == nil)
     }
 
-    /// What concerns one refund doesn't hold the others up.
+    /// A problem with one refund doesn't delay the others.
     @Test func aRefusedRefundWaitsAlone() {
         var pauses = RefundPauses()
         let problem = ProviderProblem(.unprocessableContent, "charge_disputed")
@@ -128,8 +128,8 @@ struct ReadRulesTests {
         #expect(pauses.problem(of: terms("ref_1"), at: .zero + .seconds(300)) == nil)
     }
 
-    /// A node looks each second; a bank transfer takes days.
-    @Test func aPaymentUnderWayIsRarelyLookedAt() {
+    /// A node polls every second, but a bank transfer takes days.
+    @Test func aProcessingPaymentIsRarelyFetched() {
         var recent = RecentPayments()
         let payment = ProviderPayment(
             id: "pay_1", reference: "pi_1", status: .processing, amount: 4_500, currency: "EUR")

@@ -9,7 +9,7 @@ import Testing
 
 @testable import PaymentGateway
 
-/// The whole way, over sockets: nodes, gateway, and a stand-in for Stripe that calls back.
+/// End to end over sockets: nodes, the gateway, and a stand-in for Stripe that sends webhooks.
 struct StandInTests {
     private let loop: EventLoop
     private let directory: TemporaryDirectory
@@ -31,11 +31,11 @@ struct StandInTests {
             webhookURL: webhookURL)
     }
 
-    @Test func moneyIsTakenOnceAndTheWebhookTellsIt() throws {
+    @Test func moneyIsTakenOnceAndTheWebhookReportsIt() throws {
         var standIn: StandInService? = try stripe()
         let address = try #require(standIn?.address)
         let fixture = try GatewayFixture(provider: address, loop: loop)
-        // The provider is killed, and comes back where it was, with an answer that gets lost.
+        // The provider is killed, restarts at the same address, and loses one answer.
         standIn = nil
         let gateway = try #require(fixture.gateway.address)
         let provider = try stripe(

@@ -14,9 +14,9 @@ private let refund = PaymentEvent.refund(
     ProviderRefund(id: "ref_1", reference: "re_1", paymentReference: "pi_1", amount: 400),
     of: "pay_1", currency: "EUR")
 
-/// What nodes are sent, to the byte.
+/// The exact bytes that nodes are sent.
 struct PaymentEventTests {
-    @Test func aSettledPaymentIsToldWhole() {
+    @Test func aSettledPaymentsEventHasAllItsFields() {
         let body = PaymentEvent.payment(payment()).body(id: "evt_7", at: now)
         #expect(
             String(decoding: body, as: UTF8.self) == """
@@ -41,14 +41,14 @@ struct PaymentEventTests {
         (ProviderPayment.Status.succeeded, "payment.succeeded"), (.declined, "payment.declined"),
         (.cancelled, "payment.cancelled"),
     ])
-    func theTypeSaysTheStatus(status: ProviderPayment.Status, type: String) throws {
+    func anEventsTypeMatchesItsStatus(status: ProviderPayment.Status, type: String) throws {
         let body = PaymentEvent.payment(payment(status)).body(id: "evt_7", at: now)
         let value = try JSONValue(parsing: body)
         #expect(value["type"]?.text == type)
         #expect(value["data"]?["status"]?.text == status.rawValue)
     }
 
-    @Test func whatIsWrittenIsRead() {
+    @Test func eventsRoundTrip() {
         var declined = payment(.declined)
         declined.reason = .insufficientFunds
         let dispute = ProviderDispute(
@@ -59,7 +59,7 @@ struct PaymentEventTests {
         }
     }
 
-    /// An operator who gave money back by hand tells the cluster no more than this.
+    /// An operator who made a refund by hand tells the cluster no more than this.
     @Test func aRefundIsReadByItsIDsAndItsAmount() {
         let body = """
             {"data":{"object":"refund","status":"succeeded","refund_id":"re_1","amount":400,\
@@ -80,7 +80,7 @@ struct WebhookSignatureTests {
     private let secret = SavedSecret(file: Array("whsec_test".utf8))
 
     /// The code was computed with `openssl dgst -sha256 -hmac whsec_test`.
-    @Test func theSignatureIsStripes() throws {
+    @Test func theSignatureFollowsStripesScheme() throws {
         let signature = WebhookSignature(refund.body(id: "evt_8", at: now), secret: secret, at: now)
         let host = try #require(HTTPHost("h"))
         let target = try #require(RequestTarget("/"))
@@ -92,7 +92,7 @@ struct WebhookSignatureTests {
         #expect(text.contains("Stripe-Signature: t=1795342530,v1=\(code)\r\n"))
     }
 
-    @Test func itHoldsForThisBodyThisSecretAndAFewMinutes() {
+    @Test func aSignatureIsValidForOneBodyOneSecretAndAFewMinutes() {
         let body = refund.body(id: "evt_8", at: now)
         let signature = WebhookSignature(body, secret: secret, at: now)
         #expect(signature.verifies(body, secret: secret.bytes, at: now))
@@ -102,8 +102,8 @@ struct WebhookSignatureTests {
         #expect(!signature.verifies(body, secret: secret.bytes + [0x0A], at: now))
     }
 
-    /// One end's file was saved elsewhere, or an older program has the other.
-    @Test func filesThatLookTheSameAgree() {
+    /// One side's file was saved on another system, or an older program reads the other side's.
+    @Test func secretFilesThatLookTheSameAgree() {
         let body = refund.body(id: "evt_8", at: now)
         let files = ["whsec_test", "whsec_test\r\n", "\u{FEFF}whsec_test \n"].map {
             SavedSecret(file: Array($0.utf8))

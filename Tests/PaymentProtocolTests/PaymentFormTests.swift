@@ -2,9 +2,9 @@ import HTTPProtocol
 import PaymentProtocol
 import Testing
 
-/// What pages need for a provider's own form.
+/// The data that pages need to show a provider's own form.
 struct PaymentFormTests {
-    @Test func whatIsWrittenIsRead() throws {
+    @Test func aFormRoundTrips() throws {
         let form = PaymentForm(
             members: [JSONValue.Member("provider", .string("stripe"))],
             sources: [PaymentForm.Source("script-src", ["https://js.stripe.com"])])

@@ -3,7 +3,7 @@ import PaymentProtocol
 import Primitives
 import Testing
 
-/// What a node sends, and what a provider reads.
+/// Requests as a node sends them and a provider reads them.
 struct PaymentRequestTests {
     /// The request in wire form, and as the provider reads it.
     private func sent(_ request: PaymentRequest) throws -> (text: String, read: PaymentRequest?) {
@@ -70,7 +70,7 @@ struct PaymentRequestTests {
             #"{"refund_id":"ref_1","payment_id":"pi_1","amount":400,"currency":"EUR"}"#
         ),
     ])
-    func whatIsSentIsRead(
+    func requestsRoundTrip(
         _ request: PaymentRequest, _ line: String, _ key: String, _ body: String
     ) throws {
         let (text, read) = try sent(request)
@@ -89,8 +89,8 @@ struct PaymentRequestTests {
         #expect(try sent(known).read == known)
     }
 
-    /// A node of the version before says less.
-    @Test func whatTheReleasedVersionSendsIsRead() throws {
+    /// A node of the previous version sends fewer fields.
+    @Test func requestsOfTheReleasedVersionAreRead() throws {
         func read(_ line: String, _ body: String) throws -> PaymentRequest? {
             var parser = RequestParser(limits: HTTPLimits())
             let head = "\(line) HTTP/1.1\r\nHost: h\r\nContent-Length: \(body.utf8.count)\r\n\r\n"

@@ -4,17 +4,17 @@ import PaymentProviders
 import Primitives
 import ProviderStandIns
 
-/// Some payments under a provider that misbehaves, as a seed decides. Nodes ask for everything that
-/// they may ever ask for, more than once and at the same time, and programs die in the middle of
-/// it. What the adapter says of an end is written down and held against what follows.
+/// A few payments at a provider that misbehaves as a seed decides. Nodes make every request that
+/// they may, repeatedly and concurrently, and programs are killed meanwhile. Each final status that
+/// the adapter reports is recorded and checked against what follows.
 struct ChanceRun<Account: ProviderAccount> {
     private struct Talk {
         var conversation: any Conversation
-        /// Nil for one that has yet to begin.
+        /// Nil if the conversation has not begun.
         var call: OutgoingCall?
         let payment: Int
         let isConfirm: Bool
-        /// What it began with; taken once it has ended well.
+        /// The webhook that began the conversation. It is acknowledged once that succeeds.
         var webhook: WebRequest?
     }
 
@@ -22,13 +22,13 @@ struct ChanceRun<Account: ProviderAccount> {
         let terms: PaymentTerms
         var reference: String?
         var isPayable = false
-        /// Succeeded, declined or cancelled: what a node was told first.
+        /// The first final status that a node was told: succeeded, declined or cancelled.
         var end: ProviderPayment.Status?
         var isOverdue = false
         var refund: ProviderRefund.Status?
     }
 
-    /// What the buyer does at the provider, when it is his turn.
+    /// A buyer's action at the provider.
     typealias Buyer = (
         inout ProviderStandIn<Account>, _ payment: ProviderPayment, inout PRNG, WallTime
     ) -> PaymentProof?
@@ -43,7 +43,7 @@ struct ChanceRun<Account: ProviderAccount> {
     private var talks: [Talk] = []
     private var serial = 0
     private(set) var violations: [String] = []
-    /// How the payments have ended, as nodes were told.
+    /// The payments' final statuses, as nodes were told.
     var ends: [ProviderPayment.Status] { payments.compactMap(\.end) }
 
     init(
@@ -64,21 +64,21 @@ struct ChanceRun<Account: ProviderAccount> {
         self.random = random
     }
 
-    /// Runs to the end: first with faults, then until all is quiet.
+    /// Runs to the end: first with faults, then until nothing more happens.
     mutating func run() {
         for _ in 0..<120 {
             now = now + Milliseconds(Int64(random.next(in: 0...2_000)))
-            if random.next(below: 3) == 0 { ask() } else { goOn() }
+            if random.next(below: 3) == 0 { ask() } else { advanceOneConversation() }
             if random.next(below: 6) == 0 { readWebhooks() }
-            // The program is killed, and another goes on.
+            // The program is killed, and another takes over.
             if random.next(below: 40) == 0 { kill() }
         }
         standIn.misbehaviour = .none
-        while !talks.isEmpty { goOn() }
+        while !talks.isEmpty { advanceOneConversation() }
         for _ in 0..<20 {
             now = now + .seconds(30)
             readWebhooks()
-            while !talks.isEmpty { goOn() }
+            while !talks.isEmpty { advanceOneConversation() }
         }
         checkCharges()
     }
@@ -92,7 +92,7 @@ struct ChanceRun<Account: ProviderAccount> {
 
     // MARK: nodes
 
-    /// A node asks something that it may ask now.
+    /// A node makes one of the requests that are allowed now.
     private mutating func ask() {
         let place = random.next(in: 0...payments.count - 1)
         let payment = payments[place]
@@ -111,7 +111,7 @@ struct ChanceRun<Account: ProviderAccount> {
                 currency: payment.terms.currency)
             begin(.refund(terms), "ref_\(id):refund", place)
         case _ where payment.isOverdue:
-            // As the gateway does where a provider lets both happen.
+            // The gateway does the same if a provider would let both happen.
             let isConfirming = talks.contains { $0.payment == place && $0.isConfirm }
             guard adapter.canCancelDuringConfirm || !isConfirming else { return }
             begin(.cancel(id: id, reference: reference), "\(id):cancel:\(serial)", place)
@@ -134,8 +134,8 @@ struct ChanceRun<Account: ProviderAccount> {
                 payment: payment, isConfirm: isConfirm))
     }
 
-    /// One step of one conversation: the others stand still meanwhile.
-    private mutating func goOn() {
+    /// Advances one conversation by one step, while the others wait.
+    private mutating func advanceOneConversation() {
         guard !talks.isEmpty else { return }
         let place = random.next(in: 0...talks.count - 1)
         var talk = talks[place]
@@ -174,14 +174,14 @@ struct ChanceRun<Account: ProviderAccount> {
                 standIn.noteWebhookResponse(200, to: webhook, at: now)
                 continue
             }
-            // Whose it is the finding says.
+            // The finding says which payment it belongs to.
             talks.append(
                 Talk(
                     conversation: conversation, payment: -1, isConfirm: false, webhook: webhook))
         }
     }
 
-    // MARK: what is said, and what is true
+    // MARK: checking reports against the truth
 
     private mutating func learn(_ finding: Finding) {
         switch finding {

@@ -5,13 +5,13 @@ import Testing
 
 @testable import PaymentProviders
 
-/// Thousands of seeds: at the end every payment has at most one charge, and what nodes were told of
-/// it is true.
+/// Thousands of seeds. At the end, every payment has at most one charge, and everything that nodes
+/// were told about it is true.
 struct ChanceTests {
     private static let seeds: UInt64 = 1_000
     private static let jobs: UInt64 = 4
 
-    /// Runs every fourth seed; all ends must be among those that nodes were told of.
+    /// Runs every fourth seed. Each status in `ends` must have been reported to a node.
     private func check<Account>(
         _ job: UInt64, ends: Set<ProviderPayment.Status>, _ make: (UInt64) -> ChanceRun<Account>,
         sourceLocation: SourceLocation = #_sourceLocation
@@ -29,7 +29,7 @@ struct ChanceTests {
         #expect(seen == ends, sourceLocation: sourceLocation)
     }
 
-    @Test(arguments: 0..<jobs) func stripe(job: UInt64) {
+    @Test(arguments: 0..<jobs) func stripeChargesAtMostOnceUnderRandomFaults(job: UInt64) {
         check(job, ends: [.succeeded, .declined, .cancelled]) { seed in
             ChanceRun(
                 seed: seed,
@@ -53,7 +53,7 @@ struct ChanceTests {
         }
     }
 
-    @Test(arguments: 0..<jobs) func razorpay(job: UInt64) {
+    @Test(arguments: 0..<jobs) func razorpayChargesAtMostOnceUnderRandomFaults(job: UInt64) {
         check(job, ends: [.succeeded, .cancelled]) { seed in
             ChanceRun(
                 seed: seed,

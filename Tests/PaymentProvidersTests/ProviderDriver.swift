@@ -4,14 +4,14 @@ import PaymentProviders
 import Primitives
 import ProviderStandIns
 
-/// An adapter and a stand-in for its provider, connected at once: for rules that no chance decides.
+/// An adapter connected directly to its provider's stand-in, for rules without randomness.
 struct ProviderDriver<Account: ProviderAccount> {
     let adapter: any ProviderAdapter
     var standIn: ProviderStandIn<Account>
     var now = WallTime(1_800_000_000_000)
-    /// What the provider was asked, in order.
+    /// The requests that the provider received, in order.
     private(set) var requests: [WebRequest] = []
-    /// What the last conversation has ended with besides its finding.
+    /// The rejection that the last conversation ended with, besides its finding.
     private(set) var rejection: ProviderRejection?
     private var serial = 0
 
@@ -28,7 +28,7 @@ struct ProviderDriver<Account: ProviderAccount> {
         }
     }
 
-    /// The money that was taken, as the stand-in's own page has it.
+    /// The charges, as the stand-in's own page lists them.
     var charges: [ProviderPayment] {
         mutating get {
             let answer = standIn.respond(to: WebRequest("GET", "/charges"), at: now)
@@ -39,7 +39,7 @@ struct ProviderDriver<Account: ProviderAccount> {
         }
     }
 
-    /// A node's request, with a key of its own where the protocol wants one.
+    /// A node's request, with its own key if the protocol requires one.
     @discardableResult
     mutating func ask(_ request: PaymentRequest) -> Finding {
         serial += 1
@@ -54,7 +54,7 @@ struct ProviderDriver<Account: ProviderAccount> {
         return hold(adapter.conversation(for: request, key: key, at: now))
     }
 
-    /// The present state of what a webhook tells of; nil when it tells nothing.
+    /// The current state of a webhook's subject, or nil if the webhook reports nothing.
     mutating func read(_ webhook: WebRequest) -> PaymentEvent? {
         guard
             case .relevant(let conversation) = adapter.read(
@@ -72,7 +72,7 @@ struct ProviderDriver<Account: ProviderAccount> {
         return finding
     }
 
-    /// As the gateway does: repeats what the provider's rules allow.
+    /// Retries as the gateway does, where the provider's rules allow it.
     private mutating func answer(_ call: OutgoingCall) -> WebResponse? {
         for tries in 1... {
             requests.append(call.request)

@@ -6,7 +6,7 @@ import Testing
 
 @testable import PaymentProviders
 
-/// What nodes are told of payments at Razorpay, where the buyer pays first.
+/// Payments at Razorpay, where the buyer pays first, as nodes see them.
 struct RazorpayTests {
     private var driver = Self.driver()
 
@@ -23,7 +23,7 @@ struct RazorpayTests {
         id: "pay_1", amount: 450_000, currency: "INR", token: "",
         beganAt: WallTime(1_800_000_000_000))
 
-    /// What the buyer does in Razorpay's window.
+    /// Acts as the buyer in Razorpay's window.
     /// - Returns: what the window gives to the shop's page.
     static func pay(
         _ standIn: inout ProviderStandIn<RazorpayAccount>, order: String,
@@ -43,7 +43,7 @@ struct RazorpayTests {
         try #require(driver.ask(.create(terms)).payment?.reference)
     }
 
-    @Test mutating func theBuyerGetsWhatTheWindowNeeds() throws {
+    @Test mutating func aNewOrderHasWhatTheCheckoutWindowNeeds() throws {
         let made = try #require(driver.ask(.create(terms)).payment)
         #expect(made.status == .requiresAction)
         #expect(made.id == "pay_1")
@@ -62,7 +62,7 @@ struct RazorpayTests {
     }
 
     @Test(arguments: [true, false])
-    mutating func whatTheBuyerHasPaidIsCaptured(hasProof: Bool) throws {
+    mutating func confirmingCapturesTheBuyersPayment(hasProof: Bool) throws {
         let order = try order()
         let proof = Self.pay(&driver.standIn, order: order, at: driver.now)
         #expect(driver.charges.isEmpty)
@@ -75,7 +75,7 @@ struct RazorpayTests {
         #expect(driver.ask(.cancel(id: "pay_1", reference: order)).status == .succeeded)
     }
 
-    /// The shop gets the order's amount, and that is what nodes have to hear of.
+    /// The shop gets the order's amount, so nodes must be told that amount.
     @Test(arguments: [#","discount":50000"#, #","fee":9000"#])
     mutating func anOfferOrAFeeChangesNothingForTheShop(more: String) throws {
         let order = try order()
@@ -87,7 +87,7 @@ struct RazorpayTests {
         #expect(refund?.amount == 450_000)
     }
 
-    /// Somebody else's proof, or one that was made up, takes no money. Nor does it end anything.
+    /// Somebody else's proof, or a forged one, neither takes money nor ends the payment.
     @Test mutating func aWrongProofHasNoEffect() throws {
         let order = try order()
         let proof = try #require(Self.pay(&driver.standIn, order: order, at: driver.now))
@@ -111,7 +111,7 @@ struct RazorpayTests {
         #expect(driver.charges.isEmpty)
     }
 
-    /// `failed` is no end: the bank may say yes after all, or the buyer try again.
+    /// `failed` is not final: the bank may still approve, or the buyer may try again.
     @Test mutating func aLatePaymentCanBeConfirmed() throws {
         let order = try order()
         #expect(Self.pay(&driver.standIn, order: order, "late", at: driver.now) == nil)
@@ -132,7 +132,7 @@ struct RazorpayTests {
         #expect(driver.calls.count { $0 == "POST orders" } == 1)
     }
 
-    @Test mutating func whatRazorpayNeverTakesIsRefused() {
+    @Test mutating func termsThatRazorpayNeverAcceptsAreRefused() {
         let tooLittle = PaymentTerms(id: "pay_2", amount: 99, currency: "INR", token: "")
         #expect(driver.ask(.create(tooLittle)).problem == .unprocessableContent)
         #expect(driver.ask(.fetch(id: "pay_2", reference: nil)).problem == .notFound)
@@ -153,7 +153,7 @@ struct RazorpayTests {
         .refund(RefundTerms(id: id, paymentReference: order, amount: amount, currency: "INR"))
     }
 
-    @Test mutating func refundsAreMadeOnceAndTakeTheirTime() throws {
+    @Test mutating func refundsAreMadeOnceAndSucceedLater() throws {
         let order = try paid()
         #expect(driver.ask(refund("ref_0000001", order, 50_000)).refund?.status == .pending)
         driver.now = driver.now + .seconds(2 * 86_400)
@@ -164,9 +164,9 @@ struct RazorpayTests {
         #expect(driver.charges.map(\.amountRefunded) == [450_000])
     }
 
-    /// The seats of an order are cancelled one by one, and the buyer had an offer. Once all that he
-    /// has paid is back, the last refund is made, too.
-    @Test mutating func refundsEndWithWhatTheBuyerHasPaid() throws {
+    /// The seats of an order are cancelled one by one, and the buyer had a discount. Once
+    /// everything they paid is refunded, the last refund counts as made too.
+    @Test mutating func refundsStopAtWhatTheBuyerPaid() throws {
         let order = try order()
         let offer = #","discount":50000"#
         _ = Self.pay(&driver.standIn, order: order, "success", offer, at: driver.now)
@@ -182,9 +182,9 @@ struct RazorpayTests {
         #expect(driver.charges.map(\.amountRefunded) == [400_000])
     }
 
-    /// Nodes know a refund by its id and its amount, which is the order's, whatever the buyer paid.
+    /// Nodes identify a refund by its id and the order's amount, whatever the buyer paid.
     @Test(arguments: ["", #","discount":50000"#])
-    mutating func webhooksTellThePresent(offer: String) throws {
+    mutating func razorpaysWebhooksReportTheCurrentState(offer: String) throws {
         let order = try order()
         _ = Self.pay(&driver.standIn, order: order, "success", offer, at: driver.now)
         _ = driver.ask(.confirm(PaymentConfirmation(reference: order, id: "pay_1")))
@@ -216,7 +216,7 @@ struct RazorpayTests {
     }
 
     @Test(arguments: [("won", ProviderDispute.Status.won), ("lost", .lost)])
-    mutating func disputesAreToldWithTheirPayment(
+    mutating func razorpaysDisputesAreReportedWithTheirPayment(
         word: String, end: ProviderDispute.Status
     ) throws {
         let order = try order()
@@ -235,7 +235,7 @@ struct RazorpayTests {
         #expect(told.allSatisfy { $0.amount == 450_000 && $0.currency == "INR" })
     }
 
-    @Test mutating func theReviewFindsWhatWasPaid() throws {
+    @Test mutating func theReviewFindsPaidOrders() throws {
         let order = try paid()
         let since = WallTime(driver.now.rawValue - driver.adapter.reviewSpan.rawValue)
         let call = driver.adapter.reviewCall(since: since, at: driver.now, page: nil)

@@ -7,7 +7,7 @@ import Testing
 
 @testable import PaymentProviders
 
-/// What nodes are told of payments at Stripe.
+/// Payments at Stripe, as nodes see them.
 struct StripePaymentTests {
     private var driver = Self.driver()
 
@@ -43,8 +43,8 @@ struct StripePaymentTests {
             driver.requests.allSatisfy { $0.headers["stripe-version"] == StripeAdapter.version })
     }
 
-    /// A repeated create brings back what was true then: it is followed by a look.
-    @Test mutating func aRepeatedCreateShowsThePresent() {
+    /// A repeated create replays the original response, so it is followed by a fetch.
+    @Test mutating func aRepeatedCreateShowsTheCurrentState() {
         let (reference, _) = driver.pay(token: "pm_card_visa")
         let again = driver.ask(.create(terms))
         #expect(again.payment?.reference == reference)
@@ -55,7 +55,7 @@ struct StripePaymentTests {
     mutating func aDeclineIsFinal(token: String) {
         let (reference, confirmed) = driver.pay(token: token)
         #expect(confirmed.status == .declined)
-        // A confirm that was still on its way, with a card that would pay now.
+        // A confirm that was still in flight, with a card that would pay now.
         let late = PaymentConfirmation(reference: reference, id: "pay_1", token: "pm_card_visa")
         #expect(driver.ask(.confirm(late)).status == .declined)
         #expect(driver.ask(.fetch(id: "pay_1", reference: reference)).status == .declined)
@@ -70,7 +70,7 @@ struct StripePaymentTests {
         let again = PaymentConfirmation(reference: reference, id: "pay_1")
         #expect(driver.ask(.confirm(again)).payment == confirmed.payment)
         _ = driver.standIn.respond(to: WebRequest("GET", "/act/\(reference)"), at: driver.now)
-        // The money moves without another confirm, and one that comes all the same does no harm.
+        // The money moves without another confirm, and an extra confirm does no harm.
         let look = PaymentRequest.fetch(id: "pay_1", reference: reference)
         #expect(driver.ask(look).status == .succeeded)
         #expect(driver.ask(.confirm(again)).status == .succeeded)
@@ -79,21 +79,21 @@ struct StripePaymentTests {
         #expect(driver.requests.flatMap { description.findings(in: $0) } == [])
     }
 
-    /// Its answer was lost, and the node asks again with a token that is spent by now.
-    @Test mutating func aRefusedRepetitionDoesNotEndWhatTheBuyerHasBegun() {
+    /// The first answer was lost, and the node retries with a token that is now spent.
+    @Test mutating func aRefusedRetryDoesNotEndTheBuyersAuthentication() {
         let (reference, confirmed) = driver.pay(token: "ctoken_threeDSecure2Required")
         let again = PaymentConfirmation(reference: reference, id: "pay_1", token: "ctoken_spent")
         #expect(driver.ask(.confirm(again)).payment == confirmed.payment)
     }
 
-    @Test mutating func aRedirectMethodIsAnActionToo() {
+    @Test mutating func aRedirectMethodRequiresAnAction() {
         let (reference, confirmed) = driver.pay(token: "ctoken_ideal")
         #expect(confirmed.payment?.action?["type"]?.text == "redirect")
         _ = driver.standIn.respond(to: WebRequest("GET", "/act/\(reference)"), at: driver.now)
         #expect(driver.ask(.fetch(id: "pay_1", reference: reference)).status == .succeeded)
     }
 
-    /// An earlier version of the program has made it: only the secret key can take its money.
+    /// An earlier version of the program made the payment, so only the secret key can charge it.
     @Test mutating func aPaymentThatWaitsForASecondConfirmGetsIt() throws {
         let body =
             "amount=4500&currency=eur&payment_method_types[]=card&confirmation_method=manual"
@@ -139,7 +139,7 @@ struct StripePaymentTests {
         #expect(driver.ask(.cancel(id: "pay_2", reference: paid)).status == .succeeded)
     }
 
-    @Test mutating func whatStripeNeverTakesIsRefused() {
+    @Test mutating func termsThatStripeNeverAcceptsAreRefused() {
         let tooLittle = PaymentTerms(id: "pay_2", amount: 1, currency: "EUR", token: "pm_card_visa")
         #expect(driver.ask(.create(tooLittle)).problem == .unprocessableContent)
         let noWord = PaymentTerms(id: "pay_3", amount: 1_001, currency: "KWD", token: "x")
@@ -147,7 +147,7 @@ struct StripePaymentTests {
         #expect(driver.ask(.fetch(id: "pay_2", reference: nil)).problem == .notFound)
     }
 
-    /// The key is forgotten after a day, and would make another payment.
+    /// Stripe forgets the key after a day, and would then make another payment.
     @Test(arguments: [true, false])
     mutating func anOldPaymentIsLookedForAndNeverMadeAgain(wasMade: Bool) {
         if wasMade { _ = driver.pay(token: "pm_card_visa") }
@@ -161,15 +161,15 @@ struct StripePaymentTests {
         #expect(driver.calls.count { $0 == "POST payment_intents" } == (wasMade ? 1 : 0))
     }
 
-    @Test mutating func anIDThatWasLostIsFoundAmongTheNewest() {
+    @Test mutating func aPaymentWhoseIDWasLostIsFoundAmongTheNewest() {
         let (reference, _) = driver.pay(token: "pm_card_visa")
         let found = driver.ask(.fetch(id: "pay_1", reference: nil))
         #expect(found.payment?.reference == reference)
         #expect(found.status == .succeeded)
     }
 
-    /// The second answer under the key says the same: there is no payment, and will be none.
-    @Test func aCreateThatFailedForGoodIsRefused() {
+    /// The second answer under the key is the same, so there is no payment and never will be.
+    @Test func aCreateThatFailedPermanentlyIsRefused() {
         var driver = Self.driver(Misbehaviour(.failed(.beforeEffect)))
         #expect(driver.ask(.create(terms)).problem == .serviceUnavailable)
         #expect(driver.ask(.create(terms)).problem == .paymentRequired)
@@ -179,13 +179,13 @@ struct StripePaymentTests {
         Fault.answerLost, .requestLost, .refused(.conflict), .refused(.tooManyRequests),
         .failed(.afterEffect),
     ])
-    func aConfirmWithAFaultEndsInTheTruth(fault: Fault) {
+    func aConfirmSucceedsOnceDespiteAFault(fault: Fault) {
         var driver = Self.driver(Misbehaviour(nil, fault))
         #expect(driver.pay(token: "pm_card_visa").1.status == .succeeded)
         #expect(driver.charges.count == 1)
     }
 
-    @Test func aWrongKeyIsNoAnswerToThePayment() {
+    @Test func aWrongKeyIsAGatewayErrorAndIsNotRevealed() {
         var driver = ProviderDriver(
             StripeAdapter(key: "sk_test_2", webhookSecrets: [], returnURL: ""),
             StripeStandIn(key: "sk_test_1", webhookSecrets: WebhookSecrets("x")))

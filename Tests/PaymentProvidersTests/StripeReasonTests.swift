@@ -7,7 +7,7 @@ import Testing
 
 @testable import PaymentProviders
 
-/// Why Stripe says no, what it is told about a payment, and what a page needs for its form.
+/// Stripe's reasons for declining, what it is told about a payment, and the data for its form.
 struct StripeReasonTests {
     private var driver = StripePaymentTests.driver()
 
@@ -16,7 +16,7 @@ struct StripeReasonTests {
         ("ctoken_chargeDeclinedExpiredCard", .expiredCard), ("tok_chargeDeclined", .declined),
         ("pm_card_chargeDeclinedProcessingError", .tryAgain), ("pm_card_radarBlock", .declined),
     ])
-    mutating func aDeclineHasItsReasonAlsoLater(token: String, reason: DeclineReason) {
+    mutating func aDeclineKeepsItsReasonOnLaterFetches(token: String, reason: DeclineReason) {
         let (reference, confirmed) = driver.pay(token: token)
         #expect(confirmed.payment?.reason == reason)
         let later = driver.ask(.fetch(id: "pay_1", reference: reference)).payment
@@ -24,12 +24,12 @@ struct StripeReasonTests {
         #expect(later?.reason == reason)
     }
 
-    /// The card was never tried: the form collects other methods than the program takes.
+    /// The card was never tried, because the form and the program accept different methods.
     @Test(arguments: [
         (StripeAdapter.Methods.automatic, "ctoken_card_visa", "ctoken_visa"),
         (.card, "ctoken_visa", "ctoken_card_visa"),
     ])
-    func aRejectedRequestIsNoDecline(
+    func aRejectedRequestIsDistinguishedFromADeclinedCard(
         methods: StripeAdapter.Methods, wrong: String, right: String
     ) {
         var driver = StripePaymentTests.driver(methods: methods)
@@ -62,7 +62,7 @@ struct StripeReasonTests {
                 description: name, order: "ord_1", event: "evt_1", reference: reference))
     }
 
-    @Test mutating func stripeHearsWhatThePaymentIsFor() throws {
+    @Test mutating func stripeIsToldWhatThePaymentIsFor() throws {
         let adapter = StripeAdapter(
             key: "sk_test_1", webhookSecrets: [], returnURL: "https://a", statementSuffix: "HAMLET")
         driver = ProviderDriver(
@@ -81,7 +81,7 @@ struct StripeReasonTests {
         #expect(form["metadata"]?["reference"]?.text == "basket-7")
     }
 
-    /// Stripe rejects its key then, and has one payment all the same.
+    /// Stripe then rejects the key, but there is still only one payment.
     @Test mutating func anEventMayBeRenamedBetweenTwoTries() {
         let first = driver.ask(.create(terms(called: "Hamlet"))).payment
         let second = driver.ask(.create(terms(called: "Hamlet, sold out"))).payment
@@ -89,7 +89,7 @@ struct StripeReasonTests {
         #expect(first == second)
     }
 
-    @Test mutating func theReferenceAndTheEmailMayGoBetweenTwoTries() throws {
+    @Test mutating func theReferenceAndTheEmailMayBeErasedBetweenTwoTries() throws {
         let first = try #require(driver.ask(.create(terms(called: "Hamlet"))).payment)
         #expect(driver.ask(.create(terms(called: "Hamlet", reference: ""))).payment == first)
         for address in ["ann@example.com", nil] {
@@ -100,7 +100,7 @@ struct StripeReasonTests {
         }
     }
 
-    /// The buyer scans a code, or goes to a wallet: Stripe has a page for that.
+    /// The buyer scans a code or opens a wallet, and Stripe hosts a page for that.
     @Test(arguments: [
         ("redirect_to_url", "url"), ("alipay_handle_redirect", "url"),
         ("promptpay_display_qr_code", "hosted_instructions_url"),

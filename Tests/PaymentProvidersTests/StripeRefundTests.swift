@@ -7,7 +7,7 @@ import Testing
 
 @testable import PaymentProviders
 
-/// Giving money back at Stripe, and what its webhooks tell.
+/// Refunds at Stripe, and its webhooks.
 struct StripeRefundTests {
     private var driver = StripePaymentTests.driver()
 
@@ -22,7 +22,7 @@ struct StripeRefundTests {
         #expect(first?.status == .succeeded)
         #expect(first?.id == "ref_1")
         #expect(first?.amount == 1_000)
-        // The key is forgotten by then, and a refund that is not told is asked for again.
+        // By then the key is forgotten, and a refund that was not reported is requested again.
         driver.now = driver.now + .seconds(3 * 86_400)
         #expect(driver.ask(terms("ref_1", reference, 1_000)).refund == first)
         #expect(driver.ask(terms("ref_2", reference, 3_500)).refund?.status == .succeeded)
@@ -41,9 +41,9 @@ struct StripeRefundTests {
         #expect(driver.ask(terms("ref_2", vain, 4_500)).refund?.status == .failed)
     }
 
-    /// Stripe says so for as long as it keeps the key, whether it has done it or not.
+    /// Stripe repeats the error for as long as it keeps the key, whether or not it made the refund.
     @Test(arguments: [Fault.Failure.beforeEffect, .afterEffect])
-    func aRefundThatFailedForGoodIsMadeOnce(_ failure: Fault.Failure) {
+    func aRefundWhoseKeyKeepsFailingIsMadeOnce(_ failure: Fault.Failure) {
         var driver = StripePaymentTests.driver(Misbehaviour(nil, nil, nil, .failed(failure)))
         let (reference, _) = driver.pay(token: "pm_card_visa")
         #expect(driver.ask(terms("ref_1", reference, 1_000)).problem == .serviceUnavailable)
@@ -76,8 +76,8 @@ struct StripeRefundTests {
         #expect(driver.charges.first?.amountRefunded == 1_000)
     }
 
-    /// Stripe may take seconds to make a refund. Another program that asks for it meanwhile doesn't
-    /// find it yet: only the same key keeps it from being made twice.
+    /// Stripe may take seconds to make a refund. Another program that requests it meanwhile doesn't
+    /// find it yet, so only the shared key prevents a second refund.
     @Test(arguments: [1, 600, 3_600] as [Int64])
     mutating func twoProgramsMakeARefundUnderOneKey(seconds: Int64) {
         let (reference, _) = driver.pay(token: "pm_card_visa")
@@ -94,8 +94,8 @@ struct StripeRefundTests {
         #expect(other.requests.last?.headers["Idempotency-Key"] == key)
     }
 
-    /// Somebody was faster at Stripe's own pages. Once all of it is back, nothing is due any more.
-    @Test mutating func whatWasGivenBackAlreadyCounts() {
+    /// Somebody refunded in Stripe's dashboard first. After a full refund, nothing more is due.
+    @Test mutating func refundsMadeByHandCount() {
         let (reference, _) = driver.pay(token: "pm_card_visa")
         for amount in [1_500, 3_000] {
             var byHand = WebRequest(
@@ -118,7 +118,7 @@ struct StripeRefundTests {
 
     // MARK: webhooks
 
-    @Test mutating func webhooksTellThePresent() {
+    @Test mutating func stripesWebhooksReportTheCurrentState() {
         let (paid, _) = driver.pay(token: "pm_card_visa")
         let (declined, _) = driver.pay("pay_2", token: "pm_card_chargeDeclined")
         _ = driver.ask(terms("ref_1", paid, 4_500))
@@ -138,7 +138,7 @@ struct StripeRefundTests {
             })
     }
 
-    @Test mutating func disputesAreToldWithTheirPayment() throws {
+    @Test mutating func stripesDisputesAreReportedWithTheirPayment() throws {
         let (reference, _) = driver.pay(token: "pm_card_createDispute")
         driver.now = driver.now + .seconds(5)
         let opened = try #require(driver.standIn.takeWebhooks(at: driver.now).last)
@@ -156,7 +156,7 @@ struct StripeRefundTests {
             headers: ["authorization": "Bearer sk_test_1"],
             body: Array("evidence[uncategorized_text]=winning_evidence".utf8))
         #expect(driver.standIn.respond(to: request, at: driver.now).status == 200)
-        // The first one comes late: it tells what is true by then.
+        // The first webhook arrives late, and reports the state at that time.
         for webhook in driver.standIn.takeWebhooks(at: driver.now) + [opened] {
             guard case .dispute(let dispute)? = driver.read(webhook) else {
                 Issue.record("a dispute's end was not told")
@@ -181,7 +181,7 @@ struct StripeRefundTests {
         #expect(isForged(webhook.body, [:], after: .zero))
         let other = StripeAdapter(
             key: "sk_live_1", webhookSecrets: [[1], Array("whsec_1".utf8)], returnURL: "")
-        // One of several secrets is enough; but this account moves real money.
+        // One of several secrets is enough, but this account is in live mode.
         guard case .irrelevant = other.read(webhook: webhook.body, webhook.headers, at: driver.now)
         else {
             Issue.record("a sandbox's event was taken for a real one")
@@ -189,7 +189,7 @@ struct StripeRefundTests {
         }
     }
 
-    @Test mutating func theReviewFindsWhatNobodyTook() throws {
+    @Test mutating func theReviewFindsUndeliveredEvents() throws {
         let (reference, _) = driver.pay(token: "pm_card_visa")
         for webhook in driver.standIn.takeWebhooks(at: driver.now) {
             driver.standIn.noteWebhookResponse(503, to: webhook, at: driver.now)

@@ -2,7 +2,7 @@ import PaymentProviders
 import Testing
 
 struct WebHeadersTests {
-    @Test func namesHaveNoCase() {
+    @Test func headerNamesAreCaseInsensitive() {
         var headers: WebHeaders = ["Content-Type": "a", "Authorization": "b"]
         #expect(headers["content-type"] == "a")
         headers["CONTENT-TYPE"] = "c"

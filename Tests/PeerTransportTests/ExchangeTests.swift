@@ -47,7 +47,7 @@ struct ExchangeTests {
         #expect(nodes.map(\.frames) == expected)
     }
 
-    @Test func aConnectionTellsThePeersIncarnationBothWays() throws {
+    @Test func bothEndsLearnThePeersIncarnation() throws {
         let nodes = try connectedNodes(2)
         #expect(nodes[0].sessions.map(\.peerIncarnation) == [Incarnation(9), Incarnation(9)])
         #expect(nodes[1].sessions.map(\.peerIncarnation) == [Incarnation(8), Incarnation(8)])
@@ -55,7 +55,7 @@ struct ExchangeTests {
             Set(nodes[0].events) == [.connected(two, .sending), .connected(two, .receiving)])
     }
 
-    @Test func framesToNodesThatAreNotConnectedAreDroppedAndCounted() throws {
+    @Test func framesToUnconnectedNodesAreDroppedAndCounted() throws {
         let node = try TestNode()
         try node.start(
             identity(1), peers: [PeerEndpoint(node: two, addresses: [.ipv4(0x7F00_0001, port: 9)])],
@@ -93,8 +93,8 @@ struct ExchangeTests {
         #expect(nodes[0].mesh?.isConnected(to: two) == false)
     }
 
-    /// Two nodes without peers. Both listen at the address from which they connect, so that they
-    /// can be reached there.
+    /// Two nodes without peers. Each listens at the address that it connects from, so that it can
+    /// be reached there.
     private func nodesWithoutPeers() throws -> [TestNode] {
         try [1, 2 as UInt16].map { number in
             let node = try TestNode()
@@ -104,7 +104,7 @@ struct ExchangeTests {
         }
     }
 
-    /// It may be a member that this node's log doesn't name yet.
+    /// The peer may be a member that this node's log doesn't name yet.
     @Test func aNonMemberIsAnswered() throws {
         let nodes = try nodesWithoutPeers()
         guard let address = nodes[0].mesh?.address else { return }
@@ -112,12 +112,12 @@ struct ExchangeTests {
         turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
         #expect(nodes[0].mesh?.instance(of: two) == NodeInstance(two, Incarnation(9)))
         #expect(nodes[0].send(heartbeat(1), to: two) == .queued)
-        // Frames for all go to it too: it would take a silent node for dead.
+        // Broadcasts reach the peer too, because it would consider a silent node dead.
         nodes[0].mesh?.sendToAll(heartbeat(2))
         turn(nodes) { nodes[1].frames == [heartbeat(1), heartbeat(2)].map(\.label) }
     }
 
-    /// It has moved while this node was down, and the entry with its new address has yet to arrive.
+    /// The member moved while this node was down. The entry with its new address has yet to arrive.
     @Test func aMemberThatHasMovedIsAnsweredAtItsNewAddress() throws {
         let nodes = try nodesWithoutPeers()
         let left = try listener().address

@@ -2,12 +2,12 @@ import Primitives
 import Raft
 import Wire
 
-/// A heartbeat that can be told from others.
+/// A heartbeat that is identified by its number.
 func heartbeat(_ number: UInt64) -> PeerFrame {
     .raft(.heartbeat(Heartbeat(term: Term(1), commit: .zero, round: ReadRound(number))))
 }
 
-/// An append of one entry with so many bytes of data.
+/// An append of one entry with the given number of bytes of data.
 func append(_ index: UInt64, bytes: Int) -> PeerFrame {
     let entry = Entry(
         index: LogIndex(index), term: Term(1), kind: .commands,
@@ -22,7 +22,7 @@ func append(_ index: UInt64, bytes: Int) -> PeerFrame {
 
 func request(_ id: UInt64, bytes: Int) -> PeerFrame {
     var body = [UInt8](repeating: 9, count: bytes)
-    // Chunks in another order would be another body.
+    // Marks the chunks, so that reordering them changes the body.
     for place in stride(from: 0, to: bytes, by: 4_096) {
         body[place] = UInt8(truncatingIfNeeded: place >> 12)
     }
@@ -42,7 +42,7 @@ func digest(_ index: UInt64) -> PeerFrame {
     .gossip(Gossip(state: StateDigest(index: LogIndex(index), digest: 42)))
 }
 
-/// One message of each kind that must not wait for bulk.
+/// One message of each kind that must not wait behind bulk data.
 let urgentFrames: [PeerFrame] = [
     heartbeat(1),
     .raft(.heartbeatResponse(HeartbeatResponse(term: Term(1), round: ReadRound(1)))),
@@ -59,8 +59,8 @@ let urgentFrames: [PeerFrame] = [
 ]
 
 extension PeerFrame {
-    /// Tells the frame, with a checksum of its bulk, in a line: what tests compare, so that a
-    /// failure can be read.
+    /// Describes the frame in one line, with a checksum of its bulk data. Tests compare labels, so
+    /// that failures are readable.
     var label: String {
         switch self {
         case .raft(.appendRequest(let request)):

@@ -7,7 +7,7 @@ import Wire
 
 /// Which connections are rejected, and what an unauthenticated one costs a node.
 struct HandshakeTests {
-    /// Node 1 dials `target`, which listens where `answering` does.
+    /// Node 1 dials `target` at the address where `answering` listens.
     private func dial(
         _ target: NodeID = two, answering: NodeIdentity, origin: LogOrigin = .test,
         secret: ClusterSecret = .test
@@ -20,7 +20,7 @@ struct HandshakeTests {
         return nodes
     }
 
-    @Test func anotherSecretIsRefusedByTheDialler() throws {
+    @Test func theDiallerRefusesAWrongSecret() throws {
         let nodes = try dial(answering: identity(2), secret: .other)
         let refusal = TestNode.Event.dialFailed(two, .handshake(.wrongSecret))
         turn(nodes) { nodes[0].events.contains(refusal) && !nodes[1].events.isEmpty }
@@ -28,7 +28,7 @@ struct HandshakeTests {
         #expect(nodes[0].mesh?.isConnected(to: two) == false)
     }
 
-    @Test func anotherSecretIsRefusedByTheDialled() throws {
+    @Test func theAcceptorRefusesAWrongSecret() throws {
         let node = try TestNode()
         try node.start(identity(2), at: listener())
         let raw = try RawPeer(to: node)
@@ -55,7 +55,7 @@ struct HandshakeTests {
                 == .peerRejected(.handshake(.wrongCluster(ClusterID(0xC1), .first))))
     }
 
-    /// Such nodes would count other majorities over one event's seats.
+    /// Such nodes would count different majorities for one event's seats.
     @Test func aLogThatBeganWithOtherMembersIsRefusedAndBothAreTold() throws {
         let nodes = try dial(answering: identity(2), origin: .alone)
         turn(nodes) { nodes.allSatisfy { !$0.events.isEmpty } }
@@ -94,7 +94,7 @@ struct HandshakeTests {
         #expect(node.counters.bytesReceived == 0)
     }
 
-    @Test func framesRightBehindTheProofAreRead() throws {
+    @Test func framesRightAfterTheProofAreRead() throws {
         let node = try TestNode()
         try node.start(identity(2), at: listener())
         let raw = try RawPeer(to: node)
@@ -112,7 +112,7 @@ struct HandshakeTests {
         #expect(node.frames == [heartbeat(1).label, heartbeat(2).label])
     }
 
-    @Test func aHandshakeByteByByteSucceeds() throws {
+    @Test func aHandshakeSentByteByByteSucceeds() throws {
         let node = try TestNode()
         try node.start(identity(2), at: listener())
         let raw = try RawPeer(to: node)
@@ -138,7 +138,7 @@ struct HandshakeTests {
         turn([node]) { node.events == [.connected(one, .receiving)] }
     }
 
-    @Test func aConnectionThatNeverAuthenticatesIsClosedInTime() throws {
+    @Test func aConnectionThatNeverAuthenticatesTimesOut() throws {
         var limits = PeerLimits.test
         limits.handshakeTimeout = .seconds(2)
         let clock = ManualClock()
@@ -169,7 +169,7 @@ struct HandshakeTests {
         turn([node]) { node.frames == [heartbeat(1).label] }
     }
 
-    @Test func allRejectionsAreCountedAndOneASecondIsReported() throws {
+    @Test func allRejectionsAreCountedAndOnePerSecondIsReported() throws {
         let clock = ManualClock()
         let node = try TestNode(clock)
         try node.start(identity(2), at: listener())
@@ -193,7 +193,7 @@ struct HandshakeTests {
         #expect(reports.admit(at: start + Milliseconds(2_000)) == 0)
     }
 
-    /// What an honest node 1 once said to node 2, as an eavesdropper has it.
+    /// An eavesdropper's recording of what an honest node 1 sent to node 2.
     private func recordedConversation(
         with secret: ClusterSecret
     ) throws -> (hello: [UInt8], proof: [UInt8]) {

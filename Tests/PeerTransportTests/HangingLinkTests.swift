@@ -12,7 +12,7 @@ private final class ProxiedPair {
     let proxies: [HangingProxy]
     private let clock: ManualClock
 
-    /// - Parameter versions: what node 2 speaks.
+    /// - Parameter versions: the protocol versions of node 2.
     init(versions: ProtocolVersionRange = .supported) throws {
         clock = ManualClock()
         nodes = [try TestNode(clock), try TestNode(clock)]
@@ -70,7 +70,7 @@ struct HangingLinkTests {
         #expect(try pair.hearEachOther())
     }
 
-    /// After two messages, the dialler has sent its proof and takes the link for open.
+    /// After two messages, the dialler has sent its proof and considers the link open.
     @Test(arguments: 0...3)
     func aLinkThatHangsInTheHandshakeIsDialledAgain(afterMessages count: Int) throws {
         let pair = try ProxiedPair()

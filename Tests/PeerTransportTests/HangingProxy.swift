@@ -4,7 +4,7 @@ import Testing
 
 /// A TCP proxy whose open connections can hang while new ones work. It never passes on a close.
 final class HangingProxy {
-    /// What becomes of the bytes in one direction of a connection.
+    /// The fate of the bytes in one direction of a connection.
     enum Flow {
         case forwarded
         case discarded

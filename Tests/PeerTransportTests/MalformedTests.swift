@@ -6,7 +6,7 @@ import Wire
 
 @testable import NodeRuntime
 
-/// Bytes that are no frames end their connection and have no other effect.
+/// Malformed bytes end their connection and have no other effect.
 struct MalformedTests {
     private func node() throws -> TestNode {
         let node = try TestNode()
@@ -14,7 +14,7 @@ struct MalformedTests {
         return node
     }
 
-    /// A node that gives a peer 300 ms to say something.
+    /// A node that allows a peer 300 ms of silence.
     private func node(_ clock: ManualClock) throws -> TestNode {
         var limits = PeerLimits.test
         limits.silenceTimeout = Milliseconds(300)
@@ -96,7 +96,7 @@ struct MalformedTests {
             var flipped = bytes
             flipped[place] ^= 1 << UInt8(place % 8)
             try raw.send(flipped)
-            // A flipped length may make the node wait for more: then the end tells it.
+            // A flipped length may make the node wait for more bytes, until the stream ends.
             try raw.socket.shutdownSending()
             raw.awaitEnd(turning: node)
             #expect(node.frames.count < frames.count)
@@ -123,7 +123,7 @@ struct MalformedTests {
         turn([node]) { node.frames == [heartbeat(1).label] }
     }
 
-    @Test func bytesOnAConnectionThatOnlySendsEndIt() throws {
+    @Test func incomingBytesEndASendOnlyConnection() throws {
         let node = try TestNode()
         let socket = try listener()
         try node.start(
@@ -136,7 +136,7 @@ struct MalformedTests {
         turn([node]) { node.events.contains(lost) }
     }
 
-    /// Plays node 2, which the node dials.
+    /// Acts as node 2, which the node dials.
     private func answer(
         _ node: TestNode, on listener: borrowing ListeningSocket
     ) throws -> RawPeer {
@@ -162,7 +162,7 @@ struct MalformedTests {
         let clock = ManualClock()
         let node = try node(clock)
         let raw = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
-        // Bytes put the end off, even of an unfinished frame.
+        // Any bytes postpone the timeout, even those of an unfinished frame.
         for byte in try encoded([heartbeat(1)]) {
             pass(Milliseconds(299), by: clock, [node])
             let before = node.counters.bytesReceived
@@ -177,7 +177,7 @@ struct MalformedTests {
         #expect(loss(node) == .silent)
     }
 
-    @Test func whatWaitedWhileTheProcessStoodStillIsNotRead() throws {
+    @Test func framesThatArrivedDuringALongPauseAreNotRead() throws {
         let clock = ManualClock()
         let node = try node(clock)
         let raw = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
@@ -188,8 +188,8 @@ struct MalformedTests {
         #expect(loss(node) == .silent)
     }
 
-    /// In real time: the kernel measures how long the window stays shut. Without receipts, nothing
-    /// else notices.
+    /// Runs in real time, because the kernel measures how long the window stays shut. Without
+    /// receipts, nothing else notices.
     @Test func aPeerThatStopsReadingIsLostWhenItsWindowStaysShut() throws {
         var limits = PeerLimits.test
         limits.silenceTimeout = Milliseconds(300)

@@ -6,13 +6,12 @@ import Wire
 
 @testable import NodeRuntime
 
-/// The other end of a node's connection, without a mesh: sends whatever a test wants.
+/// The other end of a node's connection, without a mesh. It sends whatever a test wants.
 final class RawPeer {
     let socket: StreamSocket
 
     init(_ socket: consuming StreamSocket) { self.socket = socket }
 
-    /// Connects to a node.
     convenience init(to node: TestNode) throws {
         let mesh = try #require(node.mesh)
         self.init(try .connect(to: mesh.address))
@@ -52,7 +51,7 @@ final class RawPeer {
         #expect(try output.flush(to: socket) == .everything)
     }
 
-    /// Exactly so many bytes; fewer when the node ends the connection.
+    /// Receives exactly `count` bytes, or fewer if the node ends the connection.
     func receive(_ count: Int, turning node: TestNode) throws -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: count)
         var filled = 0
@@ -83,11 +82,11 @@ final class RawPeer {
 }
 
 extension ProtocolVersionRange {
-    /// Of a peer whose frames have no codes.
+    /// The versions of a peer whose frames have no authentication codes.
     static let checksummed = ProtocolVersionRange(oldest: checksummed, newest: checksummed)
 }
 
-/// The frames as protocol 4 has them in `identity`'s cluster.
+/// The frames as protocol 4 encodes them in `identity`'s cluster.
 func encoded(_ frames: [PeerFrame], at clock: WallTime = WallTime(1_000)) throws -> [UInt8] {
     let seed = FrameSeed(cluster: identity(1).cluster, group: .first)
     let encoder = FrameEncoder(seed: seed)

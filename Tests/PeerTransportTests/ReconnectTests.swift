@@ -5,7 +5,7 @@ import Wire
 
 @testable import NodeRuntime
 
-/// How lost connections are made again, and how often that is tried.
+/// How lost connections are reopened, and how often that is tried.
 struct ReconnectTests {
     @Test func aPeerThatRestartsIsReachedAgainBothWays() throws {
         let nodes = try connectedNodes(2)
@@ -30,8 +30,8 @@ struct ReconnectTests {
         #expect(nodes[0].frames == [heartbeat(3).label])
     }
 
-    /// Of its two connections the one that brings answers ends first. A request that is still sent
-    /// over the other has an unknown outcome; of one that isn't, the client can be told.
+    /// The connection that carries the peer's answers ends first. A request sent over the other
+    /// would have an unknown outcome. If it isn't sent, the client can be told so.
     @Test func aPeerThatCannotAnswerIsSentNoRequest() throws {
         let nodes = try connectedNodes(2)
         var outcomes: [SendOutcome] = []
@@ -65,7 +65,7 @@ struct ReconnectTests {
         limits.backoffMax = Milliseconds(64)
         let clock = ManualClock()
         let node = try TestNode(clock)
-        // Bound and closed again: nobody listens there.
+        // Bound and then closed, so nobody listens there.
         let address = try listener().address
         try node.start(
             identity(1), peers: [PeerEndpoint(node: two, addresses: [address])], limits: limits,
@@ -95,7 +95,7 @@ struct ReconnectTests {
         #expect(nodes[0].events.count == 1)
     }
 
-    /// After waits of at least 4, 8, 16, 32 and 32 ms.
+    /// The failures follow waits of at least 4, 8, 16, 32 and 32 ms.
     private func awaitSixFailures(of node: TestNode, _ clock: ManualClock, _ nodes: [TestNode]) {
         let start = clock.now.monotonic
         turn(nodes) {
@@ -105,7 +105,7 @@ struct ReconnectTests {
         #expect(clock.now.monotonic.milliseconds(since: start) >= Milliseconds(92))
     }
 
-    @Test func aPeerThatAcceptsAndSaysNothingIsGivenUpInTime() throws {
+    @Test func aPeerThatAcceptsButStaysSilentTimesOut() throws {
         var limits = PeerLimits.test
         limits.handshakeTimeout = .seconds(2)
         let silent = try listener()
@@ -120,9 +120,9 @@ struct ReconnectTests {
         #expect(node.events == [.dialFailed(two, .timedOut)])
     }
 
-    /// Time stands still: one address after the other is tried without a wait, and in the next
-    /// round the one that was right comes first.
-    @Test func aPeerIsFoundWhicheverOfItsAddressesItHas() throws {
+    /// The clock is stopped, so the addresses must be tried without a wait between them. The next
+    /// round begins with the address that worked.
+    @Test func eachOfAPeersAddressesIsTried() throws {
         let clock = ManualClock()
         let nodes = [try TestNode(clock), try TestNode(clock)]
         try nodes[1].start(identity(2), at: listener())
@@ -141,7 +141,7 @@ struct ReconnectTests {
         #expect(nodes[0].counters.dialsFailed == 2)
     }
 
-    /// Time stands still: only the peer's own dial can end the wait.
+    /// The clock is stopped, so only the peer's own dial can end the wait.
     @Test func aPeerThatComesBackIsDialledAtOnce() throws {
         var limits = PeerLimits.test
         limits.backoffMin = .seconds(60)
@@ -160,7 +160,7 @@ struct ReconnectTests {
         turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
     }
 
-    /// Nothing answers at its old address, not even with a refusal.
+    /// Nothing answers at the peer's old address, not even with a refusal.
     @Test func aPeerThatHasMovedIsReachedWhereItListensNow() throws {
         var limits = PeerLimits.test
         limits.handshakeTimeout = .seconds(2)
@@ -172,21 +172,21 @@ struct ReconnectTests {
             identity(1), peers: [PeerEndpoint(node: two, addresses: [gone.address])],
             limits: limits, at: listener())
         let address = try #require(nodes[0].mesh).address
-        // At all of this machine's addresses, whichever it comes from.
+        // Listens at all of this machine's addresses, because it may connect from any.
         try nodes[1].start(
             identity(2), peers: [PeerEndpoint(node: one, addresses: [address])], limits: limits,
             at: ListeningSocket(at: .ipv4(0, port: 0)))
         turn(nodes) { nodes[1].mesh?.isConnected(to: one) == true }
         pass(.seconds(2), by: clock, nodes)
         turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
-        // What a name server says may be out of date: a connection that holds is kept.
+        // A name server's answer may be out of date, so a working connection is kept.
         nodes[0].mesh?.setPeers([PeerEndpoint(node: two, addresses: [elsewhere.address])])
         pass(.seconds(3), by: clock, nodes)
         #expect(nodes[0].mesh?.isConnected(to: two) == true)
         #expect(nodes[0].counters.connectionsLost == 0)
     }
 
-    @Test func aPeersNewestConnectionReplacesTheOneBefore() throws {
+    @Test func aPeersNewestConnectionReplacesThePreviousOne() throws {
         let node = try TestNode()
         try node.start(identity(2), at: listener())
         let older = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
@@ -221,8 +221,8 @@ struct ReconnectTests {
         #expect(nodes[1].received.isEmpty)
     }
 
-    /// A machine was replaced by another with its id, and boots again.
-    @Test func ofTwoProcessesWithOneIDTheMemberStays() throws {
+    /// A machine boots again after another with its id has replaced it.
+    @Test func theMemberWinsBetweenTwoProcessesWithOneID() throws {
         let clock = ManualClock()
         let node = try TestNode(clock)
         try node.start(identity(2), at: listener())
@@ -235,7 +235,7 @@ struct ReconnectTests {
         node.members = [NodeInstance(one, second.incarnation)]
         let member = try RawPeer(authenticatedAs: second, to: node, at: two)
         older.awaitEnd(turning: node)
-        // Once it is silent another incarnation may have taken its place.
+        // Once the peer is silent, another incarnation may have taken its place.
         clock.advance(by: .seconds(1))
         _ = try RawPeer(authenticatedAs: first, to: node, at: two)
         member.awaitEnd(turning: node)
@@ -256,7 +256,7 @@ struct ReconnectTests {
 }
 
 struct BackoffTests {
-    @Test func waitsDoubleWithinTheirHalvesAndStartAgainAfterAReset() {
+    @Test func waitsDoubleWithJitterAndStartOverAfterAReset() {
         var backoff = Backoff(from: Milliseconds(50), to: .seconds(2))
         var random = PRNG(seed: 1)
         for whole: Int64 in [50, 100, 200, 400, 800, 1_600, 2_000, 2_000] {
@@ -276,7 +276,7 @@ struct BackoffTests {
         #expect(Set(waits).count > 50)
     }
 
-    @Test func theShortestWaitIsNeverNothing() {
+    @Test func theShortestWaitIsNeverZero() {
         var backoff = Backoff(from: Milliseconds(1), to: Milliseconds(1))
         var random = PRNG(seed: 3)
         #expect((0..<10).allSatisfy { _ in backoff.wait(&random) == Milliseconds(1) })

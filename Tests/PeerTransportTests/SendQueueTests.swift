@@ -7,7 +7,7 @@ import Wire
 
 @testable import NodeRuntime
 
-/// What may wait for a slow peer, and what overtakes it.
+/// Which frames may wait for a slow peer, and which overtake them.
 struct SendQueueTests {
     /// A queue whose socket nobody reads from, until `arrived` does.
     private final class Link {
@@ -22,7 +22,7 @@ struct SendQueueTests {
             try #require(socketpair(AF_UNIX, type, 0, &numbers) == 0)
             near = StreamSocket(Descriptor(owning: numbers[0]))
             far = StreamSocket(Descriptor(owning: numbers[1]))
-            // Whatever overtakes, the codes must be in the order of the socket.
+            // Even when frames overtake others, their codes must follow the order on the socket.
             let protection = FrameProtection.code(SipHash.Key([UInt8](0..<16)))
             queue = SendQueue(
                 protection, version: version, limits: limits)
@@ -33,8 +33,8 @@ struct SendQueueTests {
             queue.append(frame, sentAt: WallTime(5))
         }
 
-        /// Flushes and receives until all is there: frames' labels, and "part" for each part of a
-        /// forward but the last.
+        /// Flushes and receives until everything has arrived. Returns the frames' labels, and
+        /// "part" for each part of a forward but the last.
         func arrived() throws -> [String] {
             var frames: [String] = []
             var buffer = [UInt8](repeating: 0, count: 1 << 16)
@@ -56,7 +56,7 @@ struct SendQueueTests {
         }
     }
 
-    @Test func aFullQueueDropsAppendsAndPassesEverythingSmall() throws {
+    @Test func aFullQueueDropsAppendsAndPassesSmallFrames() throws {
         var limits = PeerLimits()
         limits.bulkBytesMax = 1 << 20
         let link = try Link(limits)
@@ -74,8 +74,8 @@ struct SendQueueTests {
         #expect(try link.arrived() == expected.map(\.label))
     }
 
-    /// Released programs close a connection whose gossip has more than they know.
-    @Test func onlyPeersOfProtocol6AreToldOfMemory() throws {
+    /// Released programs close a connection whose gossip has fields that they don't know.
+    @Test func onlyPeersOfProtocol6GetMemoryReports() throws {
         var gossip = Gossip(
             state: StateDigest(index: .zero, digest: 1),
             memberList: MemberList(sentAt: .zero, index: .zero, members: []))
@@ -102,7 +102,7 @@ struct SendQueueTests {
         #expect(link.append(digest(1)) == .queued)
     }
 
-    @Test func aHeartbeatWaitsForLittleOfABlockedQueue() throws {
+    @Test func aHeartbeatOvertakesMostOfABlockedQueue() throws {
         let link = try Link()
         for index in 1...60 {
             #expect(link.append(append(UInt64(index), bytes: 100_000)) == .queued)
@@ -133,11 +133,11 @@ struct SendQueueTests {
         #expect(appends == (1...40).map { append(UInt64($0), bytes: 30_000).label })
         let lastAppend = try #require(frames.lastIndex { $0.hasPrefix("append") })
         let before = frames[..<lastAppend].count { $0 == "part" }
-        // Some chunks go in between, so that it is not starved; most come after.
+        // Some chunks go between the appends, so the forward is not starved. Most go after them.
         #expect((1...10).contains(before))
     }
 
-    @Test func longForwardsFollowEachOtherWhole() throws {
+    @Test func longForwardsAreNotInterleaved() throws {
         let link = try Link()
         let frames = [
             response(1, bytes: 200_000), request(2, bytes: 200_000), request(3, bytes: 5),
@@ -162,7 +162,7 @@ struct SendQueueTests {
         for index in 1...60 {
             #expect(link.append(append(UInt64(index), bytes: 100_000)) == .queued)
         }
-        // A socket that takes everything would take no more than this.
+        // Even a socket that accepts everything would get no more than this.
         _ = try link.queue.flush(to: link.near, at: .zero)
         #expect(link.queue.bytesSent <= 4 * (FrameHeader.bodyBytesMax + 100_100))
     }

@@ -7,7 +7,7 @@ import Wire
 
 @testable import NodeRuntime
 
-/// A node with a loop of its own, which records all that its mesh tells it.
+/// A node with its own loop, which records everything that its mesh reports.
 final class TestNode: PeerReceiver {
     struct Received: Hashable {
         var frame: PeerFrame
@@ -28,15 +28,15 @@ final class TestNode: PeerReceiver {
     var events: [Event] = []
     var sessions: [PeerSession] = []
     var members: Set<NodeInstance> = []
-    /// What is to happen while the node is told of a loss.
+    /// Called while the node is notified of a lost connection.
     var whenLost: () -> Void = {}
 
-    /// - Parameter clock: of a test that moves time itself.
+    /// - Parameter clock: for a test that moves time itself.
     init(_ clock: ManualClock? = nil) throws {
         loop = try EventLoop(wakeup: Wakeup(), clock: clock.map { .manual($0) } ?? .system)
     }
 
-    /// Starts the node's mesh, at `address` if it must be a certain one.
+    /// Starts the node's mesh, at `address` if a specific one is needed.
     func start(
         _ identity: NodeIdentity, origin: LogOrigin = .test,
         secret: ClusterSecret = .test, peers: [PeerEndpoint] = [], limits: PeerLimits = .test,
@@ -50,7 +50,7 @@ final class TestNode: PeerReceiver {
             listener: listener, random: PRNG(seed: UInt64(identity.node.rawValue)), receiver: self)
     }
 
-    /// Ends the mesh, as a process that ends would.
+    /// Ends the mesh, as an exiting process would.
     func stop() { mesh = nil }
 
     func turn() {
@@ -97,8 +97,8 @@ extension PeerMesh {
     func isConnected(to peer: NodeID) -> Bool { instance(of: peer) != nil }
 }
 
-/// Turns all the nodes' loops, one after another, until the condition holds; an issue is recorded
-/// when it does not within a minute.
+/// Turns all the nodes' loops, one after another, until the condition holds. Records an issue if
+/// that takes more than a minute.
 func turn(
     _ nodes: [TestNode], sourceLocation: SourceLocation = #_sourceLocation,
     until isDone: () -> Bool
@@ -114,7 +114,7 @@ func turn(
     }
 }
 
-/// Turns the nodes' loops at each millisecond of a while, and at its end.
+/// Turns the nodes' loops at each millisecond of a span, and at its end.
 func pass(_ span: Milliseconds, by clock: ManualClock, _ nodes: [TestNode]) {
     for _ in 0..<span.rawValue {
         for node in nodes { node.turn() }
@@ -125,14 +125,14 @@ func pass(_ span: Milliseconds, by clock: ManualClock, _ nodes: [TestNode]) {
 
 /// Nodes 1…`count`, each knowing the others, all connected both ways.
 /// - Parameters:
-///   - clock: of a test that moves time itself.
-///   - first: what node 1 speaks.
+///   - clock: for a test that moves time itself.
+///   - first: the protocol versions of node 1.
 func connectedNodes(
     _ count: Int, limits: PeerLimits = .test, _ clock: ManualClock? = nil,
     first: ProtocolVersionRange = .supported
 ) throws -> [TestNode] {
     let nodes = try (0..<count).map { _ in try TestNode(clock) }
-    // Ports are known only once all listen.
+    // The ports are known only once all nodes listen.
     for (place, node) in nodes.enumerated() {
         try node.start(
             identity(UInt16(place + 1)), limits: limits, versions: place == 0 ? first : .supported,
@@ -158,8 +158,8 @@ func identity(
         incarnation: Incarnation(incarnation + UInt64(node)))
 }
 
-/// At an address of this machine that no other test has: a port that is closed stays closed until
-/// the test itself listens there again.
+/// Listens at a local address that no other test uses, so a closed port stays closed until the test
+/// itself listens there again.
 func listener() throws -> ListeningSocket {
     let number = UInt32(listeners.add(1, ordering: .relaxed).newValue)
     return try ListeningSocket(at: .ipv4(0x7F01_0000 + number, port: 0))
@@ -185,7 +185,7 @@ extension ClusterSecret {
 }
 
 extension PeerLimits {
-    /// Patient with a machine that is busy with other tests, impatient between dials.
+    /// Long timeouts for a machine that is busy with other tests, and short waits between dials.
     static var test: PeerLimits {
         var limits = PeerLimits()
         limits.backoffMin = Milliseconds(1)

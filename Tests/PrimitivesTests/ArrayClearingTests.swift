@@ -1,7 +1,7 @@
 import Primitives
 import Testing
 
-@Test func aClearedArrayIsEmptyAndKeepsItsRoom() {
+@Test func aClearedArrayIsEmptyAndKeepsItsCapacity() {
     var array = Array(0..<100)
     let capacity = array.capacity
     for _ in 0..<2 {

@@ -3,7 +3,7 @@ import Testing
 
 private let alphabet = [UInt8]("0123456789abcdefghjkmnpqrstvwxyz".utf8)
 
-@Test func everyCharacterHasItsPlace() {
+@Test func everyBase32CharacterHasItsValue() {
     for (value, character) in alphabet.enumerated() {
         let text = Base32.encode([UInt8(value << 3)])
         #expect(text.utf8.first == character)
@@ -20,7 +20,7 @@ func bytesMatchRFC4648sVectorsInThisAlphabet(plain: String, encoded: String) {
     #expect(Base32.decode(encoded.utf8) == [UInt8](plain.utf8))
 }
 
-@Test func bytesOfEveryLengthComeBack() {
+@Test func base32RoundTripsBytesOfEveryLength() {
     var random = PRNG(seed: 12)
     for count in 0..<50 {
         let bytes = (0..<count).map { _ in UInt8(random.next(below: 256)) }
@@ -28,7 +28,7 @@ func bytesMatchRFC4648sVectorsInThisAlphabet(plain: String, encoded: String) {
     }
 }
 
-@Test func textOfAWrongLengthIsRefused() {
+@Test func base32OfAWrongLengthIsRefused() {
     for count in 0...32 {
         let text = [UInt8](repeating: UInt8(ascii: "0"), count: count)
         let isLength = [0, 2, 4, 5, 7].contains(count % 8)
@@ -42,7 +42,7 @@ func bytesMatchRFC4648sVectorsInThisAlphabet(plain: String, encoded: String) {
     #expect(Base32.decode("csqpz".utf8) == nil)
 }
 
-@Test func everyOtherCharacterIsRefused() {
+@Test func charactersOutsideTheBase32AlphabetAreRefused() {
     for character in UInt8.min...UInt8.max {
         let known = alphabet.contains(character)
         #expect((Base32.decode([character, 0x30]) != nil) == known)
@@ -68,7 +68,7 @@ func aWideValueIsANumberOf26Digits(value: UInt128, text: String) {
     #expect(end.withUnsafeBufferPointer { Base32.number($0) } == value & (1 << 125 - 1))
 }
 
-@Test func wideValuesComeBackAndSortAsTheirTexts() {
+@Test func wideValuesRoundTripAndSortAsTheirTexts() {
     var random = PRNG(seed: 13)
     var previous: (value: UInt128, text: String) = (0, Base32.encode(0 as UInt128))
     for _ in 0..<500 {

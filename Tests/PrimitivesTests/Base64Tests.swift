@@ -6,16 +6,16 @@ struct Base64Tests {
     @Test(arguments: [
         ("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foob", "Zm9vYg=="),
     ])
-    func followsItsStandard(text: String, encoded: String) {
+    func base64MatchesRFC4648sVectors(text: String, encoded: String) {
         #expect(Base64.encode(Array(text.utf8)) == encoded)
         #expect(Base64.decode(encoded.utf8) == Array(text.utf8))
         #expect(Base64.decode(encoded.utf8.filter { $0 != UInt8(ascii: "=") }) == Array(text.utf8))
     }
 
-    @Test func readsEveryByteBack() {
+    @Test func base64RoundTripsEveryByte() {
         #expect(Base64.decode(Base64.encode(Array(0...255)).utf8) == Array(0...255))
     }
 
     @Test(arguments: ["Z", "Zm9vY", "Zg==Zg==", "Zm 9v", "Zm-_"])
-    func rejectsOtherText(text: String) { #expect(Base64.decode(text.utf8) == nil) }
+    func invalidBase64IsRejected(text: String) { #expect(Base64.decode(text.utf8) == nil) }
 }

@@ -67,7 +67,7 @@ func varintHasOneEncoding(value: UInt64, encoding: [UInt8]) throws {
     try reader.requireEnd()
 }
 
-@Test func varintsOfEveryWidthComeBack() throws {
+@Test func varintsOfEveryWidthRoundTrip() throws {
     for shift in 0..<64 as Range<UInt64> {
         for value in [1 << shift, 1 << shift - 1, .max >> shift] as [UInt64] {
             var writer = ByteWriter()
@@ -90,7 +90,7 @@ func varintHasOneEncoding(value: UInt64, encoding: [UInt8]) throws {
     #expect(writer.bytes == [1, 0x0D, 0, 0, 0, 0])
 }
 
-@Test func patchBehindTheEndIsABadProgram() async {
+@Test func patchingPastTheEndTraps() async {
     await #expect(processExitsWith: .failure) {
         var writer = ByteWriter()
         writer.u32(0)

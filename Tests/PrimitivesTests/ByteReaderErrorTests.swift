@@ -110,7 +110,7 @@ func textThatIsNotUTF8IsRefused(text: [UInt8]) {
     try outer.requireEnd()
 }
 
-@Test func noInputTraps() {
+@Test func noInputMakesAReaderTrap() {
     var random = PRNG(seed: 11)
     var answers = 0
     for _ in 0..<5_000 {

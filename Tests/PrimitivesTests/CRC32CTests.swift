@@ -1,7 +1,7 @@
 import Primitives
 import Testing
 
-/// RFC 3720, appendix B.4; the register there is printed lowest byte first.
+/// RFC 3720, appendix B.4, which prints the register lowest byte first.
 @Test(
     arguments: [
         ([UInt8](repeating: 0, count: 32), 0x8A91_36AA),

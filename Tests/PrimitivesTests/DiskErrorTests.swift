@@ -1,8 +1,8 @@
 import Primitives
 import Testing
 
-@Suite struct DiskErrors {
-    /// errno(3), on Linux: a number alone tells a person nothing.
+@Suite struct DiskErrorTests {
+    /// The texts of errno(3) on Linux. A number alone tells a person nothing.
     @Test(
         arguments: [
             (2, "No such file or directory"), (5, "Input/output error; the disk is failing"),
@@ -11,7 +11,7 @@ import Testing
             (30, "Read-only file system"), (40, "Too many levels of symbolic links"),
             (95, "refused"),
         ])
-    func sayWhatWhereAndWhy(_ number: Int32, _ words: String) {
+    func aDiskErrorNamesOperationPathAndCause(_ number: Int32, _ words: String) {
         let error = DiskError(operation: "pwrite", path: "/data/wal/1.wal", errno: number)
         #expect(error.description == "pwrite /data/wal/1.wal: \(words) (errno \(number))")
     }

@@ -44,7 +44,7 @@ func hmacMatchesThePublishedVectors(key: [UInt8], message: [UInt8], expected: St
     #expect(Hex.encode(code).hasPrefix(expected))
 }
 
-@Test func aKeyOfABlockIsUsedAsItIsAndOneByteMoreIsHashed() {
+@Test func aBlockSizedKeyIsUsedAsIsAndALongerOneIsHashed() {
     let block = [UInt8](repeating: 7, count: 64)
     let longer = block + [7]
     #expect(

@@ -1,7 +1,7 @@
 import Primitives
 import Testing
 
-@Test func everyByteComesBackFromHex() {
+@Test func hexRoundTripsEveryByte() {
     let bytes = [UInt8](UInt8.min...UInt8.max)
     let text = Hex.encode(bytes)
     #expect(text.hasPrefix("000102") && text.hasSuffix("fdfeff"))
@@ -11,7 +11,7 @@ import Testing
     #expect(Hex.decode("".utf8) == [])
 }
 
-@Test func everyOtherCharacterIsNotHex() {
+@Test func nonHexCharactersAreRefused() {
     let digits = [UInt8]("0123456789abcdef".utf8)
     for character in UInt8.min...UInt8.max {
         let known = digits.contains(character)

@@ -35,7 +35,7 @@ import Testing
     }
 }
 
-/// Pinned: a seed in a bug report must replay for ever.
+/// Pinned, because a seed in a bug report must replay forever.
 @Test func aSeedGivesTheSameSequenceForEver() {
     var random = PRNG(seed: 42)
     #expect(

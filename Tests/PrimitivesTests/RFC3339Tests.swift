@@ -26,7 +26,7 @@ func timesAndTextsAgree(milliseconds: Int64, expected: String) {
 }
 
 /// Walks the calendar by its own rules, a day at a time, through one of its cycles of 400 years.
-@Test func theEdgesOfEveryMonthComeBack() {
+@Test func theEdgesOfEveryMonthRoundTrip() {
     var (year, month, day) = (1970, 1, 1)
     for dayNumber in 0..<Int64(146_097) {
         let isLeap = year.isMultiple(of: 400) || year.isMultiple(of: 4) && !year.isMultiple(of: 100)
@@ -92,7 +92,7 @@ func fractionsAndOffsetsAreRead(given: String, normal: String) throws {
     "2024-01-01T00:00:00.5", "+024-01-01T00:00:00Z", "2024-01-01T0a:00:00Z", "2024-01-01T-1:00:00Z",
     "2024-01-01T00:00:00.123456789+01:00Z", "２024-01-01T00:00:00Z",
 ])
-func anythingElseIsRefused(given: String) {
+func invalidTimesAreRefused(given: String) {
     #expect(WallTime(rfc3339: given.utf8) == nil)
 }
 
@@ -102,7 +102,7 @@ func anythingElseIsRefused(given: String) {
     for count in 0..<whole.count { #expect(WallTime(rfc3339: whole.prefix(count)) == nil) }
 }
 
-@Test func aTimeWithoutATextIsABadProgram() async {
+@Test func formattingATimeOutOfRangeTraps() async {
     #expect(WallTime.rfc3339Range.lowerBound == .zero)
     await #expect(processExitsWith: .failure) {
         var bytes: [UInt8] = []

@@ -45,7 +45,7 @@ func sha256MatchesThePublishedVectors(message: String, expected: String) {
     }
 }
 
-@Test func sha256GoesOnAfterADigestWasTaken() {
+@Test func sha256ContinuesAfterADigestWasTaken() {
     var hash = SHA256()
     hash.update([UInt8]("ab".utf8))
     #expect(hash.finish() == SHA256.digest([UInt8]("ab".utf8)))

@@ -4,7 +4,7 @@ import Testing
 @Suite struct ShuffleTests {
     private let key = SHA256.digest(Array("holdfast".utf8))
 
-    /// As another program computes them.
+    /// The expected ranks come from another program.
     @Test(
         arguments: [
             (1, [0]), (2, [0, 1]), (3, [0, 2, 1]), (10, [5, 9, 4, 6, 0, 1, 2, 3, 7, 8]),
@@ -14,7 +14,7 @@ import Testing
         #expect((0..<count).map { shuffle.rank(of: $0) } == ranks)
     }
 
-    @Test func aMillionAreInNoList() {
+    @Test func aMillionRanksAreComputedWithoutAList() {
         let shuffle = Shuffle(key: key, count: 1_000_003)
         #expect(
             [0, 1, 2, 999_999, 1_000_002].map { shuffle.rank(of: $0) } == [
@@ -22,7 +22,7 @@ import Testing
             ])
     }
 
-    /// Each of the 120 orders comes 100 times, give or take 10. The keys are always the same.
+    /// Each of the 120 orders appears about 100 times, give or take 10. The keys are fixed.
     @Test func allOrdersAreEquallyLikely() {
         var counts: [[UInt32]: Int] = [:]
         for number in 0..<12_000 as Range<UInt64> {
@@ -32,7 +32,7 @@ import Testing
         }
         #expect(counts.count == 120)
         let spread = counts.values.reduce(0) { $0 + ($1 - 100) * ($1 - 100) } / 100
-        // Chi-squared with 119 degrees of freedom: beyond these in one of a thousand cases each.
+        // Chi-squared with 119 degrees of freedom. Each bound is exceeded once in a thousand.
         #expect(74...173 ~= spread)
     }
 }

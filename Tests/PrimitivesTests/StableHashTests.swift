@@ -7,7 +7,7 @@ private func hash(seed: UInt64 = 0, _ feed: (inout StableHash) -> Void) -> UInt6
     return hash.value
 }
 
-/// Pinned, from an independent calculation in Python: files and other nodes keep these.
+/// Pinned from an independent calculation in Python, because files and other nodes keep these.
 @Test func stableHashNeverChanges() {
     #expect(hash { _ in } == 0xA706_DD2F_4D19_7E6F)
     #expect(hash { $0.combine(1 as UInt64) } == 0x44E5_B981_00C6_7FB0)
@@ -28,7 +28,7 @@ private func hash(seed: UInt64 = 0, _ feed: (inout StableHash) -> Void) -> UInt6
     #expect(Set(hashes).count == hashes.count)
 }
 
-@Test func stableHashTellsFillingFromZeros() {
+@Test func stableHashDistinguishesPaddingFromZeros() {
     let hashes = (0...40).map { count in
         hash { $0.combine([UInt8](repeating: 0, count: count)) }
     }

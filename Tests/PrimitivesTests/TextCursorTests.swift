@@ -2,7 +2,7 @@ import Primitives
 import Testing
 
 @Suite struct TextCursorTests {
-    @Test func appendsOnlyWhatWasPut() {
+    @Test func aCursorAppendsOnlyWhatWasPut() {
         var bytes = Array("a".utf8)
         bytes.appendText(countMax: 100) { text in
             text.put("=")
@@ -14,14 +14,14 @@ import Testing
     }
 
     @Test(arguments: [0, 9, 10, -1, .max, .min] as [Int64])
-    func hasRoomForEveryNumber(number: Int64) {
+    func aCursorHasRoomForEveryNumber(number: Int64) {
         var bytes: [UInt8] = []
         bytes.appendText(countMax: TextCursor.decimalLengthMax) { $0.put(decimal: number) }
         bytes.appendDecimal(UInt64.max)
         #expect(String(decoding: bytes, as: UTF8.self) == "\(number)\(UInt64.max)")
     }
 
-    @Test func endsTheProcessInsteadOfWritingBeyondItsRoom() async {
+    @Test func writingBeyondACursorsRoomTraps() async {
         await #expect(processExitsWith: .failure) {
             var bytes: [UInt8] = []
             bytes.reserveCapacity(100)

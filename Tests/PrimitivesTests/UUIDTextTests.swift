@@ -2,13 +2,13 @@ import Testing
 
 @testable import Primitives
 
-@Suite struct AUUID {
+@Suite struct UUIDTextTests {
     private func number(_ text: String) -> UInt128? {
         var text = text
         return text.withUTF8 { UInt128(uuid: UnsafeRawBufferPointer($0)) }
     }
 
-    @Test func isANumber() {
+    @Test func aUUIDConvertsToAndFromANumber() {
         let text = "8b1f3c0e-8f7e-4a59-9c57-3c1b5c3f8a11"
         #expect(number(text) == 0x8b1f_3c0e_8f7e_4a59_9c57_3c1b_5c3f_8a11)
         #expect(number(text)?.uuidText == text)
@@ -16,7 +16,7 @@ import Testing
         #expect(number("ffffffff-ffff-ffff-ffff-ffffffffffff") == .max)
     }
 
-    /// What is taken for one comes back as the same text.
+    /// Any text that is accepted as a UUID must be written back unchanged.
     @Test(
         arguments: [
             "", "8B1F3C0E-8F7E-4A59-9C57-3C1B5C3F8A11", "8b1f3c0e8f7e4a599c573c1b5c3f8a11",
@@ -24,5 +24,5 @@ import Testing
             "8b1f3c0e08f7e-4a59-9c57-3c1b5c3f8a11", "8b1f3c0e-8f7e-4a59-9c57-3c1b5c3f8a1-",
             "8b1f3c0e-8f7e-4a59-9c57-3c1b5c3f8a1g",
         ])
-    func hasOneForm(_ text: String) { #expect(number(text) == nil) }
+    func aUUIDHasOneTextForm(_ text: String) { #expect(number(text) == nil) }
 }

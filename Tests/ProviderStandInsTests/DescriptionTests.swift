@@ -2,7 +2,7 @@ import PaymentProviders
 import StripeDescription
 import Testing
 
-/// Stripe's description judges requests as Stripe would.
+/// Stripe's API description validates requests as Stripe would.
 struct DescriptionTests {
     private let description: StripeDescription
     init() throws { description = try StripeDescription.ofTheTests() }
@@ -20,7 +20,7 @@ struct DescriptionTests {
         "amount=4500&currency=eur&payment_method_types[0]=card&confirm=true",
         "amount=4500&currency=eur&automatic_payment_methods[enabled]=true",
     ])
-    func whatStripeTakesIsAllowed(body: String) {
+    func requestsThatStripeAcceptsPass(body: String) {
         #expect(findings("POST", "/v1/payment_intents", body) == [])
     }
 
@@ -37,7 +37,7 @@ struct DescriptionTests {
         ("amount=1099&currency=eur&payment_method_types=card", "payment_method_types is no array"),
         ("amount=1099&currency=eur&metadata[a=b", "metadata[a has brackets that don't match"),
     ])
-    func whatStripeRefusesIsFound(body: String, finding: String) {
+    func requestsThatStripeRefusesAreFlagged(body: String, finding: String) {
         #expect(findings("POST", "/v1/payment_intents", body).first == finding)
     }
 
@@ -50,20 +50,20 @@ struct DescriptionTests {
             ])
     }
 
-    @Test func queriesAreJudgedToo() {
+    @Test func queriesAreValidatedToo() {
         #expect(findings("GET", "/v1/events?types[]=a&created[gte]=5&delivery_success=false") == [])
         #expect(findings("GET", "/v1/events?since=5") == ["since is unknown"])
         #expect(findings("GET", "/v1/payment_intents/search") == ["query is missing"])
         #expect(findings("GET", "/v1/payment_intents?limit=many") == ["limit is no integer"])
     }
 
-    @Test func callsThatAreNotDescribedAreFound() {
+    @Test func undescribedCallsAreFlagged() {
         #expect(findings("DELETE", "/v1/refunds/re_1") == ["there is no DELETE /v1/refunds/re_1"])
         #expect(findings("GET", "/v1/payment_intents/pi_1?limit=1") == ["limit is unknown"])
         #expect(findings("POST", "/v1/payment_methods", "type=card&card[token]=tok_visa") == [])
     }
 
-    @Test func aBodyInJSONIsFound() {
+    @Test func aJSONBodyIsFlagged() {
         let request = WebRequest(
             "POST", "/v1/refunds", headers: ["content-type": "application/json"],
             body: Array("{}".utf8))

@@ -4,7 +4,7 @@ import Testing
 
 @testable import ProviderStandIns
 
-/// The stand-in takes the parameters that Stripe's description has, and no others.
+/// The stand-in accepts the parameters in Stripe's description, and no others.
 struct ParameterRulesTests {
     private static let operations: [(StripeEndpoint, path: String, method: String)] = [
         (.createIntent, "/v1/payment_intents", "post"),
@@ -18,7 +18,7 @@ struct ParameterRulesTests {
         (.fetchEvent(""), "/v1/events/{id}", "get"),
     ]
 
-    /// Names with their schemas, and which must be there.
+    /// The parameters' schemas by name, and which parameters are required.
     private func described(
         _ operation: JSONValue
     ) -> (schemas: [String: JSONValue], required: Set<String>) {
@@ -42,7 +42,7 @@ struct ParameterRulesTests {
         )
     }
 
-    @Test func areThoseOfTheDescription() throws {
+    @Test func theStandInsParametersMatchStripesDescription() throws {
         let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
             path: "stripe.json")
         let document = try JSONValue(parsing: Array(try Data(contentsOf: file)))

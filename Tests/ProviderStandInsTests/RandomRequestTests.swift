@@ -4,7 +4,7 @@ import Primitives
 import ProviderStandIns
 import Testing
 
-/// Whatever is asked, there is an answer, and a replay comes to the same.
+/// Every request gets an answer, and a replay reaches the same state.
 struct RandomRequestTests {
     private var random: PRNG
 
@@ -32,7 +32,7 @@ struct RandomRequestTests {
         }.joined(separator: "&")
     }
 
-    @Test mutating func stripeAnswersThemAll() throws {
+    @Test mutating func stripeAnswersEveryRandomRequest() throws {
         var shop = try StripeShop()
         var ids = [shop.create(), shop.create(), shop.create()]
         for number in 0..<3_000 {
@@ -58,7 +58,7 @@ struct RandomRequestTests {
         #expect(later.charges() == shop.charges())
     }
 
-    @Test mutating func razorpayAnswersThemAll() {
+    @Test mutating func razorpayAnswersEveryRandomRequest() {
         var shop = RazorpayShop()
         var ids = [shop.order("a"), shop.authorized("b"), shop.authorized("c")]
         for _ in 0..<3_000 {

@@ -4,7 +4,6 @@ import Primitives
 import ProviderStandIns
 import Testing
 
-/// Refunds at Razorpay, and their keys.
 struct RazorpayRefundTests {
     var shop = RazorpayShop()
 
@@ -15,7 +14,7 @@ struct RazorpayRefundTests {
         return payment
     }
 
-    @Test mutating func partsAreRefundedUpToTheWhole() {
+    @Test mutating func razorpayLimitsPartialRefundsToTheFullAmount() {
         let payment = captured()
         let first = shop.refund(payment, #"{"amount":50000,"notes":{"holdfast_refund":"ref_1"}}"#)
         #expect(first.state == "pending")
@@ -62,7 +61,7 @@ struct RazorpayRefundTests {
         #expect(shop.refund(payment, body, key: "ref_1").status == 400)
     }
 
-    @Test mutating func aRefundUnderWayKeepsItsKeyToItself() {
+    @Test mutating func aRefundInProgressLocksItsKey() {
         let payment = captured()
         shop.razorpay.misbehaviour = Misbehaviour(.failed(.stillUnderWay))
         #expect(shop.refund(payment, key: "ref_000001").status == 0)
@@ -72,7 +71,7 @@ struct RazorpayRefundTests {
     }
 
     @Test(arguments: [Fault.Failure.beforeEffect, .afterEffect])
-    mutating func a500SaysNothing(failure: Fault.Failure) {
+    mutating func aRefundAnswered500MayOrMayNotBeMade(failure: Fault.Failure) {
         let payment = captured()
         shop.razorpay.misbehaviour = Misbehaviour(.failed(failure))
         #expect(shop.refund(payment, key: "ref_000001").status == 500)

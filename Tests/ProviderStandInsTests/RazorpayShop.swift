@@ -36,7 +36,7 @@ struct RazorpayShop {
             """)["id"]?.text ?? ""
     }
 
-    /// What the buyer does in the provider's window.
+    /// Acts as the buyer in the provider's window.
     /// - Parameter more: members such as `,"fee":100`.
     mutating func checkout(
         _ order: String, _ outcome: String = "success", _ more: String = ""

@@ -46,7 +46,7 @@ struct RazorpayTests {
         #expect(shop.call("GET", "/v1/orders?receipt=pay_2")["count"]?.integer == 0)
     }
 
-    @Test mutating func aCaptureNamesTheWholeAmountAndComesOnce() {
+    @Test mutating func aCaptureNamesTheFullAmountAndSucceedsOnce() {
         let payment = shop.authorized()
         #expect(shop.capture(payment, amount: 449_999).field == "amount")
         #expect(shop.capture(payment).status == 200)
@@ -64,7 +64,7 @@ struct RazorpayTests {
         #expect(shop.capture(payment).state == "captured")
     }
 
-    @Test mutating func moneyThatNobodyCapturesGoesBack() {
+    @Test mutating func uncapturedMoneyIsRefunded() {
         let payment = shop.authorized()
         shop.pass(20 * 60 - 1)
         #expect(shop.payment(payment).state == "authorized")
@@ -77,7 +77,7 @@ struct RazorpayTests {
         #expect(shop.charges()?["totals"] == .array([]))
     }
 
-    @Test mutating func aFailureIsNoEnd() {
+    @Test mutating func aFailedPaymentMayStillBeAuthorized() {
         let order = shop.order()
         let failed = shop.checkout(order, "late")
         #expect(failed.reason == "payment_failed")
@@ -93,7 +93,7 @@ struct RazorpayTests {
             ])
     }
 
-    @Test mutating func theSecondOfTwoPaymentsGoesBackAtOnce() {
+    @Test mutating func theSecondOfTwoPaymentsIsRefundedAtOnce() {
         let order = shop.order()
         let late = shop.checkout(order, "late")["error"]?["metadata"]?["payment_id"]?.text ?? ""
         let payment = shop.checkout(order)["razorpay_payment_id"]?.text ?? ""
@@ -128,14 +128,14 @@ struct RazorpayTests {
             "receipt"
         ),
     ])
-    mutating func ordersThatRazorpayDoesNotTake(body: String, field: String) {
+    mutating func invalidOrdersAreRefused(body: String, field: String) {
         let refused = shop.call("POST", "/v1/orders", body)
         #expect(refused.status == 400)
         #expect(refused["error"]?["code"]?.text == "BAD_REQUEST_ERROR")
         #expect(refused.field == field)
     }
 
-    @Test mutating func otherKeysAreRefused() {
+    @Test mutating func razorpayRefusesAWrongAPIKey() {
         let request = WebRequest("GET", "/v1/orders", headers: ["authorization": "Basic eDp5"])
         #expect(shop.razorpay.respond(to: request, at: shop.now).status == 401)
     }
@@ -163,7 +163,7 @@ struct RazorpayTests {
         }
     }
 
-    @Test mutating func aReplayMakesTheSameAccount() {
+    @Test mutating func aReplayRebuildsTheSameRazorpayAccount() {
         for number in 1...5 {
             let payment = shop.authorized("pay_\(number)")
             if number > 2 { _ = shop.capture(payment) }

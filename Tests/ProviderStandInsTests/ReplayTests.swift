@@ -4,7 +4,7 @@ import Primitives
 import ProviderStandIns
 import Testing
 
-/// A stand-in is what its inputs make of it.
+/// A stand-in's state is determined by its inputs.
 struct ReplayTests {
     /// A day at a shop whose provider misbehaves.
     private func trade(_ shop: inout StripeShop, seed: UInt64) {
@@ -28,13 +28,13 @@ struct ReplayTests {
         }
     }
 
-    @Test(arguments: 1...5) func aReplayMakesTheSameAccount(seed: UInt64) throws {
+    @Test(arguments: 1...5) func aReplayRebuildsTheSameStripeAccount(seed: UInt64) throws {
         var shop = try StripeShop(Misbehaviour(seed: seed))
         trade(&shop, seed: seed)
         var later = try StripeShop()
         later.now = shop.now
         for input in shop.stripe.takeInputs() {
-            // As a file would keep it.
+            // Round-trips the input through the form that a file stores.
             var line: [UInt8] = []
             line.appendJSONObject { input.writeRecord(to: &$0) }
             #expect(!String(decoding: line, as: UTF8.self).contains("sk_test_1"))
@@ -48,14 +48,14 @@ struct ReplayTests {
             let target = "/v1/\(path)?limit=100"
             #expect(later.call("GET", target).json == shop.call("GET", target).json)
         }
-        // Each of them goes on with its day as the other does.
+        // Both shops continue their day in the same way.
         shop.pass(60)
         later.pass(60)
         #expect(later.create() == shop.create())
         #expect(later.charges() == shop.charges())
     }
 
-    @Test func whatWasNotTakenIsToldAgain() throws {
+    @Test func anUndeliveredWebhookIsResentAfterAReplay() throws {
         var shop = try StripeShop()
         let id = shop.create()
         _ = shop.confirm(id, "pm_card_visa_chargeDeclined")
@@ -68,8 +68,8 @@ struct ReplayTests {
         #expect(later.takeEventTypes() == ["payment_intent.succeeded"])
     }
 
-    /// What no shop sends can be written down and read as well.
-    @Test func anyBodyIsAnInput() throws {
+    /// Even a body that no shop would send can be recorded and read back.
+    @Test func anInputWithAnyBodyRoundTrips() throws {
         var shop = try StripeShop()
         var request = StripeShop.request("POST", "/v1/refunds", key: "k")
         request.body = Array(UInt8.min...UInt8.max)
@@ -82,7 +82,7 @@ struct ReplayTests {
     }
 
     @Test(arguments: ["{}", #"{"at_ms":1,"method":"GET"}"#, #"{"delivered":"evt_1"}"#])
-    func otherThingsAreNoInput(text: String) throws {
+    func otherJSONIsNotReadAsAnInput(text: String) throws {
         #expect(StandInInput(try JSONValue(parsing: Array(text.utf8))) == nil)
     }
 }

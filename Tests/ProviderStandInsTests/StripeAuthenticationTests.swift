@@ -4,7 +4,6 @@ import Primitives
 import ProviderStandIns
 import Testing
 
-/// 3-D Secure.
 struct StripeAuthenticationTests {
     var shop: StripeShop
     init() throws { shop = try StripeShop() }
@@ -30,14 +29,14 @@ struct StripeAuthenticationTests {
         #expect(shop.fetch(id).state == "requires_confirmation")
         #expect(shop.fetch(id)["amount_received"]?.integer == 0)
         #expect(shop.confirm(id, nil).state == "succeeded")
-        // Nothing tells of the step back to requires_confirmation.
+        // No event reports the step back to requires_confirmation.
         #expect(
             shop.takeEventTypes() == [
                 "payment_intent.requires_action", "payment_intent.succeeded",
             ])
     }
 
-    @Test mutating func authenticationIsOfUseForAnHour() {
+    @Test mutating func authenticationExpiresAfterAnHour() {
         let id = shop.create(Self.manual)
         _ = shop.confirm(id, "pm_card_threeDSecure2Required")
         _ = shop.act(id)
@@ -56,7 +55,7 @@ struct StripeAuthenticationTests {
         #expect(shop.confirm(id).state == "succeeded")
     }
 
-    @Test mutating func aBankMayDeclineAfterwards() {
+    @Test mutating func aBankMayDeclineAfterAuthentication() {
         let id = shop.create(Self.manual)
         _ = shop.confirm(id, "pm_card_threeDSecureRequiredChargeDeclined")
         _ = shop.act(id)
@@ -71,7 +70,7 @@ struct StripeAuthenticationTests {
         #expect(shop.fetch(id).state == "succeeded")
     }
 
-    @Test mutating func aWishForNoActionMakesADecline() {
+    @Test mutating func errorOnRequiresActionDeclinesThePayment() {
         let id = shop.create()
         let declined = shop.confirm(
             id, "pm_card_threeDSecure2Required", more: "&error_on_requires_action=true")
@@ -79,9 +78,9 @@ struct StripeAuthenticationTests {
         #expect(declined.code == "authentication_required")
     }
 
-    /// A ConfirmationToken says that the shop's page uses Stripe's library, unless the request
-    /// says something else.
-    @Test mutating func aConfirmationTokenWantsStripesLibrary() {
+    /// A ConfirmationToken implies that the shop's page uses Stripe's library, unless the request
+    /// says otherwise.
+    @Test mutating func aConfirmationTokenDefaultsToStripesLibrary() {
         let path = "/v1/payment_intents/\(shop.create())/confirm"
         let body = "confirmation_token=ctoken_card_threeDSecure2Required&return_url=https://a"
         #expect(
@@ -91,7 +90,7 @@ struct StripeAuthenticationTests {
                 == "redirect_to_url")
     }
 
-    @Test mutating func aBuyerWhoWalksAwayLeavesItOpenUntilItIsCancelled() {
+    @Test mutating func anAbandonedPaymentStaysOpenUntilCancelled() {
         let id = shop.create()
         _ = shop.confirm(id, "pm_card_threeDSecure2Required")
         shop.pass(24 * 3_600)

@@ -4,7 +4,7 @@ import Primitives
 import ProviderStandIns
 import Testing
 
-/// Money that the shop has to do without: disputes, and a balance that is too low.
+/// Money that the shop lacks: disputes, and a balance that is too low.
 struct StripeDisputeTests {
     var shop: StripeShop
     init() throws { shop = try StripeShop() }
@@ -36,7 +36,7 @@ struct StripeDisputeTests {
         #expect(shop.stripe.respond(to: request, at: shop.now).status == 200)
     }
 
-    /// Its key says so for a day, whatever the balance is by then.
+    /// The key replays the rejection for a day, whatever the balance is by then.
     @Test mutating func aRefundAboveTheBalanceIsRejectedForADay() {
         let intent = shop.create()
         _ = shop.confirm(intent)
@@ -63,7 +63,7 @@ struct StripeDisputeTests {
         let refused = shop.call("GET", "/v1/refunds")
         #expect(refused.status == 429)
         #expect(refused.headers["stripe-rate-limited-reason"] == "global-concurrency")
-        // Their answers go out.
+        // The calls' answers are sent.
         _ = shop.stripe.takeInputs()
         #expect(shop.call("GET", "/v1/refunds").status == 200)
     }

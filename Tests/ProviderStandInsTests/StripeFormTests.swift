@@ -4,12 +4,12 @@ import Primitives
 import ProviderStandIns
 import Testing
 
-/// Confirmation tokens: what Stripe's form on a page collects, and which intents take it.
+/// Confirmation tokens: what Stripe's form collects, and which intents accept them.
 struct StripeFormTests {
     var shop: StripeShop
     init() throws { shop = try StripeShop() }
 
-    /// What the script in place of Stripe.js does.
+    /// Creates a token, as the stand-in for Stripe.js does.
     private mutating func token(
         _ more: String = "", card: String = "4242424242424242", key: String = "pk_test_1"
     ) -> StripeReply {
@@ -63,7 +63,7 @@ struct StripeFormTests {
         #expect(confirm(create(Self.card), narrow).state == "succeeded")
     }
 
-    @Test mutating func theFormShowsTheIntentsAmount() {
+    @Test mutating func theFormsAmountMustMatchTheIntents() {
         let other = shop.create(amount: 4_600)
         let narrow = token("&payment_method_types[]=card")["id"]?.text
         #expect(confirm(other, narrow).status == 400)
@@ -79,14 +79,14 @@ struct StripeFormTests {
         ("confirmation_method", "confirmation_method=automatic"),
         ("payment_method_types", "payment_method_types[]=card"),
     ])
-    mutating func automaticMethodsStandAlone(parameter: String, other: String) {
+    mutating func automaticMethodsExcludeConflictingParameters(parameter: String, other: String) {
         let refused = shop.call(
             "POST", "/v1/payment_intents", "amount=4500&currency=eur\(Self.automatic)&\(other)")
         #expect(refused.status == 400)
         #expect(refused.error?["param"]?.text == parameter)
     }
 
-    @Test mutating func whereTheBuyerReturnsToMustBeSaid() {
+    @Test mutating func aReturnURLIsRequired() {
         let intent = create(Self.automatic)
         #expect(confirm(intent, token()["id"]?.text, "").error?["param"]?.text == "return_url")
         let own = token("&return_url=https://shop.example")["id"]?.text

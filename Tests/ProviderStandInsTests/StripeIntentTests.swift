@@ -4,12 +4,12 @@ import Primitives
 import ProviderStandIns
 import Testing
 
-/// The life of a PaymentIntent.
+/// The lifecycle of a PaymentIntent.
 struct StripeIntentTests {
     var shop: StripeShop
     init() throws { shop = try StripeShop() }
 
-    @Test mutating func aCardPaysAtTheConfirm() {
+    @Test mutating func aCardIsChargedOnConfirm() {
         let id = shop.create()
         #expect(shop.fetch(id).state == "requires_payment_method")
         #expect(shop.fetch(id)["last_payment_error"] == .null)
@@ -29,8 +29,9 @@ struct StripeIntentTests {
         ("pm_card_chargeDeclinedProcessingError", "processing_error", "processing_error"),
         ("pm_card_radarBlock", "card_declined", "fraudulent"),
     ])
-    mutating func aDeclineEndsTheTryAndNotThePayment(method: String, code: String, decline: String)
-    {
+    mutating func aDeclineEndsTheAttemptAndNotThePayment(
+        method: String, code: String, decline: String
+    ) {
         let id = shop.create()
         let refused = shop.confirm(id, method)
         #expect(refused.status == 402)
@@ -56,7 +57,7 @@ struct StripeIntentTests {
         #expect(shop.call("POST", path).code == "payment_intent_unexpected_state")
     }
 
-    @Test mutating func whatHasPaidCannotBeCancelled() {
+    @Test mutating func aSuccessfulPaymentCannotBeCancelled() {
         let id = shop.create()
         _ = shop.confirm(id)
         let late = shop.call("POST", "/v1/payment_intents/\(id)/cancel")
@@ -72,7 +73,7 @@ struct StripeIntentTests {
         #expect(shop.charges()?["totals"]?[0]?["amount"]?.integer == 4_500)
     }
 
-    @Test mutating func oneCallCanDoBoth() {
+    @Test mutating func oneCallCanCreateAndConfirm() {
         let body = "amount=4500&currency=eur&payment_method_types[]=card&confirm=true"
         let path = "/v1/payment_intents"
         #expect(shop.call("POST", path, "\(body)&payment_method=pm_card_visa").state == "succeeded")
@@ -81,7 +82,7 @@ struct StripeIntentTests {
         #expect(declined.error?["payment_intent"]?["id"]?.text?.hasPrefix("pi_") == true)
     }
 
-    @Test mutating func theDashboardsMethodsWantAReturnURL() {
+    @Test mutating func theDashboardsMethodsRequireAReturnURL() {
         let path = "/v1/payment_intents"
         let id = shop.call("POST", path, "amount=4500&currency=eur")["id"]?.text ?? ""
         let confirm = "\(path)/\(id)/confirm"
@@ -131,7 +132,7 @@ struct StripeIntentTests {
         ("amount=1050&currency=isk", nil), ("amount=1055&currency=kwd", nil),
         ("amount=1050&currency=xxx", nil),
     ])
-    mutating func amountsThatStripeDoesNotTake(body: String, code: String?) {
+    mutating func invalidAmountsAreRefused(body: String, code: String?) {
         let refused = shop.call("POST", "/v1/payment_intents", body)
         #expect(refused.status == 400)
         #expect(refused.code == code)
@@ -140,7 +141,7 @@ struct StripeIntentTests {
     @Test(arguments: [
         "amount=50&currency=jpy", "amount=1100&currency=isk", "amount=30&currency=gbp",
     ])
-    mutating func amountsThatStripeTakes(body: String) {
+    mutating func validAmountsAreAccepted(body: String) {
         #expect(shop.call("POST", "/v1/payment_intents", body).status == 200)
     }
 
@@ -150,27 +151,27 @@ struct StripeIntentTests {
         ("amount=1099&currency=eur&colour=red", "parameter_unknown"),
         ("amount=1099&currency=eur&capture_method=late", nil),
     ])
-    mutating func mistakesAreRefused(body: String, code: String?) {
+    mutating func invalidParametersAreRefused(body: String, code: String?) {
         let refused = shop.call("POST", "/v1/payment_intents", body, isMistaken: true)
         #expect(refused.status == 400)
         #expect(refused.error?["type"]?.text == "invalid_request_error")
         #expect(refused.code == code)
     }
 
-    @Test mutating func anotherKeyIsRefused() {
+    @Test mutating func stripeRefusesAWrongAPIKey() {
         var request = StripeShop.request("GET", "/v1/payment_intents")
         request.headers["authorization"] = "Bearer sk_test_2"
         #expect(shop.stripe.respond(to: request, at: shop.now).status == 401)
     }
 
-    @Test mutating func whatIsNotThereIs404() {
+    @Test mutating func anUnknownIntentIs404() {
         #expect(shop.fetch("pi_none").status == 404)
         #expect(shop.fetch("pi_none").code == "resource_missing")
     }
 }
 
 extension StripeReply {
-    /// The same answer, under another one's request id.
+    /// The same answer, with the request id of another reply.
     fileprivate init(_ reply: StripeReply, of other: StripeReply) {
         status = reply.status
         json = reply.json

@@ -4,7 +4,7 @@ import Primitives
 import ProviderStandIns
 import Testing
 
-/// Idempotency keys, limits, and what goes wrong on the way.
+/// Idempotency keys, rate limits, and faults in transit.
 struct StripeKeyTests {
     var shop: StripeShop
     init() throws { shop = try StripeShop() }
@@ -15,19 +15,19 @@ struct StripeKeyTests {
         shop.call("POST", "/v1/payment_intents", body, key: key)
     }
 
-    @Test mutating func theSameKeyBringsTheFirstAnswerBack() {
+    @Test mutating func theSameKeyReplaysTheFirstAnswer() {
         let first = create("k")
         #expect(first.headers["idempotent-replayed"] == nil)
         let id = first["id"]?.text ?? ""
         _ = shop.confirm(id)
-        // The order of the parameters does not matter, and the answer shows the past.
+        // The order of the parameters does not matter, and the answer shows the earlier state.
         let replay = create("k", "payment_method_types[0]=card&currency=eur&amount=4500")
         #expect(replay.headers["idempotent-replayed"] == "true")
         #expect(replay["id"] == first["id"])
         #expect(replay.state == "requires_payment_method")
     }
 
-    @Test mutating func otherParametersAreRefused() {
+    @Test mutating func reusingAKeyWithOtherParametersIsRefused() {
         _ = create("k")
         let refused = create("k", "amount=4501&currency=eur&payment_method_types[]=card")
         #expect(refused.status == 400)
@@ -43,7 +43,7 @@ struct StripeKeyTests {
         #expect(second.headers["idempotent-replayed"] == "true")
     }
 
-    @Test mutating func whatIsRefusedBeforeItBeginsIsForgotten() {
+    @Test mutating func anInvalidRequestDoesNotUseUpItsKey() {
         let wrong = shop.call(
             "POST", "/v1/payment_intents", "amount=1.5&currency=eur", key: "k", isMistaken: true)
         #expect(wrong.status == 400)
@@ -58,7 +58,7 @@ struct StripeKeyTests {
         #expect(create("k")["id"] != first["id"])
     }
 
-    @Test mutating func aRequestUnderWayKeepsItsKeyToItself() {
+    @Test mutating func aRequestInProgressLocksItsKey() {
         shop.stripe.misbehaviour = Misbehaviour(.failed(.stillUnderWay))
         #expect(create("k").status == 0)
         let refused = create("k")
@@ -70,7 +70,7 @@ struct StripeKeyTests {
     }
 
     @Test(arguments: [Fault.Failure.beforeEffect, .afterEffect])
-    mutating func a500IsWhatTheKeySaysFromThenOn(failure: Fault.Failure) {
+    mutating func aKeyReplaysA500(failure: Fault.Failure) {
         shop.stripe.misbehaviour = Misbehaviour(.failed(failure))
         #expect(create("k").status == 500)
         #expect(create("k").status == 500)
@@ -78,7 +78,7 @@ struct StripeKeyTests {
         #expect(made == (failure == .afterEffect ? 1 : 0))
     }
 
-    @Test mutating func aLostAnswerCanBeAskedForAgain() {
+    @Test mutating func aRequestWithALostAnswerCanBeRetried() {
         shop.stripe.misbehaviour = Misbehaviour(.answerLost, .requestLost, .gatewayTimeout)
         #expect(create("k").status == 0)
         #expect(create("l").status == 0)
@@ -97,7 +97,7 @@ struct StripeKeyTests {
         #expect(create("k").headers["idempotent-replayed"] == nil)
     }
 
-    @Test mutating func eachOperationHasALimit() throws {
+    @Test mutating func eachOperationHasARateLimit() throws {
         shop = try StripeShop(limits: .live)
         for _ in 0..<25 { #expect(shop.call("GET", "/v1/events").status == 200) }
         let refused = shop.call("GET", "/v1/events")
@@ -109,7 +109,7 @@ struct StripeKeyTests {
         #expect(shop.call("GET", "/v1/events").status == 200)
     }
 
-    @Test mutating func aSandboxTakesLess() throws {
+    @Test mutating func aSandboxHasALowerRateLimit() throws {
         shop = try StripeShop(limits: nil)
         for _ in 0..<24 { _ = shop.call("GET", "/v1/events") }
         #expect(shop.call("GET", "/v1/refunds").status == 200)

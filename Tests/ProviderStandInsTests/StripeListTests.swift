@@ -9,7 +9,7 @@ struct StripeListTests {
     var shop: StripeShop
     init() throws { shop = try StripeShop() }
 
-    @Test mutating func listsHaveTheNewestFirstAndPages() {
+    @Test mutating func listsArePagedNewestFirst() {
         let made = (1...5).map { shop.create(attempt: "pay_\($0)") }
         let path = "/v1/payment_intents?limit=2"
         let first = shop.call("GET", path)
@@ -24,7 +24,7 @@ struct StripeListTests {
         #expect(shop.call("GET", "/v1/payment_intents?limit=101").status == 400)
     }
 
-    @Test mutating func listsKnowWhenThingsWereMade() {
+    @Test mutating func listsFilterByCreationTime() {
         _ = shop.create()
         shop.pass(10)
         let id = shop.create()
@@ -46,7 +46,7 @@ struct StripeListTests {
         #expect(found["object"]?.text == "search_result")
     }
 
-    @Test mutating func eventsTellWhatAnEndpointMissed() throws {
+    @Test mutating func theEventListShowsWhatAnEndpointMissed() throws {
         let id = shop.create()
         _ = shop.confirm(id, key: "pay_1:confirm:1")
         _ = shop.refund(id)

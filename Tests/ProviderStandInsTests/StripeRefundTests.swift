@@ -4,7 +4,6 @@ import Primitives
 import ProviderStandIns
 import Testing
 
-/// Refunds, whole and in parts, and what becomes of them.
 struct StripeRefundTests {
     var shop: StripeShop
     init() throws { shop = try StripeShop() }
@@ -16,7 +15,7 @@ struct StripeRefundTests {
         return id
     }
 
-    @Test mutating func partsAreRefundedUpToTheWhole() {
+    @Test mutating func stripeLimitsPartialRefundsToTheFullAmount() {
         let id = pay()
         let first = shop.refund(id, "&amount=1500&metadata[holdfast_refund]=ref_1")
         #expect(first.state == "succeeded")
@@ -38,7 +37,7 @@ struct StripeRefundTests {
         #expect(shop.call("POST", "/v1/refunds", "amount=5").code == "parameter_missing")
     }
 
-    @Test mutating func aRefundMayWait() {
+    @Test mutating func aRefundMayBePending() {
         let refund = shop.refund(pay("pm_card_pendingRefund"))
         #expect(refund.state == "pending")
         shop.pass(5)
@@ -57,7 +56,7 @@ struct StripeRefundTests {
         #expect(later.state == "failed")
         #expect(later["failure_reason"]?.text != nil)
         #expect(shop.takeEventTypes() == ["refund.created", "refund.updated", "refund.failed"])
-        // The money is with the shop again.
+        // The shop has the money again.
         #expect(shop.charges()?["data"]?[0]?["amount_refunded"]?.integer == 0)
         #expect(shop.refund(id)["amount"]?.integer == 4_500)
     }

@@ -5,8 +5,8 @@ import ProviderStandIns
 import StripeDescription
 import Testing
 
-/// A shop that calls the stand-in for Stripe. Stripe's description judges each of its requests, and
-/// each answer.
+/// A shop that calls the stand-in for Stripe. Each request and each answer is validated against
+/// Stripe's API description.
 struct StripeShop {
     var stripe: StripeStandIn
     var now = WallTime(1_800_000_000_000)
@@ -73,12 +73,12 @@ struct StripeShop {
         call("POST", "/v1/refunds", "payment_intent=\(intent)\(more)")
     }
 
-    /// The buyer opens the page that the intent has for him.
+    /// The buyer opens the intent's page.
     mutating func act(_ intent: String, _ query: String = "") -> WebResponse {
         stripe.respond(to: WebRequest("GET", "/act/\(intent)\(query)"), at: now)
     }
 
-    /// The types of the webhooks that go out now.
+    /// The types of the webhooks that are sent now.
     mutating func takeEventTypes() -> [String] {
         stripe.takeWebhooks(at: now).compactMap {
             (try? JSONValue(parsing: $0.body))?["type"]?.text

@@ -4,7 +4,7 @@ import Primitives
 import ProviderStandIns
 import Testing
 
-/// How webhooks are signed, and how often they come.
+/// How webhooks are signed, and how often they are sent.
 struct WebhookTests {
     var shop: StripeShop
     init() throws { shop = try StripeShop() }
@@ -31,7 +31,7 @@ struct WebhookTests {
         #expect(alone.split(separator: ",").last == parts[2])
     }
 
-    @Test mutating func aWebhookComesAgainUntilItIsTaken() throws {
+    @Test mutating func aWebhookIsResentUntilItIsAccepted() throws {
         pay()
         for (pause, status) in [(1, 500), (1, nil), (2, 301), (4, 204)] {
             let webhook = try #require(shop.stripe.takeWebhooks(at: shop.now).first)
@@ -57,7 +57,7 @@ struct WebhookTests {
         #expect((2...3).contains(days))
     }
 
-    @Test mutating func aSeedSendsSomeTwiceLateAndOutOfOrder() throws {
+    @Test mutating func aSeedSendsSomeWebhooksTwiceLateAndOutOfOrder() throws {
         shop = try StripeShop(Misbehaviour(seed: 7))
         for number in 1...60 {
             let id = shop.create(attempt: "pay_\(number)")

@@ -11,7 +11,7 @@ package struct RaftCluster: Sendable {
         /// Nil while the node is down.
         package fileprivate(set) var raft: Raft?
         package fileprivate(set) var disk = RaftDisk()
-        /// What it held before it was wiped: others may still count on that.
+        /// The disk before it was wiped. Other nodes may still count on it.
         fileprivate var lostDisk: RaftDisk?
         /// Applied by the host, which keeps up with the commit index.
         package fileprivate(set) var applied = LogIndex.zero
@@ -23,7 +23,7 @@ package struct RaftCluster: Sendable {
         fileprivate var effects = RaftEffects()
     }
 
-    /// A message on its way, from one incarnation of a node to one of another.
+    /// A message in flight, from an incarnation of one node to an incarnation of another.
     package struct Envelope: Hashable, Sendable {
         package var from: NodeID { sender.node }
         package var to: NodeID { receiver.node }
@@ -36,7 +36,7 @@ package struct RaftCluster: Sendable {
     package let ids: [NodeID]
     /// In the order of `ids`.
     package private(set) var nodes: [Node]
-    /// On their way, oldest first.
+    /// The messages in flight, oldest first.
     package private(set) var network: [Envelope] = []
     package private(set) var safety: RaftSafety
     private var cutLinks: Set<Link> = []
@@ -75,7 +75,7 @@ package struct RaftCluster: Sendable {
         for id in ids { restart(id) }
     }
 
-    /// One node's algorithm; the node must be running.
+    /// One node and its disk.
     package subscript(id: NodeID) -> Node { nodes[slot(id)] }
 
     /// The Raft of a node that is up.
@@ -97,9 +97,9 @@ package struct RaftCluster: Sendable {
     }
 }
 
-// What a host does.
+// The host's actions.
 extension RaftCluster {
-    /// Nothing, on a node that is down.
+    /// Does nothing if the node is down.
     package mutating func step(
         _ id: NodeID, _ body: (inout Raft, inout RaftEffects) -> Void
     ) {
@@ -171,7 +171,7 @@ extension RaftCluster {
         perform(slot) { $0.fetched(fetch, entries: Array(entries), effects: &$1) }
     }
 
-    /// Ends a node's process. Of its unsynced writes the oldest ones are on disk all the same.
+    /// Ends a node's process. The oldest of its unsynced writes may still reach the disk.
     package mutating func crash(_ id: NodeID, survivingWrites surviving: Int = 0) {
         let slot = slot(id)
         nodes[slot].raft = nil
@@ -181,8 +181,8 @@ extension RaftCluster {
         safety.crashed(id, disk: nodes[slot].disk)
     }
 
-    /// Empties the disk of a node that is down and initialises it again, with what the first
-    /// members were told or, to join, with nothing.
+    /// Empties the disk of a node that is down and initialises it again, either with the first
+    /// members' bootstrap or, to join, with nothing.
     package mutating func wipe(_ id: NodeID, bootstrap: ClusterMembership) {
         let slot = slot(id)
         invariant(nodes[slot].raft == nil, "node \(id) is up")
@@ -194,8 +194,8 @@ extension RaftCluster {
         safety.wiped(id)
     }
 
-    /// Whether a node's disk may be lost: of the voters, more than half have all that is committed
-    /// without it.
+    /// Whether a node's disk may be lost, because more than half of the voters have all committed
+    /// entries without it.
     package func canSpare(_ id: NodeID) -> Bool {
         guard let raft = leader.flatMap({ self[$0].raft }), raft.id != id,
             let last = safety.committed.last?.position, raft.lastPosition == last,
@@ -208,7 +208,7 @@ extension RaftCluster {
         return keepers.count * 2 > raft.voterSets.voters.count
     }
 
-    /// Connections tell who is there in which incarnation.
+    /// Connections reveal which nodes are present, and in which incarnation.
     private mutating func introduce(_ slot: Int) {
         let instances = nodes.map(\.configuration.instance)
         for other in nodes.indices where other != slot {
@@ -279,7 +279,7 @@ extension RaftCluster {
 }
 
 extension RaftCluster {
-    /// Each node's disk, and the one that it has lost where a leader does not know that yet.
+    /// Each node's disk, and its lost disk if a leader does not know of the loss yet.
     fileprivate func disks(countedBy raft: Raft) -> [(NodeID, RaftDisk)] {
         nodes.flatMap { node in
             let id = node.configuration.id
@@ -289,9 +289,9 @@ extension RaftCluster {
     }
 }
 
-// What a network does.
+// The network's actions.
 extension RaftCluster {
-    /// Hands over one message; what is sent to a node that is down is lost.
+    /// Delivers one message. A message to a node that is down is lost.
     package mutating func deliver(at position: Int) {
         let envelope = network.remove(at: position)
         guard self[envelope.to].configuration.instance == envelope.receiver else { return }
@@ -303,16 +303,16 @@ extension RaftCluster {
         step(to) { $0.receive(message, from: NodeInstance(from), effects: &$1) }
     }
 
-    /// Loses messages on their way.
+    /// Loses one message in flight.
     package mutating func drop(at position: Int) { network.remove(at: position) }
-    /// Doubles messages on their way.
+    /// Duplicates one message in flight.
     package mutating func duplicate(at position: Int) { network.append(network[position]) }
-    /// Loses one message.
+    /// Loses the matching messages in flight.
     package mutating func drop(where matches: (Envelope) -> Bool) {
         network.removeAll(where: matches)
     }
 
-    /// Loses everything one node sends another, from now on and on its way.
+    /// Loses everything that one node sends to another, including messages in flight.
     package mutating func cut(from: NodeID, to: NodeID) {
         cutLinks.insert(Link(from: from, to: to))
         drop { $0.from == from && $0.to == to }
@@ -329,7 +329,7 @@ extension RaftCluster {
     /// Every link carries everything again.
     package mutating func healNetwork() { cutLinks = [] }
 
-    /// Delivers and syncs, in order, until nothing is left to do. Stalled disks stay so.
+    /// Delivers and syncs, in order, until nothing is left to do. Stalled disks stay stalled.
     package mutating func settle() {
         while true {
             while !network.isEmpty { deliver(at: 0) }
@@ -359,6 +359,6 @@ extension RaftCluster {
 
     /// A node's disk completes nothing until it is resumed.
     package mutating func stallDisk(_ id: NodeID) { nodes[slot(id)].isDiskStalled = true }
-    /// A stalled disk completes what waits.
+    /// Lets a stalled disk complete its pending writes.
     package mutating func resumeDisk(_ id: NodeID) { nodes[slot(id)].isDiskStalled = false }
 }

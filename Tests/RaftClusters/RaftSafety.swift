@@ -5,22 +5,22 @@ import Simulation
 /// Raft's promises (paper, figure 3), checked the slow and obvious way from outside: from what
 /// nodes write, send and say, never from their own bookkeeping.
 package struct RaftSafety: Sendable {
-    /// What went wrong, in order. Empty as long as Raft keeps its word.
+    /// The violations, in order. Empty as long as Raft keeps its promises.
     package private(set) var violations: [String] = []
-    /// What any node ever called committed, entry 1 first.
+    /// Every entry that any node ever reported as committed, entry 1 first.
     package private(set) var committed: [Entry] = []
-    /// Who led each term.
+    /// The leader of each term.
     package private(set) var leaders: [Term: NodeID] = [:]
 
-    /// With whom the log begins.
+    /// The members with which the log begins.
     private let bootstrap: VoterSets
-    /// Each node's log as its writes tell it, synced or not.
+    /// Each node's log according to its writes, synced or not.
     private var logs: [NodeID: [Entry]] = [:]
-    /// Who leads now, and in which term.
+    /// The current leaders, and their terms.
     private var leaderships: [NodeID: Term] = [:]
     private var votes: [Ballot: NodeID] = [:]
     private var known: [LogPosition: Known] = [:]
-    /// How many of a node's committed entries were compared with everybody's.
+    /// How many of each node's committed entries were compared with the shared list.
     private var comparedCommits: [NodeID: Int] = [:]
     private var readFloors: [Read: LogIndex] = [:]
 
@@ -151,7 +151,7 @@ package struct RaftSafety: Sendable {
         }
     }
 
-    /// The node begins again: what it said before binds it no more, and the others must know that.
+    /// The node starts over. Its earlier promises no longer bind it, and the others must know that.
     mutating func wiped(_ node: NodeID) {
         votes = votes.filter { $0.key.voter != node }
         crashed(node, disk: RaftDisk())

@@ -34,7 +34,7 @@ struct Bench {
             random: PRNG(seed: 1))
     }
 
-    /// Does something and hands back the messages that left at once.
+    /// Performs an action and returns the messages that were sent at once.
     @discardableResult
     mutating func perform(_ body: (inout Raft, inout RaftEffects) -> Void) -> [Outbound] {
         var effects = RaftEffects()
@@ -77,7 +77,7 @@ struct Bench {
         perform { $0.requestRead(ReadID(id), effects: &$1) }
     }
 
-    /// Wins an election with node 2's help; its no-op is on disk. Hands back what left last.
+    /// Wins an election with node 2's help, and syncs its no-op. Returns the last messages sent.
     @discardableResult
     mutating func lead() -> [Outbound] {
         perform { $0.campaign(effects: &$1) }
@@ -140,7 +140,7 @@ extension Message {
             AppendResponse(
                 term: Term(term), result: .rejected(previous: LogIndex(previous), hint: hint)))
     }
-    /// Rounds are those of reads, the first is 1.
+    /// `round` is the read round. The first is 1.
     static func heartbeat(_ term: UInt64, commit: UInt64 = 0, round: UInt64 = 0) -> Message {
         .heartbeat(
             Heartbeat(term: Term(term), commit: LogIndex(commit), round: ReadRound(round).next))
@@ -154,7 +154,7 @@ extension Message {
     }
     static func timeoutNow(term: UInt64) -> Message { .timeoutNow(TimeoutNow(term: Term(term))) }
 
-    /// The append a message is, if it is one.
+    /// The append request, if the message is one.
     var appended: AppendRequest? {
         guard case .appendRequest(let request) = self else { return nil }
         return request
@@ -170,7 +170,7 @@ extension Outbound {
 }
 
 extension [Outbound] {
-    /// What goes to one node.
+    /// The messages to one node.
     func to(_ node: UInt16) -> [Message] { filter { $0.to == NodeID(node) }.map(\.message) }
     /// The appends to one node.
     func appends(to node: UInt16) -> [AppendRequest] { to(node).compactMap(\.appended) }

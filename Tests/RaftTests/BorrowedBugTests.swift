@@ -4,13 +4,13 @@ import RaftClusters
 import Simulation
 import Testing
 
-/// Bugs that other Rafts shipped, by name: the seven of the Swift ones on GitHub, and those of
-/// bigger houses that no other file here covers.
+/// Bugs that other Raft implementations shipped: seven from the Swift ones on GitHub, and those of
+/// larger projects that no other file here covers.
 struct BorrowedBugTests {
     private let ids = (1...3).map { NodeID($0) }
 
     /// makadaw/swift-raft rejected appends of newer terms.
-    @Test func invertedTermTestAnAppendOfANewerTermIsTaken() throws {
+    @Test func anAppendOfANewerTermIsAccepted() throws {
         var bench = try Bench(terms: [1])
         bench.receive(.append(2, after: at(1, 1), [2]), from: 2)
         #expect(bench.raft.terms == [1, 2])
@@ -18,7 +18,7 @@ struct BorrowedBugTests {
     }
 
     /// makadaw/swift-raft asked for votes with a last index of zero.
-    @Test func zeroLastIndexAVoteRequestNamesTheLogsEnd() throws {
+    @Test func aVoteRequestNamesTheLogsEnd() throws {
         var bench = try Bench(terms: [1, 1, 2])
         let preVotes = bench.perform { $0.campaign(effects: &$1) }
         #expect(preVotes.to(2) == [.ask(.preVote, 3, last: at(2, 3))])
@@ -27,7 +27,7 @@ struct BorrowedBugTests {
     }
 
     /// Colibri-DB cut its log wherever an append overlapped it.
-    @Test func truncationOnOverlapAcknowledgedEntriesStay() throws {
+    @Test func anOverlappingAppendKeepsAcknowledgedEntries() throws {
         var bench = try Bench()
         bench.receive(.append(1, after: .zero, [1, 1, 1]), from: 2)
         #expect(bench.sync().to(2) == [.accepted(1, 3)])
@@ -38,14 +38,14 @@ struct BorrowedBugTests {
     }
 
     /// Colibri-DB answered with the length of its log.
-    @Test func overReportedMatchOnlyWhatTheMessageCoveredIsAcknowledged() throws {
+    @Test func onlyWhatAnAppendCoveredIsAcknowledged() throws {
         var bench = try Bench(terms: [1, 1, 1, 1], term: 2)
         let answer = bench.receive(.append(2, after: at(1, 1), [1]), from: 2)
         #expect(answer.to(2) == [.accepted(2, 2)])
     }
 
     /// Colibri-DB took the upper middle of an even number.
-    @Test func evenSizeMedianTwoOfFourCommitNothing() throws {
+    @Test func twoOfFourVotersCommitNothing() throws {
         var bench = try Bench(voters: [1, 2, 3, 4])
         bench.perform { $0.campaign(effects: &$1) }
         for peer in [UInt16(2), 3] { bench.receive(.preVoteGrant(1), from: peer) }
@@ -59,16 +59,16 @@ struct BorrowedBugTests {
     }
 
     /// A student's RaftNode moved its commit index before it looked at the log.
-    @Test func earlyCommitARejectedAppendCommitsNothing() throws {
+    @Test func aRejectedAppendCommitsNothing() throws {
         var bench = try Bench(terms: [1, 1, 1], term: 2)
         bench.receive(.append(2, after: at(2, 3), commit: 3), from: 2)
         bench.receive(.append(2, after: at(2, 7), [2], commit: 8), from: 2)
         #expect(bench.raft.commitIndex == .zero)
     }
 
-    /// The same restarted its timer at any vote request: a node with an old log kept all others
-    /// from campaigning.
-    @Test func timerResetByAnyVoteRequestRejectedCandidatesDelayNobody() throws {
+    /// The same RaftNode restarted its timer at any vote request, so a node with an old log kept
+    /// all others from campaigning.
+    @Test func aRejectedCandidateDoesNotResetTheElectionTimer() throws {
         var bench = try Bench(terms: [3])
         for tick in UInt64(1)...20 {
             if !bench.tick().isEmpty { break }
@@ -159,7 +159,7 @@ struct BorrowedBugTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// hashicorp/raft #503: heartbeats run on while the disk hangs; the host sees it and says so.
+    /// hashicorp/raft #503: heartbeats continue while the disk hangs. Here the host reports it.
     @Test func aLeaderWhoseDiskStallsHandsOverWhenTold() throws {
         var cluster = RaftCluster(try VoterSets(voters: ids))
         cluster.elect(ids[0])

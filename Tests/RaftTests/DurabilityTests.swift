@@ -93,7 +93,7 @@ struct DurabilityTests {
     }
 
     /// etcd-io/raft, `async_storage_writes_append_aba_race`: entry (1, term 1) is written, then
-    /// replaced; the first write's completion says nothing about what replaced it.
+    /// replaced. The first write's completion says nothing about what replaced it.
     @Test func aCompletionDoesNotCountForARewrittenEntry() throws {
         var bench = try Bench(term: 1)
         bench.receive(.append(1, after: .zero, [1, 1, 1]), from: 2)
@@ -122,7 +122,7 @@ struct DurabilityTests {
         #expect(bench.raft.commitIndex == LogIndex(2))
     }
 
-    @Test func aTruncationTakesBackWhatWasDurable() throws {
+    @Test func aTruncationLowersTheDurableIndex() throws {
         var bench = try Bench(terms: [1, 1, 1])
         bench.receive(.append(2, after: at(1, 1), [2]), from: 2)
         #expect(bench.raft.durableIndex == LogIndex(1))
@@ -138,8 +138,8 @@ struct DurabilityTests {
         #expect(bench.writes.map(\.id.rawValue) == Array(1...UInt64(bench.writes.count)))
     }
 
-    /// canonical/raft #320: X reached a follower, the leader's own write failed, and the same
-    /// index was used again. Here the leader dies of it, and can lead only in another term.
+    /// canonical/raft #320: X reached a follower, the leader's own write failed, and the same index
+    /// was used again. Here the failure kills the leader, which can only lead in another term.
     @Test func aPositionIsNeverUsedTwice() throws {
         let ids = (1...3).map { NodeID($0) }
         var cluster = RaftCluster(try VoterSets(voters: ids))
@@ -160,8 +160,7 @@ struct DurabilityTests {
         #expect(ids.allSatisfy { cluster[$0].disk.entries == cluster.safety.committed })
     }
 
-    /// What was answered as committed survives the death of every node.
-    @Test func whatIsCommittedSurvivesTheCrashOfAllNodes() throws {
+    @Test func committedEntriesSurviveTheCrashOfAllNodes() throws {
         let ids = (1...5).map { NodeID($0) }
         var cluster = RaftCluster(try VoterSets(voters: ids))
         cluster.elect(ids[0])

@@ -34,7 +34,7 @@ struct ElectionTests {
         #expect(bench.writes.isEmpty)
     }
 
-    /// async-raft once compared term and length each on its own.
+    /// async-raft once compared term and length independently.
     @Test(arguments: [
         (at(2, 9), false), (at(3, 1), false), (at(3, 2), true), (at(3, 9), true), (at(4, 1), true),
     ])
@@ -107,7 +107,7 @@ struct ElectionTests {
         }
     }
 
-    @Test func aCandidateThatAMajorityRejectsFollows() throws {
+    @Test func aCandidateRejectedByAMajorityBecomesAFollower() throws {
         var bench = try Bench()
         bench.perform { $0.campaign(effects: &$1) }
         bench.receive(.preVoteGrant(1), from: 2)
@@ -145,7 +145,7 @@ struct ElectionTests {
         #expect(bench.raft.term == Term(1))
     }
 
-    /// "Reset election timer" as a campaign begins: else it would begin again at every tick.
+    /// "Reset election timer" when a campaign begins. Otherwise it would restart at every tick.
     @Test func aCampaignIsGivenAWholeTimeout() throws {
         var bench = try Bench()
         while bench.raft.role != .preCandidate { bench.tick() }
@@ -157,8 +157,8 @@ struct ElectionTests {
         #expect(bench.tick(11).to(3).first == .ask(.preVote, 2, last: .zero))
     }
 
-    /// "Without … granting vote to candidate: convert to candidate": whoever has just voted lets
-    /// the other try.
+    /// "Without … granting vote to candidate: convert to candidate": a node that has just voted
+    /// gives the candidate time to win.
     @Test func aGrantedVoteRestartsTheTimer() throws {
         var bench = try Bench()
         for term in UInt64(1)...4 {
@@ -217,7 +217,7 @@ struct ElectionTests {
         #expect(bench.raft.role == .follower(leader: NodeID(2)))
     }
 
-    /// Its promotion may be committed and not have reached it (etcd-io/raft, `Step`).
+    /// Its promotion may be committed without having reached it (etcd-io/raft, `Step`).
     @Test func aLearnerVotesWhenAsked() throws {
         var bench = try Bench(voters: [2, 3], learners: [1])
         bench.receive(.ask(.vote, 1, last: .zero), from: 2)
@@ -231,7 +231,7 @@ struct ElectionTests {
         #expect(bench.raft.role == .preCandidate)
     }
 
-    @Test func echoesAreIgnored() throws {
+    @Test func aNodesOwnMessagesAreIgnored() throws {
         var bench = try Bench()
         #expect(bench.receive(.heartbeat(7), from: 1) == [])
         #expect(bench.raft.term == .zero)

@@ -17,7 +17,7 @@ struct FollowerTests {
         #expect(answer.to(2) == [.rejected(4, 4, hint: at(2, 4))])
     }
 
-    /// A whole term is passed over at a time.
+    /// The hint skips a whole term at a time.
     @Test(arguments: [
         (at(1, 7), at(1, 3)), (at(3, 7), at(2, 6)), (at(4, 7), at(2, 6)), (at(5, 9), at(5, 8)),
     ])
@@ -64,7 +64,7 @@ struct FollowerTests {
         #expect(bench.sync().to(2) == [.accepted(1, 3)])
     }
 
-    /// What lies beyond the message was verified by nobody.
+    /// Entries beyond the message have not been verified.
     @Test func theCommitIndexStopsAtTheLastEntryOfTheMessage() throws {
         var bench = try Bench(terms: [1, 1, 1, 1], term: 2)
         bench.receive(.append(2, after: at(1, 1), [1], commit: 4), from: 2)
@@ -109,7 +109,7 @@ struct FollowerTests {
     }
 
     /// openraft #1246: a lone node forgot what it had committed.
-    @Test func whatWasCommittedBeforeARestartMayBeAppliedAtOnce() throws {
+    @Test func entriesCommittedBeforeARestartMayBeAppliedAtOnce() throws {
         let bench = try Bench(terms: [1, 1, 2], committed: 2)
         #expect(bench.raft.commitIndex == LogIndex(2))
         #expect(
@@ -117,7 +117,7 @@ struct FollowerTests {
                 == [1, 1])
     }
 
-    @Test func whatLiesAboveWaitsForALeader() throws {
+    @Test func entriesAboveTheRestoredCommitIndexWaitForALeader() throws {
         var bench = try Bench(terms: [1, 1, 2], committed: 1)
         bench.tick(5)
         #expect(bench.raft.commitIndex == LogIndex(1))

@@ -24,7 +24,7 @@ struct LeaderTests {
         #expect(bench.writes.isEmpty)
     }
 
-    @Test func anEntryOnAMajorityIsCommittedTheLeadersOwnDiskAside() throws {
+    @Test func aMajorityCommitsWithoutTheLeadersOwnDisk() throws {
         var bench = try Bench()
         bench.lead()
         bench.receive(.accepted(1, 1), from: 2)
@@ -62,7 +62,7 @@ struct LeaderTests {
         #expect(bench.raft.hasCommittedInTerm)
     }
 
-    @Test func learnersCountForNothing() throws {
+    @Test func learnersDoNotCountTowardsACommit() throws {
         var bench = try Bench(learners: [4, 5])
         bench.lead()
         try bench.propose()
@@ -85,13 +85,13 @@ struct LeaderTests {
         ] {
             #expect(bench.receive(late, from: 2) == [])
         }
-        // More than the leader has: no follower can say this in good faith.
+        // This is more than the leader has, so no correct follower can say it.
         bench.receive(.accepted(2, 99), from: 3)
         #expect(bench.raft.peers == before)
         #expect(bench.raft.role == .leader)
     }
 
-    /// What a follower held in an earlier term may have been replaced since.
+    /// A follower's entries of an earlier term may have been replaced since.
     @Test func anAcceptanceOfAnEarlierTermCommitsNothing() throws {
         var bench = try Bench(terms: [1, 1])
         bench.lead()
@@ -103,7 +103,7 @@ struct LeaderTests {
         #expect(bench.raft.commitIndex == LogIndex(3))
     }
 
-    @Test func aFollowerIsFoundInAsManyRoundTripsAsThereAreTerms() throws {
+    @Test func findingAFollowersMatchTakesOneRoundTripPerTerm() throws {
         var follower = try Bench(
             terms: [1] + [UInt64](repeating: 2, count: 50) + [UInt64](repeating: 4, count: 50))
         var leader = try Bench(terms: [1] + [UInt64](repeating: 3, count: 99) + [5])
@@ -133,7 +133,7 @@ struct LeaderTests {
         #expect(try bench.propose().appends(to: 2).map(\.entries.count) == [1])
     }
 
-    @Test func theMessageWindowHoldsBackMore() throws {
+    @Test func theMessageWindowLimitsAppendsInFlight() throws {
         var bench = try Bench { $0.inflightMessagesMax = 2 }
         bench.lead()
         bench.receive(.accepted(1, 1), from: 2)
@@ -144,7 +144,7 @@ struct LeaderTests {
         #expect(next.map(\.previous) == [at(1, 3)])
     }
 
-    @Test func theByteWindowHoldsBackMore() throws {
+    @Test func theByteWindowLimitsAppendsInFlight() throws {
         var bench = try Bench { $0.inflightBytesMax = 150 }
         bench.lead()
         bench.receive(.accepted(1, 1), from: 2)
@@ -175,7 +175,7 @@ struct LeaderTests {
         #expect(bench.receive(.beat(1), from: 3).appends(to: 3) == first)
     }
 
-    @Test func aRepeatedRejectionIsHeardOnce() throws {
+    @Test func aRepeatedRejectionIsHandledOnce() throws {
         var bench = try Bench(terms: [1, 1, 1])
         bench.lead()
         let rejection = Message.rejected(2, 3, hint: at(1, 1))
@@ -183,7 +183,7 @@ struct LeaderTests {
         #expect(bench.receive(rejection, from: 3) == [])
         bench.receive(.accepted(2, 4), from: 3)
         #expect(try bench.propose().appends(to: 3).map(\.previous) == [at(2, 4)])
-        // Of an append that came before those that were accepted since.
+        // The rejection is for an append that preceded those accepted since.
         #expect(bench.receive(rejection, from: 3) == [])
         #expect(try bench.propose().appends(to: 3).map(\.previous) == [at(2, 5)])
     }
@@ -235,7 +235,7 @@ struct LeaderTests {
         bench.receive(.accepted(1, 1), from: 3)
         try bench.propose()
         #expect(bench.receive(.accepted(1, 2), from: 2) == [])
-        // Node 3 still has an append on its way; it hears with its answer to that.
+        // Node 3 still has an append in flight, and learns of the commit when it answers that.
         #expect(bench.sync() == [Outbound(2, .news(1, commit: 2))])
         #expect(
             bench.receive(.accepted(1, 2), from: 3) == [Outbound(3, .news(1, commit: 2))])
@@ -294,7 +294,7 @@ struct LeaderTests {
         #expect(sent.appends(to: 3).map(\.entries) == [makeEntries([1])])
     }
 
-    @Test func statusTellsWhoIsBehindAndWhoIsSilent() throws {
+    @Test func statusShowsWhichPeersAreBehindOrSilent() throws {
         var bench = try Bench()
         bench.lead()
         bench.tick(11)

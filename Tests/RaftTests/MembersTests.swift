@@ -4,7 +4,7 @@ import RaftClusters
 import Simulation
 import Testing
 
-/// Changes of the members: thesis, chapter 4.
+/// Membership changes: thesis, chapter 4.
 struct MembersTests {
     private let ids = (1...3).map { NodeID($0) }
     private let fourth = NodeID(4)
@@ -43,8 +43,8 @@ struct MembersTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// It has bootstrapped a cluster alone. A leader that takes it for a member has another log.
-    @Test func whoIsAloneFollowsNobody() throws {
+    /// The node bootstrapped a cluster alone. A leader that considers it a member has another log.
+    @Test func aSingleNodeClusterFollowsNoOtherLeader() throws {
         var cluster = RaftCluster(
             ClusterMembership(try VoterSets(voters: [ids[0]])), joining: [fourth])
         cluster.elect(ids[0])
@@ -68,8 +68,8 @@ struct MembersTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// Thesis §4.3: who leads next finds both sets in its log.
-    @Test func aNewLeaderEndsWhatTheLastOneBegan() throws {
+    /// Thesis §4.3: the next leader finds both sets in its log.
+    @Test func aNewLeaderCompletesAJointChange() throws {
         var cluster = try cluster()
         _ = try cluster.change(ids[0], new(fourth, .successor(of: ids[2])))
         while cluster.raft(ids[0]).voterSets.outgoingVoters.isEmpty { cluster.run(ticks: 1) }
@@ -80,7 +80,7 @@ struct MembersTests {
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func aLeaderThatIsToGoHandsOverFirst() throws {
+    @Test func aLeaderHandsOverBeforeItIsRemoved() throws {
         var cluster = try cluster()
         let successor = try #require(cluster.raft(ids[0]).bestSuccessor())
         expect(.transferring(to: successor), of: .remove(ids[0]), in: &cluster)
@@ -94,8 +94,8 @@ struct MembersTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// Only it has all that is committed, and the entry that would remove it reached nobody.
-    @Test func aLeaderThatIsToGoMayStillBeNeeded() throws {
+    /// Only the leader has all committed entries, and the entry that removes it reached nobody.
+    @Test func aLeaderBeingRemovedMayStillBeNeeded() throws {
         var cluster = try cluster()
         cluster.isolate(ids[1])
         _ = try cluster.propose(ids[0])
@@ -124,9 +124,9 @@ struct MembersTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// If it had an entry that the others lack, it would not vote for them, and by that entry it
-    /// has no vote itself: two of three nodes with all that is committed could elect nobody.
-    @Test func whoIsToGoHearsOfItOnceItIsCommitted() throws {
+    /// With an entry that the others lack, the node would not vote for them, and that entry removes
+    /// its own vote. Two of three nodes with all committed entries could then elect nobody.
+    @Test func aMemberLearnsOfItsRemovalOnlyOnceThatIsCommitted() throws {
         var cluster = try cluster()
         cluster.isolate(ids[1])
         _ = try cluster.change(ids[0], .remove(ids[2]))
@@ -136,7 +136,7 @@ struct MembersTests {
         cluster.healNetwork()
         cluster.run(ticks: 100)
         #expect(cluster.leader != nil)
-        // Once it is, it hears of it at once.
+        // Once the removal is committed, the member learns of it at once.
         cluster.restart(ids[0])
         cluster.run(ticks: 60)
         let leader = try #require(cluster.leader)
@@ -147,8 +147,8 @@ struct MembersTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// The operator gave the first one up. It comes back when nobody counts on it any more.
-    @Test func aPlaceIsTakenOnce() throws {
+    /// The operator gave up on the first successor. It returns when nobody counts on it any more.
+    @Test func aVoterIsReplacedOnlyOnce() throws {
         let fifth = NodeID(5)
         var cluster = RaftCluster(
             ClusterMembership(try VoterSets(voters: ids)), joining: [fourth, fifth])
@@ -166,7 +166,7 @@ struct MembersTests {
         #expect(cluster.raft(leader).voterSets.learners == [fourth])
     }
 
-    /// Thesis §4.2.3: it has not heard that it was removed.
+    /// Thesis §4.2.3: the node has not heard that it was removed.
     @Test func aRemovedNodeDisturbsNobody() throws {
         var cluster = try cluster()
         cluster.isolate(ids[2])
@@ -181,7 +181,7 @@ struct MembersTests {
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func oneChangeAtATime() throws {
+    @Test func onlyOneMembershipChangeRunsAtATime() throws {
         var cluster = try cluster()
         cluster.isolate(ids[0])
         _ = try cluster.change(ids[0], new(fourth))
@@ -195,8 +195,8 @@ struct MembersTests {
         }
     }
 
-    /// It may take one for present that died before its election.
-    @Test func aNewLeaderHearsTheOthersFirst() throws {
+    /// The leader may assume that a member is present although it died before the election.
+    @Test func aNewLeaderHearsFromTheOthersBeforeAChange() throws {
         var cluster = RaftCluster(try VoterSets(voters: ids))
         cluster.crash(ids[2])
         cluster.elect(ids[0])
@@ -234,8 +234,8 @@ struct MembersTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// Their clocks are off: with their word alone this leader could not go on, and they could not
-    /// take over.
+    /// Their clocks are off, so this leader could not continue with their support alone, and they
+    /// could not take over.
     @Test func membersWithSkewedClocksMakeNoQuorum() throws {
         var cluster = try cluster()
         cluster.step(ids[0]) { raft, _ in raft.skewedMembers = [ids[2], fourth] }
@@ -252,9 +252,9 @@ struct MembersTests {
         #expect(cluster.raft(ids[0]).voterSets.voters == [ids[0], fourth])
     }
 
-    /// Which of them can't take over the leader does not know.
+    /// The leader does not know which of the others can't take over.
     @Test(arguments: [1, 2])
-    func aLeaderThatIsToGoTriesOneAfterTheOther(unwilling: Int) throws {
+    func aLeaderBeingRemovedTriesEachSuccessorInTurn(unwilling: Int) throws {
         var cluster = try cluster()
         cluster.step(ids[unwilling]) { raft, _ in raft.eligibility = .votesOnly }
         let isFirst = cluster.raft(ids[0]).bestSuccessor() == ids[unwilling]
@@ -269,7 +269,7 @@ struct MembersTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// An operator corrects which voter is to go.
+    /// An operator corrects which voter is to be replaced.
     @Test func aLearnerIsGivenAnotherPredecessor() throws {
         var cluster = try cluster()
         cluster.isolate(fourth)
@@ -292,8 +292,8 @@ struct MembersTests {
         _ = try cluster.change(ids[0], new(NodeID(8), .successor(of: NodeID(7))))
     }
 
-    /// Thesis §4.1: a membership is in force as soon as it is in the log, and no longer.
-    @Test func aMembershipGoesWithItsEntry() throws {
+    /// Thesis §4.1: a membership is in force exactly as long as it is in the log.
+    @Test func truncatingItsEntryUndoesAMembership() throws {
         var bench = try Bench(terms: [1])
         let membership = ClusterMembership(try VoterSets(voters: ids + [fourth]))
         let entry = Entry(
@@ -308,7 +308,7 @@ struct MembersTests {
         #expect(bench.raft.voterSets.voters == ids)
     }
 
-    @Test func aMembershipThatCanNotBeReadIsNotTaken() throws {
+    @Test func anUnreadableMembershipIsRejected() throws {
         var bench = try Bench(terms: [1])
         let entry = Entry(index: LogIndex(2), term: Term(1), kind: .configuration, data: [99])
         let answer = bench.receive(
@@ -320,7 +320,7 @@ struct MembersTests {
         #expect(bench.raft.lastPosition == at(1, 1))
     }
 
-    @Test func aMembershipIsReadAsItWasWritten() throws {
+    @Test func aMembershipRoundTrips() throws {
         let contact = Contact(raftAddress: "a:1", httpURL: "http://a:2")
         let joint = ClusterMembership(
             try VoterSets(voters: [ids[0], fourth], outgoingVoters: ids, learners: [NodeID(9)]))
@@ -342,7 +342,7 @@ struct MembersTests {
     }
 }
 
-/// Nodes that begin, and nodes that begin again.
+/// Nodes that start for the first time, and nodes that start over.
 struct IncarnationTests {
     private let ids = (1...3).map { NodeID($0) }
 
@@ -354,7 +354,7 @@ struct IncarnationTests {
                 }))
     }
 
-    /// Otherwise one that was wiped in between could help to bootstrap another cluster.
+    /// Otherwise a member that was wiped in between could help to bootstrap another cluster.
     @Test func aClusterIsBootstrappedByAllItsMembers() throws {
         let bootstrap = try bootstrap()
         var cluster = RaftCluster(bootstrap)
@@ -374,8 +374,8 @@ struct IncarnationTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// A machine was replaced by another with its id, and runs again. It waits until its successor
-    /// has had the time to restart; one that was wiped has no log, and need not.
+    /// A machine runs again after another with its id replaced it. It waits until its successor has
+    /// had time to restart. A wiped machine has no log, and need not wait.
     @Test(arguments: [(true, 500, false), (true, 1_500, true), (false, 100, true)])
     func aNodeThatComesBackWithALogMustWait(hasLog: Bool, ticks: Int, isIn: Bool) throws {
         var cluster = RaftCluster(try bootstrap())
@@ -391,7 +391,7 @@ struct IncarnationTests {
         #expect(cluster.raft(leader).membership.names(former) == isIn)
     }
 
-    /// Two of three: one that never heard of the first entries, and one that has forgotten them.
+    /// Two of three nodes: one never received the first entries, and one has forgotten them.
     @Test func aWipedNodeBootstrapsNoOtherCluster() throws {
         let bootstrap = try bootstrap()
         var cluster = RaftCluster(bootstrap)
@@ -416,8 +416,8 @@ struct IncarnationTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// It can't know whether it is new, or has lost what a cluster had committed.
-    @Test func whoWaitsForAClusterHelpsNobodyToBeginOne() throws {
+    /// The node can't know whether it is new, or has lost what a cluster had committed.
+    @Test func aJoiningNodeHelpsNobodyToBootstrap() throws {
         var cluster = RaftCluster(try bootstrap())
         cluster.crash(ids[2])
         cluster.wipe(ids[2], bootstrap: .unknown)
@@ -448,7 +448,7 @@ struct IncarnationTests {
     }
 
     /// A copied configuration, in which nobody has changed the id.
-    @Test func whoIsUpIsNotReplacedByAnotherIncarnation() throws {
+    @Test func aLiveMemberIsNotReplacedByAnotherIncarnation() throws {
         var cluster = RaftCluster(try bootstrap())
         cluster.run(ticks: 60)
         let leader = try #require(cluster.leader)
@@ -461,7 +461,7 @@ struct IncarnationTests {
         #expect(cluster.raft(leader).membership == membership)
     }
 
-    /// Its log is empty, whatever its former incarnation had accepted.
+    /// The new incarnation's log is empty, whatever the former one had accepted.
     @Test func responsesOfAnotherIncarnationDoNotCount() throws {
         var bench = try Bench()
         bench.lead()
@@ -474,8 +474,8 @@ struct IncarnationTests {
         #expect(bench.raft.membership.allows(.voteGrant(1), to: reborn))
     }
 
-    /// A follower may lack the entry that made its leader a member, or that made it none.
-    @Test func aLeaderIsFollowedWhoeverItIs() throws {
+    /// A follower may lack the entry that added its leader, or the one that removed it.
+    @Test func aLeaderIsFollowedEvenIfItIsNotAKnownMember() throws {
         var bench = try Bench()
         #expect(bench.receive(.heartbeat(7), from: 42).isEmpty)
         #expect(bench.sync().to(42) == [.beat(7)])
@@ -486,7 +486,7 @@ struct IncarnationTests {
 }
 
 extension RaftCluster {
-    /// One message, or one write: whatever is next.
+    /// Delivers one message or finishes one write, whichever is next.
     fileprivate mutating func deliverOrSync() {
         for id in ids where !self[id].disk.pending.isEmpty { return sync(id) }
         deliver(at: 0)

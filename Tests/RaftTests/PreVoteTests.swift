@@ -19,7 +19,7 @@ struct PreVoteTests {
         #expect(answer == [Outbound(2, .vote(.preVote, 4, .rejected))])
     }
 
-    /// etcd #8501: a node that came back with a lower term must learn the present one.
+    /// etcd #8501: a node that came back with a lower term must learn the current one.
     @Test func aPreVoteOfAnOlderTermIsAnsweredAndBringsTheCandidateUpToDate() throws {
         var ahead = try Bench(term: 7)
         let answer = ahead.receive(.ask(.preVote, 3, last: .zero), from: 2)
@@ -54,7 +54,7 @@ struct PreVoteTests {
         #expect(bench.raft.role == .follower(leader: nil))
     }
 
-    @Test func aVoteIsNoPreVote() throws {
+    @Test func otherKindsOfGrantDoNotCountAsVotes() throws {
         var bench = try Bench()
         bench.perform { $0.campaign(effects: &$1) }
         bench.receive(.preVoteGrant(1), from: 2)
@@ -65,7 +65,7 @@ struct PreVoteTests {
     }
 
     @Test(arguments: [VoteKind.preVote, .vote])
-    func aFollowerThatJustHeardItsLeaderRejects(kind: VoteKind) throws {
+    func aFollowerThatJustHeardItsLeaderRejectsCandidates(kind: VoteKind) throws {
         var bench = try Bench(term: 1)
         bench.receive(.heartbeat(1), from: 2)
         bench.tick(9)
@@ -114,7 +114,7 @@ struct PreVoteTests {
         #expect(answer.to(3) == [.vote(.preVote, 1, .rejected)])
     }
 
-    @Test func aVoteForATransferPassesStickiness() throws {
+    @Test func aVoteForATransferOverridesStickiness() throws {
         var bench = try Bench(term: 1)
         bench.receive(.heartbeat(1), from: 2)
         bench.receive(.ask(.transfer, 2, last: .zero), from: 3)
@@ -123,7 +123,7 @@ struct PreVoteTests {
 
     /// A removed or returning node can't unseat a working leader.
     @Test(arguments: [VoteKind.preVote, .vote])
-    func aLeaderWithAQuorumRejectsAndStays(kind: VoteKind) throws {
+    func aLeaderWithAQuorumRejectsCandidatesAndStays(kind: VoteKind) throws {
         var bench = try Bench()
         bench.lead()
         let answer = bench.receive(.ask(kind, 9, last: at(9, 9)), from: 3)
@@ -132,7 +132,7 @@ struct PreVoteTests {
     }
 
     /// etcd #8243, #8501: without an answer, leader and stuck candidate wait for ever.
-    @Test func messagesOfAnOlderTermAreAnsweredWithTheOwnTerm() throws {
+    @Test func messagesOfAnOlderTermAreAnsweredWithTheCurrentTerm() throws {
         var bench = try Bench(term: 5)
         #expect(
             bench.receive(.heartbeat(4, round: 3), from: 2) == [Outbound(2, .beat(5, round: 3))])
@@ -163,7 +163,7 @@ struct PreVoteTests {
             for peer in [UInt16(2), 3] { bench.receive(.beat(1), from: peer) }
         }
         #expect(bench.raft.role == .leader)
-        // A learner is no part of a quorum.
+        // A learner is not part of a quorum.
         for _ in 0..<3 {
             bench.tick(15)
             for peer in [UInt16(2), 6] { bench.receive(.beat(1), from: peer) }

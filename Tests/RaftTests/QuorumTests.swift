@@ -4,7 +4,7 @@ import Testing
 
 /// The fast majority maths against the definition (openraft #1802).
 struct QuorumTests {
-    /// "For every set of voters, more than half of them": said as slowly as it reads.
+    /// "For every set of voters, more than half of them", implemented literally.
     private func naiveQuorum(_ sets: [[NodeID]], _ holders: [NodeID]) -> Bool {
         sets.filter { !$0.isEmpty }.allSatisfy { set in
             set.filter { holders.contains($0) }.count * 2 > set.count
@@ -75,7 +75,7 @@ struct QuorumTests {
         }
     }
 
-    /// While a change is under way either set alone decides nothing (thesis §4.3).
+    /// During a change, neither set decides anything alone (thesis §4.3).
     @Test func aJointDecisionNeedsBothMajorities() throws {
         let joint = try VoterSets(
             voters: [1, 2, 3].map { NodeID($0) }, outgoingVoters: [3, 4, 5].map { NodeID($0) })

@@ -3,14 +3,14 @@ import Raft
 import RaftClusters
 import Simulation
 
-/// Everything that can happen to a cluster of Rafts, drawn from one seed: loss, repetition and
-/// reordering of messages, cut links, slow disks, crashes that lose unsynced writes, members that
-/// come and go, and some that begin again.
+/// Everything that can happen to a Raft cluster, drawn from one seed: lost, repeated and reordered
+/// messages, cut links, slow disks, crashes that lose unsynced writes, members that come and go,
+/// and members that are wiped.
 struct RaftChaos: Sendable {
     private(set) var cluster: RaftCluster
     private(set) var proposals = 0
     private var random: PRNG
-    /// Numbered again by each process, as a careless host would do.
+    /// Each process numbers its reads from the start, as a careless host would.
     private var reads: [NodeID: UInt64] = [:]
 
     init(seed: UInt64) {
@@ -74,7 +74,7 @@ struct RaftChaos: Sendable {
         while cluster.network.count > 300 { cluster.drop(at: 0) }
     }
 
-    /// To a node that may have lost its leadership without knowing; else to the newest leader.
+    /// Proposes at a node that may have been deposed without knowing, or at the newest leader.
     private mutating func propose(_ id: NodeID) {
         let believes = cluster[id].raft?.role == .leader
         guard let leader = believes ? id : cluster.leader else { return }
@@ -111,7 +111,7 @@ struct RaftChaos: Sendable {
     }
 
     private mutating func changeMembers(_ id: NodeID, _ other: NodeID) {
-        // A host first waits to hear who is there: of those that count, nobody may just have ended.
+        // A host first waits to hear who is there, so no member that counts may just have died.
         guard let leader = cluster.leader,
             cluster.raft(leader).voterSets.voters.allSatisfy({ cluster[$0].raft != nil })
         else { return }
@@ -147,7 +147,7 @@ struct RaftChaos: Sendable {
             tailEntriesMax: random.next(in: 0...8))
     }
 
-    /// Ends all misfortune and gives the cluster time: afterwards everyone must agree.
+    /// Ends all faults and gives the cluster time. Afterwards all nodes must agree.
     mutating func heal() {
         cluster.healNetwork()
         for id in cluster.ids {

@@ -85,8 +85,8 @@ struct ReadIndexTests {
         #expect(bench.reads == [outcome(1, 1)])
     }
 
-    /// Heartbeats' answers overtake one another.
-    @Test func anAnswerThatComesLateTakesNoConfirmationBack() throws {
+    /// Answers to heartbeats may overtake one another.
+    @Test func aLateAnswerDoesNotUndoAConfirmation() throws {
         var bench = try Bench(voters: [1, 2, 3, 4, 5])
         bench.perform { $0.campaign(effects: &$1) }
         for peer in [UInt16(2), 3] { bench.receive(.preVoteGrant(1), from: peer) }
@@ -160,7 +160,7 @@ struct ReadIndexTests {
         #expect(bench.reads == [outcome(9, 6)])
     }
 
-    @Test func aNodeThatDoesNotLeadAnswersSo() throws {
+    @Test func aNonLeaderRefusesAReadRequest() throws {
         var bench = try Bench(term: 1)
         let request = ReadRequest(term: Term(1), id: ReadID(5))
         let answer = ReadResponse(term: Term(1), id: ReadID(5), index: nil)
@@ -177,8 +177,8 @@ struct ReadIndexTests {
         #expect(bench.reads == [])
     }
 
-    /// An answer on its way while the asking node restarts, whose ids begin again.
-    @Test func anAnswerToAnotherProcessIsNotTakenForThisOnes() throws {
+    /// An answer is in flight while the asking node restarts, and its ids start over.
+    @Test func aReadResponseForAnEarlierProcessIsIgnored() throws {
         let ids = (1...3).map { NodeID($0) }
         var cluster = RaftCluster(try VoterSets(voters: ids))
         cluster.elect(ids[0])

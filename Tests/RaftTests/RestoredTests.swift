@@ -14,7 +14,7 @@ struct RestoredTests {
         return try Bench(term: 4, committed: 40, base: at(4, 40)) { $0.bootstrap = bootstrap }
     }
 
-    /// What the first leader of the three writes behind the backup.
+    /// The entry that the first leader of the three writes after the backup.
     private func firstEntry(_ term: UInt64) throws -> Message {
         let membership = ClusterMembership(try VoterSets(voters: Self.bootstrapNodes))
         return .appendRequest(
@@ -27,7 +27,7 @@ struct RestoredTests {
                 ], commit: LogIndex(40)))
     }
 
-    @Test func bootstrapAClusterTogetherBehindTheBackup() throws {
+    @Test func restoredNodesBootstrapTogetherAfterTheBackup() throws {
         var bench = try restored()
         bench.perform { $0.campaign(effects: &$1) }
         for peer in [2, 3] as [UInt16] { bench.receive(.preVoteGrant(5), from: peer) }
@@ -41,20 +41,20 @@ struct RestoredTests {
         #expect(bench.raft.membership.isBootstrapped)
     }
 
-    @Test func followWhoeverBootstrapsItFirst() throws {
+    @Test func aRestoredNodeFollowsTheFirstNodeToBootstrap() throws {
         var bench = try restored()
         #expect(bench.receive(.ask(.vote, 5, last: .zero), from: 2).isEmpty)
         #expect(bench.sync().to(2) == [.voteGrant(5)])
         #expect(bench.receive(try firstEntry(5), from: 2).isEmpty)
         #expect(bench.sync().to(2) == [.accepted(5, 41)])
         #expect(bench.raft.membership.isBootstrapped)
-        // From then on its log counts as any other.
+        // From then on, its log counts like any other.
         bench.receive(.ask(.transfer, 9, last: .zero), from: 3)
         #expect(bench.sync().to(3) == [.vote(.transfer, 9, .rejected)])
     }
 
-    /// Restored by mistake, for a cluster that exists and has written less than the old one.
-    @Test func areNotTakenForUpToDateByAnotherLog() throws {
+    /// The node was restored by mistake, for an existing cluster whose log is shorter.
+    @Test func aRestoredNodeIsNotTakenForUpToDateByAnotherLog() throws {
         for message in [
             Message.append(7, after: at(6, 12), [7], commit: 13),
             .snapshotOffer(SnapshotOffer(term: Term(7), base: at(6, 12))),
@@ -64,7 +64,7 @@ struct RestoredTests {
             #expect(bench.sync().isEmpty)
             #expect(bench.raft.commitIndex == LogIndex(40))
         }
-        // And one that has written more gives it all that it has.
+        // A cluster with a longer log sends the node its whole state.
         var bench = try restored()
         var effects = RaftEffects()
         bench.raft.receive(
@@ -73,7 +73,7 @@ struct RestoredTests {
         #expect(effects.snapshotSource == NodeID(2))
     }
 
-    @Test func areNotElectedByAClusterThatExists() throws {
+    @Test func aRestoredNodeIsNotElectedByAnExistingCluster() throws {
         var established = try Bench(terms: [1, 1])
         established.receive(.ask(.preVote, 5, last: .zero), from: 2)
         let answer = established.receive(.ask(.vote, 5, last: .zero), from: 2)

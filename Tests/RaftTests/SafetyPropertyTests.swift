@@ -69,7 +69,7 @@ struct SafetyPropertyTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// Figure 8 in full: an entry of term 1 reaches a majority in term 3, and is lost all the same.
+    /// Figure 8 in full: an entry of term 1 reaches a majority in term 3, and is still lost.
     @Test func leaderCompletenessFigureEight() throws {
         var cluster = RaftCluster(try VoterSets(voters: ids)) { $0.appendBytesMax = 1 }
         cluster.elect(ids[0])
@@ -162,8 +162,8 @@ struct SafetyPropertyTests {
         }
     }
 
-    /// The leader has its word that the entry is here.
-    @Test func aCommitBeyondTheLogTellsThatAnEntryIsLost() throws {
+    /// The node has told the leader that it has the entry.
+    @Test func aCommitBeyondTheLogRevealsALostEntry() throws {
         var raft = try Bench(terms: [1]).raft
         var effects = RaftEffects()
         raft.receive(.heartbeat(1, commit: 2), from: NodeInstance(NodeID(2)), effects: &effects)

@@ -21,12 +21,12 @@ struct SnapshotTests {
         #expect(bench.receive(.rejected(2, 5, hint: at(1, 4)), from: 2).appends(to: 2).count == 1)
         let answer = bench.receive(.rejected(2, 5, hint: at(1, 2)), from: 3)
         #expect(answer == [Outbound(3, Self.offer(2, after: at(1, 3)))])
-        // Once for each answer to a heartbeat, in case it was lost.
+        // The offer is repeated for each answer to a heartbeat, in case it was lost.
         #expect(try bench.propose().to(3).isEmpty)
         #expect(bench.receive(.beat(2), from: 3) == answer)
     }
 
-    @Test func oneThatNeedsNoneGoesOnWhereItIs() throws {
+    @Test func aFollowerThatNeedsNoSnapshotContinuesFromItsLog() throws {
         var bench = try cutLeader()
         bench.receive(.rejected(2, 5, hint: at(1, 2)), from: 3)
         let appends = bench.receive(.accepted(2, 3), from: 3).appends(to: 3)
@@ -34,8 +34,8 @@ struct SnapshotTests {
         #expect(appends.first?.entries.first?.index == LogIndex(4))
     }
 
-    /// It was on its way to being sent what has been cut since.
-    @Test func oneThatIsOvertakenByTheCutIsOfferedASnapshot() throws {
+    /// The follower was about to be sent entries that have since been cut.
+    @Test func aFollowerOvertakenByTheCutIsOfferedASnapshot() throws {
         var bench = try Bench(terms: [1, 1, 1, 1, 1], committed: 3, tailEntriesMax: 2)
         bench.lead()
         #expect(bench.receive(.rejected(2, 5, hint: at(1, 1)), from: 3).isEmpty)
@@ -61,18 +61,18 @@ struct SnapshotTests {
         #expect(effects.messages == [Outbound(2, .accepted(1, 2))])
     }
 
-    /// It has all that was cut, and only hasn't heard yet that it is committed.
-    @Test func aFollowerWhoseLogReachesTheLeadersNeedsNone() throws {
+    /// The follower has everything that was cut, but hasn't heard yet that it is committed.
+    @Test func aFollowerWhoseLogReachesTheLeadersNeedsNoSnapshot() throws {
         var bench = try Bench(terms: [1, 1, 1], committed: 1)
         let answer = bench.receive(Self.offer(1, after: at(1, 3)), from: 2)
         #expect(answer == [Outbound(2, .accepted(1, 3))])
-        // One that has another entry there does.
+        // A follower with a different entry there does need one.
         var other = try Bench(terms: [1, 1, 1], term: 2, committed: 1)
         #expect(other.receive(Self.offer(2, after: at(2, 3)), from: 2).isEmpty)
     }
 
     /// A deposed leader's offer comes late.
-    @Test func anOfferOfAnOldTermIsNotHeard() throws {
+    @Test func anOfferOfAnOldTermIsIgnored() throws {
         var bench = try Bench(terms: [1], term: 3)
         var effects = RaftEffects()
         bench.raft.receive(
@@ -81,13 +81,13 @@ struct SnapshotTests {
         #expect(bench.raft.leader == nil)
     }
 
-    @Test func aNodeGoesOnBehindItsSnapshot() throws {
+    @Test func aNodeContinuesAfterItsSnapshot() throws {
         var bench = try Bench(term: 5, committed: 40, base: at(4, 40))
         #expect(bench.raft.lastPosition == at(4, 40))
         let answer = bench.receive(.append(5, after: at(4, 40), [5], commit: 41), from: 2)
         #expect(answer.isEmpty)
         #expect(bench.sync().to(2) == [.accepted(5, 41)])
-        // What is below the snapshot was committed.
+        // Everything below the snapshot was committed.
         #expect(
             bench.receive(.append(5, after: at(4, 30), [4]), from: 2).to(2) == [.accepted(5, 41)])
     }

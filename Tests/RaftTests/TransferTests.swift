@@ -65,7 +65,7 @@ struct TransferTests {
         #expect(throws: TransferError.notLeader(leader: nil)) { try transfer(&follower, to: 2) }
     }
 
-    @Test func onlyTheOwnLeaderCanMakeANodeTakeOver() throws {
+    @Test func onlyItsOwnLeaderCanMakeANodeTakeOver() throws {
         var bench = try Bench(term: 2)
         bench.receive(.heartbeat(2), from: 2)
         bench.receive(.timeoutNow(term: 2), from: 3)
@@ -86,7 +86,7 @@ struct TransferTests {
     }
 
     /// hashicorp/raft 1.6.1: a write that was accepted just before must not be lost.
-    @Test func whatWasProposedBeforeATransferIsCommittedAfterIt() throws {
+    @Test func aProposalBeforeATransferIsCommittedAfterIt() throws {
         var cluster = RaftCluster(try VoterSets(voters: ids))
         cluster.elect(ids[0])
         let position = try cluster.propose(ids[0], [42])
@@ -99,7 +99,7 @@ struct TransferTests {
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func aTransferToADeadNodeCostsNoLeader() throws {
+    @Test func aTransferToADeadNodeKeepsTheLeader() throws {
         var cluster = RaftCluster(try VoterSets(voters: ids))
         cluster.elect(ids[0])
         cluster.crash(ids[2])

@@ -1,7 +1,7 @@
 @testable import SaleChecks
 
-/// Tries every order of events, one after the other, by the checker's rules but without any of its
-/// shortcuts: for histories of a few operations.
+/// Tries every order of events by the checker's rules, but without any of its shortcuts. It suits
+/// only histories of a few operations.
 struct BruteForceCheck {
     private struct Visit: Hashable {
         var state: Difference
@@ -9,7 +9,7 @@ struct BruteForceCheck {
     }
 
     private let problem: Problem
-    /// What is known of each hold, but for what only spares the checker some work.
+    /// The facts about each hold, except those that only save the checker work.
     private let facts: [HoldFacts]
     private var sale: SaleState
     private var visited: Set<Visit> = []
@@ -63,7 +63,7 @@ struct BruteForceCheck {
         }
     }
 
-    /// Lets something happen, goes on from there, and takes it back.
+    /// Applies an event, searches on from there, and undoes the event.
     private mutating func attempt(
         at time: Int64, _ event: (inout BruteForceCheck) -> Bool
     ) -> Bool {
@@ -81,7 +81,7 @@ struct BruteForceCheck {
 
     // MARK: events
 
-    /// The answer is true as things stand.
+    /// Whether the answer is true in the current state.
     private mutating func answer(_ number: Int) -> Bool {
         let step = problem.steps[number]
         guard step.isAnswered, showsSeatsAsTheyAre(step) else { return false }
@@ -92,7 +92,7 @@ struct BruteForceCheck {
         return true
     }
 
-    /// The request takes effect, and is answered by it unless it is a commit.
+    /// The request takes effect, which also answers it unless it is a commit.
     private mutating func act(_ number: Int, at time: Int64) -> Bool {
         let step = problem.steps[number]
         guard let hold = step.hold.map(Int.init), let effect = step.effect,

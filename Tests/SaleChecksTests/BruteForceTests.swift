@@ -14,14 +14,14 @@ import Testing
         return RandomSale(plan).history
     }
 
-    @Test(arguments: 0..<10) func whatASaleAnswersIsLinearizable(part: UInt64) {
+    @Test(arguments: 0..<10) func aCorrectSalesHistoryIsLinearizable(part: UInt64) {
         for seed in part * 100..<part * 100 + 100 {
             let history = Self.history(seed: seed, operationCount: 7)
             #expect(expectSameVerdict(history, seed), "seed \(seed)\n\(history)")
         }
     }
 
-    @Test(arguments: 0..<10) func anAlteredHistoryIsJudgedAlike(part: UInt64) {
+    @Test(arguments: 0..<10) func bothCheckersAgreeOnAnAlteredHistory(part: UInt64) {
         var badCount = 0
         for seed in part * 300..<part * 300 + 300 {
             let history = Self.history(seed: seed, operationCount: 5 + Int(seed % 3))

@@ -5,7 +5,7 @@ import Testing
 @Suite struct HistoryFileTests {
     private let header = #"{"history":"holdfast","version":1,"clock_tolerance_ms":0}"#
 
-    @Test func aFileMayComeInPieces() throws {
+    @Test func aHistoryFileCanBeReadInPieces() throws {
         let lines: [Lines.Line] = [
             .held("k", ["A", "B"], id: "h").at(0, 10), .dropped("h", ["A"], kept: ["B"]).at(20, 30),
             .refusedHold("l", ["B"], taken: ["B"], "held").at(40, 50),
@@ -41,7 +41,7 @@ import Testing
                 #"{"process":1,"call":9,"op":"release","outcome":"unknown"}"#,
             ], "line 3: hold_id is missing"
         ),
-    ]) func aFileThatIsNoHistoryIsRefusedWithItsLine(lines: [String], message: String) {
+    ]) func anInvalidHistoryFileIsRefusedWithItsLine(lines: [String], message: String) {
         let text = lines.map { ($0 == "-" ? header : $0) + "\n" }.joined()
         let error = #expect(throws: HistoryError.self) {
             try HistoryReader.history(Array(text.utf8))

@@ -1,9 +1,9 @@
 import SaleChecks
 import Testing
 
-/// Histories that must be refuted, each beside one that differs little and is good.
+/// Histories that must be refuted, each beside a similar one that is valid.
 @Suite struct KnownBadTests {
-    @Test func aStaleReadOfAHold() throws {
+    @Test func aStaleReadOfAHoldIsRefuted() throws {
         let story: [Lines.Line] = [
             .held("k", ["A"], id: "h").at(0, 10), .released("h").at(20, 30),
         ]
@@ -13,14 +13,14 @@ import Testing
         #expect(contradiction.reason.contains("the answer in line 4"))
     }
 
-    @Test func aStaleSeatMap() throws {
+    @Test func aStaleSeatMapIsRefuted() throws {
         let story: [Lines.Line] = [.held("k", ["A", "B"], id: "h").at(0, 10)]
         try expectLinearizable(story + [.map([("A", "available"), ("B", "available")]).at(5, 20)])
         _ = try expectContradiction(
             story + [.map([("A", "held"), ("B", "available")]).at(11, 20)], among: [0, 1])
     }
 
-    @Test func aMapThatShowsHalfOfAHold() throws {
+    @Test func aMapThatShowsHalfOfAHoldIsRefuted() throws {
         _ = try expectContradiction(
             [
                 .held("k", ["A", "B"], id: "h").at(0, 100),
@@ -28,17 +28,17 @@ import Testing
             ], among: [1])
     }
 
-    @Test func aLostUpdate() throws {
+    @Test func aLostUpdateIsRefuted() throws {
         let story: [Lines.Line] = [
             .held("k", ["A"], id: "h").at(0, 10), .extended("h", "x", until: 15_000).at(20, 30),
         ]
-        // The order was confirmed, and later nobody knows of it.
+        // The order was confirmed, and is later forgotten.
         _ = try expectContradiction(
             story + [
                 .confirmed("h", "c", order: "o").at(40, 50),
                 .held("l", ["A"], id: "i", expires: 10_060).at(60, 70),
             ], among: [2, 3])
-        // The extension was granted, and the seats are somebody else's before it is over.
+        // The extension was granted, but somebody else gets the seats before it is over.
         _ = try expectContradiction(
             story + [.held("l", ["A"], id: "i", expires: 24_000).at(14_000, 14_010)],
             among: [1, 2])
@@ -46,7 +46,7 @@ import Testing
             story + [.held("l", ["A"], id: "i", expires: 26_000).at(15_500, 16_000)])
     }
 
-    @Test func aDoubleBooking() throws {
+    @Test func aDoubleBookingIsRefuted() throws {
         let one: Lines.Line = .held("k", ["A", "B"], id: "h").at(0, 30)
         let other: Lines.Line = .held("l", ["B", "C"], id: "i").at(5, 25)
         _ = try expectContradiction([one, other], among: [0, 1])
@@ -56,7 +56,7 @@ import Testing
         try expectLinearizable([
             one, .refusedHold("l", ["B", "C"], taken: ["B"], "held").at(5, 25),
         ])
-        // Both were booked, whatever became of the first answers.
+        // Both were booked, whatever happened to the first answers.
         _ = try expectContradiction(
             [
                 one.at(0, 10), .confirmed("h", "c", order: "o").at(20, 30),
@@ -64,7 +64,7 @@ import Testing
             ], among: [1, 2])
     }
 
-    @Test func aResurrectedHold() throws {
+    @Test func aResurrectedHoldIsRefuted() throws {
         let story: [Lines.Line] = [.held("k", ["A"], id: "h").at(0, 10)]
         for end in ["released", "expired"] {
             _ = try expectContradiction(
@@ -82,14 +82,14 @@ import Testing
             ])
     }
 
-    @Test func anExpiryBeforeItsTime() throws {
+    @Test func anEarlyExpiryIsRefuted() throws {
         let story: [Lines.Line] = [.held("k", ["A"], id: "h").at(0, 10)]
         _ = try expectContradiction(
             story + [.read("h", "expired").at(9_000, 9_990)], among: [1])
         try expectLinearizable(story + [.read("h", "expired").at(9_000, 10_001)])
     }
 
-    @Test func aRetryThatWasAppliedTwice() throws {
+    @Test func aRetryThatWasAppliedTwiceIsRefuted() throws {
         let lost: Lines.Line = .lostHold("k", ["A"]).at(0, nil)
         // One key, two holds.
         _ = try expectContradiction(
@@ -97,7 +97,7 @@ import Testing
                 .held("k", ["A"], id: "h").at(0, 10), .released("h").at(20, 30),
                 .held("k", ["A"], id: "i").at(40, 50),
             ], among: [0, 2])
-        // One key that was said to have made its hold twice.
+        // Two answers say that the same key created its hold.
         _ = try expectContradiction(
             [.held("k", ["A"], id: "h").at(0, 10), .held("k", ["A"], id: "h").at(20, 30)],
             among: [0, 1])
@@ -116,7 +116,7 @@ import Testing
     }
 
     /// The log's clock may be off by the tolerance, either way.
-    @Test func aChangeAfterTheDeadline() throws {
+    @Test func aChangeAfterTheDeadlineIsRefuted() throws {
         let story: [Lines.Line] = [.held("k", ["A"], id: "h").at(0, 10)]
         let late: [Lines.Line] = [
             .released("h"), .refusedPurchase("h", "c", "payment_declined"),
@@ -127,7 +127,7 @@ import Testing
             _ = try expectContradiction(story + [change.at(10_001, 20_000)], among: [1])
             try expectLinearizable(story + [change.at(10_500, 20_000)], tolerance: 500)
         }
-        // What began in time may end late, and be asked for again.
+        // A call that began in time may end late, and may be retried.
         try expectLinearizable(
             story + [
                 .refusedPurchase("h", "c", "idempotency_in_progress").at(9_000, 9_010),
@@ -136,7 +136,7 @@ import Testing
             ])
     }
 
-    @Test func anOrderThatIsNotItsHolds() throws {
+    @Test func anOrderThatDiffersFromItsHoldIsRefuted() throws {
         let story: [Lines.Line] = [
             .held("k", ["A", "B"], id: "h").at(0, 10),
             .dropped("h", ["A"], kept: ["B"]).at(20, 30),
@@ -148,7 +148,7 @@ import Testing
         _ = try expectContradiction(story + [order(#""hold_id": "i""#)], among: [2])
         _ = try expectContradiction(story + [order(#""seat_ids": ["C"]"#)], among: [2])
         _ = try expectContradiction(story + [order(#""seat_ids": ["A", "B"]"#)], among: [1, 2])
-        // Nor has a hold one that is not booked.
+        // A read must not show an order for a hold that is still held either.
         _ = try expectContradiction(
             [
                 .held("k", ["A"], id: "h").at(0, 10),
@@ -156,7 +156,7 @@ import Testing
             ], among: [1])
     }
 
-    @Test func anOrderThatIsForgotten() throws {
+    @Test func aForgottenOrderIsRefuted() throws {
         let unknown = #""outcome": "refused", "answer": {"code": "not_found"}"#
         _ = try expectContradiction(
             [
@@ -165,7 +165,7 @@ import Testing
             ], among: [1, 2])
     }
 
-    @Test func aSeatThatWasNeverAskedFor() throws {
+    @Test func aSeatThatWasNeverRequestedIsRefuted() throws {
         _ = try expectContradiction(
             [
                 .held("k", ["A"], id: "h").at(0, 10),
@@ -173,7 +173,7 @@ import Testing
             ], among: [1])
     }
 
-    @Test func aCommitKeyThatPaysForTwoHolds() throws {
+    @Test func aCommitKeyThatPaysForTwoHoldsIsRefuted() throws {
         let story: [Lines.Line] = [
             .held("k", ["A"], id: "h").at(0, 10), .held("l", ["B"], id: "i").at(0, 10),
             .refusedPurchase("h", "c", "payment_declined").at(20, 30),
@@ -184,8 +184,8 @@ import Testing
             story + [.refusedPurchase("i", "c", "idempotency_key_reused").at(40, 50)])
     }
 
-    /// What can't be judged hides nothing but itself.
-    @Test func aDoubleBookingBesideAHoldWithTooManyKeys() throws {
+    /// A hold that can't be judged must not hide violations elsewhere.
+    @Test func aDoubleBookingIsRefutedBesideAHoldWithTooManyKeys() throws {
         let payments = (0...64).map { key in
             Lines.Line.refusedPurchase("i", "c\(key)", "payment_declined").at(20, 30)
         }
@@ -196,7 +196,7 @@ import Testing
             ] + payments, among: [0, 1])
     }
 
-    @Test func aRefusalOfFreeSeats() throws {
+    @Test func aRefusalOfFreeSeatsIsRefuted() throws {
         let refused: Lines.Line = .refusedHold("k", ["A", "B"], taken: ["A"], "held").at(20, 30)
         _ = try expectContradiction([refused], among: [0])
         _ = try expectContradiction(

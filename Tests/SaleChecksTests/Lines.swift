@@ -8,7 +8,7 @@ enum Lines {
     private static let start: Int64 = 1_795_305_600_000
 
     /// - Parameters:
-    ///   - lines: the fields of each operation, times and outcome apart; see `Line`.
+    ///   - lines: the fields of each operation, apart from times and outcome. See `Line`.
     ///   - tolerance: how far the log's clock may be off, in milliseconds.
     static func history(_ lines: [Line], tolerance: Int = 0) throws -> History {
         try HistoryReader.history(file(lines, tolerance: tolerance))
@@ -36,7 +36,7 @@ enum Lines {
 
     struct Line {
         var call: Int64
-        /// Nil: it never did.
+        /// Nil if the call never returned.
         var returned: Int64?
         var fields: String
 
@@ -61,7 +61,7 @@ extension Lines.Line {
                 """#)
     }
 
-    /// The answer to who is told that the hold was made, or that it is there already.
+    /// An answer that says that the hold was created, or that it already exists.
     static func held(
         _ key: String, _ seats: [String], id: String, expires: Int64 = 10_000,
         replayed: String = "false"
@@ -189,7 +189,7 @@ func expectLinearizable(
         sourceLocation: sourceLocation)
 }
 
-/// - Parameter lines: the places of those that contradict each other, from 0.
+/// - Parameter lines: the indices of the lines that contradict each other, from 0.
 func expectContradiction(
     _ lines: [Lines.Line], among named: Set<Int>,
     sourceLocation: SourceLocation = #_sourceLocation

@@ -3,12 +3,12 @@ import Primitives
 import RandomSales
 import Testing
 
-/// Calls that take long are concurrent with many others. The search must find where they belong
-/// without trying every order: the bystanders' holds alone can end in millions.
+/// Long calls are concurrent with many others. The search must place them without trying every
+/// order, because the bystanders' holds alone can end in millions of ways.
 @Suite struct LongCallTests {
     private let bystanders = (1...14).map { "B\($0)" }
 
-    /// They can lapse after a second, and nobody says whether they did, but a map at the end.
+    /// These holds can lapse after a second. Only a map at the end says whether they did.
     private var holdsOfBystanders: [Lines.Line] {
         bystanders.map { .held("k" + $0, [$0], id: "h" + $0, expires: 1_000).at(0, 10) }
     }
@@ -26,7 +26,7 @@ import Testing
         #expect(verdict.judgement == .linearizable, "\(verdict)")
     }
 
-    /// The map was made before the hold, and for that a lapsed one must have been written down.
+    /// The map was read before the hold was made, so a lapsed hold's expiry must come before it.
     @Test func aMapThatIsOvertakenByAHoldIsExplainedFirst() throws {
         try expectLinearizable(
             holdsOfBystanders + [
@@ -37,7 +37,7 @@ import Testing
             ], stepsMax: 10_000)
     }
 
-    /// The payment was declined before the release, which nothing but its answer tells.
+    /// The payment was declined before the release, which only its answer reveals.
     @Test func aPaymentThatIsOvertakenByAReleaseIsExplainedFirst() throws {
         try expectLinearizable(
             holdsOfBystanders + [
@@ -48,7 +48,7 @@ import Testing
             ], stepsMax: 10_000)
     }
 
-    /// That it was made nobody was told, and nothing shows it before the last answer of all.
+    /// The extension's answer was lost, and only the very last answer shows that it was made.
     @Test func anExtensionThatIsSeenAtTheEndWasMadeInTime() throws {
         let lostExtension = Lines.Line(
             call: 20, returned: nil,
@@ -66,8 +66,8 @@ import Testing
             ] + holdsOfBystanders + [map(free: "A").at(1_100, 1_175), read], stepsMax: 10_000)
     }
 
-    /// Who asks again is told what became of a commit that nobody had been told of.
-    @Test func aLostPaymentThatIsToldOfAfterTheReleaseWasDeclinedBefore() throws {
+    /// A retry reveals the outcome of a commit whose answer was lost.
+    @Test func aLostPaymentReportedAfterTheReleaseWasDeclinedBeforeIt() throws {
         let lostPurchase = Lines.Line(
             call: 20, returned: nil,
             fields: #""op": "commit", "hold_id": "h", "idempotency_key": "c", "outcome": "unknown""#
@@ -82,7 +82,7 @@ import Testing
             ], stepsMax: 10_000)
     }
 
-    /// What explains a history explains it as well when some calls took longer.
+    /// An order of events that explains a history still does if some calls took longer.
     @Test(arguments: 0..<20 as Range<UInt64>)
     func aHistoryOfLongerCallsIsLinearizableToo(seed: UInt64) {
         var plan = RandomSale.Plan(seed: seed, operationCount: 500)

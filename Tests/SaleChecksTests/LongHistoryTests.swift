@@ -17,7 +17,7 @@ import Testing
             RandomSale.Plan(seed: seed, operationCount: Self.operationCount)
         ).history
         var verdict: Verdict?
-        // Of the processor's time: what else the machine does is not the checker's fault.
+        // Measures processor time, because other load on the machine is not the checker's fault.
         let start = ProcessUsage.threadCPUNanoseconds()
         verdict = LinearizabilityCheck.judge(history)
         let time = Duration.nanoseconds(ProcessUsage.threadCPUNanoseconds() - start)

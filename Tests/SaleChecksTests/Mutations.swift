@@ -1,11 +1,11 @@
 @testable import SaleChecks
 import Primitives
 
-/// A history in which something is not as it was: often still linearizable, often not.
+/// Alters something in a history. The result may or may not still be linearizable.
 struct Mutation {
     private var random: PRNG
     private var seats: Set<String> = []
-    /// The hold of each key, and the order of each hold, as they are known.
+    /// The hold of each key, and the order of each hold, as far as they are known.
     private var holds: [String: String] = [:]
     private var orders: [String: String] = [:]
 

@@ -40,7 +40,7 @@ private struct AuditedShard {
     }
 }
 
-/// The audit sees what is wrong in rows, whoever made them.
+/// The audit detects invalid rows, whatever produced them.
 @Suite struct ShardAuditTests {
     fileprivate static let shard = ShardID(0)
 
@@ -121,33 +121,33 @@ private struct AuditedShard {
         #expect(Self.rules(changes) == [.oneClaimASeat])
     }
 
-    @Test func anEndedHoldHasNone() {
+    @Test func anEndedHoldHasNoSeats() {
         var changes = RowChanges()
         changes.seats = [Self.step(1, .held, version: 1, 1, to: .available, 0)]
         changes.holds = [Self.hold(1, seats: [0, 1], status: .released, endedAt: 5)]
         #expect(Self.rules(changes) == [.oneClaimASeat])
     }
 
-    @Test func noHoldLosesASeatUnknowingly() {
+    @Test func noSeatLeavesAHoldWithoutTheHoldChanging() {
         var changes = RowChanges()
         changes.seats = [Self.step(1, .held, version: 1, 1, to: .available, 0)]
         #expect(Self.rules(changes) == [.oneClaimASeat])
     }
 
-    @Test func rowsFollowOneAnother() {
+    @Test func aRowMustFollowFromThePreviousOne() {
         var changes = RowChanges()
         changes.seats = [Self.step(2, .available, version: 7, 0, to: .blocked, 0)]
         #expect(Self.rules(changes) == [.rowsFollow])
     }
 
-    @Test func aKeyHoldsOnce() {
+    @Test func aKeyCreatesOneHold() {
         var changes = RowChanges()
         changes.seats = [Self.step(2, .available, 0, to: .held, 2)]
         changes.holds = [Self.hold(2, seats: [2])]
         #expect(Self.rules(changes) == [.oneOutcomeAKey])
     }
 
-    @Test func nothingExpiresBeforeItsTime() {
+    @Test func noHoldExpiresEarly() {
         var changes = RowChanges()
         changes.seats = [0, 1].map { Self.step($0, .held, version: 1, 1, to: .available, 0) }
         changes.holds = [Self.hold(1, seats: [0, 1], status: .expired, endedAt: 999)]
@@ -156,8 +156,8 @@ private struct AuditedShard {
         #expect(Self.rules(changes, clock: 1_000) == [])
     }
 
-    /// Nor does one whose card was declined.
-    @Test func nothingExpiresBeforeItsTimeThoughItHasAnOrder() {
+    /// The hold's card was declined.
+    @Test func aHoldWithAFailedOrderDoesNotExpireEarly() {
         var audit = AuditedShard()
         var declined = RowChanges()
         declined.holds = [Self.hold(1, seats: [0, 1], order: 1)]
@@ -170,7 +170,7 @@ private struct AuditedShard {
         #expect(audit.take(expired, clock: 999) == [.expiryNotEarly])
     }
 
-    @Test func nothingComesOfAHoldAfterItsTime() {
+    @Test func noPaymentBeginsAfterAHoldsDeadline() {
         var changes = RowChanges()
         changes.seats = [0, 1].map { Self.step($0, .held, version: 1, 1, to: .paymentPending, 1) }
         changes.holds = [Self.hold(1, seats: [0, 1], status: .paymentPending, order: 1)]
@@ -180,7 +180,7 @@ private struct AuditedShard {
         #expect(Self.rules(changes, clock: 1_000) == [.endIsFinal])
     }
 
-    /// Locks the hold's seats for payment, then frees them on the provider's word on a payment.
+    /// Locks the hold's seats for payment, then frees them on the provider's report of a payment.
     private static func freeLockedSeats(_ number: UInt64?) -> Set<Violation.Rule> {
         var audit = AuditedShard()
         var locked = RowChanges()
@@ -202,10 +202,10 @@ private struct AuditedShard {
         return audit.take(freed, observed: [words].compactMap(\.self))
     }
 
-    @Test func onlyTheProvidersWordFreesLockedSeats() {
+    @Test func onlyAProvidersReportFreesLockedSeats() {
         #expect(Self.freeLockedSeats(1) == [])
         #expect(Self.freeLockedSeats(nil) == [.lockHolds])
-        // Its word on another one doesn't.
+        // A report about another payment doesn't.
         #expect(Self.freeLockedSeats(2) == [.lockHolds])
     }
 
@@ -222,7 +222,7 @@ private struct AuditedShard {
         return rules(changes)
     }
 
-    @Test func anOrderKeepsItsPriceOnce() {
+    @Test func anOrderIsPaidExactlyOnce() {
         let once = Self.payment(1, .succeeded)
         let twice = Self.payment(2, key: "q", .succeeded)
         #expect(Self.bookHold([once], []) == [])

@@ -2,9 +2,9 @@ import RandomSales
 import SaleChecks
 import Testing
 
-/// What was never answered may have happened at any time after its call, once, or never.
+/// An unanswered call may have taken effect once, at any time after it was made, or never.
 @Suite struct UnknownOutcomeTests {
-    @Test func aLostReleaseMayExplainAFreeSeatOrNot() throws {
+    @Test func aLostReleaseMayOrMayNotHaveFreedItsSeat() throws {
         let story: [Lines.Line] = [
             .held("k", ["A"], id: "h").at(0, 10), .lostRelease("h").at(20, nil),
         ]
@@ -17,7 +17,7 @@ import Testing
             ], among: [0, 2, 3])
     }
 
-    @Test func aLostHoldExplainsOneStayOnly() throws {
+    @Test func aLostHoldExplainsOnlyOneHeldPeriod() throws {
         let story: [Lines.Line] = [
             .lostHold("k", ["A"]).at(0, nil), .map([("A", "held")]).at(10, 20),
             .map([("A", "available")]).at(10_500, 10_600),
@@ -28,9 +28,9 @@ import Testing
         #expect(verdict.judgement != .linearizable)
     }
 
-    /// The shape of what a full disk's history once was accused for: the map was read while a later
-    /// hold was made, before it, and for that a lapsed hold must have been written down first.
-    @Test func aMapThatIsOvertakenByTheHoldItDoesNotShow() throws {
+    /// The checker once wrongly refuted such a history from a full disk. The map was read during a
+    /// later hold but took effect before it, so a lapsed hold's expiry must come first.
+    @Test func aMapMayBeOvertakenByAHoldThatItDoesNotShow() throws {
         try expectLinearizable([
             .held("k", ["A"], id: "h", expires: 1_000).at(0, 10),
             .map([("A", "held"), ("B", "available")]).at(1_190, 1_218),
@@ -40,7 +40,7 @@ import Testing
         ])
     }
 
-    /// Made while the log's clock was behind, and lapsed when it was ahead.
+    /// The hold was made while the log's clock was behind, and lapsed when it was ahead.
     @Test func aLostHoldMayBeShorterByTwiceTheTolerance() throws {
         try expectLinearizable(
             [
@@ -58,8 +58,8 @@ import Testing
         ])
     }
 
-    /// An empty list of seats is refused, whatever the hold.
-    @Test func aRefusedAmendmentMayBeRefusedForItself() throws {
+    /// An empty list of seats is refused, whatever the hold's state.
+    @Test func anAmendmentMayBeRefusedForItsOwnFields() throws {
         let hold: Lines.Line = .held("k", ["A"], id: "h").at(0, 10)
         let longer = #""extend_seconds": 5"#
         let nothing = #", "release_seat_ids": []"#
@@ -68,8 +68,8 @@ import Testing
             [hold, .refusedAmendment("h", longer).at(20, 30)], among: [1])
     }
 
-    /// One payment is open while another one, late, books the hold, whose order is then cancelled.
-    @Test func anOpenPaymentMayBeDeclinedAfterItsOrdersEnd() throws {
+    /// One payment is open while a late one books the hold, whose order is then cancelled.
+    @Test func anOpenPaymentMayBeDeclinedAfterItsOrderEnds() throws {
         try expectLinearizable([
             .held("k", ["A"], id: "h").at(0, 10),
             .refusedPurchase("h", "c", "payment_declined").at(20, 30),
@@ -80,8 +80,8 @@ import Testing
         ])
     }
 
-    /// Sixty-four keys of a hold are followed; those that nobody received don't count.
-    @Test func attemptsThatReachedNobodyAreNotFollowed() throws {
+    /// The checker tracks 64 keys per hold. Keys that no node received don't count.
+    @Test func attemptsThatReachedNobodyAreNotTracked() throws {
         let story: [Lines.Line] = [.held("k", ["A"], id: "h").at(0, 10)]
         func payments(_ line: (Int) -> Lines.Line) -> [Lines.Line] {
             (1...65).map { line($0).at(Int64($0) * 20, Int64($0) * 20 + 10) }
@@ -97,7 +97,7 @@ import Testing
         }
     }
 
-    @Test func givingUpIsNoVerdict() throws {
+    @Test func runningOutOfStepsIsUndecided() throws {
         let good = RandomSale(
             RandomSale.Plan(seed: 1, operationCount: 500)
         ).history

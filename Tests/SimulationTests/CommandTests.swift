@@ -20,7 +20,7 @@ import Testing
         #expect(Self.hash(try SimulationProcess.run(arguments + ["--jobs", "2"])) == hash)
     }
 
-    @Test func aBrokenPromiseSaysHowToSeeItAgain() throws {
+    @Test func aViolationSaysHowToReproduceIt() throws {
         let plan = "at 500 rot 1; at 600 rot 2; at 900 kill 1 for 100; at 900 kill 2 for 100"
         let result = try SimulationProcess.run([
             "run", "1", "--span", "1500", "--plan", plan, "--commit", "abc123",
@@ -43,7 +43,7 @@ import Testing
         #expect(result.output.contains("rot"))
     }
 
-    @Test func aPlanIsPrintedAsItIsRead() throws {
+    @Test func aPrintedPlanCanBeReadBack() throws {
         let printed = try SimulationProcess.run(["plan", "7"])
         #expect(printed.exitCode == 0)
         let file = FileManager.default.temporaryDirectory
@@ -57,7 +57,7 @@ import Testing
         #expect(Self.hash(own) == Self.hash(replaced))
     }
 
-    @Test func aTraceComesOutWhole() throws {
+    @Test func aTraceIsPrintedCompletely() throws {
         let result = try SimulationProcess.run(["run", "2", "--span", "2000", "--trace-json"])
         #expect(result.exitCode == 0)
         let lines = result.output.split(separator: "\n")
@@ -65,7 +65,7 @@ import Testing
         #expect(lines.allSatisfy { $0.hasPrefix("{") && $0.hasSuffix("}") })
     }
 
-    @Test func speedIsMeasuredInAsManyProcessesAsOneLikes() throws {
+    @Test func speedCanBeMeasuredInSeveralProcesses() throws {
         let result = try SimulationProcess.run(["speed", "--span", "2000", "--jobs", "2"])
         #expect(result.exitCode == 0)
         #expect(result.output.hasPrefix("2 seeds, 0 failed, "), "\(result)")
@@ -85,7 +85,7 @@ import Testing
         ["run", "1", "--seeds", "2", "--column"], ["run", "--calm", "--plan", "at 5 kill 1"],
         ["shrink", "1", "--seeds", "2"], ["mutants", "none"], ["run", "--minutes", "0"],
     ])
-    func whatIsNotUnderstoodIsRefused(_ arguments: [String]) throws {
+    func invalidArgumentsAreRefused(_ arguments: [String]) throws {
         let result = try SimulationProcess.run(arguments)
         #expect(result.exitCode == 2)
         #expect(result.errors.contains("--help"))

@@ -2,7 +2,7 @@ import Primitives
 import Simulation
 import Testing
 
-/// A plan is a value: what is printed can be read back.
+/// A plan is a value, and its printed form can be read back.
 @Suite struct FaultPlanTests {
     @Test func everyDrawnPlanReadsBackAsItself() throws {
         for seed in 0..<200 as Range<UInt64> {
@@ -38,7 +38,7 @@ import Testing
         #expect(plans.allSatisfy { (try? FaultPlan(parsing: $0)).map { "\($0)" } == $0 })
     }
 
-    /// What remains can do without them.
+    /// The remaining nodes can do without them.
     @Test func onlyAMinoritysDisksAreDamaged() {
         for seed in 0..<200 as Range<UInt64> {
             var random = PRNG(seed: seed)
@@ -68,7 +68,7 @@ import Testing
         "at 5 rot leader", "at 5 split", "at 5 split 1,|2", "at 5 flap 1|2 every 0",
         "at 5 oneway 1", "at 5 power 1 operation x", "at 5 kill 1 for", "at 5 transfer now",
     ])
-    func otherWordsAreRefused(_ words: String) {
+    func anInvalidPlanIsRefused(_ words: String) {
         #expect(throws: FaultPlanError.self) { try FaultPlan(parsing: words) }
     }
 }

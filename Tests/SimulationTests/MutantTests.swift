@@ -3,15 +3,15 @@
     import Primitives
     import Testing
 
-    /// Every planted bug is caught, by a seed that does it quickly. When a change of the program
-    /// has moved what a seed does, one of the next seeds may catch it; when none does,
+    /// Every planted bug is caught, by a seed that does it quickly. If a change to the program
+    /// alters what a seed does, one of the next seeds may catch the bug. If none does,
     /// `holdfast-sim mutants NAME` finds another.
     @Suite struct MutantTests {
-        /// Where to look for it.
+        /// Where to look for a planted bug.
         struct Regression: Sendable, CustomTestStringConvertible {
             var mutant: Mutant
             var seed: UInt64
-            /// Of the sale, in milliseconds; nil for what the seed draws.
+            /// The length of the sale in milliseconds, or nil to let the seed draw it.
             var span: Int?
             var testDescription: String { mutant.rawValue }
         }
@@ -97,7 +97,7 @@
         }
 
         @Test(arguments: regressions)
-        func itIsCaught(_ regression: Regression) throws {
+        func everyPlantedBugIsCaught(_ regression: Regression) throws {
             var arguments = [
                 "mutants", regression.mutant.rawValue, "\(regression.seed)", "--seeds",
                 "\(Self.seedsMax)",
@@ -116,7 +116,7 @@
             #expect(result.exitCode == 0, "\(result)")
         }
 
-        @Test func theProductCarriesNone() {
+        @Test func theProductHasNoPlantedBug() {
             for mutant in Mutant.allCases { #expect(!mutant.isPlanted) }
         }
     }

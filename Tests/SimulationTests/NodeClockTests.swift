@@ -33,7 +33,7 @@ import Testing
     func twoPercentOfDriftDoNoHarm(_ ppm: Int) {
         var run = Self.run(.clockDrift(.node(NodeID(1)), ppm: ppm))
         #expect(run.run().violations == [])
-        // Set right at the end.
+        // The clock is set right at the end.
         let skew = run.cluster.wall(NodeID(1)) - run.cluster.wall(NodeID(2))
         #expect(abs(skew.rawValue) <= 1)
     }

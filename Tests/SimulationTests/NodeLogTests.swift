@@ -6,7 +6,7 @@ import Simulation
 import Testing
 import Storage
 
-/// What a simulated node's log lives through: the real log, on a disk that misbehaves.
+/// The faults that a simulated node's log survives. It is the real log, on a disk that misbehaves.
 @Suite struct NodeLogTests {
     private static func cluster(_ seed: UInt64 = 1) -> (NodeCluster, NodeSale) {
         var cluster = NodeCluster(nodes: 3, seed: seed)
@@ -15,7 +15,7 @@ import Storage
     }
 
     @Test(arguments: [NodeLog.Ending.killed, .powerLost])
-    func whatWasSyncedIsThereAfterAnyEnd(_ ending: NodeLog.Ending) {
+    func syncedEntriesSurviveAnyCrash(_ ending: NodeLog.Ending) {
         for seed in 1...10 as ClosedRange<UInt64> {
             var (cluster, sale) = Self.cluster(seed)
             for number in 0..<10 {
@@ -51,9 +51,9 @@ import Storage
         #expect(cluster.safety.violations == [])
     }
 
-    /// What a failed sync left in the page cache is clean for the kernel: the next process reads
-    /// it, acknowledges it, and must have written it again before the power fails.
-    @Test func whatAFailedSyncLeftReadableIsNotAcknowledgedUnwritten() throws {
+    /// The kernel considers the pages of a failed sync clean. The next process reads them and
+    /// acknowledges them, so it must have rewritten them before the power fails.
+    @Test func dataLeftByAFailedSyncIsRewrittenBeforeItIsAcknowledged() throws {
         var starts = 0
         for seed in 1...10 as ClosedRange<UInt64> {
             var scenario = Scenario(seed: seed)

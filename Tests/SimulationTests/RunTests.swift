@@ -7,7 +7,7 @@ import Testing
 /// Whole runs. Thousands of seeds are run by the program in an optimised build; these few show
 /// that the tests' build agrees.
 @Suite struct RunTests {
-    /// A seed's scenario, shortened: a step costs much in an unoptimised build.
+    /// A seed's scenario, shortened because steps are slow in an unoptimised build.
     private static func scenario(_ seed: UInt64) -> Scenario {
         var scenario = Scenario(seed: seed)
         scenario.span = .seconds(4)
@@ -60,7 +60,7 @@ import Testing
         #expect(Set(hashes).count == 5)
     }
 
-    @Test func aCalmClusterServesWhatItIsAsked() {
+    @Test func aCalmClusterServesItsRequests() {
         var run = SimulationRun(.calm(seed: 1, span: .seconds(5)))
         let report = run.run()
         #expect(report.violations == [])
@@ -69,7 +69,7 @@ import Testing
         #expect(200...300 ~= report.served)
     }
 
-    /// Seed 2566: a failure that no operation had met outlived its plan and ended the leader.
+    /// Seed 2566: a fault that no operation had hit outlived its plan and killed the leader.
     @Test func aFaultThatHitsNothingEndsWithItsPlan() throws {
         var scenario = Scenario(seed: 2_566)
         scenario.plan = try FaultPlan(parsing: "at 10973 faildisk leader for 5603")
@@ -85,7 +85,7 @@ import Testing
         }
     }
 
-    /// Seed 1682: whoever asks while leadership is handed over is told to ask again.
+    /// Seed 1682: a client that asks during a leadership transfer is told to retry.
     @Test func aTransferThatIsTheLastFaultIsWaitedFor() {
         for node in 1...3 as ClosedRange<UInt16> {
             var scenario = Self.scenario(1)
@@ -104,15 +104,15 @@ import Testing
         }
     }
 
-    /// A sync that a slow disk began before the faults ended costs its leader the term, and the
-    /// last client must ask again; and a machine that loses power while its log is idle is gone.
+    /// A sync that a slow disk began before the faults ended costs its leader the term, so the last
+    /// client must retry. Also, a machine that loses power while its log is idle is gone.
     @Test(arguments: [1_555_200_000_021_862, 1_555_200_000_033_725] as [UInt64])
-    func whatFaultsLeaveBehindIsNoRefusal(_ seed: UInt64) {
+    func theAftermathOfFaultsIsNotTakenForARefusal(_ seed: UInt64) {
         var run = SimulationRun(Scenario(seed: seed))
         #expect(run.run().violations == [])
     }
 
-    /// A majority that stays down can't come to agree, and the report says so.
+    /// A cluster whose majority stays down can't converge, and the report says so.
     @Test func aClusterThatCanNotAgreeIsReported() {
         var scenario = Self.scenario(1)
         scenario.nodes = 3

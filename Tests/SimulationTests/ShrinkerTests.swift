@@ -3,8 +3,8 @@ import SaleChecks
 import Simulation
 import Testing
 
-/// The smallest plan that still fails is found without running anything here: what fails is said
-/// by the test.
+/// The shrinker finds the smallest plan that still fails. No simulation runs here, because the test
+/// decides what fails.
 @Suite struct ShrinkerTests {
     private static func scenario(faults: Int) -> Scenario {
         var scenario = Scenario(seed: 1)
@@ -22,7 +22,7 @@ import Testing
         scenario.plan.faults.contains { $0.fault == .loss(permille: permille) }
     }
 
-    @Test func whatTheFailureCanDoWithoutIsLeftOut() throws {
+    @Test func faultsThatTheFailureDoesNotNeedAreRemoved() throws {
         var shrinker = try #require(
             Shrinker(Self.scenario(faults: 30)) { scenario in
                 Self.has(scenario, 3) && Self.has(scenario, 17)
@@ -44,8 +44,8 @@ import Testing
         #expect(shrinker.smallest.span <= Milliseconds(500))
     }
 
-    /// Another broken promise is another story.
-    @Test func theRuleStaysTheSame() throws {
+    /// A violation of another rule is a different bug.
+    @Test func shrinkingKeepsTheViolatedRule() throws {
         var shrinker = try #require(
             Shrinker(Self.scenario(faults: 10)) { scenario in
                 Self.has(scenario, 5)

@@ -3,7 +3,7 @@ import Primitives
 import Simulation
 import Testing
 
-/// What a run prints of each transition.
+/// The lines that a run prints for each transition.
 @Suite struct TraceTests {
     private static func lines(_ form: NodeTrace.Form) -> [String] {
         var scenario = Scenario.calm(seed: 1, span: .seconds(2))

@@ -1,20 +1,20 @@
 import HTTPProtocol
 import ProviderStandIns
 
-/// Holds values against the schemas of one OpenAPI document, as far as Stripe's use them.
+/// Validates values against an OpenAPI document's schemas, with the features that Stripe uses.
 struct SchemaCheck {
     /// How values are written.
     enum Notation {
-        /// Every leaf is text, and what is not described is refused, as Stripe does it.
+        /// Every leaf is text, and anything undescribed is refused, as at Stripe.
         case form
-        /// As JSON: there may be more than the schema has.
+        /// JSON, which may have more fields than the schema.
         case json
     }
 
     let document: JSONValue
     let notation: Notation
 
-    /// What is wrong with the value, each with its place.
+    /// The value's faults, each with its path.
     func findings(_ value: JSONValue, _ schema: JSONValue, at place: String) -> [String] {
         if let reference = schema["$ref"]?.text {
             let name = reference.split(separator: "/").last.map(String.init) ?? ""

@@ -4,15 +4,15 @@ import Primitives
 import ProviderStandIns
 import SystemIO
 
-/// Stripe's own description of its API, as a judge of requests and answers
-/// (github.com/stripe/openapi). Tests check with it every request that they or an adapter make.
+/// Validates requests and answers against Stripe's own description of its API
+/// (github.com/stripe/openapi). Tests use it to check every request that they or an adapter make.
 package struct StripeDescription: Sendable {
     private let documents: [JSONValue]
 
-    /// From OpenAPI documents; an operation is looked for in the first one that has its path.
+    /// Takes OpenAPI documents. An operation is looked up in the first one that has its path.
     package init(_ documents: [JSONValue]) { self.documents = documents }
 
-    /// The one that lies beside the stand-ins' tests.
+    /// The description that is stored beside the stand-ins' tests.
     package static func ofTheTests() throws -> StripeDescription {
         let root = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(3)
         let folder = "\(root.joined(separator: "/"))/Tests/ProviderStandInsTests"
@@ -22,7 +22,7 @@ package struct StripeDescription: Sendable {
             })
     }
 
-    /// What the description does not allow in a request; empty when all is well.
+    /// The ways in which a request violates the description. Empty if it is valid.
     package func findings(in request: WebRequest) -> [String] {
         guard let found = operation(of: request) else {
             return ["there is no \(request.method) \(request.target)"]
@@ -40,7 +40,7 @@ package struct StripeDescription: Sendable {
         }
     }
 
-    /// What the description does not allow in the answer to a request.
+    /// The ways in which the answer to a request violates the description.
     package func findings(in answer: WebResponse, to request: WebRequest) -> [String] {
         guard let found = operation(of: request), let body = try? JSONValue(parsing: answer.body)
         else { return ["there is no answer that can be judged"] }
@@ -92,7 +92,7 @@ package struct StripeDescription: Sendable {
         for document in documents {
             guard case .object(let paths)? = document["paths"] else { continue }
             let fitting = paths.filter { Self.fits(path, $0.key) }
-            // A path that is written out goes before one with a place for an id.
+            // A literal path takes precedence over one with a placeholder for an id.
             guard let found = fitting.first(where: { !$0.key.contains("{") }) ?? fitting.first,
                 let operation = found.value[request.method.lowercased()]
             else { continue }

@@ -4,13 +4,13 @@ import Testing
 
 @testable import SystemIO
 
-/// A body on its way from one thread to another.
+/// A pipe carries a body from one thread to another.
 struct BytePipeTests {
     private func pipe(bytesMax: Int = 4) throws -> BytePipe {
         try BytePipe(bytesMax: bytesMax, receiver: try Wakeup())
     }
 
-    @Test func givesWhatWasSentInOrderAndThenItsEnd() throws {
+    @Test func aPipeDeliversInOrderAndThenEnds() throws {
         let pipe = try pipe()
         #expect(pipe.next() == .nothing)
         #expect(pipe.send([1, 2]))
@@ -24,7 +24,7 @@ struct BytePipeTests {
     }
 
     /// A sender never has more than the limit and one chunk waiting, however slow the receiver is.
-    @Test func keepsTheSenderBackWhileItIsFull() throws {
+    @Test func aFullPipeBlocksTheSender() throws {
         let pipe = try pipe(bytesMax: 100)
         let sent = Atomic(0)
         let sender = try Thread.start(name: "sender") {
@@ -52,11 +52,11 @@ struct BytePipeTests {
         }
     }
 
-    @Test func tellsASenderThatNobodyListens() throws {
+    @Test func aSenderLearnsThatThePipeWasAbandoned() throws {
         let pipe = try pipe()
         let answer = Mutex<[Bool]>([])
         let sender = try Thread.start(name: "sender") {
-            // Waits for room after the second one.
+            // Waits for room after the second send.
             for _ in 0..<3 {
                 let isTaken = pipe.send([1, 2, 3])
                 answer.withLock { $0.append(isTaken) }
@@ -71,7 +71,7 @@ struct BytePipeTests {
         #expect(!pipe.finish())
     }
 
-    @Test func tellsAReceiverThatTheRestIsMissing() throws {
+    @Test func aReceiverLearnsThatTheSenderFailed() throws {
         let pipe = try pipe()
         #expect(pipe.send([1]))
         pipe.fail()

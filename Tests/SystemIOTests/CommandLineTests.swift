@@ -1,13 +1,13 @@
 import SystemIO
 import Testing
 
-/// What all programs take and refuse on their command lines.
+/// The command lines that all programs accept and refuse.
 struct CommandLineTests {
     private static let syntax = CommandSyntax(
         words: ["FILE", "[SEAT…]"], options: ["--name", "--count"], repeatable: ["--node"],
         flags: ["--json"])
 
-    /// What was understood, in one line.
+    /// The parsed arguments, in one line.
     private static func read(_ line: [String]) -> String {
         do throws(UsageError) {
             let words = try CommandWords(line, syntax)
@@ -27,7 +27,7 @@ struct CommandLineTests {
         arguments: [
             (["f"], "f"),
             (["f", "A-1", "A-2"], "f A-1 A-2"),
-            // Options stand anywhere, and have their values behind a blank or an equals sign.
+            // Options may appear anywhere, with their values after a blank or an equals sign.
             (["--name", "n", "f", "--json", "A-1"], "f A-1 name=n json"),
             (["f", "--name=a=b", "--count=3"], "f name=a=b count=3"),
             (["f", "--name", "-x"], "f name=-x"),
@@ -51,11 +51,11 @@ struct CommandLineTests {
             (["f", "--count", "10"], "--count: must be a whole number, 1…9, not '10'"),
             (["f", "--count", "many"], "--count: must be a whole number, 1…9, not 'many'"),
         ])
-    func aLineIsUnderstoodOrTheFaultIsNamed(_ line: [String], _ result: String) {
+    func aCommandLineIsParsedOrItsErrorIsNamed(_ line: [String], _ result: String) {
         #expect(Self.read(line) == result)
     }
 
-    @Test func aWordTooManyIsNamed() {
+    @Test func anExtraArgumentIsNamed() {
         #expect(throws: UsageError("x: unknown argument")) {
             try CommandWords(["--json", "x"], CommandSyntax(flags: ["--json"]))
         }

@@ -21,7 +21,7 @@ import Testing
         }
     }
 
-    /// Who only reads keeps a node out, but no other reader, and does not sign.
+    /// A reader locks out a node but not other readers, and does not record its process id.
     @Test func aDirectoryIsReadByManyOrLockedByOne() throws {
         try withTemporaryDirectory { directory in
             func share(_ meanwhile: () throws -> Void) throws {
@@ -34,7 +34,7 @@ import Testing
                 try meanwhile()
                 _ = consume lock
             }
-            // Where no node ever was there is nothing to lock, and nothing is made.
+            // If no node ever ran here, there is nothing to lock, and nothing is created.
             try share {}
             #expect(access("\(directory)/lock", F_OK) != 0)
             try hold {
@@ -48,7 +48,7 @@ import Testing
         }
     }
 
-    @Test func aMissingDirectoryIsAnErrorOfTheDisk() {
+    @Test func aMissingDirectoryIsADiskError() {
         let path = "/nonexistent/lock"
         let error = DiskError(operation: "open", path: path, errno: ENOENT)
         #expect(throws: DirectoryLockError.disk(error)) {

@@ -61,12 +61,12 @@ import Testing
         #expect(loop.registrationCount == 0)
     }
 
-    @Test func anEventReceivedForAnotherIsDroppedWhenItDeregistersThatOne() throws {
+    @Test func aPendingEventIsDroppedIfAnotherHandlerDeregistersIt() throws {
         let loop = try makeLoop()
         let pairs = (try DescriptorPair(), try DescriptorPair())
         var registrations: [Registration] = []
         var calls = 0
-        // Whichever is called first silences both.
+        // The handler that is called first deregisters both.
         func handle(_ readiness: Readiness) {
             calls += 1
             for registration in registrations { loop.deregister(registration) }
@@ -146,7 +146,7 @@ import Testing
         #expect(SystemClock.monotonicNow().milliseconds(since: start) >= Milliseconds(19))
     }
 
-    /// Both clocks: a handler that takes long must not see one ahead of the other.
+    /// This holds for both clocks, so that a slow handler never sees one ahead of the other.
     @Test func timeStandsStillDuringATurnAndAdvancesBetweenTurns() throws {
         let clock = ManualClock()
         let loop = try makeLoop(.manual(clock))

@@ -14,7 +14,7 @@ import Testing
         }
     }
 
-    @Test func noMoreIsFreeThanThereIs() throws {
+    @Test func freeSpaceNeverExceedsTheSize() throws {
         let size = try FileSystem.sizeBytes(at: "/")
         let free = try FileSystem.freeBytes(at: "/")
         #expect(size > 0 && free <= size)

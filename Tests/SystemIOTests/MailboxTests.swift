@@ -63,7 +63,7 @@ import Testing
         #expect(batch.isEmpty)
     }
 
-    @Test func whoDrainsIsToldThatNoMoreWillCome() throws {
+    @Test func drainingReportsThatTheMailboxIsClosed() throws {
         let mailbox = Mailbox<Int>(capacity: 3, wakeup: try Wakeup())
         var batch: [Int] = []
         #expect(mailbox.drain(into: &batch) == .open)
@@ -115,7 +115,7 @@ import Testing
         #expect(outcome.withLock { $0 } == .messages)
     }
 
-    /// Four senders against a worker that takes batches: nothing is lost, doubled or out of a
+    /// Four senders and a worker that takes batches. Nothing is lost, duplicated or out of a
     /// sender's order, though the mailbox is often full and the worker often asleep.
     @Test func nothingIsLostBetweenThreads() throws {
         struct Message: Sendable {

@@ -95,7 +95,7 @@ import Testing
         #expect(try receiveBytes(1, from: connection.server) == [6])
     }
 
-    @Test func aBrokenConnectionIsAnErrorAndNoSignal() throws {
+    @Test func aBrokenConnectionThrowsAndRaisesNoSignal() throws {
         let pair = try DescriptorPair()
         let near = StreamSocket(Descriptor(owning: dup(pair.near.rawValue)))
         #expect(shutdown(pair.near.rawValue, Int32(SHUT_RDWR)) == 0)

@@ -4,7 +4,7 @@ import SystemIO
 import Testing
 
 @Suite struct PosixDiskTests {
-    @Test func whatIsWrittenIsReadBack() throws {
+    @Test func writtenBytesAreReadBack() throws {
         try withTemporaryDirectory { directory in
             var disk = PosixDisk()
             let path = "\(directory)/a"
@@ -76,7 +76,7 @@ import Testing
         }
     }
 
-    @Test func directoriesAreMadeWithTheirParentsAndOnceIsEnough() throws {
+    @Test func makingADirectoryMakesItsParentsAndCanBeRepeated() throws {
         try withTemporaryDirectory { directory in
             var disk = PosixDisk()
             for path in ["\(directory)/a/b/c", "\(directory)/a/b/c", "\(directory)/d/e/"] {
@@ -124,7 +124,7 @@ import Testing
     }
 
     /// `/dev/full` refuses every write for lack of space (full(4)).
-    @Test func aFullDiskIsAnErrorOfWriting() throws {
+    @Test func aFullDiskIsAWriteError() throws {
         var disk = PosixDisk()
         let file = try disk.open("/dev/full", mode: .existing)
         let error = DiskError(operation: "pwrite", path: "/dev/full", errno: ENOSPC, bytes: 1)
@@ -137,7 +137,7 @@ import Testing
         disk.close(file)
     }
 
-    @Test func aClosedFileEndsTheProcess() async {
+    @Test func closingAFileTwiceEndsTheProcess() async {
         await #expect(processExitsWith: .failure) {
             var disk = PosixDisk()
             let file = try disk.open("/dev/null", mode: .existing)

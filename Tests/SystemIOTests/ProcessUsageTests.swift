@@ -9,14 +9,14 @@ import Testing
         #expect(ProcessUsage.processCPUNanoseconds() >= 1_000_000)
     }
 
-    @Test func theDescriptorLimitIsRaisedToTheMost() throws {
+    @Test func theDescriptorLimitIsRaisedToItsMaximum() throws {
         let limit = try ProcessUsage.raiseDescriptorLimit()
         #expect(limit >= 256)
         #expect(try ProcessUsage.raiseDescriptorLimit() == limit)
         #expect(try ProcessUsage.descriptorsMax() == limit)
     }
 
-    /// Other tests have some open, too.
+    /// Other tests have descriptors open too.
     @Test func openDescriptorsAreCounted() throws {
         let opened = (0..<2_000).map { _ in open("/dev/null", O_RDONLY) }
         let count = try #require(ProcessUsage.openDescriptors())

@@ -14,7 +14,7 @@ import Testing
 
     @Test func everyByteOfABufferIsDrawn() {
         #expect(SecureRandom.bytes(count: 0) == [])
-        // Drawn thirty times, each place has been other than zero: a miss has odds of 2^-240.
+        // After thirty draws each byte has been nonzero. The odds against that are 2^-240.
         var union = [UInt8](repeating: 0, count: 1_000)
         for _ in 0..<30 {
             for (place, byte) in SecureRandom.bytes(count: 1_000).enumerated() {

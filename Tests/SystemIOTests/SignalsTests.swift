@@ -42,7 +42,7 @@ import Testing
     }
 }
 
-/// As the kernel tells of the calling thread: `SigBlk` in proc(5).
+/// Reads the calling thread's mask from the kernel: `SigBlk` in proc(5).
 private func isBlockedHere(_ signal: StopSignal) -> Bool {
     let status = (try? readFile("/proc/thread-self/status")) ?? []
     let line = String(decoding: status, as: UTF8.self).split(separator: "\n")

@@ -24,7 +24,7 @@ import Testing
         ("[::ffff:127.0.0.1]:1", true), ("0.0.0.0:1", false), ("[::]:1", false),
         ("10.0.0.1:1", false), ("[::ffff:10.0.0.1]:1", false), ("[fe80::1]:1", false),
     ])
-    func aLoopbackAddressIsThisMachines(_ text: String, _ isLoopback: Bool) {
+    func loopbackAddressesAreRecognised(_ text: String, _ isLoopback: Bool) {
         #expect(SocketAddress(text)?.isLoopback == isLoopback)
     }
 
@@ -32,7 +32,7 @@ import Testing
         "", ":", ":80", "127.0.0.1", "127.0.0.1:", "127.0.0.1:65536", "127.0.0.1:+80",
         "127.0.0.1:-1", "127.0.0.1: 80", "::1:80",
     ])
-    func anythingElseIsMalformed(_ text: String) {
+    func malformedAddressesAreRefused(_ text: String) {
         #expect(SocketAddress(text) == nil)
         #expect(throws: AddressError.malformed(text)) { try SocketAddress.resolve(text) }
     }

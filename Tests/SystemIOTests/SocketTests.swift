@@ -20,7 +20,7 @@ import Testing
         #expect(listener.descriptor.rawValue >= 0)
     }
 
-    /// Siblings share their port among themselves, and still with nobody else.
+    /// Siblings share their port with each other, but with no other socket.
     @Test func siblingsShareTheConnectionsOfOnePort() throws {
         let first = try ListeningSocket(at: .loopback)
         let second = try first.sibling()
@@ -43,11 +43,11 @@ import Testing
             }
         }
         #expect(counts.reduce(0, +) == 60)
-        // That one of three gets none of sixty happens once in ten thousand million times.
+        // The odds that one of three gets none of sixty are one in ten billion.
         #expect(counts.allSatisfy { $0 > 0 }, "\(counts)")
     }
 
-    /// A phone that loses its network says nothing: only the kernel can tell.
+    /// A phone that loses its network sends nothing, so only the kernel can detect it.
     @Test func anAcceptedConnectionEndsWhenItsClientIsGone() throws {
         let listener = try ListeningSocket(at: .loopback)
         let client = try StreamSocket.connect(to: listener.address)
@@ -66,13 +66,13 @@ import Testing
         #expect(option(SOL_SOCKET, SO_KEEPALIVE) == 1)
         #expect(1...60 ~= option(tcp, TCP_KEEPIDLE) && 1...60 ~= option(tcp, TCP_KEEPINTVL))
         #expect(1_000...60_000 ~= option(tcp, TCP_USER_TIMEOUT))
-        // What a client doesn't take waits with us, where it is counted, and not in the kernel.
+        // Unsent bytes wait in our buffer, where they are counted, and not in the kernel.
         #expect(1...1 << 20 ~= option(tcp, TCP_NOTSENT_LOWAT))
         try client.connectionResult()
     }
 
-    /// Whoever calls a name may come to any of its addresses.
-    @Test func aListenerAtANameTakesConnectionsAtAllAddressesThatAreHere() throws {
+    /// A client that connects to a name may use any of its addresses.
+    @Test func aListenerAtANameAcceptsAtAllItsLocalAddresses() throws {
         let elsewhere = SocketAddress.ipv4(0xC000_0201, port: 0)
         let listener = try ListeningSocket(
             at: [elsewhere, .loopback, .ipv4(0x7F00_0002, port: 0)])
@@ -93,7 +93,7 @@ import Testing
         #expect(error?.errno == EADDRNOTAVAIL)
     }
 
-    @Test func acceptAnswersNilWhenNobodyWaits() throws {
+    @Test func acceptReturnsNilWhenNobodyWaits() throws {
         let listener = try ListeningSocket(at: .loopback)
         let nobody = try listener.accept() == nil
         #expect(nobody)
@@ -128,7 +128,7 @@ import Testing
         #expect(try connection.client.receiveBytes(into: &buffer) == .wouldBlock)
     }
 
-    @Test func receivingFillsTheBufferFromTheGivenPlace() throws {
+    @Test func receivingFillsTheBufferFromTheGivenOffset() throws {
         let connection = try Connection()
         var output = OutputBuffer(byteLimit: 100)
         output.queue([7, 8, 9])
@@ -148,8 +148,8 @@ import Testing
         #expect(try connection.client.peerAddress() == connection.server.localAddress())
     }
 
-    @Test func aRefusedConnectionSaysSoWhenItEnds() throws {
-        // Bound but not listening: nobody else gets this port meanwhile.
+    @Test func aRefusedConnectionIsReportedByItsResult() throws {
+        // Bound but not listening, so nobody else gets this port meanwhile.
         let placeholder = Descriptor(owning: socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0))
         let address = try bindToLoopback(placeholder)
         let error = #expect(throws: SystemError.self) {
@@ -186,13 +186,13 @@ import Testing
         return .ipv4(0x7F00_0001, port: UInt16(bigEndian: address.sin_port))
     }
 
-    @Test func aResetConnectionIsAnErrorOfReceiving() throws {
+    @Test func aResetConnectionIsAReceiveError() throws {
         let connection = try Connection()
         var abort = linger(l_onoff: 1, l_linger: 0)
         let size = socklen_t(MemoryLayout<linger>.size)
         let client = connection.client.descriptor.rawValue
         #expect(setsockopt(client, SOL_SOCKET, SO_LINGER, &abort, size) == 0)
-        // AF_UNSPEC dissolves the connection at once (connect(2)), with a reset as lingering says.
+        // AF_UNSPEC dissolves the connection at once (connect(2)). SO_LINGER makes that a reset.
         var nowhere = sockaddr()
         nowhere.sa_family = sa_family_t(AF_UNSPEC)
         #expect(connect(client, &nowhere, socklen_t(MemoryLayout<sockaddr>.size)) == 0)

@@ -40,7 +40,7 @@ final class DescriptorPair {
         precondition(send(far.rawValue, &byte, 1, Int32(MSG_NOSIGNAL)) == 1)
     }
 
-    /// Takes what `near` has to read; returns how many bytes.
+    /// Reads everything that `near` has, and returns the number of bytes.
     @discardableResult
     func receiveAll() -> Int {
         var bytes = [UInt8](repeating: 0, count: 4_096)
@@ -67,7 +67,7 @@ struct Connection: ~Copyable {
 }
 
 extension OutputBuffer {
-    /// Queues a chunk that must be taken.
+    /// Queues a chunk that must be accepted.
     mutating func queue(_ chunk: [UInt8]) {
         let taken = offer(chunk)
         #expect(taken)
@@ -75,7 +75,6 @@ extension OutputBuffer {
 }
 
 extension StreamSocket {
-    /// This end's address.
     func localAddress() throws(SystemError) -> SocketAddress {
         try SocketAddress("getsockname", of: descriptor, getsockname)
     }
@@ -111,7 +110,7 @@ func makeLoop(_ clock: LoopClock = .system) throws -> EventLoop {
     try EventLoop(wakeup: Wakeup(), clock: clock)
 }
 
-/// How often the handler for SIGUSR1 ran: signals are the process's, so is the count.
+/// How often the handler for SIGUSR1 ran. The count is global, because signals are per process.
 let interruptions = Atomic(0)
 
 /// Lets SIGUSR1 interrupt the calling thread, and returns its id for `interrupt`. A thread started

@@ -78,7 +78,7 @@ import Testing
         #expect(fired == ["second"])
     }
 
-    @Test func cancellingATimerThatFiredTouchesNoOther() throws {
+    @Test func cancellingAFiredTimerAffectsNoOther() throws {
         let loop = try makeLoop()
         var fired: [String] = []
         let first = loop.schedule(after: .zero) { fired.append("first") }

@@ -48,7 +48,7 @@ import Testing
         #expect(writes(of: wakeup) == 0)
     }
 
-    /// The loop never reads the eventfd; each write must wake it again all the same.
+    /// The loop never reads the eventfd, but each write must still wake it.
     @Test func aLoopIsWokenByEveryWriteThoughItReadsNone() throws {
         let wakeup = try Wakeup()
         let loop = try EventLoop(wakeup: wakeup)

@@ -58,7 +58,7 @@ struct Exposition {
         blocks.lazy.flatMap(\.samples).first { $0.name == name && $0.labels == labels }?.value
     }
 
-    private mutating func read(_ line: Substring, isTypeDue: Bool) throws(Complaint) {
+    private mutating func read(_ line: Substring, isTypeDue: Bool) throws(LineError) {
         var rest = Scanner(rest: line)
         if rest.take("# HELP ") {
             let name = try rest.name()
@@ -68,22 +68,22 @@ struct Exposition {
         } else if rest.take("# TYPE ") {
             let name = try rest.name()
             guard let last = blocks.last, isTypeDue, last.name == name else {
-                throw Complaint("TYPE \(name) does not follow its HELP")
+                throw LineError("TYPE \(name) does not follow its HELP")
             }
             try rest.expect(" ")
             guard ["counter", "gauge", "histogram"].contains(rest.rest) else {
-                throw Complaint("unknown type \(rest.rest)")
+                throw LineError("unknown type \(rest.rest)")
             }
             blocks[blocks.count - 1] = Block(
                 name: name, help: last.help, type: String(rest.rest), samples: [])
         } else {
-            guard !blocks.isEmpty, !isTypeDue else { throw Complaint("a sample without TYPE") }
+            guard !blocks.isEmpty, !isTypeDue else { throw LineError("a sample without TYPE") }
             blocks[blocks.count - 1].samples.append(try rest.sample())
         }
     }
 }
 
-private struct Complaint: Error {
+private struct LineError: Error {
     let message: String
     init(_ message: String) { self.message = message }
 }
@@ -97,19 +97,19 @@ private struct Scanner {
         return true
     }
 
-    mutating func expect(_ word: String) throws(Complaint) {
-        guard take(word) else { throw Complaint("'\(word)' expected before '\(rest)'") }
+    mutating func expect(_ word: String) throws(LineError) {
+        guard take(word) else { throw LineError("'\(word)' expected before '\(rest)'") }
     }
 
-    mutating func name() throws(Complaint) -> String {
+    mutating func name() throws(LineError) -> String {
         let name = rest.prefix { $0.isASCII && ($0.isLetter || $0.isNumber || "_:".contains($0)) }
-        guard let first = name.first, !first.isNumber else { throw Complaint("no name: '\(rest)'") }
+        guard let first = name.first, !first.isNumber else { throw LineError("no name: '\(rest)'") }
         rest.removeFirst(name.count)
         return String(name)
     }
 
     /// Escaped text up to `end`, which is consumed; up to the end of the line when nil.
-    mutating func text(until end: Character?) throws(Complaint) -> String {
+    mutating func text(until end: Character?) throws(LineError) -> String {
         var text = ""
         while let character = rest.popFirst() {
             if character == end { return text }
@@ -121,14 +121,14 @@ private struct Scanner {
             case "\\": text.append("\\")
             case "n": text.append("\n")
             case "\"" where end == "\"": text.append("\"")
-            default: throw Complaint("unknown escape")
+            default: throw LineError("unknown escape")
             }
         }
-        guard end == nil else { throw Complaint("text without its end") }
+        guard end == nil else { throw LineError("text without its end") }
         return text
     }
 
-    mutating func sample() throws(Complaint) -> Exposition.Sample {
+    mutating func sample() throws(LineError) -> Exposition.Sample {
         let name = try name()
         var labels: [String: String] = [:]
         if take("{") {
@@ -136,7 +136,7 @@ private struct Scanner {
                 let label = try self.name()
                 try expect("=\"")
                 guard !label.contains(":"), labels[label] == nil else {
-                    throw Complaint("label \(label)")
+                    throw LineError("label \(label)")
                 }
                 labels[label] = try text(until: "\"")
             } while take(",")
@@ -146,7 +146,7 @@ private struct Scanner {
         let digits = rest.drop { $0 == "-" }
         guard digits.allSatisfy({ $0.isASCII && ($0.isNumber || $0 == ".") }),
             let value = Double(rest)
-        else { throw Complaint("no value: '\(rest)'") }
+        else { throw LineError("no value: '\(rest)'") }
         return Exposition.Sample(name: name, labels: labels, value: value)
     }
 }

@@ -1,6 +1,6 @@
 import Testing
 
-// The reader that judges the node's metrics must itself be able to say no.
+// The reader that validates the node's metrics must itself be able to reject bad input.
 
 @Test func theReaderAcceptsAWellFormedBlock() throws {
     let text = """
@@ -25,10 +25,10 @@ import Testing
         "# HELP b x\n# TYPE b gauge\nb 1",  // no line feed at the end
         "b 1\n",  // no HELP, no TYPE
         "# HELP b x\nb 1\n",  // no TYPE
-        "# HELP b x\n# TYPE c gauge\n",  // TYPE of another
+        "# HELP b x\n# TYPE c gauge\n",  // TYPE of another metric
         "# HELP b x\n# TYPE b number\n",  // unknown type
         "# HELP b x\n# TYPE b counter\nb 1\n",  // counter without _total
-        "# HELP b x\n# TYPE b gauge\nc 1\n",  // sample of another
+        "# HELP b x\n# TYPE b gauge\nc 1\n",  // sample of another metric
         "# HELP b x\n# TYPE b gauge\nb 1\nb 2\n",  // series twice
         "# HELP b x\n# TYPE b gauge\nb{l=\"1\"\n",  // open label
         "# HELP b x\n# TYPE b gauge\nb{l=\"\\t\"} 1\n",  // unknown escape
@@ -41,7 +41,7 @@ import Testing
         histogram(buckets: ["1": 1, "2": 2], count: 2),
         histogram(buckets: ["1": 1, "+Inf": 2], count: 3),
     ])
-func theReaderRefuses(_ text: String) {
+func theReaderRefusesMalformedText(_ text: String) {
     #expect(throws: ExpositionError.self) { try Exposition(text.utf8) }
 }
 

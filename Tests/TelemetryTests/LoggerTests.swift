@@ -5,8 +5,8 @@ import Synchronization
 import Telemetry
 import Testing
 
-@Suite struct LogLines {
-    @Test func areExactlyThis() {
+@Suite struct LoggerTests {
+    @Test func aLogLineHasAnExactFormat() {
         let lines = Lines()
         let logger = lines.logger(level: .info)
         logger.enter(Term(7))
@@ -25,7 +25,7 @@ import Testing
             ])
     }
 
-    @Test func ofNoNodeHaveNoTerm() {
+    @Test func aLogLineWithoutANodeHasNoTerm() {
         let lines = Lines()
         lines.logger(level: .info, node: nil).info("hello")
         #expect(
@@ -35,7 +35,7 @@ import Testing
     }
 
     @Test(arguments: LogLevel.allCases)
-    func stopAtTheLevel(_ level: LogLevel) throws {
+    func linesBelowTheLevelAreDropped(_ level: LogLevel) throws {
         let lines = Lines()
         let logger = lines.logger(level: level)
         logger.error("e")
@@ -46,7 +46,7 @@ import Testing
         #expect(levels == LogLevel.allCases.filter { $0 <= level }.map(\.rawValue))
     }
 
-    @Test func computeNoFieldThatIsNotWritten() {
+    @Test func fieldsOfDroppedLinesAreNotComputed() {
         let lines = Lines()
         let computed = Atomic(0)
         func field() -> LogFields {
@@ -61,7 +61,7 @@ import Testing
     }
 
     @Test(arguments: ["\"", "\\", "\n", "\u{0}", "\u{1f}", "é🎭", "}\n{\"level\":\"error\"}"])
-    func escapeWhatOthersSent(_ text: String) throws {
+    func untrustedTextIsEscaped(_ text: String) throws {
         let lines = Lines()
         lines.logger(level: .info).info("received", ["text": .string(text)])
         // A NUL is legal JSON but not read by our own reader.
@@ -70,7 +70,7 @@ import Testing
         #expect(line.utf8.count { $0 < 0x20 } == 1 && line.hasSuffix("}\n"))
     }
 
-    @Test func cutLongTextsBetweenCharacters() throws {
+    @Test func longTextsAreCutBetweenCharacters() throws {
         let lines = Lines()
         let text = "a" + String(repeating: "é", count: 2_000)
         lines.logger(level: .info).info("received", ["text": .string(text)])
@@ -83,20 +83,20 @@ import Testing
             (0, "0"), (1, "0.000001"), (1_500_000, "1.5"), (2_000_000_000, "2000"),
             (UInt64.max, "18446744073709.551615"),
         ] as [(UInt64, String)])
-    func showMillisecondsExactly(nanoseconds: UInt64, text: String) throws {
+    func millisecondsAreLoggedExactly(nanoseconds: UInt64, text: String) throws {
         let lines = Lines()
         lines.logger(level: .info).info("took", ["ms": .milliseconds(nanoseconds: nanoseconds)])
         #expect(lines.text.first?.contains("\"ms\":\(text)}") == true)
     }
 
     @Test(arguments: [(Int64.min, "1970-01-01T00"), (Int64.max, "9999-12-31T23")])
-    func surviveABrokenClock(milliseconds: Int64, start: String) throws {
+    func loggingSurvivesABrokenClock(milliseconds: Int64, start: String) throws {
         let lines = Lines()
         lines.logger(level: .info, now: WallTime(milliseconds)).info("tick")
         #expect(try lines.values().first?["ts"]?.text?.hasPrefix(start) == true)
     }
 
-    @Test func comeWholeFromManyThreads() throws {
+    @Test func linesFromManyThreadsStayWhole() throws {
         let lines = Lines()
         let logger = lines.logger(level: .info)
         DispatchQueue.concurrentPerform(iterations: 4) { thread in

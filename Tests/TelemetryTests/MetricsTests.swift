@@ -2,7 +2,7 @@ import Dispatch
 import Telemetry
 import Testing
 
-@Suite struct Metrics {
+@Suite struct MetricsTests {
     @Test func countersAddUp() {
         let counter = Counter()
         counter.add()
@@ -69,7 +69,7 @@ import Testing
         #expect(text.value("holdfast_build_info", ["version": "1.0 \"beta\" \\\n"]) == 1)
     }
 
-    @Test func theTextIsExactlyThis() {
+    @Test func theExpositionHasAnExactFormat() {
         var registry = MetricsRegistry()
         registry.counter("frames_total", "Frames.").add(3)
         registry.histogram("wait_seconds", "Waiting.").observe(nanoseconds: 2_000_000_005)
@@ -109,7 +109,7 @@ import Testing
         #expect(line == "holdfast_offset_seconds \(text)")
     }
 
-    @Test func whatAnyProgramHasBearsItsUsualName() throws {
+    @Test func processMetricsHaveTheirStandardNames() throws {
         var registry = MetricsRegistry()
         registry.nanoseconds("cpu_seconds_total", "Time.", in: .process).add(2_500_000_000)
         let text = try Exposition(registry.prometheusText())
@@ -134,7 +134,7 @@ import Testing
     }
 }
 
-@Suite struct TheNodesMetrics {
+@Suite struct NodeMetricsTests {
     private let routes = [
         RouteLabels(method: "GET", route: "/events"),
         RouteLabels(method: "POST", route: "/events/{id}/reservations"),
@@ -144,7 +144,7 @@ import Testing
             routes: routes, shards: ["00", "system"], build: [MetricLabelPair("version", "1.2.3")])
     }
 
-    @Test func areWellFormedBeforeAndAfterUse() throws {
+    @Test func theNodesMetricsAreWellFormedBeforeAndAfterUse() throws {
         let metrics = metrics
         let before = try Exposition(metrics.prometheusText())
         #expect(before.value("holdfast_build_info", ["version": "1.2.3"]) == 1)
@@ -157,7 +157,7 @@ import Testing
         #expect(after.value("holdfast_wal_fsync_duration_seconds_count") == 1)
     }
 
-    @Test func bearTheirNames() throws {
+    @Test func theNodesMetricsKeepTheirNames() throws {
         let names = try Exposition(metrics.prometheusText()).blocks.map(\.name).sorted()
         #expect(
             names == [
@@ -198,7 +198,7 @@ import Testing
             ])
     }
 
-    @Test func countRequestsByRouteAndStatus() throws {
+    @Test func requestsAreCountedByRouteAndStatus() throws {
         let metrics = metrics
         metrics.httpRequests.observe(route: 1, status: 409, nanoseconds: 2_000_000)
         metrics.httpRequests.observe(route: 1, status: 409, nanoseconds: 2_000_000)

@@ -5,14 +5,14 @@ package import SystemIO
 
 /// A server whose answers a test decides.
 package final class StubServer: HTTPService {
-    /// What comes of a request.
+    /// The server's response to a request.
     package enum Answer {
         case json(HTTPStatus, String)
-        /// None, until `release`.
+        /// No response until `release`.
         case silence
         /// 307, to this address.
         case redirect(String)
-        /// 429, with the seconds after which the caller may come again.
+        /// 429, with the seconds after which the caller may retry.
         case limited(Int)
         /// 401 with this body, and a request for a password, as Stripe answers a wrong key.
         case challenge(String)
@@ -20,11 +20,11 @@ package final class StubServer: HTTPService {
         case hangUp
     }
 
-    /// In the order of their arrival.
+    /// In order of arrival.
     package private(set) var requests: [IncomingRequest] = []
-    /// The connections that have brought a request.
+    /// The connections that have carried a request.
     package private(set) var usedConnections: Set<ConnectionID> = []
-    /// Decides on each request.
+    /// Decides the answer to each request.
     package var answer: (IncomingRequest) -> Answer
     private var server: HTTPServer<StubServer>?
     private var silent: [ResponsePlace] = []
@@ -36,7 +36,7 @@ package final class StubServer: HTTPService {
             service: self)
     }
 
-    /// Where it listens.
+    /// The address at which the server listens.
     package var address: SocketAddress {
         guard let server else { invariantFailure("a stub without its server") }
         return server.address
@@ -52,7 +52,7 @@ package final class StubServer: HTTPService {
         respond(answer(request), at: place)
     }
 
-    /// Answers all requests that had none.
+    /// Answers all unanswered requests.
     package func release(_ answer: Answer) {
         let places = silent
         silent = []

@@ -1,8 +1,8 @@
 import Foundation
 
-/// A directory of one test's own, removed with the value.
+/// A directory for one test, which is removed with the value.
 package final class TemporaryDirectory {
-    /// Where it is.
+    /// The directory's path.
     package let path: String
 
     package init() throws {
@@ -24,7 +24,7 @@ package final class TemporaryDirectory {
         return file(name)
     }
 
-    /// Makes a symbolic link, and the directory that it lies in.
+    /// Creates a symbolic link, and its parent directory.
     package func link(_ name: String, to target: String) throws {
         let link = URL(fileURLWithPath: file(name))
         try FileManager.default.createDirectory(

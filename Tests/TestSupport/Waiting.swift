@@ -1,7 +1,7 @@
 package import Primitives
 package import SystemIO
 
-/// What a test waits for did not come about.
+/// The condition that a test waited for never became true.
 package struct NeverHappened: Error {
     package init() {}
 }

@@ -25,7 +25,7 @@ private func error(_ bytes: [UInt8]) -> CommandCodecError? {
     #expect(try CommandBatch(decoding: batch([]).encoded()) == batch([]))
 }
 
-@Test func aBatcherNeverCountsTooLittle() {
+@Test func theSizeEstimateOfABatchIsNeverTooLow() {
     for command in CommandSamples.all {
         let bytes = batch([command]).encoded().count
         #expect(
@@ -60,7 +60,7 @@ private func error(_ bytes: [UInt8]) -> CommandCodecError? {
     #expect(batch([release]).encoded() == expected)
 }
 
-@Test func theStampIsReadAlone() {
+@Test func theStampIsReadWithoutDecodingTheCommands() {
     let bytes = batch(CommandSamples.all).encoded()
     #expect(CommandBatch.head(of: bytes)?.stamp == WallTime(1_234_567_890_123))
     #expect(CommandBatch.head(of: Array(bytes.prefix(10)))?.stamp == nil)
@@ -68,7 +68,7 @@ private func error(_ bytes: [UInt8]) -> CommandCodecError? {
     #expect(CommandBatch.head(of: [])?.stamp == nil)
 }
 
-@Test func whatThisProgramIsTooOldForIsToldApart() {
+@Test func unknownCommandsAndVersionsHaveTheirOwnErrors() {
     var bytes = batch([CommandSamples.all[0]]).encoded()
     bytes[CommandBatch.overheadBytesMax] = 200
     #expect(error(bytes) == .unknownCommand(kind: 200))
@@ -85,7 +85,7 @@ private func error(_ bytes: [UInt8]) -> CommandCodecError? {
     #expect(error(bytes) == .invalidValue(kind: 4))
 }
 
-/// It did not say how long ended holds are remembered, and so forgets none.
+/// That version did not say how long ended holds are remembered, so its expiry forgets none.
 @Test func anExpiryOfAnEarlierVersionIsRead() throws {
     let step = ExpireDue(limit: 77, replayWindowSeconds: .max)
     let expiry = Command.shard(ShardID(5), .expireDue(step))

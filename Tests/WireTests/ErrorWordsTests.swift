@@ -3,8 +3,8 @@ import Primitives
 import Testing
 import Wire
 
-/// What ends in a log line is a sentence's end, not the name of a case.
-@Suite struct TheWordsOfErrors {
+/// An error in a log line reads as the end of a sentence, not as the name of a case.
+@Suite struct ErrorWordsTests {
     @Test(
         arguments: [
             (.badMagic(0x6649), "it is not a frame, because it begins with 6649"),
@@ -25,7 +25,7 @@ import Wire
             (.forward(.tooLong), "a forward is too long"),
             (.forward(.malformed(.invalidUTF8)), "a string is not valid UTF-8"),
         ] as [(FrameError, String)])
-    func ofAFrame(_ error: FrameError, _ words: String) {
+    func frameErrorsHaveReadableDescriptions(_ error: FrameError, _ words: String) {
         #expect(error.description == words)
     }
 
@@ -39,7 +39,7 @@ import Wire
             ),
             (.invalidValue(kind: 3), "its command of kind 3 has an invalid value"),
         ] as [(CommandCodecError, String)])
-    func ofAnEntry(_ error: CommandCodecError, _ words: String) {
+    func entryErrorsHaveReadableDescriptions(_ error: CommandCodecError, _ words: String) {
         #expect(error.description == words)
     }
 
@@ -49,11 +49,12 @@ import Wire
             (.wrongCluster, "it belongs to another cluster"),
             (.unexpectedNode, "it expected another node"),
         ] as [(HandshakeRejection, String)])
-    func ofARejectedHandshake(_ reason: HandshakeRejection, _ words: String) {
+    func handshakeRejectionsHaveReadableDescriptions(_ reason: HandshakeRejection, _ words: String)
+    {
         #expect(HandshakeError.rejected(reason).description == "rejected this node: \(words)")
     }
 
-    @Test func nameAClusterAsTheConfigurationDoes() {
+    @Test func errorsNameAClusterAsTheConfigurationDoes() {
         #expect(
             HandshakeError.wrongCluster(ClusterID(0xC1), GroupID(2)).description
                 == "belongs to cluster 000000000000000000000000000000c1, group 2")

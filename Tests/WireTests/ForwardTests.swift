@@ -105,7 +105,7 @@ struct ForwardTests {
         var sender = ForwardSender(encoder: encoder)
         var frame: [UInt8] = []
         try sender.send(request, sentAt: FrameSamples.sentAt, into: &frame)
-        // A shorter frame with a right checksum: the last header is cut in two.
+        // A shorter frame with a correct checksum. The last header is cut in two.
         let bodyBytes = frame.count - FrameSamples.headBytes - 4
         var bytes = Array(frame[..<(frame.count - 4)])
         bytes[4] = UInt8(bodyBytes)

@@ -2,7 +2,7 @@ import Primitives
 import Testing
 import Wire
 
-/// What a code proves to the end that receives a frame: who sent it, and which frame came before.
+/// A code proves to a frame's receiver who sent it, and which frame came before.
 struct FrameCodeTests {
     private static let protection = FrameProtection.code(SipHash.Key([UInt8](0..<16)))
 
@@ -17,7 +17,7 @@ struct FrameCodeTests {
         }
     }
 
-    /// How many frames are taken, and why no more.
+    /// How many frames are accepted, and the error that stopped the reader.
     private func read(_ frames: [[UInt8]]) -> (count: Int, error: FrameError?) {
         var reader = FrameReader(Self.protection)
         reader.feed(frames.flatMap { $0 })
@@ -66,7 +66,7 @@ struct FrameCodeTests {
         for bit in 0..<frame.count * 8 {
             var changed = frame
             changed[bit / 8] ^= 1 << UInt8(bit % 8)
-            // A longer body may be waited for.
+            // The reader may also wait for a longer body.
             #expect(read([changed]).count == 0, "bit \(bit)")
         }
     }

@@ -10,7 +10,7 @@ struct FrameSamples {
     init(seed: UInt64) { random = PRNG(seed: seed) }
 
     static let seed = FrameSeed(cluster: ClusterID(0xC1), group: .first)
-    /// Of a head with a checksum.
+    /// The size of a head with a checksum.
     static let headBytes = 24
     static let sentAt = WallTime(1_790_000_000_123)
     static let messageKinds = 13

@@ -58,7 +58,7 @@ struct FrameTests {
     }
 
     @Test(arguments: 0..<200)
-    func noBytesWithARightChecksumMakeTheDecoderTrap(seed: UInt64) {
+    func noBytesWithACorrectChecksumMakeTheDecoderTrap(seed: UInt64) {
         var random = PRNG(seed: seed)
         var samples = FrameSamples(seed: seed)
         let frames = samples.frames()
@@ -150,7 +150,7 @@ struct FrameTests {
         }
     }
 
-    @Test func aBufferThatHasGrownIsUsedAgainForTheNextFrames() {
+    @Test func aGrownBufferIsReusedForTheNextFrames() {
         var samples = FrameSamples(seed: 7)
         let messages = (0..<FrameSamples.messageKinds).map { samples.message($0) }
         let encoder = FrameEncoder(seed: FrameSamples.seed)

@@ -4,9 +4,9 @@ import Primitives
 import Testing
 import Wire
 
-/// What the files in `Golden` say: a line has a name and bytes, which released programs have
-/// written. Their logs still exist, and their nodes still send. So no line of a release may ever
-/// change; those of `unreleased` may, until there is a release.
+/// A file in `Golden`. Each line has a name and the bytes that released programs wrote. Their logs
+/// still exist and their nodes still send, so a release's lines must never change. The lines of
+/// `unreleased` may change until there is a release.
 struct GoldenFile {
     private let lines: [String: String]
 
@@ -28,12 +28,12 @@ struct GoldenFile {
     }
 }
 
-@Suite struct EveryCommand {
+@Suite struct GoldenCommandTests {
     private static func batch(_ command: Command) -> CommandBatch {
         CommandBatch(stamp: WallTime(1_234_567_890_123), level: .first, commands: [command])
     }
 
-    @Test func hasTheBytesThatReleasesWrite() throws {
+    @Test func everyCommandHasTheBytesThatReleasesWrite() throws {
         let file = try GoldenFile("commands.txt")
         for sample in CommandSamples.samples {
             let bytes = Self.batch(sample.command).encoded()
@@ -44,7 +44,7 @@ struct GoldenFile {
     }
 }
 
-@Test func whatNodesSendHasTheBytesThatReleasesSend() throws {
+@Test func framesHaveTheBytesThatReleasesSend() throws {
     let file = try GoldenFile("frames.txt")
     for sample in GoldenFrames.samples { file.expect(sample.name, sample.bytes) }
     #expect(file.names == Set(GoldenFrames.samples.map(\.name)))

@@ -30,7 +30,7 @@ struct HandshakeTests {
         var acceptor: HandshakeStep?
     }
 
-    /// Runs both ends, with what the wire does to each message in between.
+    /// Runs both ends, and lets the wire alter each message in between.
     private func run(
         from local: NodeIdentity = first, to peer: NodeID = second.node,
         as acceptorIdentity: NodeIdentity = second, origin: LogOrigin = three,
@@ -84,7 +84,7 @@ struct HandshakeTests {
         #expect(!proof.isEmpty && nothing.isEmpty)
     }
 
-    @Test func oneByteAtATimeIsEnough() {
+    @Test func aHandshakeWorksOneByteAtATime() {
         var (initiator, hello) = Handshake.initiate(
             from: Self.first, origin: Self.three, to: Self.second.node,
             secret: Self.secret, nonce: HandshakeNonce(1))
@@ -115,9 +115,9 @@ struct HandshakeTests {
         #expect(outcome.acceptor?.session == nil)
     }
 
-    /// One step after the other, at one node after the other: whichever has gone on and whichever
-    /// has not, they understand each other.
-    @Test func theSecretIsChangedWhileNodesGoOnSpeaking() {
+    /// The change goes step by step and node by node. Nodes understand each other whichever of them
+    /// has taken the next step.
+    @Test func theSecretCanBeRotatedWhileNodesStayConnected() {
         let old = SavedSecret(file: Array("a secret of the cluster".utf8))
         let new = SavedSecret(file: Array("the next secret of it".utf8))
         let steps = [
@@ -135,7 +135,7 @@ struct HandshakeTests {
         #expect(run(secret: steps[0], acceptorSecret: steps[2]).initiator?.error == .wrongSecret)
     }
 
-    /// From protocol 5 on; before, every byte of the file but the last line feeds counts.
+    /// This holds from protocol 5 on. Before that, every byte but trailing line feeds counts.
     @Test func aSecretIsTheSameHoweverItWasSaved() {
         let saved = ClusterSecret(
             SavedSecret(file: Array("\u{FEFF}a secret of the cluster \r\n".utf8)))
@@ -174,7 +174,7 @@ struct HandshakeTests {
                 "has a log with a different origin (members \(numbers); 8 shards). Compare "))
     }
 
-    /// Of nodes that were restored from different backups, or one of which was not.
+    /// The nodes were restored from different backups, or only one of them was restored.
     @Test func aLogThatBeganWithAnotherStateIsRejectedWithTheReason() {
         func origin(_ digest: UInt64) -> LogOrigin? {
             let state = BootstrapState(index: LogIndex(40), digest: digest)
@@ -199,7 +199,7 @@ struct HandshakeTests {
         #expect("\(restored.members)" == "1, 2, 3 with the backup of entry 40")
     }
 
-    /// The same entries would have other effects on it.
+    /// The same entries would have different effects on such a node.
     @Test func anotherNumberOfShardsIsRejected() {
         for bootstrapNode in [nil, NodeInstance(NodeID(1), Incarnation(7))] {
             var other = Self.three
@@ -212,7 +212,7 @@ struct HandshakeTests {
         }
     }
 
-    @Test func aNodeThatJoinsIsTakenByAll() {
+    @Test func aJoiningNodeIsAcceptedByAll() {
         for origin in [joining, Self.three] {
             let outcome = run(origin: origin, acceptorOrigin: joining)
             let instance = NodeInstance(Self.first.node, Self.first.incarnation)
@@ -221,8 +221,8 @@ struct HandshakeTests {
         }
     }
 
-    /// Whoever the members are by now: a node that joined names none, and wiped nodes
-    /// may have bootstrapped another cluster with the same ids.
+    /// This holds whoever the members are now. A node that joined names none, and wiped nodes may
+    /// have bootstrapped another cluster with the same ids.
     @Test func twoLogsWithDifferentBootstrapNodesAreTwoClusters() {
         let others = LogOrigin(
             .none, shardCount: 8, bootstrapNode: NodeInstance(NodeID(1), Incarnation(0xA)))
@@ -271,7 +271,7 @@ struct HandshakeTests {
         #expect(outcome.acceptor?.error == .unexpectedNode(Self.first.node))
     }
 
-    @Test func theNewestVersionThatBothSpeakIsTaken() {
+    @Test func theNewestCommonVersionIsChosen() {
         let older = ProtocolVersionRange(oldest: 4, newest: 4)
         let released = ProtocolVersionRange(oldest: 4, newest: 5)
         for (versions, others, agreed) in [
@@ -339,7 +339,7 @@ struct HandshakeTests {
     }
 
     @Test(arguments: 0..<100)
-    func noBytesMakeItTrap(seed: UInt64) {
+    func noBytesMakeAHandshakeTrap(seed: UInt64) {
         var random = PRNG(seed: seed)
         var acceptor = Handshake.accept(
             as: Self.second, origin: Self.three, secret: Self.secret,

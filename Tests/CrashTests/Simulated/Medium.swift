@@ -2,19 +2,19 @@ import Primitives
 import Simulation
 import Synchronization
 
-/// A simulated disk that several share: the log through `SharedDisk`, SQLite through `MediumVFS`.
-/// All that is below the folder `name` is on it.
-// Proof: one test makes it and uses it, and what it opens, on one thread.
+/// A simulated disk that the log uses through `SharedDisk`, and SQLite through `MediumVFS`. It
+/// holds everything below the folder `name`.
+// Proof: one test creates and uses it, and everything that it opens, on one thread.
 final class Medium: @unchecked Sendable {
     let name: String
     var disk: SimulatedDisk {
         didSet { watch?() }
     }
-    /// Called after whatever was done to the disk.
+    /// Called after every operation on the disk.
     var watch: (() -> Void)?
-    /// The next sync of a file of SQLite's with this ending fails.
+    /// The next sync of an SQLite file with this suffix fails.
     var failsNextSyncOf: String?
-    /// What the connections to a database share.
+    /// The state that the connections to a database share.
     var shared: [String: MediumShare] = [:]
 
     private static let mounted = Mutex<(count: Int, media: [String: Medium])>((0, [:]))
@@ -28,14 +28,14 @@ final class Medium: @unchecked Sendable {
         MediumVFS.install()
     }
 
-    /// Runs with SQLite finding this medium below its name.
+    /// Runs `body` while SQLite finds this medium under its name.
     func mount<Result>(_ body: () throws -> Result) rethrows -> Result {
         Self.mounted.withLock { $0.media[name] = self }
         defer { Self.mounted.withLock { $0.media[name] = nil } }
         return try body()
     }
 
-    /// The mounted medium on which a path lies; nil for a path of this machine.
+    /// The mounted medium that holds a path, or nil for a real path.
     static func of(_ path: String) -> Medium? {
         guard path.hasPrefix("medium-"), let name = path.split(separator: "/").first else {
             return nil
@@ -44,7 +44,7 @@ final class Medium: @unchecked Sendable {
     }
 }
 
-/// The log's way to a medium.
+/// Gives the log access to a medium.
 struct SharedDisk: Disk {
     let medium: Medium
 

@@ -2,9 +2,9 @@ import CSQLite
 import Primitives
 import Simulation
 
-/// A file of SQLite's on a medium. A WAL's index (`-shm`) is memory here: a start makes it again.
+/// An SQLite file on a medium. A WAL's index (`-shm`) is in memory here, and a start rebuilds it.
 final class MediumFile {
-    /// What SQLite keeps: its own methods' table, and the file.
+    /// The structure that SQLite keeps: its table of methods, and the file.
     struct Slot {
         var base: sqlite3_file
         var file: Unmanaged<MediumFile>
@@ -79,7 +79,7 @@ final class MediumFile {
             .pointee.file.takeUnretainedValue()
     }
 
-    /// What SQLite is told of a refusal.
+    /// Translates a disk error into SQLite's result code.
     static func code(_ failure: Int32, _ body: () throws(DiskError) -> Void) -> Int32 {
         do throws(DiskError) {
             try body()
@@ -143,7 +143,7 @@ final class MediumFile {
             let bytes = UnsafeRawBufferPointer(start: bytes, count: Int(count))
             return MediumFile.of(slot).write(bytes, at: Int(offset))
         }
-        // A checkpoint truncates to the size that the file has: none of our files ever shrinks.
+        // A checkpoint truncates to the file's current size, so none of our files ever shrinks.
         table.xTruncate = { slot, size in
             MediumFile.of(slot).size == Int(size) ? SQLITE_OK : FileError.truncation
         }
@@ -159,7 +159,7 @@ final class MediumFile {
             return SQLITE_OK
         }
         table.xFileControl = { _, _, _ in SQLITE_NOTFOUND }
-        // As the Unix VFS has them.
+        // The same values as in the Unix VFS.
         table.xSectorSize = { _ in 4_096 }
         table.xDeviceCharacteristics = { _ in SQLITE_IOCAP_POWERSAFE_OVERWRITE }
         table.xShmMap = { slot, region, bytes, extend, memory in

@@ -3,11 +3,11 @@ import Glibc
 import Primitives
 import Simulation
 
-/// SQLite's way to a medium: a VFS (sqlite.org/vfs.html) that answers as the Unix one does for
-/// paths on a medium, and passes all others on to the Unix one, whose place as the default it
-/// takes. One connection at a time opens a file, so locks always succeed.
+/// Gives SQLite access to a medium. This VFS (sqlite.org/vfs.html) replaces the Unix one as the
+/// default. It behaves like the Unix VFS for paths on a medium, and passes all other paths on to
+/// it. Only one connection at a time opens a file, so locks always succeed.
 enum MediumVFS {
-    /// Makes it the default, the first time.
+    /// Makes this VFS the default, on the first call.
     static func install() { _ = isInstalled }
 
     private static let isInstalled: Bool = {
@@ -31,7 +31,7 @@ enum MediumVFS {
             guard let path, let medium = Medium.of(String(cString: path)) else {
                 return MediumVFS.unix.pointee.xAccess(MediumVFS.unix, path, flags, result)
             }
-            // As in the Unix VFS an empty file is none.
+            // As in the Unix VFS, an empty file counts as missing.
             let bytes = medium.disk.contents(of: String(cString: path))
             result?.pointee = (bytes?.isEmpty ?? true) ? 0 : 1
             return SQLITE_OK

@@ -43,7 +43,7 @@ enum APIProperties {
         return request.setting(slot, to: (try? JSONValue(parsing: bytes)) ?? text)
     }
 
-    /// Each sample as it is, before and after a few others.
+    /// Each unchanged sample, before and after a few others.
     static var seeds: [[UInt8]] {
         let count = SampleSale.shared.samples.count
         return (0..<count).map { first in

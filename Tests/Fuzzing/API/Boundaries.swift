@@ -1,9 +1,9 @@
 import HTTPProtocol
 import Primitives
 
-/// Values at which programs tend to break, in place of a value that works.
+/// Values at which programs tend to break, to substitute for a valid value.
 enum Boundaries {
-    /// The ends of integer types, and sizes that are cheap to name but expensive to make.
+    /// The limits of integer types, and sizes that are cheap to name but expensive to make.
     private static let numbers = [
         "0", "1", "-1", "255", "256", "65535", "65536", "200000", "1000000", "2147483647",
         "2147483648", "-2147483648", "4294967295", "4294967296", "9007199254740992",
@@ -25,7 +25,7 @@ enum Boundaries {
     private static let longText = String(repeating: "x", count: 4_000)
     private static let manyCount = 1_500
 
-    /// - Returns: nil among them, which leaves the value out.
+    /// - Returns: the values, including nil, which leaves the value out.
     static func values(for valid: JSONValue, _ schema: JSONValue) -> [JSONValue?] {
         var values: [JSONValue] = [valid, .null, .boolean(true), .array([]), .object([])]
         for form in schema.forms {
@@ -129,7 +129,7 @@ enum Boundaries {
         return variations.map { String(decoding: $0, as: UTF8.self) }
     }
 
-    /// With the ends of signed and unsigned integers at each place, least significant byte first.
+    /// The bytes with the limits of signed and unsigned integers at each offset, little-endian.
     private static func withExtremes(_ bytes: [UInt8]) -> [[UInt8]] {
         let ones = [UInt8](repeating: 0xFF, count: 8)
         let zeros = [UInt8](repeating: 0, count: 8)

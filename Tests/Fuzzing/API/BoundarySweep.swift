@@ -3,7 +3,7 @@ import Primitives
 
 /// Sends a call with every boundary value in every slot, and with every pair of large values.
 package struct BoundarySweep {
-    /// A request's processor time on all threads, and its bytes with those of its answer.
+    /// A request's processor time on all threads, and the combined size of request and answer.
     package struct Cost: Sendable {
         package var request = ""
         package var status = 0
@@ -24,7 +24,7 @@ package struct BoundarySweep {
     package private(set) var worst = Cost()
     private var sale: GeneratedSale
 
-    /// - Parameter share: after every so many accepted writes, the sale is carried on to its end.
+    /// - Parameter share: the sale is run to its end after every `share` accepted writes.
     package init(of call: String, carryingOnAfter share: Int) throws(BrokenProperty) {
         sale = try GeneratedSale()
         var writes = 0

@@ -19,7 +19,7 @@ struct DeclaredCall: Sendable {
         "Origin",
         "Prefer", "Stripe-Signature", "X-Forwarded-For", "X-Request-Id",
     ]
-    /// Any request may get these, if it can't be read or its path is no call's.
+    /// Any request may get these, if it can't be read or its path matches no call.
     private static let commonStatuses = [400, 404, 408, 413, 414, 417, 431, 501, 505]
 
     static func all(in description: JSONValue) -> [DeclaredCall] {
@@ -91,7 +91,7 @@ struct DeclaredCall: Sendable {
 }
 
 extension JSONValue {
-    /// With the schemas that `$ref` names in their places.
+    /// The value with each `$ref` replaced by the schema that it names.
     fileprivate func resolved(in description: JSONValue) -> JSONValue {
         if let name = self["$ref"]?.text?.split(separator: "/").last {
             let schema = description["components"]?["schemas"]?[String(name)]
@@ -110,7 +110,7 @@ extension JSONValue {
         }
     }
 
-    /// As a header or a parameter has it.
+    /// The value as it is written in a header or a parameter.
     fileprivate var plainText: String { text ?? String(decoding: json, as: UTF8.self) }
 
     fileprivate var inURL: String {

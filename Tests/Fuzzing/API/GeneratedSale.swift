@@ -58,7 +58,7 @@ struct GeneratedRequest {
 struct GeneratedSale {
     let stage: NodeStage
     private let firstIndex: LogIndex
-    /// Above the numbers that the sample sale has used.
+    /// Starts above the numbers that the sample sale has used.
     private var number = 100
 
     init() throws(BrokenProperty) {
@@ -83,7 +83,7 @@ struct GeneratedSale {
         return (answer, bytes.count)
     }
 
-    /// An extreme value may be accepted, and break a later call or the work that time brings.
+    /// An extreme value may be accepted, and then break a later call or timed work.
     mutating func carryOn() throws(BrokenProperty) {
         for sample in SampleSale.shared.samples where sample.call.name != "createVenue" {
             try send(GeneratedRequest(sample))

@@ -14,9 +14,9 @@ import Telemetry
 /// A node's answer to a request, and what it cost.
 package struct StagedAnswer: Sendable {
     package var head: ResponseHead?
-    /// Only the beginning of a stream.
+    /// For a stream, only its beginning.
     package var body: [UInt8] = []
-    /// With the head.
+    /// The size, including the head.
     package var bytes = 0
     /// Processor time of the node's thread in all turns, and in the longest. Nobody else is served
     /// during a turn.
@@ -38,7 +38,7 @@ package final class NodeStage {
     package static let start = WallTime(1_795_343_730_000)
     /// The secret of the cluster, and of its payment provider.
     private static let secret = "sixteen bytes ok"
-    // All stages share these, because they take longer to make than the rest.
+    // All stages share these, because they take longer to create than everything else.
     private static let metrics = NodeMetrics(shards: [], program: .running)
     private static let documents = Result {
         FixedDocuments(try configuration(shardCount: shardCount))
@@ -77,7 +77,7 @@ package final class NodeStage {
 
     private static func configuration(shardCount: Int) throws -> NodeConfiguration {
         let url = "http://127.0.0.1:8101"
-        // They refuse nothing here, but they read addresses and users.
+        // These limits refuse nothing here, but they read addresses and users.
         let limits = ["holds", "joins", "wishes", "payments"].flatMap { calls in
             ["user", "address"].map {
                 #"{"calls": "\#(calls)", "by": "\#($0)", "quota": 1000000, "window_seconds": 1}"#
@@ -113,7 +113,7 @@ package final class NodeStage {
         node.turn(with: handler)
     }
 
-    /// Lets time pass at once, as for a stopped process, and lets the node do what is due.
+    /// Jumps ahead in time, as for a paused process, and lets the node do what is due.
     func pass(_ span: Milliseconds) {
         clock.advance(by: span)
         var turns = span > .zero ? 20 : 1

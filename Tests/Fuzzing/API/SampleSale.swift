@@ -2,7 +2,7 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// A request that works, and from which others are generated.
+/// A valid request from which others are generated.
 struct Sample: Sendable {
     let call: DeclaredCall
     var request: JSONValue
@@ -19,7 +19,7 @@ struct SampleSale: Sendable {
     }()
 
     private(set) var samples: [Sample] = []
-    /// Ids and secrets by the script's names for them, oldest first.
+    /// Ids and secrets under the script's names for them, oldest first.
     private var known: [(name: String, text: String)] = []
     private let calls: [DeclaredCall]
     private var state: SoleNode.State

@@ -7,10 +7,10 @@ enum Step: Hashable, Sendable {
     case first
 }
 
-/// A place in a request that a client fills: a path's part, a parameter, a header or a field.
+/// A place in a request that a client fills: a path segment, a parameter, a header or a field.
 struct Slot: Sendable {
     let steps: [Step]
-    /// The schemas on the way, one for each step.
+    /// The schemas along the path, one for each step.
     let schemas: [JSONValue]
 
     var schema: JSONValue { schemas.last ?? .null }
@@ -37,7 +37,7 @@ struct Slot: Sendable {
         return children.flatMap { step, schema in
             let slot = Slot(
                 steps: (parent?.steps ?? []) + [step], schemas: (parent?.schemas ?? []) + [schema])
-            // The request's parts, such as all headers together, are no values.
+            // The request's sections, such as all headers together, are not values.
             let isValue = parent != nil || step == .field("body")
             return (isValue ? [slot] : []) + all(of: schema, sample?[[step]], below: slot)
         }
@@ -57,7 +57,7 @@ extension JSONValue {
     /// A schema and its alternatives.
     var forms: [JSONValue] { [self] + (self["oneOf"]?.elements.flatMap(\.forms) ?? []) }
 
-    /// Setting a value makes the objects on its way. Nil removes it.
+    /// Setting a value creates the objects along its path. Nil removes the value.
     subscript(steps: [Step]) -> JSONValue? {
         get {
             switch steps.first {

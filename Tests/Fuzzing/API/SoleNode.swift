@@ -8,8 +8,8 @@ import Simulation
 import SystemIO
 import Wire
 
-/// The core of a node that is alone in its cluster, on the thread of its request handler. What it
-/// writes is on its disk by the next turn, and its payment provider answers at once.
+/// The core of a single-node cluster, on the thread of its request handler. Its writes are on disk
+/// by the next turn, and its payment provider answers at once.
 final class SoleNode: NodeInterface {
     /// Everything that a copy of the node needs to continue from here.
     struct State: Sendable {
@@ -46,7 +46,7 @@ final class SoleNode: NodeInterface {
         self.state = state
     }
 
-    /// Whether it leads, and has nothing left to do until time passes.
+    /// Whether the node leads, and has nothing left to do until time passes.
     var isSettled: Bool {
         state.inputs.isEmpty && state.core.isLeading && state.core.raft.hasCommittedInTerm
     }

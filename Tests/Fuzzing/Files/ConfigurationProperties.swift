@@ -5,7 +5,7 @@ import Primitives
 import Wire
 import Storage
 
-/// Configuration files, with the secrets that they may name beside them, and identity files.
+/// Configuration files, the secret files that they may name, and identity files.
 enum ConfigurationProperties {
     private static let path = "/etc/holdfast/node.json"
     private static let secrets = [
@@ -47,7 +47,7 @@ enum ConfigurationProperties {
         }
     }
 
-    /// Without comments, in strict JSON, and with the keys in another order, it says the same.
+    /// The file means the same without comments, in strict JSON, and with its keys reordered.
     private static func checkRereading(
         _ configuration: NodeConfiguration, _ input: [UInt8]
     ) throws(BrokenProperty) {
@@ -62,7 +62,7 @@ enum ConfigurationProperties {
         }
     }
 
-    /// What each part of the node is told can be made of it; a contradiction would trap.
+    /// The settings of each part of the node can be derived from it. A contradiction would trap.
     private static func checkUse(of configuration: NodeConfiguration) throws(BrokenProperty) {
         let urls = [configuration.httpURL] + (configuration.payments.url.map { [$0] } ?? [])
         for url in urls + configuration.members.map(\.httpURL) {

@@ -3,8 +3,8 @@ import Raft
 import Simulation
 import Wire
 
-/// A log's files as an input describes them. Without decisions to the contrary each record is the
-/// next one that a sound log would have; with them it may be any, its checksum right all the same.
+/// A log's files as an input describes them. By default, each record is the next one that a sound
+/// log would have. Decisions may replace it with any record, which still has a correct checksum.
 struct CraftedLog {
     static let directory = "node-1/wal"
     static let identity = NodeIdentity(
@@ -20,7 +20,7 @@ struct CraftedLog {
     private var hardState = HardState.initial
     private var chain: UInt32 = 0
     private var synced = LogBytes.headerBytes
-    /// What the shards' files state.
+    /// The commit index that the shards' files state.
     private(set) var committed = LogIndex.zero
 
     init(_ choices: inout Choices) {
@@ -166,7 +166,7 @@ struct CraftedLog {
 
     // MARK: the result
 
-    /// The entries' bodies that some segment's unbroken chain holds.
+    /// The bodies of the entries in any segment's unbroken chain.
     var chainedEntries: Set<[UInt8]> {
         segments.reduce(into: []) { bodies, segment in
             bodies.formUnion(LogBytes.chain(in: segment.bytes, number: segment.number).entries)

@@ -2,11 +2,11 @@ import Primitives
 import Raft
 import Wire
 
-/// Segments of a log byte by byte, by their description and not by the codec that is under test.
+/// Builds log segments byte by byte from the format's description, without the codec under test.
 enum LogBytes {
     static let headerBytes = 512
 
-    /// What a segment's first sector says.
+    /// The contents of a segment's first sector.
     struct Header {
         var number: UInt64
         var base: LogPosition
@@ -14,7 +14,7 @@ enum LogBytes {
         var previousEnd: UInt64
         var previousChecksum: UInt32
 
-        /// The sector; the checksum at its end is where the chain of records starts.
+        /// The sector's bytes. The checksum at its end starts the chain of records.
         func bytes(of identity: NodeIdentity) -> [UInt8] {
             var writer = ByteWriter(capacity: headerBytes)
             writer.u64(0x6c61_7764_6c6f_6866)
@@ -36,7 +36,7 @@ enum LogBytes {
         }
     }
 
-    /// A record's head and body with a sound checksum, as long as a multiple of 8.
+    /// A record's head and body with a correct checksum, padded to a multiple of 8 bytes.
     static func record(
         kind: UInt8, body: [UInt8], segment: UInt64, synced: Int, previous: UInt32
     ) -> [UInt8] {
@@ -55,7 +55,7 @@ enum LogBytes {
         return whole.bytes
     }
 
-    /// What a segment's unbroken chain of records holds.
+    /// The contents of a segment's unbroken chain of records.
     struct Chain {
         /// The bodies of entries, in order.
         var entries: [[UInt8]] = []
@@ -79,7 +79,7 @@ enum LogBytes {
         return chain
     }
 
-    /// Whether a sound record behind `end` states that the segment was synced beyond it.
+    /// Whether a sound record after `end` states that the segment was synced beyond it.
     static func states(
         _ segment: [UInt8], syncedBeyond end: Int, number: UInt64
     ) -> Bool {
@@ -90,7 +90,7 @@ enum LogBytes {
         }
     }
 
-    /// Nil when no record of this segment with a sound checksum is there.
+    /// Nil if no record of this segment with a correct checksum is at the offset.
     private static func endOfRecord(in segment: [UInt8], at offset: Int, number: UInt64) -> Int? {
         guard offset + 20 <= segment.count else { return nil }
         let end = (offset + 20 + Int(number32(in: segment, at: offset + 4)) + 7) & ~7

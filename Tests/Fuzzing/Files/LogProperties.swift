@@ -4,11 +4,11 @@ import Simulation
 import Wire
 import Storage
 
-/// A log whose files hold whatever an input says, opened.
+/// Opens a log whose files hold whatever an input describes.
 enum LogProperties {
     private typealias Log = WriteAheadLog<SimulatedDisk>
 
-    /// What a start sees of a log.
+    /// The log as a start sees it.
     private struct Content: Hashable {
         var hardState: HardState
         var terms: LogTerms
@@ -36,7 +36,7 @@ enum LogProperties {
         return .accepted
     }
 
-    /// Nil for what is refused, with a reason that has words and without any change to the disk.
+    /// Nil if the log is refused. A refusal must give a reason and leave the disk unchanged.
     private static func open(
         _ disk: SimulatedDisk, _ committed: LogIndex
     ) throws(BrokenProperty) -> (Log, Content)? {
@@ -88,7 +88,7 @@ enum LogProperties {
         try require(content.tail.count >= known, "what is not known committed is in memory")
     }
 
-    /// Raft starts from it. A term above that of the hard state is what no program of ours writes.
+    /// Raft can start from the log. Our programs never write a term above the hard state's.
     private static func checkRaft(
         _ content: Content, committed: LogIndex
     ) throws(BrokenProperty) {
@@ -131,7 +131,7 @@ enum LogProperties {
         }
     }
 
-    /// What is appended behind a recovered end is found, and nothing else.
+    /// Entries appended after a recovered end are found, and nothing else is.
     private static func checkAppending(
         _ log: Log, _ content: Content, _ committed: LogIndex
     ) throws(BrokenProperty) {

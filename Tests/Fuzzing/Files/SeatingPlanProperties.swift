@@ -1,7 +1,7 @@
 import Inventory
 import API
 
-/// Files with the seats of a hall, as people have them.
+/// Seating plans, in the files that people really have.
 enum SeatingPlanProperties {
     static func check(_ input: [UInt8]) throws(BrokenProperty) -> Verdict {
         let file: PlanFile
@@ -31,7 +31,7 @@ enum SeatingPlanProperties {
         try require(isPlain, "a terminal can show what is said of a file")
     }
 
-    /// The nodes take what was taken here.
+    /// The nodes accept every plan that was accepted here.
     private static func checkIsVenue(_ plan: SeatingPlan) throws(BrokenProperty) {
         let sections = plan.sections.compactMap { section -> LayoutSection? in
             guard case .rows(let rows) = section.content else { return nil }

@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-/// JSON texts, as the strict reader and that of configurations take them.
+/// JSON texts, as the strict reader and the configuration reader parse them.
 enum JSONProperties {
     static func check(_ input: [UInt8]) throws(BrokenProperty) -> Verdict {
         let strict = try tree(input, .strict)
@@ -33,7 +33,7 @@ enum JSONProperties {
         try require(again.text == text, "writing is canonical")
     }
 
-    /// Skipping, and reading straight into typed variables, find what the tree shows.
+    /// Skipping, and reading straight into typed variables, agree with the tree.
     private static func checkPulling(
         _ tree: JSONValue, _ input: [UInt8], _ dialect: JSONDialect
     ) throws(BrokenProperty) {
@@ -58,7 +58,7 @@ enum JSONProperties {
 }
 
 extension JSONValue {
-    /// As it is written.
+    /// The value's JSON text.
     fileprivate var text: [UInt8] {
         var bytes: [UInt8] = []
         appendJSON(to: &bytes)

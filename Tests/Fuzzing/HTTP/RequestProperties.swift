@@ -2,7 +2,7 @@ import HTTPProtocol
 import NodeRuntime
 import Wire
 
-/// The bytes of a client's connection, and what becomes of its requests on their way to the leader.
+/// The bytes of a client's connection, and its requests as they are forwarded to the leader.
 enum RequestProperties {
     private static let limits = [
         HTTPLimits(),
@@ -38,8 +38,8 @@ enum RequestProperties {
         return verdict
     }
 
-    /// As a server reads: the body's limit is set once the head is known, and nothing follows a
-    /// refusal.
+    /// Reads as a server does: the body's limit is set once the head is known, and nothing follows
+    /// a refusal.
     private static func events(
         _ pieces: [[UInt8]], _ limits: HTTPLimits
     ) throws(BrokenProperty) -> [RequestEvent] {
@@ -77,7 +77,7 @@ enum RequestProperties {
         try require(isAsterisk || head.path.first == UInt8(ascii: "/"), "a path has its slash")
     }
 
-    /// The request, written again from what was read of it, reads the same.
+    /// Writing the parsed request and parsing it again gives the same request.
     private static func checkWriting(
         _ head: RequestHead, _ body: [UInt8]
     ) throws(BrokenProperty) {
@@ -133,7 +133,7 @@ enum RequestProperties {
 }
 
 extension HTTPLimits {
-    /// More than any message that was accepted under the usual limits.
+    /// Limits above any message that the usual limits accept.
     static var wide: HTTPLimits {
         HTTPLimits(
             headBytesMax: 65_535, targetBytesMax: 65_535, fieldCountMax: 1_000,

@@ -40,7 +40,7 @@ enum ResponseProperties {
         return verdict
     }
 
-    /// Everything that a connection brought until it closed.
+    /// All the responses that a connection delivered before it closed.
     private static func responses(
         _ pieces: [[UInt8]], _ limits: HTTPLimits, _ method: HTTPMethod
     ) throws(BrokenProperty) -> [Response] {
@@ -66,7 +66,7 @@ enum ResponseProperties {
                     open = Response()
                 case .refused(let error):
                     try require(parser.next(answering: method) == event, "a refusal is final")
-                    // How much of a broken body came before depends on the pieces.
+                    // How much of a broken body arrived first depends on the pieces.
                     responses.append(Response(head: open.head, body: [], end: .refused(error)))
                     return responses
                 }
@@ -91,7 +91,7 @@ enum ResponseProperties {
         try checkWriting(status, head, body, method)
     }
 
-    /// The same answer from our own server reads the same.
+    /// The same answer reads the same when our own server writes it.
     private static func checkWriting(
         _ status: HTTPStatus, _ head: ResponseHead, _ body: [UInt8], _ method: HTTPMethod
     ) throws(BrokenProperty) {

@@ -26,7 +26,7 @@ enum SignatureProperties {
 
     private static func clamped(_ seconds: Int64) -> Int64 { min(max(seconds, 0), 1 << 40) }
 
-    /// A body's code at a time in seconds, as the documentation of the scheme makes it.
+    /// A body's code at a time in seconds, computed as the scheme's documentation describes.
     private static func code(
         of body: [UInt8], _ secret: [UInt8], at timestamp: ArraySlice<UInt8>
     ) -> [UInt8] {

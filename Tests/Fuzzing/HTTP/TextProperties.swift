@@ -2,8 +2,8 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// The small grammars inside of requests, all on the same bytes: paths, queries, URLs, header
-/// values, ids, times.
+/// The small grammars inside requests, all on the same bytes: paths, queries, URLs, header values,
+/// ids, times.
 enum TextProperties {
     static func check(_ input: [UInt8]) throws(BrokenProperty) -> Verdict {
         // No request's target holds a NUL.
@@ -71,7 +71,7 @@ enum TextProperties {
     private static func checkTag(_ input: [UInt8]) throws(BrokenProperty) -> Bool {
         guard let text = String(validating: input, as: UTF8.self) else { return false }
         guard let tag = EntityTag(text, .weak), let strong = EntityTag(text) else {
-            // What is no tag is a list of them, perhaps.
+            // Input that is not a tag may be a list of tags.
             if let other = EntityTag("x") { _ = other.isNamed(ifNoneMatch: [input[...]]) }
             return false
         }

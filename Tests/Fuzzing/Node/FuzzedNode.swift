@@ -5,9 +5,9 @@ import Raft
 import Simulation
 import Wire
 
-/// The core of a node that leads a cluster of its own, with a disk that is never slow, a provider
-/// that answers at once, and two copies of its state: an inventory that replays the log's bytes,
-/// and the rows that it hands over.
+/// The core of a node that leads its own cluster, with a disk that is never slow and a provider
+/// that answers at once. It keeps two copies of its state: an inventory that replays the log's
+/// bytes, and the rows that it hands over.
 struct FuzzedNode {
     static let shardCount = 2
     static let owner = "boss"
@@ -48,7 +48,7 @@ struct FuzzedNode {
             wall: epoch + Milliseconds(milliseconds))
     }
 
-    /// Hands a request in and runs until it is answered, which is to be soon.
+    /// Submits a request and runs until it is answered, which must happen soon.
     mutating func reply(
         to operation: Operation, as id: RequestID
     ) throws(BrokenProperty) -> Reply {
@@ -60,7 +60,7 @@ struct FuzzedNode {
         return replies[0]
     }
 
-    /// Lets time pass at once, as for a process that was stopped, and what follows from it happen.
+    /// Jumps ahead in time, as for a paused process, and lets the node do what is due.
     mutating func pass(_ span: Milliseconds) throws(BrokenProperty) {
         milliseconds += span.rawValue
         for _ in 0..<40 { try turn() }
@@ -101,7 +101,7 @@ struct FuzzedNode {
         }
     }
 
-    /// The log's bytes, applied a second time.
+    /// Applies the log's bytes a second time.
     private mutating func append(_ write: LogWrite) throws(BrokenProperty) {
         for entry in write.entries {
             if entry.kind == .commands {
@@ -127,7 +127,7 @@ struct FuzzedNode {
         try run { $0.core.appliedIndex == $0.lastIndex }
         try require(core.inventory.digest == replica.digest, "the log replays to the same state")
         var restored = Inventory(shardCount: Self.shardCount)
-        // The system shard first: events name venues.
+        // The system shard goes first, because events name venues.
         for file in files.reversed() {
             do throws(InventoryRestoreError) { try restored.restore(file.image()) } catch {
                 throw BrokenProperty("a shard's rows are its state: \(error)")

@@ -5,9 +5,9 @@ import NodeCore
 import Primitives
 import Raft
 
-/// A client's connection to a node that leads: its requests go through parser, decoder, core, log,
-/// provider and rendering. The n-th request draws n as its random bits, so that inputs can name
-/// what they made. `X-Wait: N` lets N seconds pass before a request; a webhook is signed here.
+/// A client's connection to a leader. Its requests go through parser, decoder, core, log, provider
+/// and rendering. The n-th request draws n as its random bits, so that inputs can name what they
+/// made. `X-Wait: N` lets N seconds pass before a request. Webhooks are signed here.
 enum NodeProperties {
     static let key = "boss-key"
 
@@ -39,7 +39,7 @@ private struct Service {
     private var renderer: ResponseRenderer
     /// Requests so far.
     private(set) var count = 0
-    /// Whether a write came to more than a refusal.
+    /// Whether any write was not refused.
     private(set) var hasWritten = false
 
     /// A service with a venue and an event, which every input begins with.
@@ -128,7 +128,7 @@ private struct Service {
         throw BrokenProperty("an answer waits once at most")
     }
 
-    /// What a client gets: a response that can be read, JSON where it says so, no fault of ours.
+    /// A response must be readable, be JSON if it says so, and report no fault of ours.
     private func check(
         _ response: HTTPResponse, _ head: RequestHead
     ) throws(BrokenProperty) {
@@ -157,7 +157,7 @@ private struct Service {
         }
     }
 
-    /// A webhook's head as its provider sends it; any other as it is.
+    /// Signs a webhook's head as its provider would. Other heads stay unchanged.
     private func signed(
         _ head: RequestHead, _ body: [UInt8]
     ) throws(BrokenProperty) -> RequestHead {

@@ -3,8 +3,7 @@ import Primitives
 import Raft
 import Wire
 
-/// What entries of the log hold: batches of commands, in them the parts of layouts, and
-/// memberships.
+/// The contents of log entries: batches of commands, the layout parts in them, and memberships.
 enum CommandProperties {
     static func check(_ input: [UInt8]) throws(BrokenProperty) -> Verdict {
         if let membership = ClusterMembership(decoding: input) {

@@ -3,7 +3,7 @@ import NodeRuntime
 import Primitives
 import Wire
 
-/// What a node makes of a request or an answer that another node sent on.
+/// How a node handles a request or an answer that another node forwarded.
 enum ForwardProperties {
     /// Nothing in one part of a request reads as another part.
     static func check(_ request: ForwardRequest) throws(BrokenProperty) {
@@ -16,7 +16,7 @@ enum ForwardProperties {
         try require(body == request.body, "a forward's body is the request's")
     }
 
-    /// A client can read it.
+    /// A client can read the response.
     static func check(_ response: ForwardResponse) throws(BrokenProperty) {
         guard let answer = response.response else { return }
         var bytes: [UInt8] = []
@@ -25,7 +25,7 @@ enum ForwardProperties {
         var parser = ResponseParser(limits: .wide)
         parser.feed(bytes)
         guard case .head(let head) = parser.next(answering: .get) else {
-            // More headers than a reader takes are no fault of the one who passes them on.
+            // The forwarding node is not at fault if there are more headers than a reader takes.
             try require(response.headers.count > 100, "an answer that is passed on can be read")
             return
         }

@@ -1,13 +1,13 @@
 import Primitives
 import Wire
 
-/// Frames byte by byte, by their description and not by the codec that is under test.
+/// Builds frames byte by byte from the format's description, without the codec under test.
 enum FrameBytes {
     /// The body of a forward's chunk that is not the last one.
     static let fullChunkBytes = 13 + 64 * 1_024
 
-    /// A frame of any kind around any body. `clock` chooses the sender's clock: a power of two
-    /// by its low bits; from 192 on the flags are not those of this version.
+    /// A frame of any kind around any body. The low bits of `clock` choose the sender's clock as a
+    /// power of two. From 192 on, the flags are not those of this version.
     static func checked(
         kind: UInt8, clock: UInt8, _ body: [UInt8], _ seed: FrameSeed
     ) -> [UInt8] {
@@ -26,7 +26,7 @@ enum FrameBytes {
         return writer.bytes
     }
 
-    /// The frame that the bytes begin with, by its own statement of its length.
+    /// The first frame in the bytes, according to its own length field.
     static func first(in bytes: ArraySlice<UInt8>) -> [UInt8] {
         var length = ByteReader(Array(bytes.dropFirst(4).prefix(4)))
         let bodyBytes = (try? length.u32()).map { Int($0) } ?? 0

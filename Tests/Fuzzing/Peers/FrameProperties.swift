@@ -4,8 +4,8 @@ import Primitives
 import Raft
 import Wire
 
-/// The bytes of an authenticated peer: frames with sound checksums around any body, and bytes that
-/// are no frames.
+/// The bytes of an authenticated peer: frames with correct checksums around any body, and bytes
+/// that are not frames.
 enum FrameProperties {
     private static let cluster = ClusterID(0xC1)
     static let seed = FrameSeed(cluster: cluster, group: .first)
@@ -30,9 +30,8 @@ enum FrameProperties {
         return verdict
     }
 
-    /// A list of: kind, and how to make the frame; a length; the body's bytes. The two highest
-    /// bits of the first byte choose: a frame, a frame filled up to a full chunk, bytes as they
-    /// are.
+    /// The input is a list of: a kind, a clock, a length, and the body's bytes. The kind's two
+    /// highest bits choose a frame, a frame padded to a full chunk, or raw bytes.
     private static func stream(_ input: [UInt8]) -> [UInt8] {
         var choices = Choices(input)
         var stream: [UInt8] = []
@@ -99,7 +98,7 @@ enum FrameProperties {
         }
     }
 
-    /// What was put together of chunks, sent on, arrives the same.
+    /// A message that was assembled from chunks arrives unchanged when it is sent on.
     private static func checkSending(
         _ content: PeerFrame, _ sentAt: WallTime,
         send: (inout ForwardSender, inout [UInt8]) throws(ForwardSendError) -> Void

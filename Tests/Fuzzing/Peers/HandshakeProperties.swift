@@ -1,8 +1,8 @@
 import Primitives
 import Wire
 
-/// Two ends of a peer connection and somebody in between, who delivers, changes, forges, repeats or
-/// drops what they say.
+/// Two ends of a peer connection, and an attacker between them who delivers, changes, forges,
+/// repeats or drops their messages.
 enum HandshakeProperties {
     static func check(_ input: [UInt8]) throws(BrokenProperty) -> Verdict {
         var choices = Choices(input)
@@ -12,14 +12,14 @@ enum HandshakeProperties {
     }
 }
 
-/// One end, with everything that it sent and took.
+/// One end, with everything that it sent and received.
 private struct End {
     var handshake: Handshake
     var sent: [UInt8] = []
     var taken: [UInt8] = []
     var session: PeerSession?
 
-    /// Hands over bytes as they arrive, never more than are wanted; what it sends in return.
+    /// Delivers bytes as they arrive, never more than are wanted, and returns the reply.
     mutating func receive(_ bytes: [UInt8], _ choices: inout Choices) -> [UInt8] {
         var rest = bytes[...]
         var answer: [UInt8] = []
@@ -114,7 +114,7 @@ private struct HandshakeRun {
         return message
     }
 
-    /// Whoever is convinced saw exactly what the other end said.
+    /// An end that accepts the handshake saw exactly what the other end sent.
     func verdict() throws(BrokenProperty) -> Verdict {
         if let session = acceptor.session {
             try require(isFriendly, "only a peer of this cluster that was dialled is let in")

@@ -11,13 +11,13 @@ private func runFuzzer(
     _ test: @convention(c) (UnsafePointer<UInt8>?, Int) -> CInt
 ) -> CInt
 
-/// From the environment, because libFuzzer takes every argument for itself and starts this program
-/// again with others. A function that C calls can't capture it.
+/// Read from the environment, because libFuzzer takes every argument for itself and restarts this
+/// program with others. It is global, because a function that C calls can't capture it.
 private let target = FuzzTarget(
     rawValue: getenv("HOLDFAST_FUZZ_TARGET").map { String(cString: $0) } ?? "")
 
-/// `scripts/fuzz` runs it: `holdfast-fuzz targets` lists the targets, `holdfast-fuzz seeds DIR`
-/// writes the seeds of one into an empty folder, any other arguments are libFuzzer's.
+/// `scripts/fuzz` runs this program. `holdfast-fuzz targets` lists the targets, and `holdfast-fuzz
+/// seeds DIR` writes a target's seeds into an empty folder. Other arguments go to libFuzzer.
 @main enum HoldfastFuzz {
     static func main() {
         let arguments = CommandLine.arguments.dropFirst()

@@ -1,9 +1,9 @@
-/// Inputs that the targets of files accept.
+/// Inputs that the file targets accept.
 enum FileSeeds {
-    /// Decisions for `CraftedLog`, the first byte being that of the first header.
+    /// Decisions for `CraftedLog`. The first byte decides the first header.
     static let logs: [[UInt8]] = [
         [0],
-        // Five entries, of which the fourth one's index is known committed, and a mark.
+        // Five entries, of which the fourth is known to be committed, and a mark.
         [0, 0, 9, 0, 9, 1, 20, 0, 0, 0, 3, 6, 13, 4, 4],
         // Three segments and a vote.
         [0, 0, 9, 3, 1, 0, 5, 7, 0, 0, 9, 0, 7, 7, 0, 3, 2, 0, 0, 6],
@@ -16,14 +16,14 @@ enum FileSeeds {
         [0, 0, 9, 11, 0, 0, 9, 11, 0, 6, 13, 0, 0, 2, 90, 1],
         // A record that does not follow the one before it.
         [0, 0, 9, 12, 255, 7, 0, 9],
-        // Records behind one that is damaged, before and after they state that it was synced.
+        // Records after a damaged one, before and after they state that it was synced.
         [0, 0, 9, 0, 9, 0, 9, 13, 0, 0, 2, 100, 1], [0, 0, 9, 0, 9, 11, 0, 6, 13, 0, 0, 2, 64, 1],
         // An entry and a truncation out of place.
         [0, 0, 9, 2, 7, 1, 0, 0], [0, 0, 9, 5, 0], [0, 9, 1, 12, 1, 0, 0],
     ]
 
     static let configurations = [
-        // The least, with comments.
+        // A minimal file, with comments.
         """
         // A node.
         {
@@ -40,7 +40,7 @@ enum FileSeeds {
             },
         }
         """,
-        // Everything.
+        // A file with everything.
         """
         {"cluster_id":"00112233445566778899aabbccddeeff","node_id":2,"data_dir":"/d",
         "http_listen":"0.0.0.0:0","raft_listen":"h:9102","http_url":"https://b","members":[

@@ -1,5 +1,5 @@
 extension FuzzTarget {
-    /// Where fuzzing begins: inputs that reach the target's depths.
+    /// The inputs that fuzzing starts from, which reach deep into the target.
     package var seeds: [[UInt8]] {
         switch self {
         case .request: HTTPSeeds.requests

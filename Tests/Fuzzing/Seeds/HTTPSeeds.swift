@@ -1,6 +1,6 @@
 import Primitives
 
-/// Inputs that the HTTP targets accept: a fuzzer that began with nothing would take days to find
+/// Inputs that the HTTP targets accept. A fuzzer that started from nothing would take days to find
 /// them.
 enum HTTPSeeds {
     static let requests = [

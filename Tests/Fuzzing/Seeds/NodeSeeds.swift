@@ -3,7 +3,7 @@ import Primitives
 
 /// Requests to the node that `NodeProperties` prepares.
 enum NodeSeeds {
-    /// What the node is prepared with: a venue of two sections, an event.
+    /// The requests that prepare the node: a venue of two sections, and an event.
     static let preparation = [
         request(
             "POST", "/venues", key: "venue",
@@ -20,7 +20,7 @@ enum NodeSeeds {
 
     private static let event = FuzzedNode.event.text
 
-    /// What the first, second… request of an input makes.
+    /// The id of the hold that an input's n-th request makes.
     private static func hold(_ number: UInt128) -> String {
         HoldID(shard: FuzzedNode.event.shard, bits: number).text
     }
@@ -51,17 +51,17 @@ enum NodeSeeds {
     }
 
     static let inputs: [[UInt8]] = [
-        // A sale, looked at, called off.
+        // A sale that is read and then cancelled.
         holding("a", #""P-A-1","P-A-2""#) + committing(1, "tok_visa")
             + request("GET", "/orders/\(order(2))") + request("GET", "/reservations/\(hold(1))")
             + request("POST", "/orders/\(order(2))/cancel") + request("GET", "/users/u/orders"),
         // A conflict, a release, a replay.
         holding("a", #""P-A-1","B-x""#) + holding("b", #""B-x""#)
             + request("DELETE", "/reservations/\(hold(1))") + holding("b", #""B-x""#),
-        // A declined payment and another try; a notice of it that comes late, one of another.
+        // A declined payment and a retry, then a late notice about it and one about another.
         holding("a", #""B-1""#) + committing(1, "tok_declined") + committing(1, "tok_visa")
             + notice(2, "succeeded") + notice(7, "succeeded"),
-        // An extension, a seat dropped, time.
+        // An extension, a dropped seat, and passing time.
         holding("a", #""P-A-3","P-A-4""#)
             + request("PATCH", "/reservations/\(hold(1))", #"{"extend_seconds":30}"#)
             + request(

@@ -5,7 +5,7 @@ import Wire
 
 /// Inputs that the peers' targets accept: frames of every kind, batches of every command.
 enum PeerSeeds {
-    /// Nobody interferes; then one change in each message.
+    /// No interference, then one change in each message.
     static let meetings: [[UInt8]] = [
         [], [0, 0, 0, 0, 0, 0, 0, 5], [0, 0, 0, 0, 0, 0, 1, 0, 9, 1],
         [0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 60, 8], [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 5],
@@ -34,7 +34,7 @@ enum PeerSeeds {
             })
         inputs += forwards
         inputs.append(inputs.reduce([], +))
-        // Bytes that are no frame.
+        // Bytes that are not a frame.
         inputs.append([0xC0, 0, 0, 4, 1, 2, 3, 4])
         return inputs
     }
@@ -91,7 +91,7 @@ enum PeerSeeds {
         return short + [longForward(of: short[0])]
     }
 
-    /// A full chunk that is not the last one, whose rest is filled in, and the last one.
+    /// A full chunk that is not the last, padded to its size, and then the last chunk.
     private static func longForward(of short: [UInt8]) -> [UInt8] {
         var first = short
         first[0] |= 0x80

@@ -3,23 +3,23 @@ import NodeCore
 import Primitives
 import Simulation
 
-/// Tells what has happened in a cluster of nodes since it was last asked: leaders, warnings, calls
-/// to the provider, answers.
+/// Reports what has happened in a cluster of nodes since the last call: leaders, warnings, calls to
+/// the provider, answers.
 struct NodeObserver {
     var lines: [String] = []
     private var eventsSeen: [NodeID: Int] = [:]
     private var callsSeen = 0
     private var haltsSeen: Set<NodeID> = []
-    /// What the log says: every node that applies it tells the same.
+    /// Events from the log, which every node that applies it reports identically.
     private var facts: Set<String> = []
     private var waiting: [(number: Int, request: RequestID)] = []
 
-    /// A request that is under way.
+    /// Registers a request that is under way.
     mutating func expect(_ number: Int, _ request: RequestID) {
         waiting.append((number, request))
     }
 
-    /// Takes what has happened as known.
+    /// Treats everything that has happened so far as already reported.
     mutating func skip(_ cluster: NodeCluster) {
         update(from: cluster)
         lines = []

@@ -4,22 +4,22 @@ import Primitives
 import Raft
 import Simulation
 
-// Whole nodes in the trace's words. Holds, orders and payments bear the number of the request that
-// made them.
+// How the trace describes whole nodes. Holds, orders and payments carry the number of the request
+// that made them.
 
 extension ResourceID {
-    /// Of the request whose bits these are.
+    /// The number of the request that made this id.
     var number: Int { Int(UInt64(truncatingIfNeeded: bits)) }
 }
 
-/// An event's words, and whether one node says it or the log.
+/// An event's text, and whether it comes from one node or from the log.
 enum EventWords {
     case ofNode(String, String)
     case ofLog(String, String)
 }
 
 extension NodeEvent {
-    /// Nil for what another line tells as well.
+    /// Nil if another line reports the same thing.
     var words: EventWords? {
         switch self {
         case .becameLeader(let term): .ofNode("leads", term.word)

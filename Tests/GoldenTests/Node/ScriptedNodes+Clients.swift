@@ -3,7 +3,7 @@ import NodeCore
 import Primitives
 import Simulation
 
-// What buyers, organizers, operators and the provider ask for.
+// Requests from buyers, organizers, operators and the provider.
 extension ScriptedNodes {
     /// `[send] VERB … [at=NODE]`: at the leader by default; `send` doesn't wait for the answer.
     mutating func send(
@@ -84,7 +84,7 @@ extension ScriptedNodes {
         .cancelOrder(try orderID(&command), refundBits: NodeSale.bits(number))
     }
 
-    /// `webhook PAYMENT`: what the provider has to say of it now.
+    /// `webhook PAYMENT`: the provider reports the payment's current status.
     private mutating func webhook(
         _ number: Int, _ command: inout ScriptCommand
     ) throws -> WriteOperation {

@@ -4,7 +4,7 @@ import Primitives
 import Raft
 import Simulation
 
-// What happens to the machines, and what is seen of them.
+// Commands that act on the machines or show their state.
 extension ScriptedNodes {
     /// `cut ENDS`
     mutating func cut(_ command: inout ScriptCommand) throws {
@@ -41,8 +41,8 @@ extension ScriptedNodes {
         }
     }
 
-    /// `provider down|mute|up`: calls are lost on their way there, or the answers on their way
-    /// back. `provider reverses PAYMENT`: what it declined has been paid after all.
+    /// `provider down|mute|up`: calls are lost on their way there, or answers on their way back.
+    /// `provider reverses PAYMENT`: a declined payment succeeds after all.
     mutating func setProvider(_ command: inout ScriptCommand) throws {
         switch try command.word("down, mute, up or reverses") {
         case "down": (cluster.provider.isDown, cluster.timings.answersLostPermille) = (true, 0)
@@ -90,7 +90,7 @@ extension NodeCluster {
 }
 
 extension PaymentID {
-    /// What the provider has taken for it, and given back.
+    /// The amounts that the provider has charged and refunded for this payment.
     func chargeLine(_ cluster: NodeCluster) -> String {
         let payment = cluster.provider.payments[self]
         let (amount, refunded) = (payment?.amount ?? 0, payment?.refunded ?? 0)

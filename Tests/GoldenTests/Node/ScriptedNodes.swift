@@ -5,13 +5,13 @@ import Raft
 import SaleChecks
 import Simulation
 
-/// Whole nodes, a payment provider and a sale of thirty seats. Time moves only when a command says
-/// so, or waits for an answer. Node 1 leads at the beginning.
+/// Whole nodes, a payment provider and a sale of thirty seats. Time moves only when a command
+/// advances it or waits for an answer. Node 1 leads at the beginning.
 struct ScriptedNodes: ScriptedCluster {
     var cluster: NodeCluster
     let sale: NodeSale
     var observer = NodeObserver()
-    /// Of the last request: it also names the hold, order or payment that the request makes.
+    /// The last request's number. It also names the hold, order or payment that the request makes.
     var lastNumber = 0
     private(set) var beginning: [String] = []
 
@@ -24,7 +24,7 @@ struct ScriptedNodes: ScriptedCluster {
         let seed = try command.number(setting: "seed") ?? 1
         let settings = try NodeSettings(&command)
         cluster = NodeCluster(nodes: count, seed: UInt64(seed)) { settings.apply(to: &$0) }
-        // Even: the trace should depend on as few draws as can be.
+        // A constant latency, so that the trace depends on as few random draws as possible.
         cluster.timings.linkMicroseconds = 200...200
         cluster.timings.logSyncMicroseconds = 500...500
         cluster.timings.storeMicroseconds = 2_000...2_000
@@ -91,7 +91,7 @@ struct ScriptedNodes: ScriptedCluster {
         return held
     }
 
-    /// Until a leadership that begins now has committed its first entry.
+    /// Runs until a newly elected leader has committed its first entry.
     private mutating func elect() throws {
         let leaderships = cluster.machines.map(\.leaderships)
         let isNew = run(atMost: Self.answerWait) { cluster in

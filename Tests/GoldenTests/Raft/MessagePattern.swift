@@ -2,8 +2,8 @@ import Primitives
 import Raft
 import RaftClusters
 
-/// Which messages a command is about: `1->2`, `1,2<->*`, with or without kinds. Answers are of the
-/// kind that they answer.
+/// Selects the messages that a command is about: `1->2`, `1,2<->*`, with or without kinds. An
+/// answer has the same kind as its request.
 struct MessagePattern {
     /// A message and its answers, in the trace's words.
     enum Kind: String, CaseIterable {
@@ -18,7 +18,7 @@ struct MessagePattern {
     private var ends: LinkSelector
     private var kinds: [Kind] = []
 
-    /// Reads as many words as there are; none means every message.
+    /// Reads all remaining words. No words means every message.
     init(_ command: inout ScriptCommand, _ ids: [NodeID]) throws {
         ends = LinkSelector(all: ids)
         for word in command.restOfWords() {

@@ -3,7 +3,7 @@ import Raft
 import RaftClusters
 import Simulation
 
-/// What can be seen of one node between two steps; the trace tells the differences.
+/// The observable state of one node between two steps. The trace reports the differences.
 struct RaftObserver {
     private struct Position: Equatable {
         var role: Role
@@ -29,7 +29,7 @@ struct RaftObserver {
         node.raft.map { Position(role: $0.role, term: $0.term, vote: node.vote) }
     }
 
-    /// What has happened since it was last asked.
+    /// Reports what has happened since the last call.
     mutating func update(from node: RaftCluster.Node) -> [String] {
         guard let raft = node.raft else { return [] }
         let id = "\(raft.id)"
@@ -79,7 +79,7 @@ extension RaftCluster.Node {
         return hardState.vote
     }
 
-    /// The whole log, as far as it was asked to be on disk.
+    /// The whole log, as far as writes have been requested.
     var log: [Entry] {
         var log = disk.entries
         for write in disk.pending {

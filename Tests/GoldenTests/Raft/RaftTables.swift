@@ -3,7 +3,7 @@ import Raft
 import RaftClusters
 import Simulation
 
-// What `status` and `log` print.
+// The tables that `status` and `log` print.
 extension RaftCluster {
     var statusTable: [String] {
         let head = ["node", "role", "term", "vote", "leader", "commit", "last", "on disk", "match"]
@@ -20,7 +20,7 @@ extension RaftCluster {
         ]
     }
 
-    /// Whom each node's log names.
+    /// The members according to each node's log.
     var membersTable: [String] {
         Trace.table([["node", "voters", "leaving", "learners"]] + ids.map(membersRow))
     }
@@ -31,8 +31,8 @@ extension RaftCluster {
         return ["\(id)"] + sets.map { $0.isEmpty ? "-" : $0.word }
     }
 
-    /// As in the paper's figures: an entry is its term and its data, the empty one that opens a
-    /// term is `·`; committed ones are in brackets, those not yet on disk have a `?`.
+    /// As in the paper's figures, an entry is its term and its data. The empty entry that opens a
+    /// term is `·`. Committed entries are in brackets, and those not yet on disk have a `?`.
     var logTable: [String] {
         let length = ids.map { self[$0].log.count }.max() ?? 0
         let head = ["index"] + (0..<length).map { " \($0 + 1)" }

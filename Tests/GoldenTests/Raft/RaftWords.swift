@@ -2,7 +2,7 @@ import Primitives
 import Raft
 import RaftClusters
 
-// Raft in the trace's words: `t2` is a term, `t2/7` the entry of term 2 at index 7.
+// How the trace describes Raft: `t2` is a term, and `t2/7` the entry of term 2 at index 7.
 
 extension Term {
     var word: String { "t\(rawValue)" }
@@ -28,7 +28,7 @@ extension VoterSets {
 }
 
 extension [Entry] {
-    /// Runs of one term are drawn together: `t1/3…5 t2/6`.
+    /// Runs of one term are merged: `t1/3…5 t2/6`.
     var word: String {
         var words: [String] = []
         var first = startIndex
@@ -42,13 +42,13 @@ extension [Entry] {
     }
 }
 
-/// What became of a message.
+/// The fate of a message.
 enum Arrow: String, CaseIterable {
     case arrived = "→"
     case lost = "↛"
-    /// Twice on its way from now on.
+    /// Duplicated in flight.
     case repeated = "⇉"
-    /// On its way.
+    /// In flight.
     case pending = "⋯"
 
     static func isInLine(_ line: String) -> Bool {
@@ -66,7 +66,7 @@ extension Message {
         return Trace.line("\(from) \(arrow.rawValue) \(to)", what, rest)
     }
 
-    /// What it is, and what it says.
+    /// The message's kind and its contents.
     fileprivate var words: (String, String) {
         switch self {
         case .voteRequest(let request):
@@ -119,7 +119,7 @@ extension ReadRound {
 }
 
 extension LogWrite {
-    /// What it puts on disk, in order.
+    /// Describes what the write puts on disk, in order.
     var words: String {
         var parts: [String] = []
         if let hardState {

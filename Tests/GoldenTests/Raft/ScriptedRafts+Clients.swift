@@ -12,7 +12,7 @@ extension ScriptedRafts {
         }
     }
 
-    /// `run N`: ticks everywhere, and everything that follows. Heartbeats aren't shown.
+    /// `run N`: ticks every node, and runs everything that follows. Heartbeats aren't shown.
     mutating func run(_ command: inout ScriptCommand) throws {
         let count = try command.number("a number of ticks")
         var all = try ScriptCommand("all")
@@ -24,7 +24,7 @@ extension ScriptedRafts {
         lines.removeAll { $0.contains(" heartbeat ") }
     }
 
-    /// `elect NODE`: it campaigns, everything is delivered, and only the end is shown.
+    /// `elect NODE`: the node campaigns, everything is delivered, and only the result is shown.
     mutating func elect(_ command: inout ScriptCommand) throws {
         let id = try command.node(cluster.ids)
         step { $0.campaign(id) }

@@ -5,7 +5,7 @@ import Simulation
 
 // Disks and processes.
 extension ScriptedRafts {
-    /// `disk NODE stall|resume|sync [N]`: a stalled one finishes a write only when told to.
+    /// `disk NODE stall|resume|sync [N]`: a stalled disk finishes a write only when told to.
     mutating func disk(_ command: inout ScriptCommand) throws {
         let id = try command.node(cluster.ids)
         switch try command.word("stall, resume or sync") {
@@ -22,7 +22,7 @@ extension ScriptedRafts {
         }
     }
 
-    /// `crash NODE [surviving=N]`: of the writes that are not finished the oldest N are on disk.
+    /// `crash NODE [surviving=N]`: the oldest N unfinished writes reach the disk.
     mutating func crash(_ command: inout ScriptCommand) throws {
         let id = try command.node(cluster.ids)
         let surviving = try command.number(setting: "surviving") ?? 0
@@ -32,7 +32,7 @@ extension ScriptedRafts {
         lines.append(Trace.line("\(id)", "crashes", loss))
     }
 
-    /// `restart NODE [committed=N]`: its shards' files say what is known committed.
+    /// `restart NODE [committed=N]`: the shards' files say what is known to be committed.
     mutating func restart(_ command: inout ScriptCommand) throws {
         let id = try command.node(cluster.ids)
         let committed = LogIndex(UInt64(try command.number(setting: "committed") ?? 0))

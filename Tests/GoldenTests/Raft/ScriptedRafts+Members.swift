@@ -2,15 +2,14 @@ import Primitives
 import Raft
 import RaftClusters
 
-// Who takes part.
 extension ScriptedRafts {
-    /// Of a cluster whose members have yet to found it.
+    /// The membership of a cluster that its members have not founded yet.
     static func bootstrap(_ ids: [NodeID]) throws -> ClusterMembership {
         let contacts = ids.map { ($0, Contact(raftAddress: "\($0):1", httpURL: "http://\($0)")) }
         return try .bootstrap(Dictionary(uniqueKeysWithValues: contacts))
     }
 
-    /// `add NODE [at=NODE] [replacing=NODE]`, `remove NODE [at=NODE]`; else at the leader.
+    /// `add NODE [at=NODE] [replacing=NODE]`, `remove NODE [at=NODE]`: by default at the leader.
     mutating func changeMembers(_ command: inout ScriptCommand) throws {
         let (verb, id) = (command.verb, try command.node(cluster.ids))
         let place = try command.setting("at").map { try ScriptCommand.node($0, cluster.ids) }
@@ -33,7 +32,7 @@ extension ScriptedRafts {
         lines.append(outcome)
     }
 
-    /// `wipe NODE`: one that is down loses its disk and is initialised again.
+    /// `wipe NODE`: a node that is down loses its disk and is initialised again.
     mutating func wipe(_ command: inout ScriptCommand) throws {
         let id = try command.node(cluster.ids)
         guard cluster[id].raft == nil else { throw ScriptError("node \(id) is up") }

@@ -2,7 +2,6 @@ import Primitives
 import Raft
 import RaftClusters
 
-// The network.
 extension ScriptedRafts {
     /// `deliver|drop|repeat [ENDS] [KIND…] [count=N] [newest]`
     mutating func carry(_ command: inout ScriptCommand) throws {
@@ -21,7 +20,7 @@ extension ScriptedRafts {
         case newestFirst
     }
 
-    /// Until no message is left that may go, those included that follow from others.
+    /// Delivers until no deliverable message is left, including those that deliveries cause.
     mutating func deliver(
         _ pattern: MessagePattern, count: Int, _ order: Order = .oldestFirst
     ) throws {
@@ -54,8 +53,8 @@ extension ScriptedRafts {
         }
     }
 
-    /// `cut|delay [ENDS] [KIND…]`: until `heal` such messages are lost, or wait; those on their way
-    /// as well.
+    /// `cut|delay [ENDS] [KIND…]`: until `heal`, such messages are lost or wait, including those
+    /// already in flight.
     mutating func obstruct(_ command: inout ScriptCommand) throws {
         let pattern = try MessagePattern(&command, cluster.ids)
         if command.verb == "cut" {
@@ -66,9 +65,9 @@ extension ScriptedRafts {
         }
     }
 
-    /// `forge FROM->TO vote|pre-vote|append term=N log=TERM,INDEX [commit=N]`: from any node, also
-    /// one that is no member. `log` is the end of the candidate's log, or what an append without
-    /// entries follows.
+    /// `forge FROM->TO vote|pre-vote|append term=N log=TERM,INDEX [commit=N]`: from any node, even
+    /// a non-member. `log` is the end of the candidate's log, or the position that an empty append
+    /// follows.
     mutating func forge(_ command: inout ScriptCommand) throws {
         let ends = try command.word("ends (`9->1`)").split(separator: "->").compactMap {
             UInt16($0)

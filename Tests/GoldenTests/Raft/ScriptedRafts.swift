@@ -3,19 +3,19 @@ import Raft
 import RaftClusters
 import Simulation
 
-/// Rafts without anything around them. Nothing happens by itself but this: a disk that isn't
-/// stalled finishes a write at once, and silently. Any command may end in `quietly`: it shows what
-/// nodes do, and no messages.
+/// Bare Raft instances. Only one thing happens by itself: a disk that isn't stalled finishes a
+/// write at once, and silently. Any command may end in `quietly`, which shows what nodes do but no
+/// messages.
 struct ScriptedRafts: ScriptedCluster {
     var cluster: RaftCluster
     var observers: [RaftObserver] = []
-    /// What is lost from now on, and what waits.
+    /// The messages that are lost from now on, and those that wait.
     var cuts: [MessagePattern] = []
     var delays: [MessagePattern] = []
     var lines: [String] = []
     var lastRead: UInt64 = 0
 
-    /// A run that takes longer goes round in circles.
+    /// A run with more deliveries than this is stuck in a loop.
     static let deliveriesMax = 5_000
 
     init(_ command: inout ScriptCommand) throws {
@@ -73,7 +73,7 @@ struct ScriptedRafts: ScriptedCluster {
         return lines + violations.map { "VIOLATION \($0)" }
     }
 
-    /// One thing happens, and what follows from it on the nodes themselves. It takes `taken`
+    /// Performs one action and its local consequences on the nodes. The action removes `taken`
     /// messages from the network.
     mutating func step(taking taken: Int = 0, _ body: (inout RaftCluster) -> Void) {
         var known = cluster.network.count - taken
@@ -108,7 +108,7 @@ struct ScriptedRafts: ScriptedCluster {
         lose(from: known) { envelope in cuts.contains { $0.matches(envelope) } }
     }
 
-    /// Loses messages on their way, from a place in the network on.
+    /// Drops messages in flight, starting at an index in the network.
     mutating func lose(
         from start: Int = 0, count: Int = .max,
         where isLost: (RaftCluster.Envelope) -> Bool

@@ -1,4 +1,4 @@
-/// Two texts line by line: `-` what was expected, `+` what came instead, with some lines around.
+/// A line diff with some context: `-` marks what was expected, and `+` what came instead.
 func lineDiff(expected: [String], actual: [String], context: Int = 3) -> String {
     let changes = actual.difference(from: expected)
     var removed: Set<Int> = []

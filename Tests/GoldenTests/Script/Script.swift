@@ -1,12 +1,12 @@
-/// A scenario and the trace that it must print: a command after `> `, below it what it printed.
-/// Lines that begin with `#`, and empty ones, are for the reader.
+/// A scenario and the trace that it must print. Each command follows `> `, with its output below
+/// it. Empty lines, and lines that begin with `#`, are for the reader.
 struct Script {
     struct Step {
         /// Comments and empty lines above the command.
         var preamble: [String]
         var command: String
         var printed: [String]
-        /// Of the command in the file, from 1.
+        /// The command's line in the file, from 1.
         let line: Int
     }
 
@@ -55,7 +55,7 @@ struct Script {
             .map { String($0.dropFirst().drop { $0 == " " }) }
     }
 
-    /// Why nobody should have to read this script; nil when all is well.
+    /// The reason why this script is unfit to be read, or nil if there is none.
     var fault: String? {
         guard !steps.isEmpty else { return "no command: a command's line begins with `> `" }
         guard steps.contains(where: { !$0.printed.isEmpty }) else { return "nothing is printed" }
@@ -71,8 +71,8 @@ struct Script {
 
     private static let source = "Source: "
 
-    /// The same commands with what they print now.
-    /// - Throws: `ScriptError` that names the line.
+    /// The same commands with their current output.
+    /// - Throws: a `ScriptError` that names the line.
     func played() throws -> (script: Script, violations: [String]) {
         var played = self
         var cluster: (any ScriptedCluster)?
@@ -109,9 +109,9 @@ struct Script {
 
 /// A cluster of some kind, and what a script may do to it.
 protocol ScriptedCluster {
-    /// What there is to see when it has been made.
+    /// The lines printed when the cluster is created.
     var beginning: [String] { get }
-    /// What the command printed.
+    /// Runs the command and returns what it printed.
     mutating func perform(_ command: inout ScriptCommand) throws -> [String]
     /// Broken promises, which no script may show.
     var violations: [String] { get }

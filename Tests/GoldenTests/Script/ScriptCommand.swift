@@ -1,13 +1,13 @@
 import Primitives
 
-/// What is wrong with a script, in words for its author.
+/// An error in a script, described for its author.
 struct ScriptError: Error, Equatable {
     let message: String
     init(_ message: String) { self.message = message }
 }
 
-/// One command: a verb, words in order, and settings (`name=value`) in any order. What is read is
-/// taken out; what is left at the end is an error, so that no misspelt word goes unnoticed.
+/// One command: a verb, words in order, and settings (`name=value`) in any order. Reading a word
+/// removes it. Leftover words are an error, so that no misspelt word goes unnoticed.
 struct ScriptCommand {
     let verb: String
     private var words: [String] = []
@@ -27,7 +27,7 @@ struct ScriptCommand {
         }
     }
 
-    /// All words must have been read.
+    /// Throws unless all words have been read.
     func end() throws {
         let left = words + settings.map { "\($0.name)=\($0.value)" }
         guard left.isEmpty else {
@@ -47,7 +47,7 @@ struct ScriptCommand {
         return words
     }
 
-    /// Whether this word was there.
+    /// Removes this word, and returns whether it was there.
     mutating func takes(_ word: String) -> Bool {
         guard let slot = words.firstIndex(of: word) else { return false }
         words.remove(at: slot)

@@ -5,7 +5,7 @@ enum ScriptFolder {
     static let root = URL(filePath: #filePath)
         .deletingLastPathComponent().deletingLastPathComponent().appending(path: "Scripts")
 
-    /// Every file below it, from there, sorted.
+    /// Every file in the folder, as sorted relative paths.
     static let files: [String] = {
         let paths = try? FileManager.default.subpathsOfDirectory(atPath: root.path)
         return (paths ?? []).filter {
@@ -18,7 +18,7 @@ enum ScriptFolder {
 
     static let scripts = files.filter(isScript)
 
-    /// Whether it is played by a test: anything else in the folder would only seem to prove
+    /// Whether a test plays the file. Any other file in the folder would only seem to prove
     /// something.
     static func isScript(_ path: String) -> Bool {
         let parts = path.split(separator: "/")
@@ -37,7 +37,7 @@ enum ScriptFolder {
         try Data(text.utf8).write(to: root.appending(path: path), options: .atomic)
     }
 
-    /// Whether to accept what is printed now.
+    /// Whether to accept the current output.
     static let mustRewrite = ProcessInfo.processInfo.environment[rewriteVariable] == "1"
     static let rewriteVariable = "HOLDFAST_REWRITE_GOLDEN"
 }

@@ -4,7 +4,7 @@ enum Trace {
         trimmed(padded(who, 7) + padded(what, 18) + rest)
     }
 
-    /// Rows with their columns aligned; the first row names them.
+    /// Aligns the rows' columns. The first row is the heading.
     static func table(_ rows: [[String]]) -> [String] {
         let columns = rows.map(\.count).max() ?? 0
         let widths = (0..<columns).map { column in
@@ -15,7 +15,7 @@ enum Trace {
         }
     }
 
-    /// At least one space follows.
+    /// Pads the text with at least one space.
     private static func padded(_ text: String, _ width: Int) -> String {
         text + String(repeating: " ", count: max(width - text.count, 1))
     }

@@ -18,7 +18,7 @@ struct CrowdTests {
         return crowd
     }
 
-    /// The first who joined has the last number here.
+    /// The first person to join gets the highest ticket number here.
     private func ticket(_ person: Int) -> String {
         Base32.encode(UInt128(7 - person) << 1, after: "que_")
     }
@@ -38,7 +38,7 @@ struct CrowdTests {
     }
 
     /// The entries' digest and the order were computed by another program.
-    @Test func theDrawPutsTicketsIntoTheOrderThatItShows() throws {
+    @Test func theDrawOrdersTicketsVerifiably() throws {
         let crowd = joined(8)
         crowd.draw(try draw)
         #expect(crowd.line.map(\.rawValue) == [3, 2, 7, 5, 4, 0, 1, 6])
@@ -71,7 +71,7 @@ struct CrowdTests {
         #expect(crowd.findings.count == 3)
     }
 
-    @Test func somebodyWithTwoPlacesIsFound() {
+    @Test func aUserWithTwoPlacesIsReported() {
         let crowd = joined(2)
         crowd.join(Person(1), PlaceAnswer(ticket: ticket(1), state: "lobby", number: nil))
         #expect(crowd.findings.isEmpty)
@@ -79,7 +79,7 @@ struct CrowdTests {
         #expect(crowd.findings.kinds.map(\.title) == ["a user has two places"])
     }
 
-    @Test func everybodyJoinsAndSomeTwice() throws {
+    @Test func everybodyJoinsAndSomeJoinTwice() throws {
         let crowd = Crowd(300, run: "r")
         let workload = CrowdJoinWorkload(
             crowd, path: path, until: SystemClock.monotonicNow() + .seconds(60), connections: 1)
@@ -96,7 +96,7 @@ struct CrowdTests {
         #expect(asked.values.count { $0 == 2 } == 3)
     }
 
-    @Test func newsAreFoundInAStreamWhereverItIsCut() {
+    @Test func queueUpdatesAreFoundWhereverTheStreamIsSplit() {
         let seats = #"data: {"changes":[[1,"H"]],"note":"event: queue"}"#
         let stream = Array(
             """
@@ -117,7 +117,7 @@ struct CrowdTests {
         #expect(scan.read(Array("event: queue\ndata: \(queue(serving: 1))\n".utf8).span) != nil)
     }
 
-    @Test func thoseInTheLineGoInWhenTheyAreServedAndHomeWhenAllIsSold() throws {
+    @Test func waitingBuyersEnterWhenServedAndLeaveWhenSoldOut() throws {
         let loop = try EventLoop(wakeup: Wakeup())
         var answer = queue(serving: 3)
         let node = try TestNode(loop) { _ in .answer(.ok, body: answer) }
@@ -149,7 +149,7 @@ struct CrowdTests {
         #expect(line.findings.isEmpty)
     }
 
-    @Test func everyOptionOfACrowdIsTaken() throws {
+    @Test func everyCrowdOptionIsParsed() throws {
         let options = try CrowdCommand.parse([
             "--edges", "127.0.0.1:4", "--people", "5000", "--join-seconds=2", "--stay", "400",
             "--listeners", "7", "--admit", "30", "--buyers", "9", "--watch", "5", "--small",

@@ -6,8 +6,8 @@ import Testing
 
 @testable import NodeRuntime
 
-/// Backups, as a request handler gives them: the node only says how they begin.
-@Suite struct ARequestHandlerThatGivesBackups {
+/// How a request handler serves backups. The node only supplies the start of each.
+@Suite struct BackupTests {
     /// The key is `boss`.
     private static let keys = [
         "api_keys": """
@@ -21,7 +21,7 @@ import Testing
     }
 
     @Test(arguments: HTTPThreads.allCases)
-    func passesOnWhatComesThroughThePipe(_ threads: HTTPThreads) throws {
+    func aBackupIsStreamedFromItsPipe(_ threads: HTTPThreads) throws {
         let stage = try stage(threads)
         let client = try WireClient(stage)
         try client.send(["GET /cluster/backup", "GET /healthz"], key: "boss")
@@ -35,7 +35,7 @@ import Testing
             }
             _ = order.pipe.finish()
         }
-        // In their order, however fast the second one was.
+        // Responses keep the order of the requests, however fast the second one was.
         try #require(client.await(2).count == 2)
         sender.join()
         #expect(client.responses.map(\.status) == [200, 200])
@@ -44,7 +44,7 @@ import Testing
     }
 
     @Test(arguments: HTTPThreads.allCases)
-    func saysWhyThereIsNone(_ threads: HTTPThreads) throws {
+    func aRefusedBackupGivesTheReason(_ threads: HTTPThreads) throws {
         let stage = try stage(threads)
         let client = try WireClient(stage)
         try client.send(["GET /cluster/backup"], key: "boss")

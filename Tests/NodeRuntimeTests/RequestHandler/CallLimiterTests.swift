@@ -9,8 +9,8 @@ import Wire
 
 @testable import NodeRuntime
 
-// What callers have used of their quotas, in the handlers that serve them. Quotas come back within
-// a day here: no test lasts that long.
+// How handlers count calls against their callers' quotas. Quotas take a day to refill here, longer
+// than any test lasts.
 
 private func limit(_ calls: String, by caller: String, _ quota: Int) -> [String: String] {
     [
@@ -27,10 +27,10 @@ private func hold(for user: String) -> String {
     """
 }
 
-@Suite struct ALimitedCaller {
-    /// On whichever thread his connection is.
+@Suite struct CallLimiterTests {
+    /// The quota is the same whichever thread serves the connection.
     @Test(arguments: HTTPThreads.allCases)
-    func hasOneQuotaForAllConnections(_ threads: HTTPThreads) throws {
+    func aCallerHasOneQuotaForAllConnections(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads, limit("commits", by: "address", 3))
         let release = "DELETE /reservations/hold_001g0000000000000000000000006"
         var refused = 0
@@ -53,7 +53,7 @@ private func hold(for user: String) -> String {
         #expect(stage.metrics.limitedCalls[.commits].value == 5)
     }
 
-    @Test func isAUserOfWhoeverCalls() throws {
+    @Test func eachUserHasASeparateQuota() throws {
         let stage = try HandlerStage(.onTheNodesThread, limit("holds", by: "user", 1))
         for (user, isTaken) in [("a", true), ("b", true), ("a", false)] {
             let client = try WireClient(stage)
@@ -68,8 +68,8 @@ private func hold(for user: String) -> String {
         #expect(stage.node.submitted.count == 2)
     }
 
-    /// Bodies of 64 KiB are read elsewhere, and blanks make one of any.
-    @Test func isCountedHoweverLongHisRequestIs() throws {
+    /// Bodies of 64 KiB are parsed elsewhere, and any body can be padded to that size.
+    @Test func aPaddedRequestCountsAgainstTheQuota() throws {
         let stage = try HandlerStage(.onTheNodesThread, limit("holds", by: "user", 1))
         let body = hold(for: "a").split(separator: "\n", maxSplits: 1)[1]
         let padded = hold(for: "a") + String(repeating: " ", count: 65_536 - body.utf8.count)
@@ -85,8 +85,8 @@ private func hold(for user: String) -> String {
         #expect(clients.flatMap(\.responses).map(\.status) == [429])
     }
 
-    /// The core is asked again for a request that found no leader: that is no other call.
-    @Test func paysOnceForARequestThatWaitsForALeader() throws {
+    /// A request that found no leader is submitted again, which is not a second call.
+    @Test func aRequestThatWaitsForALeaderCountsOnce() throws {
         let stage = try HandlerStage(.onTheNodesThread, limit("holds", by: "user", 1))
         let client = try WireClient(stage)
         try client.send([hold(for: "a")])
@@ -98,8 +98,8 @@ private func hold(for user: String) -> String {
         #expect(client.await(1).map(\.status) == [204])
     }
 
-    /// All holds come to the leader, so his count is the cluster's.
-    @Test func isCountedByTheLeaderWhicheverNodeHeCalls() throws {
+    /// All holds reach the leader, so the leader's count covers the whole cluster.
+    @Test func theLeaderCountsForwardedRequests() throws {
         let stage = try HandlerStage(.onTheNodesThread, limit("holds", by: "user", 1))
         let parts = hold(for: "a").split(separator: "\n", maxSplits: 1)
         for id in 1...2 as ClosedRange<UInt64> {

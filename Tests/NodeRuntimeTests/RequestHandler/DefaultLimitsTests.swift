@@ -90,7 +90,7 @@ private final class OpenSale {
     }
 }
 
-/// How many of so many calls pass before the first is refused.
+/// How many of `count` calls pass before the first is refused.
 private func passing(of count: Int, _ call: (Int) throws -> Bool) rethrows -> Int {
     try (0..<count).first { try !call($0) } ?? count
 }
@@ -122,7 +122,7 @@ struct DefaultLimitsTests {
         let sale = try OpenSale()
         let hold = try sale.hold(for: "a", as: role)
         #expect(try passing(of: 50) { try sale.pay(hold, key: $0, as: role) } == 10)
-        // A refused attempt is no repetition when it is sent again.
+        // A refused attempt does not count as a repeat when it is sent again.
         #expect(try !sale.pay(hold, key: 10, as: role))
     }
 

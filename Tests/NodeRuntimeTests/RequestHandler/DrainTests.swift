@@ -8,13 +8,13 @@ import Testing
 
 @testable import NodeRuntime
 
-// How request handlers end, and what they say when the node has no time for them.
+// How request handlers shut down, and how they answer while the node is too busy.
 
 private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
 
-@Suite struct ARequestHandlerThatDrains {
+@Suite struct DrainTests {
     @Test(arguments: HTTPThreads.allCases)
-    func answersWhatItWasAskedAndThenCloses(_ threads: HTTPThreads) throws {
+    func drainingAnswersPendingRequestsAndThenCloses(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let idle = try (0..<8).map { _ in
             let client = try WireClient(stage)
@@ -43,9 +43,9 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         }
     }
 
-    /// What a client had sent by then is answered before the node may end.
+    /// Requests that were sent before the drain are answered before the node may exit.
     @Test(arguments: HTTPThreads.allCases)
-    func answersWhatHadArrived(_ threads: HTTPThreads) throws {
+    func drainingAnswersUnreadRequests(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let clients = try (0..<8).map { _ in try WireClient(stage) }
         stage.turn { stage.metrics.httpConnections.value == 8 }
@@ -57,9 +57,9 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         stage.turn { stage.node.drained == stage.handlers.count }
     }
 
-    /// The leader may have done what it was sent: who asked is told so, or that nobody knows.
+    /// The leader may have executed the request, so the client gets its outcome or "unknown".
     @Test(arguments: HTTPThreads.allCases)
-    func waitsForWhatItHasSentOn(_ threads: HTTPThreads) throws {
+    func drainingWaitsForForwardedRequests(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads, ["leader_routing": #""forward""#])
         let client = try WireClient(stage)
         try client.send([hold])
@@ -73,8 +73,8 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         stage.turn { stage.node.drained == stage.handlers.count }
     }
 
-    /// The node's last answers are in the mailboxes when it ends.
-    @Test func sendsWhatItsLoopsWereGivenLast() throws {
+    /// The node's last answers are still in the mailboxes when it exits.
+    @Test func loopsSendTheirLastAnswersBeforeExiting() throws {
         let stage = try HandlerStage(.onTwoLoops)
         let clients = try (0..<8).map { _ in
             let client = try WireClient(stage)
@@ -93,16 +93,16 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
     }
 }
 
-@Suite struct ARequestHandlerThatIsToDrain {
+@Suite struct DrainAnnouncementTests {
     @Test(arguments: HTTPThreads.allCases)
-    func saysSoAndServesOn(_ threads: HTTPThreads) throws {
+    func anAnnouncedDrainFailsReadinessButKeepsServing(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         for handler in stage.handlers { handler.announceEnd(in: .seconds(3_600)) }
         let client = try WireClient(stage)
         try client.send([hold])
         stage.turn { stage.node.submitted.count == 1 }
         stage.answer(0, .outcome(.released))
-        // With this answer a loop has the announcement, too.
+        // Once this answer arrives, the loop has received the announcement too.
         #expect(client.await(1).map(\.status) == [204])
         try client.send(["GET /readyz"])
         #expect(client.await(2).map(\.status) == [204, 503])
@@ -111,7 +111,7 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
     }
 
     @Test(arguments: HTTPThreads.allCases)
-    func endsConnectionsWithAnAnswerLater(_ threads: HTTPThreads) throws {
+    func responsesCloseConnectionsOnceTheNoticeRunsOut(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         for handler in stage.handlers { handler.announceEnd(in: .zero) }
         stage.turn {
@@ -122,9 +122,9 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
     }
 }
 
-@Suite struct AFullMailbox {
-    /// Nobody takes anything out, and yet there is an answer. What ends a hold has room of its own.
-    @Test func isSaidAtOnce() throws {
+@Suite struct FullMailboxTests {
+    /// The answer comes although nobody empties the mailbox. Ending a hold has reserved room.
+    @Test func aFullMailboxIsReportedAtOnce() throws {
         let stage = try HandlerStage(.onTwoLoops, ["queue_depth_max": "16"])
         func clients(_ count: Int, _ request: String) throws -> [WireClient] {
             try (0..<count).map { _ in
@@ -148,7 +148,7 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         #expect(releasing.count { $0.responses[0].status == 204 } == 4)
     }
 
-    /// The answers that came while the node did not turn.
+    /// The answers that arrived while the node's loop was not running.
     private func awaitAnswers(
         _ clients: [WireClient], count: Int
     ) throws -> [WireClient.Response] {
@@ -159,8 +159,8 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         return clients.flatMap(\.responses)
     }
 
-    /// An answer is never dropped: what finds no room goes later, in its order.
-    @Test func keepsTheNodesAnswersBack() throws {
+    /// An answer is never dropped. If it finds no room, it is sent later, in order.
+    @Test func aFullMailboxDelaysTheNodesAnswers() throws {
         let inbox = Mailbox<HandlerMessage>(capacity: 2, wakeup: try Wakeup())
         let link = HandlerLink(inbox)
         for number in 1...5 { link.notForwarded(RequestID(UInt64(number))) }

@@ -28,7 +28,7 @@ private func seats(of event: EventID) -> Answer {
 }
 
 extension HandlerStage {
-    /// Answers all that asks for seats from the request with this number on.
+    /// Answers every request for seats, starting with the request at this index.
     fileprivate func tellSeats(from start: Int = 0) {
         for number in start..<node.submitted.count {
             switch node.submitted[number].operation {
@@ -39,7 +39,7 @@ extension HandlerStage {
         }
     }
 
-    /// Clients that follow events, as many as there are connections for. They are kept.
+    /// Opens streams of events, as many as there are connections for, and keeps them open.
     fileprivate func follow(_ count: Int, _ event: (Int) -> EventID) throws -> [WireClient] {
         let clients = try (0..<count).map { number in
             let client = try WireClient(self)
@@ -57,10 +57,10 @@ extension HandlerStage {
     }
 }
 
-/// People who only look on must leave room for those who buy.
-@Suite struct ThoseWhoFollow {
+/// Subscribers who only watch must leave room for buyers.
+@Suite struct FollowingTests {
     @Test(arguments: HTTPThreads.allCases)
-    func leaveConnectionsToOthers(_ threads: HTTPThreads) throws {
+    func subscribersLeaveConnectionsForOtherClients(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads, ["http_connections_max": "16"])
         let clients = try stage.follow(20) { _ in event(1) }
         #expect(clients.count { $0.status == 200 } == 12)
@@ -68,7 +68,7 @@ extension HandlerStage {
         #expect(refused.count == 8)
         let answer = try #require(refused.first?.responses.first)
         #expect(answer.body?["code"]?.text == "overloaded" && answer.retryAfter != nil)
-        // Also while all of them stay.
+        // Other clients are served even while all subscribers stay connected.
         for _ in 0..<3 {
             let other = try WireClient(stage)
             try other.send(["GET /healthz"])
@@ -80,17 +80,17 @@ extension HandlerStage {
         }
     }
 
-    /// A chain of theatres has thousands of events, and somebody looks at each.
+    /// A chain of theatres has thousands of events, and each has a subscriber.
     @Test(arguments: HTTPThreads.allCases)
-    func mayFollowManyEvents(_ threads: HTTPThreads) throws {
+    func subscribersMayFollowManyEvents(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let clients = try stage.follow(600) { event($0) }
         #expect(clients.allSatisfy { $0.status == 200 })
     }
 
-    /// The node has begun to end when the core answers.
+    /// The node has begun to shut down by the time the core answers.
     @Test(arguments: HTTPThreads.allCases)
-    func doNotHoldUpTheEnd(_ threads: HTTPThreads) throws {
+    func subscribersDoNotDelayShutdown(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let client = try WireClient(stage)
         try client.send(["GET /events/\(event(1).text)/stream"])
@@ -105,8 +105,8 @@ extension HandlerStage {
     }
 }
 
-/// What waits for a client that doesn't read is bounded: one large answer at a time.
-@Test func largeAnswersAreGivenOneAfterTheOther() throws {
+/// The output queued for a client that doesn't read is limited to one large answer.
+@Test func largeAnswersAreSentOneAtATime() throws {
     let stage = try HandlerStage(.onTheNodesThread)
     let client = try WireClient(stage)
     try client.send((1...5).map { "GET /events/\(event($0).text)/seatmap" })

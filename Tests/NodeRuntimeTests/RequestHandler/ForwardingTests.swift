@@ -8,13 +8,13 @@ import Wire
 
 @testable import NodeRuntime
 
-// Requests that a follower sends on, and those that a leader is sent.
+// Requests that a follower forwards, and forwarded requests that a leader receives.
 
 private let path = "/reservations/hold_001g0000000000000000000000006"
 private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
 
-@Suite struct AForwardingRequestHandler {
-    /// A client whose request has been sent on to the leader.
+@Suite struct ForwardingTests {
+    /// A client whose request has been forwarded to the leader.
     private func forwarded(_ threads: HTTPThreads) throws -> (HandlerStage, WireClient) {
         let stage = try HandlerStage(threads, ["leader_routing": #""forward""#])
         let client = try WireClient(stage)
@@ -30,7 +30,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
     }
 
     @Test(arguments: HTTPThreads.allCases)
-    func passesTheLeadersAnswerOn(_ threads: HTTPThreads) throws {
+    func aFollowerRelaysTheLeadersAnswer(_ threads: HTTPThreads) throws {
         let (stage, client) = try forwarded(threads)
         let (request, to) = stage.node.forwarded[0]
         #expect(to == NodeID(1))
@@ -40,7 +40,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
             id: request.id, status: 410, headers: [ForwardHeader(name: "Request-Id", value: "r0")],
             body: Array(#"{"code":"hold_expired"}"#.utf8))
         handler(of: stage).receiveForwardResponse(response)
-        // A second answer finds nobody.
+        // A second answer is ignored.
         handler(of: stage).receiveForwardResponse(response)
         handler(of: stage).lost(NodeID(1))
         let answer = client.await(1)[0]
@@ -51,9 +51,9 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         #expect(client.await(2).map(\.status) == [410, 200])
     }
 
-    /// Nothing was done: perhaps another leads by now.
+    /// The request was not executed, and another node may lead by now.
     @Test(arguments: HTTPThreads.allCases)
-    func asksAgainIfNothingWasSent(_ threads: HTTPThreads) throws {
+    func aRequestThatWasNotForwardedIsResubmitted(_ threads: HTTPThreads) throws {
         let (stage, client) = try forwarded(threads)
         handler(of: stage).notForwarded(RequestID(stage.node.forwarded[0].request.id))
         stage.turn { stage.node.submitted.count == 2 }
@@ -62,7 +62,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
     }
 
     @Test(arguments: HTTPThreads.allCases)
-    func doesNotKnowWhatALostLeaderDid(_ threads: HTTPThreads) throws {
+    func losingTheLeaderMakesTheOutcomeUnknown(_ threads: HTTPThreads) throws {
         let (stage, client) = try forwarded(threads)
         handler(of: stage).lost(NodeID(3))
         for _ in 0..<5 { stage.turn() }
@@ -74,9 +74,9 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         #expect(answer.body?["code"]?.text == "outcome_unknown")
     }
 
-    /// One hop at most: a node that leads no more does not send a peer's request on again.
+    /// One hop at most: a former leader does not forward a peer's request again.
     @Test(arguments: HTTPThreads.allCases)
-    func servesItsPeersOnTheNodesThread(_ threads: HTTPThreads) throws {
+    func forwardedRequestsAreServedOnTheNodesThread(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads, ["leader_routing": #""forward""#])
         for id in [5, 6] as [UInt64] {
             stage.receive(
@@ -100,7 +100,7 @@ private let shopKeys = """
     "\(Hex.encode(SHA256.digest(Array("shop key".utf8)).bytes))"}]
     """
 
-/// Whether a follower's caller was sent to the leader, and where; else the call went there.
+/// The URL to which a follower redirects the caller, or nil if it forwards the call.
 private func redirection(
     _ settings: [String: String], key: String?, to leader: LeaderHint = leader
 ) throws -> String? {
@@ -117,8 +117,8 @@ private func redirection(
     return client.responses.first?.location
 }
 
-/// Clients that follow a redirect to another port leave their keys behind.
-@Test func aKeyIsNotSentAwayUnlessTheConfigurationSaysSo() throws {
+/// Clients drop their keys when they follow a redirect to another port.
+@Test func aRequestWithAKeyIsRedirectedOnlyIfConfigured() throws {
     let url = "http://127.0.0.1:8101\(path)?x=1"
     let redirect = ["leader_routing": #""redirect""#]
     #expect(try redirection([:], key: nil) == url)
@@ -127,10 +127,10 @@ private func redirection(
     #expect(try redirection(redirect, key: "shop key") == url)
 }
 
-/// The log's addresses are set with an operator's key, and whoever follows a redirect brings what
-/// he has: his own key, the hold's id, a payment's token.
+/// The log's addresses are set with an operator's key, and a client that follows a redirect may
+/// send secrets there: its own key, the hold's id, a payment's token.
 @Test(arguments: ["forward_keyed", "redirect"], [nil, "shop key"])
-func onlyTheNodesOwnFileSaysWhereCallersAreSent(_ routing: String, _ key: String?) throws {
+func redirectsGoOnlyToAddressesInTheNodesOwnFile(_ routing: String, _ key: String?) throws {
     let settings = ["leader_routing": "\"\(routing)\""]
     var moved = leader
     moved.httpURL = "http://127.0.0.1:666"

@@ -9,7 +9,7 @@ import Wire
 
 @testable import NodeRuntime
 
-/// Which threads serve clients: what these see is the same.
+/// Which threads serve clients. Clients see no difference.
 enum HTTPThreads: CaseIterable {
     case onTheNodesThread
     case onTwoLoops
@@ -22,8 +22,8 @@ enum HTTPThreads: CaseIterable {
     }
 }
 
-/// Real request handlers, and a node on the test's own thread that does nothing but remember what
-/// it was asked for: the test says what it answers.
+/// Real request handlers, and a fake node on the test's own thread. The node only records requests,
+/// and the test supplies the answers.
 final class HandlerStage {
     let node = ScriptedNode()
     let address: SocketAddress
@@ -76,14 +76,14 @@ final class HandlerStage {
 
     var memory: MemoryBudget { mailboxes.memory }
 
-    /// As a node that ends: what the loops were sent is still done.
+    /// Shuts down as a node does: the loops still finish the work that they were sent.
     func end() {
         mailboxes.close()
         for thread in loopThreads { thread.join() }
         loopThreads = []
     }
 
-    /// A turn of the node, which hears of what its clients and loops have sent.
+    /// Runs one turn of the node, which receives what its clients and loops have sent.
     func turn() {
         loop.turn(waitingAtMost: Milliseconds(1))
         mailboxes.node.drain(into: &messages)
@@ -99,7 +99,7 @@ final class HandlerStage {
         for handler in handlers { handler.flush() }
     }
 
-    /// Turns the node until there is something; an issue is recorded when there isn't in a minute.
+    /// Turns the node until `isDone`. Records an issue if that takes more than a minute.
     func turn(sourceLocation: SourceLocation = #_sourceLocation, until isDone: () -> Bool) {
         let end = SystemClock.monotonicNow() + .seconds(60)
         while !isDone() {
@@ -111,19 +111,19 @@ final class HandlerStage {
         }
     }
 
-    /// Answers the request with this number, counted from the first that the node was given.
+    /// Answers the request at this index, counted from the first that the node received.
     func answer(_ number: Int, _ answer: Answer) {
         let id = node.submitted[number].id
         handlers[id.handler].receiveReply(Reply(id: id, answer: answer, freshAsOf: loop.now))
     }
 
-    /// A peer of the node sends a client's request on to it.
+    /// Delivers a client's request that a peer has forwarded to the node.
     func receive(_ forward: ForwardRequest, from peer: NodeID) {
         handler.receiveForward(forward, from: peer)
     }
 }
 
-/// What request handlers have asked of their node.
+/// Records what request handlers ask of their node.
 final class ScriptedNode: NodeInterface, ForwardingPeers {
     private(set) var submitted: [ClientRequest] = []
     private(set) var forwarded: [(request: ForwardRequest, leader: NodeID)] = []

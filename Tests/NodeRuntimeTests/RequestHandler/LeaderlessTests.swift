@@ -9,13 +9,13 @@ import Wire
 
 @testable import NodeRuntime
 
-// Between two leaders nobody is sent away.
+// No request is rejected during a change of leader.
 
 private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
 
-@Suite struct ARequestWithoutALeader {
+@Suite struct LeaderlessTests {
     @Test(arguments: HTTPThreads.allCases)
-    func waitsForTheNextOne(_ threads: HTTPThreads) throws {
+    func aRequestWithoutALeaderWaitsForTheNextLeader(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let client = try WireClient(stage)
         try client.send([hold])
@@ -27,9 +27,9 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         #expect(client.await(1).map(\.status) == [204])
     }
 
-    /// The leader that it was sent on to leads no more.
+    /// The node to which the request was forwarded is no longer the leader.
     @Test(arguments: HTTPThreads.allCases)
-    func isSentOnAgain(_ threads: HTTPThreads) throws {
+    func aRequestIsForwardedAgainToTheNewLeader(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads, ["leader_routing": #""forward""#])
         let client = try WireClient(stage)
         try client.send([hold])
@@ -53,9 +53,11 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         #expect(client.await(1).map(\.status) == [204])
     }
 
-    /// Where there has been no leader for long, or the request has waited, its client is told.
+    /// The client is told if there has long been no leader, or if the request has waited too long.
     @Test(arguments: [(0, 0, 1_999, true), (0, 0, 2_000, false), (9_000, 7_000, 9_001, false)])
-    func doesNotWaitForEver(led: Int64, started: Int64, now: Int64, isKept: Bool) throws {
+    func aRequestDoesNotWaitForALeaderForever(led: Int64, started: Int64, now: Int64, isKept: Bool)
+        throws
+    {
         func time(_ milliseconds: Int64) -> MonotonicTime {
             .zero + Milliseconds(milliseconds)
         }

@@ -8,7 +8,7 @@ import Testing
 @testable import NodeRuntime
 
 extension PendingRequest {
-    /// A peer's, by the number of its forward.
+    /// A peer's request, identified by its forward id.
     static func sample(
         _ number: UInt64, startedAt: MonotonicTime = .zero, _ waiting: Waiting = .forCore
     ) throws -> PendingRequest {
@@ -24,7 +24,7 @@ extension PendingRequest {
     }
 }
 
-/// Requests told apart by the number of a forward.
+/// Pending requests, identified by their forward ids.
 private final class Table {
     private var pending: PendingRequests
 
@@ -48,9 +48,9 @@ private final class Table {
     }
 }
 
-@Suite struct RequestsUnderWay {
-    /// A leader may answer a forward when the process that sent it has ended, and another runs.
-    @Test func areNotNamedByTheIdsOfAnEarlierProcess() throws {
+@Suite struct PendingRequestsTests {
+    /// A leader may answer a forwarded request after the process that sent it has restarted.
+    @Test func idsOfAnEarlierProcessMatchNoRequest() throws {
         let (earlier, later) = (Table(handler: 0), Table(handler: 0))
         let stale = try earlier.insert(1)
         _ = try later.insert(2)
@@ -58,7 +58,7 @@ private final class Table {
     }
 
     @Test(arguments: [0, 1, 64])
-    func areFoundByIdsThatNameTheirHandler(_ handler: Int) throws {
+    func requestsAreFoundByIdsThatNameTheirHandler(_ handler: Int) throws {
         let table = Table(handler: handler)
         let ids = try (0..<100).map { try table.insert($0) }
         #expect(Set(ids).count == 100)
@@ -69,7 +69,7 @@ private final class Table {
         }
     }
 
-    @Test func anIdIsNotTheNextOnesInItsPlace() throws {
+    @Test func aReusedSlotGetsANewId() throws {
         let table = Table(handler: 3)
         var earlier: [RequestID] = []
         for round in 0..<50 as Range<UInt64> {
@@ -81,7 +81,7 @@ private final class Table {
         }
     }
 
-    @Test func anotherHandlersIdNamesNothing() throws {
+    @Test func anotherHandlersIdMatchesNoRequest() throws {
         let (table, other) = (Table(handler: 1), Table(handler: 2))
         let id = try table.insert(1)
         #expect(other.remove(id) == nil)
@@ -92,7 +92,7 @@ private final class Table {
         #expect(table.remove(id) == 1)
     }
 
-    @Test func thoseThatWaitForOneLeaderAreTakenOutTogether() throws {
+    @Test func requestsWaitingForOneLeaderAreRemovedTogether() throws {
         let table = Table(handler: 0)
         let deadline = MonotonicTime(nanoseconds: 5)
         let ids = try (0..<6 as Range<UInt64>).map { place in

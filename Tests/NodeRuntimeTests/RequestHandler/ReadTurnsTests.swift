@@ -28,7 +28,7 @@ import Testing
         #expect(served == Array(0..<100) && refused == Array(100..<300))
     }
 
-    @Test func aReleaseOvertakesLargeReadsThatWait() throws {
+    @Test func aReleaseOvertakesWaitingLargeReads() throws {
         let stage = try HandlerStage(.onTheNodesThread)
         let readers = try (0..<30).map { _ in try WireClient(stage) }
         for reader in readers { try reader.send(["GET /events?limit=100"]) }
@@ -37,7 +37,7 @@ import Testing
         try buyer.send(["DELETE /reservations/hold_001g0000000000000000000000006"])
         stage.turn { stage.node.submitted.contains { $0.operation.precedence == .payment } }
         #expect(stage.node.submitted.count <= 9)
-        // The core answers none, so the others wait for too long.
+        // The core answers none of the reads, so the others time out.
         #expect(readers[29].await(1).map(\.status) == [503])
     }
 

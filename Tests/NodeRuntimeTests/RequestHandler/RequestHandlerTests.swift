@@ -9,15 +9,15 @@ import Telemetry
 import Testing
 import Wire
 
-// What clients see of a node is the same wherever its HTTP runs.
+// Clients see the same behaviour whichever threads run the node's HTTP.
 
 private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
 private let event = "evt_001g0000000000000000000000004"
 private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
 
-@Suite struct ARequestHandler {
+@Suite struct RequestHandlerTests {
     @Test(arguments: HTTPThreads.allCases)
-    func answersInTheOrderOfTheRequests(_ threads: HTTPThreads) throws {
+    func responsesKeepTheOrderOfTheRequests(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let client = try WireClient(stage)
         let read = "GET /reservations/hold_001g0000000000000000000000006"
@@ -35,7 +35,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
     }
 
     @Test(arguments: HTTPThreads.allCases)
-    func givesEachClientItsOwnAnswer(_ threads: HTTPThreads) throws {
+    func eachClientGetsItsOwnAnswer(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let clients = try (0..<40).map { number in
             let client = try WireClient(stage)
@@ -58,9 +58,9 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         #expect(statuses.count { $0 == 504 } == 20)
     }
 
-    /// What the payment program has told the node, on every thread.
+    /// Every thread shows the form that the payment program has reported to the node.
     @Test(arguments: HTTPThreads.allCases)
-    func showsThePaymentFormThatTheNodeHasLearned(_ threads: HTTPThreads) throws {
+    func handlersShowTheLatestPaymentForm(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let client = try WireClient(stage)
         func provider() throws -> String? {
@@ -72,13 +72,13 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         for handler in stage.handlers { handler.learn(PaymentForm(ofProvider: "stripe")) }
         stage.turn()
         var shown = try provider()
-        // A loop hears of it in a turn of its own.
+        // A loop receives the update in a turn of its own.
         for _ in 0..<1_000 where shown == "none" { shown = try provider() }
         #expect(shown == "stripe")
     }
 
     @Test(arguments: HTTPThreads.allCases)
-    func namesTheSeatsOfARefusal(_ threads: HTTPThreads) throws {
+    func aRefusalNamesItsSeats(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let client = try WireClient(stage)
         let body = #"{"client_reservation_id":"k","user_id":"u","seat_ids":["S-A-1","S-A-3"]}"#
@@ -103,7 +103,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
     }
 
     @Test(arguments: HTTPThreads.allCases)
-    func answersByItselfWhatConcernsNoState(_ threads: HTTPThreads) throws {
+    func statelessRequestsAreAnsweredWithoutTheCore(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let client = try WireClient(stage)
         try client.send(["GET /healthz", "GET /nowhere", "PUT /events", "POST /cluster/flush"])
@@ -113,9 +113,9 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         #expect(stage.node.submitted.isEmpty)
     }
 
-    /// Also those that the head alone decides, and those of which there is no head.
+    /// This includes requests that are decided by their head alone, and those with no valid head.
     @Test(arguments: HTTPThreads.allCases)
-    func countsEveryAnswer(_ threads: HTTPThreads) throws {
+    func metricsCountEveryResponse(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let client = try WireClient(stage)
         try client.send([
@@ -141,7 +141,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
     }
 
     @Test(arguments: HTTPThreads.allCases)
-    func redirectsToTheLeader(_ threads: HTTPThreads) throws {
+    func aFollowerRedirectsToTheLeader(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)
         let client = try WireClient(stage)
         try client.send([hold])
@@ -153,13 +153,13 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         #expect(stage.node.forwarded.isEmpty)
     }
 
-    /// The limit is the node's, not each loop's.
+    /// The limit applies to the node, not to each loop.
     @Test(arguments: HTTPThreads.allCases)
-    func takesSoManyConnectionsAndNoMore(_ threads: HTTPThreads) throws {
+    func connectionsAreLimitedAcrossAllLoops(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads, ["http_connections_max": "16"])
         var clients = try (0..<20).map { _ in
             let client = try WireClient(stage)
-            // The idle would make room.
+            // Idle connections would be closed to make room.
             try client.send(["GET /healthz"], beginning: "GET")
             return client
         }
@@ -171,7 +171,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         for _ in 0..<20 { stage.turn() }
         #expect(answered().count { $0 } == 16)
         #expect(stage.metrics.httpConnections.value == 16)
-        // Places that become free are taken, whichever loop has them.
+        // Freed slots are reused, whichever loop has them.
         let served = answered()
         clients = zip(clients, served).filter { !$0.1 }.map(\.0)
         #expect(clients.count == 4)

@@ -4,7 +4,7 @@ import Primitives
 import SystemIO
 import Testing
 
-/// One connection to a stage, on which bytes go out as they are given.
+/// One connection to a stage, which sends bytes exactly as they are given.
 final class WireClient {
     struct Response {
         var status: Int
@@ -22,7 +22,7 @@ final class WireClient {
     private var body: [UInt8] = []
     private(set) var responses: [Response] = []
     private(set) var hasEnded = false
-    /// Of the answer that came last, whole or not.
+    /// The status of the latest response, complete or not.
     var status: Int? { head.map { Int($0.statusCode) } }
 
     init(_ stage: HandlerStage) throws {
@@ -33,12 +33,12 @@ final class WireClient {
         try socket.connectionResult()
     }
 
-    /// Sends requests; each is a line, such as `GET /healthz`, and the body after a line feed.
-    /// Their ids are `id` and what is in the array's place.
+    /// Sends requests. Each is a line such as `GET /healthz`, with any body after a line feed. A
+    /// request's id is `id` followed by its index in the array.
     /// - Parameters:
-    ///   - key: that all of them show.
+    ///   - key: the API key of all the requests.
     ///   - headers: further lines of each head.
-    ///   - beginning: what there is of one more request.
+    ///   - beginning: the start of one more, incomplete request.
     func send(
         _ requests: [String], id: String = "r", key: String? = nil, headers: String = "",
         beginning: String = ""
@@ -59,7 +59,7 @@ final class WireClient {
         #expect(try output.flush(to: socket) == .everything)
     }
 
-    /// Takes what has arrived.
+    /// Reads what has arrived.
     func receive() {
         var buffer = [UInt8](repeating: 0, count: 1 << 16)
         while !hasEnded {
@@ -71,7 +71,7 @@ final class WireClient {
         }
     }
 
-    /// Turns the node until so many responses have come in all.
+    /// Turns the node until the given total of responses has arrived.
     @discardableResult
     func await(
         _ count: Int, sourceLocation: SourceLocation = #_sourceLocation

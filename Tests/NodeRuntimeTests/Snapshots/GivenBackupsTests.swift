@@ -4,8 +4,8 @@ import Testing
 
 @testable import NodeRuntime
 
-/// Two clients read. Whoever comes then has to wait, unless one of them hardly reads at all.
-@Suite struct TheBackupsThatANodeGives {
+/// Two clients may read backups at once. A third must wait, unless one of the two hardly reads.
+@Suite struct GivenBackupsTests {
     private let piece = [UInt8](repeating: 0x31, count: 1 << 20)
 
     private func pipes() throws -> [BytePipe] {
@@ -23,7 +23,7 @@ import Testing
         return backups
     }
 
-    /// Lets as much wait for both as one of them has taken since the last look.
+    /// Simulates one interval, in which each client reads `taken` pieces and leaves one more.
     private func pass(_ pipes: [BytePipe], _ backups: inout GivenBackups, taken: [Int]) {
         for (pipe, count) in zip(pipes, taken) {
             for _ in 0...count { #expect(pipe.send(piece)) }
@@ -32,7 +32,7 @@ import Testing
         backups.watch()
     }
 
-    @Test func giveWayWhenTheyAreReadSlowly() throws {
+    @Test func aSlowlyReadBackupGivesWayToANewOne() throws {
         let pipes = try pipes()
         var backups = twoBackups(pipes)
         pass(pipes, &backups, taken: [8, 1])
@@ -46,8 +46,8 @@ import Testing
         #expect(backups.hasRoom && !backups.isEmpty)
     }
 
-    /// Until its snapshot is made, nobody can read it; and at a slow pace the client waits.
-    @Test func keepTheirPlaceWhileNothingWaitsForTheirClients() throws {
+    /// A client cannot read until its snapshot is made, and must wait if that is paced slowly.
+    @Test func aBackupKeepsItsSlotWhileThereIsNothingToRead() throws {
         let pipes = try pipes()
         var backups = twoBackups(pipes)
         for _ in 0..<4 { backups.watch() }

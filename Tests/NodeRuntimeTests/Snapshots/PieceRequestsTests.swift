@@ -5,11 +5,11 @@ import Wire
 
 @testable import NodeRuntime
 
-/// A snapshot's pieces on a line of a certain length and width, in milliseconds of its own.
+/// Transfers a snapshot's pieces over a link of given latency and bandwidth, in simulated time.
 struct PieceRequestsTests {
     private struct Transfer {
         var took = Milliseconds.zero
-        /// How long a heartbeat behind the pieces would have waited, at most, and at the end.
+        /// How long a heartbeat behind the pieces would have waited: at most, and at the end.
         var longestQueue = Milliseconds.zero
         var lastQueue = Milliseconds.zero
     }
@@ -46,15 +46,15 @@ struct PieceRequestsTests {
         return transfer
     }
 
-    /// One piece a round trip would take 85 s.
-    @Test func fillALongLine() {
+    /// One piece per round trip would take 85 s.
+    @Test func pieceRequestsFillAHighLatencyLink() {
         let transfer = move(pieces: 400, roundTrip: 200, millisecondsPerPiece: 13)
         #expect(transfer.took < .seconds(8))
         #expect(transfer.lastQueue <= Milliseconds(100))
     }
 
-    /// What the members say to one another is behind them on it.
-    @Test func leaveASlowLineAlmostFree() {
+    /// The members' other messages queue behind the pieces.
+    @Test func pieceRequestsKeepASlowLinksQueueShort() {
         let transfer = move(pieces: 100, roundTrip: 20, millisecondsPerPiece: 130)
         #expect(transfer.longestQueue <= Milliseconds(260))
         #expect(transfer.lastQueue <= Milliseconds(130))

@@ -10,9 +10,9 @@ import Wire
 
 @testable import NodeRuntime
 
-@Suite struct TheSnapshotThread {
-    /// Whose client would else wait for ever, and whose place nobody would get.
-    @Test func answersEveryBackupThoughAnEarlierSnapshotFailed() throws {
+@Suite struct SnapshotThreadTests {
+    /// Otherwise the backup's client would wait forever, and its slot would never be freed.
+    @Test func everyBackupIsAnsweredAfterAFailedSnapshot() throws {
         let folder = FileManager.default.temporaryDirectory
             .appending(path: "holdfast-test-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)

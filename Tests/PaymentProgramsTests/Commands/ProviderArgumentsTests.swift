@@ -25,7 +25,7 @@ struct ProviderArgumentsTests {
         }
     }
 
-    @Test func threeFlagsAreNeeded() throws {
+    @Test func threeFlagsAreRequired() throws {
         let arguments = try ProviderArguments(minimal)
         #expect(arguments.listen == [.ipv4(0x7F00_0001, port: 9_000)])
         #expect(arguments.directory == "d")
@@ -45,7 +45,7 @@ struct ProviderArgumentsTests {
         #expect(arguments.webhookURLs.flatMap(\.addresses).map(\.port) == [1, 2])
     }
 
-    @Test func aWrongURLIsNamed() {
+    @Test func anInvalidURLIsNamedInTheError() {
         let url = failure(minimal + ["--webhook-url", "ftp://x"])
         #expect(url?.hasPrefix("--webhook-url: ftp://x: ") == true)
     }
@@ -55,7 +55,7 @@ struct ProviderArgumentsTests {
         #expect(failure(["--listen", text] + minimal[2...])?.hasPrefix("--listen: ") == true)
     }
 
-    @Test func thePaymentProgramNamesNodes() throws {
+    @Test func thePaymentProgramDerivesWebhookURLsFromNodes() throws {
         let arguments = try ProviderArguments(
             ofPaymentProgram: [
                 "--listen", "127.0.0.1:9000", "--dir", "d", "--node-secret-file", "s",

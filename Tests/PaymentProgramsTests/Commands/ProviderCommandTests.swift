@@ -26,7 +26,7 @@ struct ProviderCommandTests {
         ]
     }
 
-    @Test func itServesUntilSIGTERMAndKeepsItsMoney() throws {
+    @Test func theProviderServesUntilSIGTERMAndKeepsItsPayments() throws {
         for run in 1...2 {
             let command = try RunningCommand(arguments)
             let started = try command.line("started")
@@ -41,7 +41,7 @@ struct ProviderCommandTests {
     }
 
     @Test(arguments: [("127.0.0.1:0", 0), ("0.0.0.0:0", 1)])
-    func itWarnsWhereOthersCanReachIt(_ address: String, _ warnings: Int) throws {
+    func theProviderWarnsIfOthersCanReachIt(_ address: String, _ warnings: Int) throws {
         var words = arguments
         words[1] = address
         let command = try RunningCommand(words)
@@ -51,10 +51,10 @@ struct ProviderCommandTests {
         #expect(command.messages.count { $0.contains("any token") } == warnings)
     }
 
-    /// A request has begun and doesn't end: an orderly stop would wait for it.
-    @Test func aSecondSIGINTEndsItAtOnce() throws {
-        // An orderly stop waits for some seconds: a machine that stands still for so long may miss
-        // them, but not again and again.
+    /// An orderly stop would wait for the request, which never finishes.
+    @Test func aSecondSIGINTEndsTheProviderAtOnce() throws {
+        // An orderly stop waits for a few seconds. A machine that stalls for that long may miss
+        // them once, but not repeatedly.
         var exitCode: Int32? = 0
         for _ in 0..<5 where exitCode == 0 { exitCode = try interruptTwice() }
         #expect(exitCode == 130)
@@ -65,7 +65,7 @@ struct ProviderCommandTests {
         let client = try CommandClient(of: try command.line("started"))
         #expect(try client.post("/v1/payments", payment(1)) == 200)
         try client.send("POST /v1/pay")
-        // Taken in order, so once this is answered by another connection the rest is there too.
+        // Input is read in order, so an answer on another connection shows that the rest arrived.
         let other = try CommandClient(of: try command.line("started"))
         #expect(try other.post("/v1/payments", payment(1)) == 200)
         command.signal(SIGINT)
@@ -74,8 +74,8 @@ struct ProviderCommandTests {
         return command.exitCode()
     }
 
-    /// The device takes nothing: neither may the client be told anything.
-    @Test func aLedgerThatFailsEndsItBeforeAnythingIsTold() throws {
+    /// The device accepts no writes, so the client must get no answer.
+    @Test func aLedgerFailureEndsTheProviderBeforeItAnswers() throws {
         try directory.link("provider/ledger.jsonl", to: "/dev/full")
         let command = try RunningCommand(arguments)
         let client = try CommandClient(of: try command.line("started"))
@@ -86,7 +86,7 @@ struct ProviderCommandTests {
         #expect(try command.line("ledger failure")["reason"]?.text?.contains("No space") == true)
     }
 
-    @Test func whatKeepsItFromStartingIs1AndIsLogged() throws {
+    @Test func aFailureToStartIsLoggedAndExitsWith1() throws {
         let log = LogLines()
         var words = arguments
         words[5] = directory.file("nowhere")
@@ -123,7 +123,7 @@ struct ProviderCommandTests {
     }
 }
 
-/// What a log wrote.
+/// Collects the lines of a log.
 final class LogLines: Sendable {
     private let written = Mutex<[[UInt8]]>([])
 
@@ -140,7 +140,7 @@ final class LogLines: Sendable {
     var reasons: [String] { lines.compactMap { $0["reason"]?.text } }
 }
 
-/// The command on a thread, which takes signals of its own.
+/// Runs the command on a thread that receives its own signals.
 private final class RunningCommand {
     private final class State: Sendable {
         let log = LogLines()
@@ -218,7 +218,7 @@ private final class CommandClient {
         return words.count > 1 ? UInt16(words[1]) : nil
     }
 
-    /// Sends bytes that are no whole request.
+    /// Sends an incomplete request.
     func send(_ text: String) throws {
         var output = OutputBuffer(byteLimit: 4_096)
         output.append(Array(text.utf8))

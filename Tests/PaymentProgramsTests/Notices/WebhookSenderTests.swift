@@ -8,7 +8,7 @@ import Testing
 
 @testable import PaymentPrograms
 
-/// Delivery: which node is told when, until one has taken it.
+/// Which node gets a webhook and when, until one accepts it.
 struct WebhookSenderTests {
     private let loop: EventLoop
     private let clock = ManualClock()
@@ -34,7 +34,7 @@ struct WebhookSenderTests {
                 amount: 4_500, currency: "EUR"))
     }
 
-    @Test func oneNodeIsToldOnce() throws {
+    @Test func aWebhookGoesToOneNodeOnce() throws {
         let sender = try sender()
         sender.announce(event())
         try loop.turn { sender.outstanding == 0 }
@@ -44,10 +44,10 @@ struct WebhookSenderTests {
         #expect(sender.dropped == 0)
     }
 
-    @Test func whatOneNodeRefusesTheNextIsToldAtOnce() throws {
+    @Test func aRefusedWebhookGoesToTheNextNodeAtOnce() throws {
         nodes[0].answer = { _ in .json(.serviceUnavailable, "") }
         nodes[1].answer = { _ in .hangUp }
-        // Time stands still: a pause would not end.
+        // The clock is stopped, so a pause would never end.
         let sender = try sender()
         sender.announce(event())
         try loop.turn { sender.outstanding == 0 }
@@ -62,8 +62,8 @@ struct WebhookSenderTests {
         #expect(nodes.map(\.requests.count) == [1, 1, 0])
     }
 
-    /// A node that fails is not asked first again until another has.
-    @Test func laterEventsGoFirstToTheNodeThatTookOne() throws {
+    /// A node that failed is not tried first again until another has failed.
+    @Test func laterEventsGoFirstToTheNodeThatAcceptedOne() throws {
         nodes[0].answer = { _ in .json(.serviceUnavailable, "") }
         let sender = try sender()
         for number in 1...5 {
@@ -73,7 +73,7 @@ struct WebhookSenderTests {
         #expect(nodes.map(\.requests.count) == [1, 5, 0])
     }
 
-    @Test func itGoesRoundUntilANodeTakesIt() throws {
+    @Test func aWebhookIsRetriedUntilANodeAcceptsIt() throws {
         var refusals = 0
         for node in nodes {
             node.answer = { _ in
@@ -92,7 +92,7 @@ struct WebhookSenderTests {
         #expect(sender.dropped == 0)
     }
 
-    @Test func itIsGivenUpAfterSoManyRounds() throws {
+    @Test func aWebhookIsDroppedAfterTheLastRound() throws {
         for node in nodes { node.answer = { _ in .json(.badRequest, "") } }
         var limits = WebhookLimits.quick
         limits.roundsMax = 4
@@ -106,7 +106,7 @@ struct WebhookSenderTests {
         #expect(sender.dropped == 1)
     }
 
-    @Test func eventsHaveIDsOfTheirOwn() throws {
+    @Test func eventsHaveUniqueIDs() throws {
         let sender = try sender()
         for number in 1...3 { sender.announce(event(number)) }
         try loop.turn { sender.outstanding == 0 }
@@ -114,8 +114,8 @@ struct WebhookSenderTests {
         #expect(Set(ids) == ["evt_x_1", "evt_x_2", "evt_x_3"])
     }
 
-    /// No node answers: what is remembered is bounded, and the rest left to the nodes' polls.
-    @Test func moreThanMayBeRememberedIsNotTold() throws {
+    /// No node answers. The backlog is bounded, and the rest is left to the nodes' polls.
+    @Test func eventsBeyondTheBacklogLimitAreDropped() throws {
         for node in nodes { node.answer = { _ in .silence } }
         var limits = WebhookLimits.quick
         limits.outstandingMax = 10
@@ -125,7 +125,7 @@ struct WebhookSenderTests {
         #expect(sender.dropped == 15)
     }
 
-    @Test func whoeverAsksHearsWhatCameOfIt() throws {
+    @Test func theCallerLearnsWhetherAWebhookWasDelivered() throws {
         var limits = WebhookLimits.quick
         limits.roundsMax = 1
         let sender = try sender(limits)
@@ -138,7 +138,7 @@ struct WebhookSenderTests {
         #expect(ends == [.taken, .dropped])
     }
 
-    @Test func withoutNodesNothingIsRemembered() throws {
+    @Test func withoutNodesNoWebhookIsQueued() throws {
         let sender = WebhookSender(
             loop: loop, secret: SavedSecret(file: [1]), urls: [], eventPrefix: "evt_x")
         sender.announce(event())
@@ -158,13 +158,13 @@ struct WebhookSenderTests {
         ("http://127.0.0.1/", true), ("http://127.0.0.1:99999/", false), ("127.0.0.1:80", false),
         ("http://:80/", false), ("http://127.0.0.1:80/a b", false), ("", false),
     ])
-    func aURLIsHTTPWithAKnownHost(text: String, isGood: Bool) {
+    func aWebhookURLMustBeHTTPWithAKnownHost(text: String, isGood: Bool) {
         #expect((WebhookURL(text) != nil) == isGood)
     }
 }
 
 extension WebhookLimits {
-    /// For tests: short pauses, and far more time for an answer.
+    /// Short pauses, and far more time for an answer.
     static var quick: WebhookLimits {
         var limits = WebhookLimits()
         limits.timeout = .seconds(3_600)

@@ -6,7 +6,7 @@ import Testing
 
 @testable import PaymentPrograms
 
-/// Payments whose buyer has to act, and refunds that take their time.
+/// Payments that need an action from the buyer, and slow refunds.
 struct ActionTests {
     @Test(arguments: [
         ("tok_3ds", ProviderPayment.Status.succeeded), ("tok_3ds_declined", .declined),
@@ -31,7 +31,7 @@ struct ActionTests {
         #expect(provider.status("pay_1") == end)
     }
 
-    @Test func whoNeverActsCanBeCancelled() throws {
+    @Test func aPaymentWaitingForItsBuyerCanBeCancelled() throws {
         let disk = SharedDisk()
         var provider = try DiskProvider(disk)
         let id = try provider.make("pay_1", token: "tok_3ds")
@@ -56,7 +56,7 @@ struct ActionTests {
         #expect(next.book.totals.map(\.amountRefunded) == [4_500])
     }
 
-    @Test func aRefundCanFailAfterAll() throws {
+    @Test func aSuccessfulRefundCanFailLater() throws {
         var provider = try DiskProvider(SharedDisk())
         _ = try provider.refundOfPayment(token: "tok_refund_fails")
         #expect(provider.book.refund(id: "ref_1")?.status == .succeeded)
@@ -71,7 +71,7 @@ struct ActionTests {
 }
 
 extension SimulatedProvider where Store == SharedDisk {
-    /// Takes a payment with this token and asks for all of it back.
+    /// Makes a payment with this token and requests a full refund.
     fileprivate mutating func refundOfPayment(
         token: String
     ) throws(ProviderProblem) -> ProviderRefund {

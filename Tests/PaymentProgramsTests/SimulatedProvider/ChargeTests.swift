@@ -7,7 +7,7 @@ import Testing
 
 @testable import PaymentPrograms
 
-/// Counting money from outside.
+/// The report of charges, with which an outsider counts the money.
 struct ChargeTests {
     private func provider() throws -> DiskProvider {
         var provider = try DiskProvider(SharedDisk())
@@ -30,7 +30,7 @@ struct ChargeTests {
         try JSONValue(parsing: response.body)
     }
 
-    @Test func onlyWhatWasCapturedIsACharge() throws {
+    @Test func onlyCapturedPaymentsAreCharges() throws {
         let report = try value(ChargeReport.everything(provider().book))
         guard case .array(let charges)? = report["data"] else { throw NeverHappened() }
         #expect(charges.map { $0["attempt_id"]?.text } == ["pay_1", "pay_2", "pay_3"])
@@ -62,7 +62,7 @@ struct ChargeTests {
         }
     }
 
-    @Test func theQueryChooses() throws {
+    @Test func theQuerySelectsChargesOrTotals() throws {
         let directory = try TemporaryDirectory()
         let provider = try ProviderFixture(in: directory)
         for id in ["pay_1", "pay_2"] {

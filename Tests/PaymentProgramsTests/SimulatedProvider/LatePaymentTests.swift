@@ -5,9 +5,9 @@ import Testing
 
 @testable import PaymentPrograms
 
-/// Payments that succeed after a time, on clocks of the test's own.
+/// Payments that succeed after a delay, on the test's own clocks.
 struct LatePaymentTests {
-    @Test func itSucceedsWhenItsTimeHasComeAndNotBefore() throws {
+    @Test func aLatePaymentSucceedsWhenDueAndNotBefore() throws {
         var provider = try DiskProvider(SharedDisk())
         let id = try provider.make("pay_1", token: "tok_timeout")
         #expect(try provider.confirm(id, at: .at(0)) == .onceSettled(reference: id))
@@ -19,7 +19,7 @@ struct LatePaymentTests {
         #expect(provider.nextDue == nil)
     }
 
-    @Test func confirmingAgainDoesNotPutItOff() throws {
+    @Test func confirmingAgainDoesNotPostponeALatePayment() throws {
         var provider = try DiskProvider(SharedDisk())
         let id = try provider.make("pay_1", token: "tok_slow_1000")
         _ = try provider.confirm(id, at: .at(0))
@@ -29,7 +29,7 @@ struct LatePaymentTests {
         #expect(provider.book.totals.map(\.count) == [1])
     }
 
-    @Test func cancelledBeforeItsTimeItNeverSucceeds() throws {
+    @Test func aLatePaymentCancelledInTimeNeverSucceeds() throws {
         var provider = try DiskProvider(SharedDisk())
         let id = try provider.make("pay_1", token: "tok_slow_1000")
         _ = try provider.confirm(id, at: .at(0))
@@ -39,7 +39,7 @@ struct LatePaymentTests {
         #expect(provider.book.totals.isEmpty)
     }
 
-    @Test func severalSucceedInTheOrderOfTheirTimes() throws {
+    @Test func latePaymentsSucceedInTheOrderTheyAreDue() throws {
         var provider = try DiskProvider(SharedDisk())
         for (id, span) in [("pay_1", 300), ("pay_2", 100), ("pay_3", 200)] {
             let reference = try provider.make(id, token: "tok_slow_\(span)")
@@ -51,7 +51,7 @@ struct LatePaymentTests {
         #expect(provider.book.charges.map(\.id) == ["pay_2", "pay_3", "pay_1"])
     }
 
-    @Test func aRestartGoesOnWithWhatIsLeftOfTheTime() throws {
+    @Test func aRestartKeepsALatePaymentsDueTime() throws {
         let disk = SharedDisk()
         var provider = try DiskProvider(disk)
         _ = try provider.confirm(try provider.make("pay_1", token: "tok_timeout"), at: .at(0))
@@ -65,8 +65,7 @@ struct LatePaymentTests {
         #expect(late.status("pay_1") == .succeeded)
     }
 
-    /// What succeeded while nobody looked is told like everything else.
-    @Test func whatFellDueWhileItWasDownIsNews() throws {
+    @Test func aPaymentThatFellDueDuringDowntimeIsAnnounced() throws {
         let disk = SharedDisk()
         var provider = try DiskProvider(disk)
         _ = try provider.confirm(try provider.make("pay_1", token: "tok_slow_10"), at: .at(0))
@@ -78,7 +77,7 @@ struct LatePaymentTests {
         #expect(payment.status == .succeeded)
     }
 
-    @Test func aWallClockThatJumpedDoesNotDelayItBeyondItsToken() throws {
+    @Test func aWallClockJumpDoesNotExtendAPaymentsDelay() throws {
         let disk = SharedDisk()
         var provider = try DiskProvider(disk)
         _ = try provider.confirm(
@@ -98,7 +97,7 @@ struct LatePaymentTests {
         ("tok_slow_-1", .succeeds), ("tok_slow_", .succeeds), ("tok_slow_1.5", .succeeds),
         ("tok_slow_99999999999999999999", .succeeds), ("TOK_DECLINED", .succeeds),
     ])
-    func tokensSayWhatHappens(text: String, token: PaymentToken) {
+    func aTokenSelectsThePaymentsBehaviour(text: String, token: PaymentToken) {
         #expect(PaymentToken(text) == token)
     }
 }

@@ -5,7 +5,7 @@ import Testing
 
 @testable import PaymentPrograms
 
-/// The ledger's lines: what a later run makes of them, whole, torn and damaged.
+/// How a later run reads the ledger's lines when they are whole, torn or damaged.
 struct LedgerTests {
     private let path = "var/provider/ledger.jsonl"
 
@@ -35,7 +35,7 @@ struct LedgerTests {
         try disk.medium.disk.write(file, at: 0, bytes)
     }
 
-    @Test func aLaterRunKnowsWhatAnEarlierOneDid() throws {
+    @Test func aRestartRestoresPaymentsFromTheLedger() throws {
         let disk = try disk()
         let provider = try DiskProvider(disk)
         #expect(provider.tornBytes == 0)
@@ -59,7 +59,7 @@ struct LedgerTests {
         #expect(lines[0].contains("\"records\":[{\"type\":\"created\",\"payment_id\":\"pi_pay_1\""))
     }
 
-    /// Cut anywhere, the file is what its whole lines say, and goes on from there.
+    /// Wherever the file is cut, its complete lines count, and new lines follow them.
     @Test func aTornLastLineIsDropped() throws {
         let whole = try bytes(of: disk())
         let ends = whole.indices.filter { whole[$0] == UInt8(ascii: "\n") }.map { $0 + 1 }
@@ -79,7 +79,7 @@ struct LedgerTests {
         }
     }
 
-    /// Sectors reach the medium in any order: a hole of zeros, or of anything, anywhere.
+    /// Sectors reach the medium in any order, so a hole of zeros or garbage can be anywhere.
     @Test func aLastLineWithAHoleIsDropped() throws {
         let whole = try bytes(of: disk())
         let last = try #require(whole.dropLast().lastIndex(of: UInt8(ascii: "\n"))) + 1
@@ -95,7 +95,7 @@ struct LedgerTests {
         }
     }
 
-    /// Blanks that did not reach the end of the torn line are torn themselves.
+    /// If the blanks did not reach the end of the torn line, they are a torn line themselves.
     @Test func aRepairThatWasCutShortIsRepaired() throws {
         let whole = try bytes(of: disk())
         let last = try #require(whole.dropLast().lastIndex(of: UInt8(ascii: "\n"))) + 1
@@ -109,7 +109,7 @@ struct LedgerTests {
         }
     }
 
-    @Test func damageBeforeTheLastLineStopsTheStart() throws {
+    @Test func damageBeforeTheLastLinePreventsStartup() throws {
         let whole = try bytes(of: disk())
         let first = try #require(whole.firstIndex(of: UInt8(ascii: "\n")))
         for offset in stride(from: 0, to: first, by: 5) {
@@ -119,7 +119,7 @@ struct LedgerTests {
         }
     }
 
-    @Test func aFailedWriteOrSyncIsAnErrorAndTellsNothing() throws {
+    @Test func aFailedWriteOrSyncThrowsAndAnnouncesNothing() throws {
         let disk = try disk()
         var provider = try DiskProvider(disk)
         for operation in 1...2 {
@@ -143,7 +143,7 @@ struct LedgerTests {
         #expect(next.book.payments.count == 2)
     }
 
-    @Test func nothingToWriteIsNoWrite() throws {
+    @Test func anEmptyCommitDoesNotTouchTheDisk() throws {
         let disk = try disk()
         var provider = try DiskProvider(disk)
         let before = disk.medium.disk.operations

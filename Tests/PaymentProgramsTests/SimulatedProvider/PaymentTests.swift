@@ -39,8 +39,8 @@ struct PaymentTests {
         #expect(try provider.fetch("pay_1")["amount"]?.integer == 700)
     }
 
-    /// A hold that can be sold but not paid would be of no use.
-    @Test func theDearestHoldCanBePaid() throws {
+    /// A hold that can be placed but not paid for would be useless.
+    @Test func theMostExpensiveHoldCanBePaid() throws {
         let amount = Int(SectionPrice.amountMax) * HoldSeats.seatsMax
         #expect(try provider.create("pay_1", amount: amount).status == 200)
     }
@@ -60,14 +60,14 @@ struct PaymentTests {
         #expect(try provider.charges().isEmpty)
     }
 
-    @Test func whatIsCancelledFirstNeverSucceeds() throws {
+    @Test func aCancelledPaymentNeverSucceeds() throws {
         let id = try provider.createID("pay_1")
         #expect(try provider.cancel(id)["status"]?.text == "cancelled")
         #expect(try provider.confirm(id)["status"]?.text == "cancelled")
         #expect(try provider.charges().isEmpty)
     }
 
-    @Test func whatHasSucceededIsNotCancelled() throws {
+    @Test func aSuccessfulPaymentCannotBeCancelled() throws {
         let id = try provider.createID("pay_1")
         _ = try provider.confirm(id)
         #expect(try provider.cancel(id)["status"]?.text == "succeeded")
@@ -88,7 +88,7 @@ struct PaymentTests {
         #expect(try provider.charges().count == 1)
     }
 
-    @Test func allWhoConfirmALatePaymentAreAnswered() throws {
+    @Test func everyConfirmOfALatePaymentIsAnswered() throws {
         let id = try provider.createID("pay_1", token: "tok_slow_60")
         var replies: [Reply] = []
         for _ in 0..<3 {
@@ -101,7 +101,7 @@ struct PaymentTests {
         #expect(try provider.charges().count == 1)
     }
 
-    @Test func cancellingALatePaymentAnswersThoseWhoWait() throws {
+    @Test func cancellingALatePaymentAnswersWaitingConfirms() throws {
         let id = try provider.createID("pay_1", token: "tok_timeout")
         var waiting: Reply?
         try provider.send(.post, "/v1/payments/\(id)/confirm") { waiting = $0 }
@@ -112,7 +112,7 @@ struct PaymentTests {
         #expect(try provider.charges().isEmpty)
     }
 
-    @Test func anUnheardPaymentIsChargedAndFoundByAPoll() throws {
+    @Test func anUnansweredPaymentIsChargedAndFoundByAPoll() throws {
         let id = try provider.createID("pay_1", token: "tok_unknown")
         #expect(try provider.confirm(id) == .noAnswer)
         #expect(try provider.fetch("pay_1")["status"]?.text == "succeeded")

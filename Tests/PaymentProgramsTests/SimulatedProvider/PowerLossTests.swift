@@ -5,21 +5,21 @@ import Testing
 
 @testable import PaymentPrograms
 
-/// Power fails during each operation of the disk in turn, and takes any of what was not synced.
-/// Whatever was told before must be so after.
+/// Power fails during each disk operation in turn, and any unsynced data may be lost. Everything
+/// that was reported before the failure must still be true after it.
 struct PowerLossTests {
-    /// What somebody has been told.
-    private struct Told {
+    /// Everything that has been reported to a client.
+    private struct ReportedState {
         var payments: [String: ProviderPayment] = [:]
         var refunds: [String: String] = [:]
     }
 
     @Test(arguments: 0..<30 as Range<UInt64>)
-    func nothingThatWasToldIsLost(seed: UInt64) throws {
+    func nothingReportedIsLostInAPowerFailure(seed: UInt64) throws {
         var random = PRNG(seed: seed)
         let disk = SharedDisk()
-        var told = Told()
-        // Several lives, each ended by a power failure, on one medium.
+        var told = ReportedState()
+        // Several runs on one medium, each ended by a power failure.
         for life in 0..<6 {
             disk.medium.disk.faults = SimulatedFaults()
             disk.medium.disk.faults.losesPowerAt = random.next(in: 1...24)
@@ -34,7 +34,7 @@ struct PowerLossTests {
     }
 
     private func live(
-        _ random: inout PRNG, on disk: SharedDisk, _ told: inout Told, from start: Instant
+        _ random: inout PRNG, on disk: SharedDisk, _ told: inout ReportedState, from start: Instant
     ) throws(ProviderError) {
         var provider = try DiskProvider(disk, at: start)
         for step in 1...40 {
@@ -55,7 +55,7 @@ struct PowerLossTests {
         }
     }
 
-    /// One request of a random kind; refusals are answers too.
+    /// Makes one request of a random kind. A refusal counts as an answer.
     private func act(
         _ provider: inout DiskProvider, _ random: inout PRNG, at now: Instant,
         _ touched: inout [String], _ refunded: inout [String]
@@ -89,7 +89,7 @@ struct PowerLossTests {
         }
     }
 
-    private func check(_ told: Told, on disk: SharedDisk) throws {
+    private func check(_ told: ReportedState, on disk: SharedDisk) throws {
         let provider = try DiskProvider(disk, at: .at(0))
         for (id, payment) in told.payments {
             let now = try #require(provider.book.payment(id: id)?.shown)

@@ -7,7 +7,7 @@ import Simulation
 typealias DiskProvider = SimulatedProvider<SharedDisk>
 
 extension Instant {
-    /// So many milliseconds into a test, on both clocks.
+    /// The given number of milliseconds into a test, on both clocks.
     static func at(_ milliseconds: Int64) -> Instant {
         Instant(
             monotonic: .zero + Milliseconds(milliseconds),
@@ -20,7 +20,7 @@ extension SimulatedProvider where Store == SharedDisk {
         try self.init(disk: disk, directory: "var/provider", at: now)
     }
 
-    /// Creates a payment whose reference follows from its id, and returns that.
+    /// Creates a payment and returns its reference, which is derived from its id.
     mutating func make(
         _ id: String, amount: Int64 = 4_500, currency: String = "EUR",
         token: String = "tok_visa", at now: Instant = .at(0)

@@ -5,11 +5,11 @@ import Primitives
 import SystemIO
 import TestSupport
 
-/// A provider and a client of it on one loop, in one directory. Dropping it is a kill: nothing is
-/// closed in order.
+/// A provider and its client on one loop, in one directory. Dropping the fixture simulates a kill:
+/// nothing is closed cleanly.
 final class ProviderFixture {
     let loop: EventLoop
-    /// The time of both, which stands still until a test moves it.
+    /// Shared by provider and client. It advances only when a test moves it.
     let clock = ManualClock()
     let service: ProviderService
     let client: HTTPClient
@@ -74,7 +74,7 @@ final class ProviderFixture {
             """)
     }
 
-    /// Creates a payment and returns the provider's id of it.
+    /// Creates a payment and returns the provider's id for it.
     func createID(_ id: String, amount: Int = 4_500, token: String = "tok_visa") throws
         -> String
     {
@@ -123,7 +123,7 @@ struct Charge: Hashable {
     var refunded: Int64
 }
 
-/// A response, or that the server closed without one.
+/// A response, or the fact that the server closed the connection without one.
 enum Reply: Hashable {
     case answer(UInt16, JSONValue?)
     case noAnswer
@@ -140,7 +140,7 @@ enum Reply: Hashable {
 }
 
 extension StubServer {
-    /// Where a node that the stub stands for takes webhooks.
+    /// The webhook URL of the node that this stub stands in for.
     func webhookURL() throws -> WebhookURL {
         guard let url = WebhookURL("http://\(address)/payments/webhooks/simulated") else {
             throw NeverHappened()

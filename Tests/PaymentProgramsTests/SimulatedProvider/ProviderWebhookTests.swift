@@ -6,7 +6,7 @@ import Testing
 
 @testable import PaymentPrograms
 
-/// Which of the provider's doings the nodes hear of, and that hearing never holds up paying.
+/// Which events the provider reports to the nodes. Reporting must never delay a payment.
 struct ProviderWebhookTests {
     private let directory: TemporaryDirectory
     private let node: StubServer
@@ -20,7 +20,7 @@ struct ProviderWebhookTests {
         provider = try ProviderFixture(in: directory, webhookURLs: [try node.webhookURL()])
     }
 
-    /// Runs both loops until the node has heard so many events.
+    /// Runs both loops until the node has received `count` events.
     private func hear(_ count: Int) throws {
         try provider.turn {
             nodeLoop.turn(waitingAtMost: .zero)
@@ -30,7 +30,7 @@ struct ProviderWebhookTests {
 
     private var types: [String?] { node.requests.map { $0.json?["type"]?.text } }
 
-    @Test func everySettlementAndRefundIsTold() throws {
+    @Test func everySettlementAndRefundSendsAWebhook() throws {
         let paid = try provider.createID("pay_1", amount: 700)
         _ = try provider.confirm(paid)
         try hear(1)
@@ -54,8 +54,8 @@ struct ProviderWebhookTests {
         #expect(node.requests[4].json?["data"]?["attempt_id"]?.text == "pay_4")
     }
 
-    /// Only the reconciler's poll settles it.
-    @Test func anUnheardSuccessIsNotTold() throws {
+    /// Only the reconciler's poll settles such a payment.
+    @Test func anUnansweredSuccessSendsNoWebhook() throws {
         _ = try provider.confirm(try provider.createID("pay_1", token: "tok_unknown"))
         _ = try provider.fetch("pay_1")
         _ = try provider.confirm(try provider.createID("pay_2"))
@@ -63,7 +63,7 @@ struct ProviderWebhookTests {
         #expect(node.requests.map { $0.json?["data"]?["attempt_id"]?.text } == ["pay_2"])
     }
 
-    @Test func repeatingIsNotNews() throws {
+    @Test func aRepeatedRequestSendsNoWebhook() throws {
         let id = try provider.createID("pay_1")
         for _ in 0..<3 { _ = try provider.confirm(id) }
         _ = try provider.cancel(id)
@@ -73,7 +73,7 @@ struct ProviderWebhookTests {
         #expect(types == ["payment.succeeded", "refund.succeeded", "payment.succeeded"])
     }
 
-    /// The node's loop stands still: it takes connections and never answers.
+    /// The node's loop is stalled, so it accepts connections and never answers.
     @Test func aNodeThatHangsDoesNotHoldUpPayments() throws {
         for number in 1...50 {
             let id = try provider.createID("pay_\(number)")

@@ -7,7 +7,7 @@ import Testing
 
 @testable import PaymentPrograms
 
-/// The provider's resources: what is there, by which method, and what a bad request is told.
+/// The provider's resources: their paths, their methods, and the answers to bad requests.
 struct ResourceTests {
     let directory: TemporaryDirectory
     let provider: ProviderFixture
@@ -17,12 +17,12 @@ struct ResourceTests {
         provider = try ProviderFixture(in: directory)
     }
 
-    @Test func itSaysThatItIsAlive() throws {
+    @Test func theHealthCheckAnswers200() throws {
         #expect(try provider.call(.get, "/healthz").status == 200)
         #expect(try provider.call(.get, "/healthz?probe=1").status == 200)
     }
 
-    @Test func itHasNoFormOfItsOwn() throws {
+    @Test func theSimulatedProvidersFormHasNoScript() throws {
         let form = try provider.call(.get, "/v1/form")
         #expect(form["provider"]?.text == "simulated")
         #expect(form["script"] == nil)
@@ -47,7 +47,7 @@ struct ResourceTests {
         #expect(try provider.call(method, path).status == 405)
     }
 
-    @Test func headersAloneMayBeAskedFor() throws {
+    @Test func headRequestsAreAnswered() throws {
         #expect(try provider.call(.head, "/healthz").status == 200)
     }
 
@@ -61,7 +61,7 @@ struct ResourceTests {
         "{\"attempt_id\":\"a\",\"amount\":1,\"currency\":\"EUR\",\"token\":\"t\"} x",
         "{\"attempt_id\":\"a\",\"attempt_id\":\"b\",\"amount\":1,\"currency\":\"EUR\"}",
     ])
-    func aBadBodyIs400AndMakesNothing(body: String) throws {
+    func aBadBodyIs400AndCreatesNothing(body: String) throws {
         #expect(try provider.call(.post, "/v1/payments", body).status == 400)
         #expect(try provider.call(.post, "/v1/refunds", body).status == 400)
         #expect(try provider.fetch("a").status == 404)
@@ -88,7 +88,7 @@ struct ResourceTests {
         #expect(try provider.refund("ref_1", of: "pi_9", amount: 1).status == 404)
     }
 
-    @Test func aSearchNamesOnePayment() throws {
+    @Test func aSearchMustNameExactlyOnePayment() throws {
         _ = try provider.create("pay_1")
         #expect(try provider.call(.get, "/v1/payments").status == 400)
         #expect(try provider.call(.get, "/v1/payments?attempt=pay_1").status == 400)
@@ -98,8 +98,8 @@ struct ResourceTests {
         #expect(try provider.call(.get, "/v1/payments?x=1&attempt_id=pay%5F1").status == 200)
     }
 
-    /// More than one connection's pipeline takes: what is read while answers are sent must not
-    /// wait for something else to happen.
+    /// More requests than one connection's pipeline holds. Requests that are read while answers are
+    /// sent must not wait for another event.
     @Test func aLongPipelineIsAnsweredWithoutAPause() throws {
         let socket = try StreamSocket.connect(to: provider.address)
         var output = OutputBuffer(byteLimit: 1 << 20)

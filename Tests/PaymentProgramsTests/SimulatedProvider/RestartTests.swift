@@ -11,7 +11,7 @@ struct RestartTests {
     let directory: TemporaryDirectory
     init() throws { directory = try TemporaryDirectory() }
 
-    @Test func moneyIsStillThereAfterAKill() throws {
+    @Test func paymentsSurviveAKill() throws {
         var first: ProviderFixture? = try ProviderFixture(in: directory)
         let id = try #require(try first?.createID("pay_1", amount: 700))
         _ = try first?.confirm(id)
@@ -50,7 +50,7 @@ struct RestartTests {
         #expect(try first.create("pay_1").status == 200)
     }
 
-    @Test func aPortThatIsTakenIsAnError() throws {
+    @Test func aPortInUseIsAnError() throws {
         let first = try ProviderFixture(in: directory)
         let other = try TemporaryDirectory()
         let loop = try makeLoop()
@@ -64,7 +64,7 @@ struct RestartTests {
         }
     }
 
-    @Test func stoppingAnswersThoseWhoWaitAndLosesNothing() throws {
+    @Test func stoppingAnswersWaitingConfirmsAndLosesNothing() throws {
         var first: ProviderFixture? = try ProviderFixture(in: directory)
         let id = try #require(try first?.createID("pay_1", token: "tok_timeout"))
         var reply: Reply?

@@ -3,13 +3,13 @@ import Testing
 @testable import HTTPConnections
 @testable import PaymentPrograms
 
-/// Who waits for which payment, and how many may.
+/// Which confirms wait for which payment, and how many may wait.
 struct WaitingConfirmsTests {
     private func place(_ number: UInt64) -> ResponsePlace {
         ResponsePlace(connection: ConnectionID(slot: 1, generation: 1), number: number)
     }
 
-    @Test func thoseWhoWaitForAPaymentAreTakenTogetherInOrder() {
+    @Test func aPaymentsWaitingConfirmsAreTakenTogetherInOrder() {
         var waiting = WaitingConfirms(countMax: 9)
         waiting.add(place(1), for: "pi_1")
         waiting.add(place(2), for: "pi_2")
@@ -19,7 +19,7 @@ struct WaitingConfirmsTests {
         #expect(waiting.take("pi_2") == [place(2)])
     }
 
-    @Test func theLimitIsOfAllTogetherAndTakingMakesRoom() {
+    @Test func theLimitCoversAllPaymentsAndTakingMakesRoom() {
         var waiting = WaitingConfirms(countMax: 2)
         waiting.add(place(1), for: "pi_1")
         #expect(!waiting.isFull)

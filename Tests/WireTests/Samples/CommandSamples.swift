@@ -5,7 +5,7 @@ import Primitives
 /// lists full and empty. `GoldenBytesTests` compares their bytes with those that releases write.
 enum CommandSamples {
     struct Sample: Sendable {
-        /// The first release that has this form, or `unreleased`; then what it is.
+        /// The first release that has this form, or `unreleased`, followed by a description.
         let name: String
         let command: Command
     }
@@ -21,11 +21,11 @@ enum CommandSamples {
         ResourceID(shard: shard, bits: bits << 100 | bits)
     }
 
-    /// What a release was the first to write.
+    /// The forms that each release introduced.
     enum Release {}
 }
 
-/// The forms of one kind of command: one as given, then others in which something is different.
+/// The forms of one kind of command: one as given, and variations of it.
 struct CommandForms<Content> {
     let release: String
     let kind: String

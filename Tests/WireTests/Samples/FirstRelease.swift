@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-// What `bb6ec39` writes.
+// The commands that `bb6ec39` writes.
 
 extension CommandSamples.Release {
     private typealias Samples = CommandSamples

@@ -2,7 +2,7 @@ import Primitives
 import Raft
 import Wire
 
-/// What nodes of `c3733d7` send: frames of every kind in both protocols, and the handshake.
+/// The bytes that `c3733d7` sends: frames of every kind in both protocols, and the handshake.
 enum GoldenFrames {
     struct Sample: Sendable {
         let name: String
@@ -36,7 +36,7 @@ enum GoldenFrames {
         return Mirror(reflecting: message).children.first?.label ?? ""
     }
 
-    /// Of node 1, which calls, with node 2: hello, challenge, proof.
+    /// The handshake of node 1, which dials, with node 2: hello, challenge, proof.
     private static func handshake(
         _ versions: ProtocolVersionRange, _ version: String
     ) -> [Sample] {
@@ -64,7 +64,7 @@ enum GoldenFrames {
 }
 
 extension HandshakeStep {
-    /// What the other node gets.
+    /// The bytes that the other node receives.
     var bytes: [UInt8] {
         switch self {
         case .proceed(let bytes), .established(_, let bytes), .failed(_, let bytes): bytes

@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-// What `c3733d7` writes besides.
+// The commands that `c3733d7` added.
 
 extension CommandSamples.Release {
     private typealias Samples = CommandSamples
