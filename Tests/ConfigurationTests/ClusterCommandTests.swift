@@ -44,7 +44,7 @@ import Testing
         let made = Process()
         made.executableURL = URL(filePath: "/bin/bash")
         made.arguments = [
-            "-euc", ". scripts/cluster-parts/files; dir=$1 nodes=3 base_port=2100; write_configs",
+            "-euc", ". scripts/parts/cluster/files; dir=$1 nodes=3 base_port=2100; write_configs",
             "bash", folder,
         ]
         made.currentDirectoryURL = Self.root

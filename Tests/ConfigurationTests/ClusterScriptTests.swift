@@ -15,7 +15,7 @@ import Testing
     let shell = Process()
     shell.executableURL = URL(filePath: "/bin/bash")
     shell.arguments = [
-        "-euc", ". scripts/cluster-parts/files; dir=$1 nodes=3 base_port=8100; write_configs",
+        "-euc", ". scripts/parts/cluster/files; dir=$1 nodes=3 base_port=8100; write_configs",
         "bash", folder.path,
     ]
     shell.currentDirectoryURL = root

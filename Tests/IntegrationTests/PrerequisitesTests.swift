@@ -1,8 +1,8 @@
 import Foundation
 import Testing
 
-// What scripts/prerequisites finds on machines that lack something. Each machine is a folder with
-// the programs that it has; nothing of the real one is asked or changed.
+// Tests scripts/parts/prerequisites on machines that lack something. Each machine is a folder with
+// the programs that it has, so the real machine is neither consulted nor changed.
 
 @Suite struct ThePrerequisites {
     @Test func areSilentWhereNothingIsMissing() throws {
@@ -163,7 +163,7 @@ private struct Machine {
 
     /// As scripts/test calls them, with the header looked for in the machine's folder.
     func check() throws -> Result {
-        let file = ClusterFiles.repository.appending(path: "scripts/prerequisites").path
+        let file = ClusterFiles.repository.appending(path: "scripts/parts/prerequisites").path
         let script = """
             set -euo pipefail
             export PATH='\(folder.file("bin"))'

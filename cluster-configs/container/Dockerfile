@@ -12,9 +12,9 @@ COPY Sources Sources
 COPY Tests Tests
 # The pages show it.
 COPY cluster-configs/RUNBOOK.md cluster-configs/
-COPY scripts/package-parts/programs scripts/package-parts/
+COPY scripts/parts/package/programs scripts/parts/package/
 ARG COMMIT=unknown
-RUN HOLDFAST_COMMIT=$COMMIT scripts/package-parts/programs /programs holdfast holdfast-payments
+RUN HOLDFAST_COMMIT=$COMMIT scripts/parts/package/programs /programs holdfast holdfast-payments
 
 FROM debian:bookworm-slim
 RUN apt-get update \
