@@ -9,14 +9,37 @@ import subprocess
 import time
 import urllib.request
 from collections import Counter
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime, timedelta
 from hashlib import sha256
+from pathlib import Path
+from typing import Any
 
-from calls import Cluster, Json, expect, in_days, read, wait_until
+from holdfast import Client
 from recompute import Hall, Section, Wish, lot
 
+Json = dict[str, Any]
+WAIT_SECONDS_MAX = 120
 SEATS_IN_ROW = 55
 PRICES = [15_000, 9_000, 6_000, 4_500, 3_000]
+
+
+def expect(found: object, wanted: object) -> None:
+    if found != wanted:
+        raise AssertionError(f"expected {wanted!r}, found {found!r}")
+
+
+def wait_until(is_done: Callable[[], object]) -> None:
+    end = time.monotonic() + WAIT_SECONDS_MAX
+    while not is_done():
+        if time.monotonic() > end:
+            raise TimeoutError(f"still waiting after {WAIT_SECONDS_MAX} s")
+        time.sleep(0.02)
+
+
+def in_days(days: int) -> str:
+    return (datetime.now(UTC) + timedelta(days)).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 def text(url: str) -> str:
@@ -25,15 +48,20 @@ def text(url: str) -> str:
 
 
 def steps(node: str) -> Counter[float]:
-    """How many steps of the node's thread took at most so many seconds."""
+    """The histogram of the node's steps: a cumulative count for each bound in seconds."""
     found = re.findall(r'step_duration_seconds_bucket{le="(.*)"} (\d+)', text(f"{node}/metrics"))
     return Counter({float(bound): int(count) for bound, count in found})
 
 
 class Stadium:
-    def __init__(self, cluster: Cluster, sections: int, rows: int) -> None:
-        self.cluster, self.rows = cluster, rows
-        self.admin = cluster.client((cluster.folder / "admin-key").read_text().strip())
+    """`cluster` runs a command of scripts/cluster on the three nodes in `folder`."""
+
+    def __init__(
+        self, cluster: Callable[..., None], folder: Path, base_port: int, sections: int, rows: int
+    ) -> None:
+        self.cluster, self.folder, self.rows = cluster, folder, rows
+        self.nodes = [f"http://127.0.0.1:{base_port + node}" for node in (1, 2, 3)]
+        self.admin = Client(self.nodes, (folder / "admin-key").read_text().strip(), timeout=60)
         self.prices = {f"S{n}": PRICES[n * len(PRICES) // sections] for n in range(sections)}
         seats = [{"id": f"{n}", "seats": {"from": 1, "to": SEATS_IN_ROW}} for n in range(rows)]
         layout = [{"id": name, "name": name, "rows": seats} for name in self.prices]
@@ -49,8 +77,11 @@ class Stadium:
     def create(self, path: str, fields: Json) -> Json:
         return dict(self.admin.call("POST", path, {"name": "Stadium"} | fields, key=path).json)
 
+    def read(self, path: str) -> Any:
+        return self.admin.call("GET", f"{path}?consistency=linearizable").json
+
     def leader(self) -> str:
-        return self.cluster.nodes[int(read(self.admin, "/cluster/status")["leader_id"]) - 1]
+        return self.nodes[int(self.read("/cluster/status")["leader_id"]) - 1]
 
     def enter(self, count: int) -> None:
         dice, bodies = random.Random(1), []
@@ -81,21 +112,19 @@ class Stadium:
 
     def hold_ballot(self, kills_leader: bool) -> None:
         self.admin.call("PATCH", f"/events/{self.event}", {"on_sale_at": in_days(-1)})
-        self.cluster.do("flush")
-        leader, before = self.leader(), [steps(node) for node in self.cluster.nodes]
+        self.cluster("flush")
+        leader, before = self.leader(), [steps(node) for node in self.nodes]
         began = time.monotonic()
         self.admin.call("PUT", self.path, {"value": secrets.token_hex(32)})
         if kills_leader:
-            self.cluster.do("kill", "leader")
-        while not read(self.admin, self.path)["ballot"]["ended_at"]:
-            expect(time.monotonic() < began + 120, True)
-            time.sleep(0.02)
+            self.cluster("kill", "leader")
+        wait_until(lambda: self.read(self.path)["ballot"]["ended_at"])
         print(f"ballot       {time.monotonic() - began:.2f} s from the value to the last result")
         if kills_leader:
-            self.cluster.do("start", str(self.cluster.nodes.index(leader) + 1))
-            self.cluster.do("up")
+            self.cluster("start", str(self.nodes.index(leader) + 1))
+            self.cluster("up")
             return
-        for node, earlier in zip(self.cluster.nodes, before, strict=True):
+        for node, earlier in zip(self.nodes, before, strict=True):
             counts = steps(node) - earlier
             total = counts[float("inf")]
             longest = min(bound for bound in counts if counts[bound] == total)
@@ -106,9 +135,7 @@ class Stadium:
 
     def public(self, part: str) -> str:
         """An answer that needs no key, and is the same on every node."""
-        answers = {
-            text(f"{node}{self.path}{part}?consistency=linearizable") for node in self.cluster.nodes
-        }
+        answers = {text(f"{node}{self.path}{part}?consistency=linearizable") for node in self.nodes}
         expect(len(answers), 1)
         return answers.pop()
 
@@ -138,14 +165,14 @@ class Stadium:
         for line, (place, seats) in zip(results, won.items(), strict=True):
             expect(line, f"{place} {','.join(map(str, seats)) or '-'}")
         self.report(won, hall)
-        program = [str(self.cluster.folder / "holdfast"), "ballot", "check", self.cluster.nodes[0]]
+        program = [str(self.folder / "holdfast"), "ballot", "check", self.nodes[0]]
         done = subprocess.run([*program, self.event, "--wish", self.wishes[0]], check=False)
         # The made-up beacon proves nothing, and nothing else may be in doubt.
         expect(done.returncode, 3)
 
     def report(self, won: dict[int, range], hall: Hall) -> None:
         given = sum(len(seats) for seats in won.values())
-        counts = read(self.admin, f"/events/{self.event}/seatmap")["availability"]["counts"]
+        counts = self.read(f"/events/{self.event}/seatmap")["availability"]["counts"]
         expect(counts["held"], given)
         print(
             f"result       {sum(map(bool, won.values())):,} parties got {given:,} seats, all "
@@ -161,12 +188,12 @@ class Stadium:
         print(f"speed        {first:,} winners in the first tenth to wish, {last:,} in the last")
 
     def decline_offers(self) -> None:
-        """Those who got nothing are now a waiting list."""
-        states = (read(self.admin, f"{self.path}/{wish}") for wish in self.wishes[:500])
+        """The wishes that won nothing now form a waiting list, which gets the declined seats."""
+        states = (self.read(f"{self.path}/{wish}") for wish in self.wishes[:500])
         winners = [wish for wish in states if wish["state"] == "offered"]
-        before = read(self.admin, self.path)["waiting"]
+        before = self.read(self.path)["waiting"]
         for wish in winners:
             self.admin.call("DELETE", f"{self.path}/{wish['wish_id']}")
-        expect(wait_until(lambda: read(self.admin, self.path)["waiting"] < before), True)
-        served = before - read(self.admin, self.path)["waiting"]
+        wait_until(lambda: self.read(self.path)["waiting"] < before)
+        served = before - self.read(self.path)["waiting"]
         print(f"waiting list {len(winners)} winners declined, and {served} others got their seats")
