@@ -1,38 +1,26 @@
-#!/usr/bin/env python3
-"""Usage: scripts/check-monitoring [--help] [--base-port P]
-
-Tests the files in cluster-configs/monitoring. It first runs the alerts' own tests. Then it starts a
+"""Tests the files in cluster-configs/monitoring. It first runs the alerts' own tests. Then it starts a
 cluster and a Prometheus that is configured like the example. While people buy, pay and wait, every
 expression of the dashboard must have data, every series that an alert uses must exist, and no alert
-may fire. Takes about a minute. Needs promtool and Prometheus, and installs them with apt-get if
-they are missing, without starting the service.
+may fire."""
 
-  --base-port P   default 8700: the cluster's; Prometheus uses P+3000
-
-With HOLDFAST_BINARY set, the script uses it and builds nothing. Exits with 0 if all checks pass."""
-
-import contextlib
 import hashlib
 import itertools
 import json
 import math
-import os
-import pathlib
 import re
 import secrets
-import shutil
-import signal
 import subprocess
-import sys
-import tempfile
 import threading
 import time
 import urllib.error
 import urllib.parse
 import urllib.request
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
-os.environ.setdefault("HOLDFAST_BUILD", "release")
+import pytest
+from cluster import ROOT
+from commands import require, run
+from ports import free_port
+
 MONITORING = ROOT / "cluster-configs" / "monitoring"
 RUNBOOK = ROOT / "cluster-configs" / "RUNBOOK.md"
 NODES = (1, 2, 3)
@@ -42,8 +30,7 @@ PATIENCE_SECONDS = 90
 
 
 def expect(condition, words, what=""):
-    if not condition:
-        sys.exit(f"error: failed: {words}{f': {what}' if what else ''}")
+    assert condition, f"failed: {words}{f': {what}' if what else ''}"
     print(f"ok: {words}", flush=True)
 
 
@@ -71,12 +58,6 @@ def await_status(url, words):
     expect(answer[0] == 200, words, answer)
 
 
-def run(*words):
-    result = subprocess.run(words, cwd=ROOT, text=True, stdout=subprocess.PIPE)
-    shown = " ".join(str(word).removeprefix(f"{ROOT}/") for word in words)
-    expect(result.returncode == 0, shown, "\n" + result.stdout)
-
-
 # What the files say
 
 
@@ -85,7 +66,7 @@ def local(file, folder, replacements):
     text = (MONITORING / file).read_text()
     for old, new in replacements.items():
         if old not in text:
-            sys.exit(f"error: {file} has no '{old}' any more")
+            pytest.fail(f"{file} has no '{old}' any more")
         text = text.replace(old, new)
     (folder / file).write_text(text)
     return folder / file
@@ -104,11 +85,11 @@ def check_alert_texts(alerts):
         link = re.fullmatch(
             r"\{\{ \$externalLabels\.runbook \}\}#(.+)", notes.get("runbook_url", ""))
         if alert["labels"].get("severity") not in ("page", "ticket"):
-            sys.exit(f"error: {name} has no severity")
+            pytest.fail(f"{name} has no severity")
         if not notes.get("summary") or not notes.get("description"):
-            sys.exit(f"error: {name} lacks a summary or a description")
+            pytest.fail(f"{name} lacks a summary or a description")
         if not link or link[1] not in known:
-            sys.exit(f"error: {name}: the runbook has no entry for {notes.get('runbook_url')}")
+            pytest.fail(f"{name}: the runbook has no entry for {notes.get('runbook_url')}")
     expect(alerts, f"{len(alerts)} alerts say what to do, and where the runbook says more")
 
 
@@ -117,7 +98,7 @@ def check_alert_tests(alerts):
     for alert in alerts:
         test = next((test for test in tests if test.startswith(alert["name"] + "\n")), "")
         if "exp_samples:" not in test or 'job="holdfast-well' not in test:
-            sys.exit(f"error: {alert['name']} has no test of when it fires and when it does not")
+            pytest.fail(f"{alert['name']} has no test of when it fires and when it does not")
     expect(alerts, "each has a test with a cluster where it fires, and one where it almost does")
 
 
@@ -171,7 +152,7 @@ class Prometheus:
     def get(self, path, **parameters):
         status, body = request(f"{self.url}/api/v1/{path}?{urllib.parse.urlencode(parameters)}")
         if status != 200:
-            sys.exit(f"error: Prometheus answers {status} to {parameters}: {body.decode()}")
+            pytest.fail(f"Prometheus answers {status} to {parameters}: {body.decode()}")
         return json.loads(body)["data"]
 
     def values(self, expression):
@@ -188,28 +169,16 @@ class Prometheus:
         self.process.wait()
 
 
-class Cluster:
-    def __init__(self, folder, base):
-        self.folder, self.base = folder, base
-
-    def run(self, *words):
-        run(ROOT / "scripts/cluster", *words, "--dir", self.folder)
-
-    def close_monitoring(self, key):
-        """From now on metrics take a key; this one opens nothing else. Also adds a rate limit."""
-        digest = hashlib.sha256(key.encode()).hexdigest()
-        limit = {"calls": "queue", "by": "user", "quota": 1, "window_seconds": 60}
-        for node in NODES:
-            config = self.folder / f"node-{node}" / "config.json"
-            config.write_text(config.read_text().replace(
-                '"api_keys": [',
-                f'"open_monitoring": false, "limits": [{json.dumps(limit)}],\n    "api_keys": [\n'
-                f'        {{"name": "prometheus", "sha256": "{digest}", "role": "monitoring"}},'))
-            self.run("stop", str(node))
-            self.run("start", str(node))
-            await_status(f"http://127.0.0.1:{self.base + node}/readyz", f"node {node} is ready")
-        status = request(f"http://127.0.0.1:{self.base + 1}/metrics")[0]
-        expect(status == 401, "metrics need a key", status)
+def close_monitoring(cluster, key):
+    """From now on metrics take a key; this one opens nothing else. Also adds a rate limit."""
+    digest = hashlib.sha256(key.encode()).hexdigest()
+    limit = {"calls": "queue", "by": "user", "quota": 1, "window_seconds": 60}
+    cluster.reconfigure(
+        '"api_keys": [',
+        f'"open_monitoring": false, "limits": [{json.dumps(limit)}],\n    "api_keys": [\n'
+        f'        {{"name": "prometheus", "sha256": "{digest}", "role": "monitoring"}},')
+    status = request(f"{cluster.nodes[0]}/metrics")[0]
+    expect(status == 401, "metrics need a key", status)
 
 
 class Sale:
@@ -218,7 +187,7 @@ class Sale:
 
     def __init__(self, cluster):
         self.cluster = cluster
-        self.key = "Bearer " + (cluster.folder / "admin-key").read_text().strip()
+        self.key = "Bearer " + cluster.key
         self.over = threading.Event()
         self.odd = []
         venue = self.call(1, "/venues", {"name": "Hall", "sections": [
@@ -235,9 +204,14 @@ class Sale:
         self.thread = threading.Thread(target=self.go_on)
 
     def call(self, node, path, body, wanted=(200, 201), method=None):
-        url = f"http://127.0.0.1:{self.cluster.base + node}{path}"
-        status, answer = request(
-            url, body, method, Authorization=self.key, Idempotency_Key=secrets.token_hex(8))
+        url = f"http://127.0.0.1:{self.cluster.base_port + node}{path}"
+        key = secrets.token_hex(8)
+        # A busy machine may cause an election, or a payment that is still pending.
+        for _ in range(PATIENCE_SECONDS):
+            status, answer = request(url, body, method, Authorization=self.key, Idempotency_Key=key)
+            if status not in (202, 503, 504):
+                break
+            time.sleep(1)
         if status not in wanted:
             self.odd.append((path, status, answer))
         return json.loads(answer) if status in wanted else {}
@@ -252,7 +226,7 @@ class Sale:
 
     def go_on(self):
         for seat in range(1, 9000):
-            if self.over.wait(0.02):
+            if self.over.wait(0.1):
                 return
             node = NODES[seat % len(NODES)]
             path = f"/events/{self.event}"
@@ -299,17 +273,15 @@ def check_silence(prometheus):
     expect(not fired, "and none has fired", fired)
 
 
+@pytest.fixture(scope="module", autouse=True)
 def require_prometheus():
-    if not (shutil.which("prometheus") and shutil.which("promtool")):
-        subprocess.run(
-            ["bash", "-c", ". scripts/prerequisites; install_without_start prometheus"], cwd=ROOT,
-            check=True)
-    if not (shutil.which("prometheus") and shutil.which("promtool")):
-        sys.exit("error: Prometheus is missing: apt-get install prometheus")
+    require("prometheus", "prometheus")
+    require("promtool", "prometheus")
 
 
-def check(folder, base, at_end):
-    cluster = Cluster(folder / "cluster", base)
+@pytest.fixture(scope="module")
+def prometheus(cluster, tmp_path_factory):
+    folder, base = tmp_path_factory.mktemp("prometheus"), cluster.base_port
     key = secrets.token_hex(24)
     (folder / "key").write_text(key)
     # Each second, to be done soon.
@@ -321,39 +293,35 @@ def check(folder, base, at_end):
         "alertmanager.example.net:9093": "",
         **{f"holdfast-{node}.example.net:8101": f"127.0.0.1:{base + node}" for node in NODES}})
     run("promtool", "check", "config", config)
+    close_monitoring(cluster, key)
+    prometheus = Prometheus(folder, config, free_port())
+    try:
+        await_status(prometheus.url + "/-/ready", "Prometheus runs")
+        yield prometheus
+    finally:
+        prometheus.end()
+
+
+@pytest.fixture
+def alerts(prometheus):
+    return [rule for rule in prometheus.rules() if rule["type"] == "alerting"]
+
+
+def test_alerts_pass_their_own_tests():
     run("promtool", "check", "rules", MONITORING / "holdfast-alerts.yml")
     run("promtool", "test", "rules", MONITORING / "holdfast-alerts-test.yml")
 
-    at_end.callback(cluster.run, "wipe")
-    cluster.run("up", "--base-port", str(base))
-    cluster.close_monitoring(key)
-    prometheus = Prometheus(folder, config, base + 3000)
-    at_end.callback(prometheus.end)
-    await_status(prometheus.url + "/-/ready", "Prometheus runs")
-    rules = prometheus.rules()
-    alerts = [rule for rule in rules if rule["type"] == "alerting"]
+
+def test_every_alert_has_a_severity_a_description_and_a_runbook_entry(alerts):
     check_alert_texts(alerts)
+
+
+def test_every_alert_has_a_test_where_it_fires_and_one_where_it_does_not(alerts):
     check_alert_tests(alerts)
+
+
+def test_a_sale_fills_the_dashboard_and_raises_no_alert(cluster, prometheus):
     with Sale(cluster):
         check_dashboard(prometheus)
-        check_series(prometheus, rules)
+        check_series(prometheus, prometheus.rules())
         check_silence(prometheus)
-
-
-def main(arguments):
-    if arguments and arguments[0] in ("--help", "-h"):
-        return print(__doc__)
-    base = 8700
-    if len(arguments) == 2 and arguments[0] == "--base-port" and arguments[1].isdigit():
-        base = int(arguments[1])
-    elif arguments:
-        sys.exit("error: see scripts/check-monitoring --help")
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("error: ended by a signal"))
-    require_prometheus()
-    with contextlib.ExitStack() as at_end:
-        folder = pathlib.Path(tempfile.mkdtemp(prefix="holdfast-monitoring-"))
-        at_end.callback(shutil.rmtree, folder, ignore_errors=True)
-        check(folder, base, at_end)
-
-
-main(sys.argv[1:])

@@ -56,7 +56,9 @@ class Unreachable(Exception):
     """No connection: nothing was sent."""
 
 
-class Cluster:
+class Caller:
+    """Unlike a client, it retries only in `insist`, because a history records every attempt."""
+
     def __init__(self, nodes: list[str], key: str) -> None:
         self.nodes = nodes
         self.key = key

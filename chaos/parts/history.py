@@ -25,7 +25,7 @@ from dataclasses import dataclass, field
 
 sys.dont_write_bytecode = True
 
-from calls import Answer, Cluster, Fields, Request, Unreachable
+from calls import Answer, Caller, Fields, Request, Unreachable
 
 # Few enough that sessions get in each other's way.
 SECTIONS, ROWS, SEATS = 2, 2, 12
@@ -94,8 +94,8 @@ class Known:
 
 
 class History:
-    def __init__(self, cluster: Cluster, out: str, seed: int, seconds: int) -> None:
-        self.cluster = cluster
+    def __init__(self, caller: Caller, out: str, seed: int, seconds: int) -> None:
+        self.caller = caller
         self.random = random.Random(seed)
         self.run = f"{random.SystemRandom().getrandbits(32):x}"
         self.numbers = itertools.count(1)
@@ -123,7 +123,7 @@ class History:
         venue: Fields = {"name": f"Hall {self.run}"}
         venue["sections"] = [{"id": name, "name": name, "rows": rows} for name in names]
         request = Request("", {}, "POST", "/venues", venue, needs_key=True)
-        made = self.cluster.insist(request, key=f"{self.run}-venue").json()
+        made = self.caller.insist(request, key=f"{self.run}-venue").json()
         events = []
         for number in range(count):
             event = {
@@ -136,7 +136,7 @@ class History:
                 "hold_ttl_seconds": {"min": 1, "default": 1, "max": 60},
             }
             request = Request("", {}, "POST", "/events", event, needs_key=True)
-            answer = self.cluster.insist(request, key=f"{self.run}-event-{number}")
+            answer = self.caller.insist(request, key=f"{self.run}-event-{number}")
             events.append(answer.json()["event_id"])
         return events
 
@@ -231,7 +231,7 @@ class History:
         answer: Answer | None = None
         shown: Fields = {}
         try:
-            answer = self.cluster.ask(node, request)
+            answer = self.caller.ask(node, request)
             outcome, shown = self.judge(request, answer)
         except Unreachable:
             outcome, shown = "unavailable", {"code": "unreachable"}
@@ -296,7 +296,7 @@ class History:
                 if request.operation in QUICK_WRITES:
                     self.gaps.begin()
                 is_anywhere = request.operation not in WRITES or self.random.randrange(5) == 0
-                node = self.random.choice(self.cluster.nodes) if is_anywhere else None
+                node = self.random.choice(self.caller.nodes) if is_anywhere else None
                 pause = self.random.uniform(0, THINK_MAX)
             outcome = self.perform(client, request, node)
             # A client does nothing more while its last call may still be under way.
@@ -321,11 +321,11 @@ class History:
 
     def figures(self, provider: str, sessions: int) -> Fields:
         """What nodes and provider say of all orders."""
-        charges = self.cluster.insist(Request("", {}, "GET", "/charges"), provider).json()["data"]
+        charges = self.caller.insist(Request("", {}, "GET", "/charges"), provider).json()["data"]
         orders: list[Fields] = []
         for session in range(sessions):
             path = f"/users/{self.user(session)}/orders?consistency=linearizable"
-            orders += self.cluster.insist(Request("", {}, "GET", path, needs_key=True)).json()[
+            orders += self.caller.insist(Request("", {}, "GET", path, needs_key=True)).json()[
                 "data"
             ]
         confirmed = [order for order in orders if order["status"] == "confirmed"]
@@ -340,10 +340,10 @@ class History:
             node: sorted(
                 (event, seat["seat_id"], seat["state"])
                 for event in self.events
-                for seat in self.cluster.insist(self.read_seats(event), node).seats(SEAT_NAMES)
+                for seat in self.caller.insist(self.read_seats(event), node).seats(SEAT_NAMES)
                 if seat["state"] != "available"
             )
-            for node in self.cluster.nodes
+            for node in self.caller.nodes
         }
         owned = sorted(
             (order["event_id"], seat, "booked") for order in confirmed for seat in order["seat_ids"]
@@ -417,8 +417,8 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=1, help="decides what sessions ask for")
     options = parser.parse_args()
     with open(options.key_file, encoding="utf-8") as file:
-        cluster = Cluster(options.nodes.split(","), file.read().strip())
-    history = History(cluster, options.out, options.seed, options.seconds)
+        caller = Caller(options.nodes.split(","), file.read().strip())
+    history = History(caller, options.out, options.seed, options.seconds)
     figures = history.play(options.provider, options.sessions)
     print(json.dumps(figures))
     print(report(history, figures), end="", file=sys.stderr)

@@ -12,7 +12,8 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from hashlib import sha256
 
-from calls import Cluster, Json, expect, in_days, read, wait_until
+from calls import Json, expect, in_days, read
+from cluster import Cluster, wait_until
 from recompute import Hall, Section, Wish, lot
 
 SEATS_IN_ROW = 55
@@ -33,7 +34,7 @@ def steps(node: str) -> Counter[float]:
 class Stadium:
     def __init__(self, cluster: Cluster, sections: int, rows: int) -> None:
         self.cluster, self.rows = cluster, rows
-        self.admin = cluster.client((cluster.folder / "admin-key").read_text().strip())
+        self.admin = cluster.client()
         self.prices = {f"S{n}": PRICES[n * len(PRICES) // sections] for n in range(sections)}
         seats = [{"id": f"{n}", "seats": {"from": 1, "to": SEATS_IN_ROW}} for n in range(rows)]
         layout = [{"id": name, "name": name, "rows": seats} for name in self.prices]
@@ -167,6 +168,6 @@ class Stadium:
         before = read(self.admin, self.path)["waiting"]
         for wish in winners:
             self.admin.call("DELETE", f"{self.path}/{wish['wish_id']}")
-        expect(wait_until(lambda: read(self.admin, self.path)["waiting"] < before), True)
+        wait_until(lambda: read(self.admin, self.path)["waiting"] < before, "new offers")
         served = before - read(self.admin, self.path)["waiting"]
         print(f"waiting list {len(winners)} winners declined, and {served} others got their seats")

@@ -6,6 +6,8 @@ import functools
 import json
 import socket
 
+import pytest
+from ports import free_port
 from remote import Client, expect
 from wire import Server, answer
 
@@ -33,15 +35,17 @@ NO_LEADER, UNKNOWN = problem(503, "no_leader", Retry_After=1), problem(504, "out
 class Stage:
     """Nodes A, B and C, node T with TLS, the dead node D, and the stranger S."""
 
-    def __init__(self, stack, driver, base_port, tls):
+    def __init__(self, stack, driver, proxy_port, tls):
         self.urls, self.driver, self.is_time_still = {}, driver, True
         self.client, self.script, self.asked, self.requests = None, [], "", []
-        for port, name in enumerate("SABCT", base_port):
-            server = Server(port, functools.partial(self.serve, name), tls if name == "T" else None)
+        for name in "SABCT":
+            server = Server(functools.partial(self.serve, name), tls if name == "T" else None,
+                            proxy_port if name == "S" else None)
             self.urls[name] = stack.enter_context(server).url
         # Bound, so that nobody else can listen there.
-        stack.enter_context(socket.socket()).bind(("127.0.0.1", base_port + 5))
-        self.urls["D"] = f"http://127.0.0.1:{base_port + 5}"
+        dead_port = free_port()
+        stack.enter_context(socket.socket()).bind(("127.0.0.1", dead_port))
+        self.urls["D"] = f"http://127.0.0.1:{dead_port}"
 
     def serve(self, name, request, connection):
         self.asked += name
@@ -74,7 +78,13 @@ class Stage:
         return reply | {"asked": self.asked, "waits": [round(wait, 3) for wait in reply["waits"]]}
 
 
-def each_call_sends_its_key_every_time(stage):
+@pytest.fixture(scope="module")
+def stage(driver, proxy_port, tls):
+    with contextlib.ExitStack() as stack:
+        yield Stage(stack, driver, proxy_port, tls)
+
+
+def test_each_call_sends_its_key_every_time(stage):
     for call, method, path, body, header in [
         (HOLDING, "POST", "/events/evt_1/reservations",
          {"client_reservation_id": "key-1", "user_id": "u-1", "seat_ids": ["A-1"]}, None),
@@ -98,7 +108,7 @@ def each_call_sends_its_key_every_time(stage):
         assert last.headers["authorization"] == f"Bearer {API_KEY}", last
 
 
-def refusals_are_final(stage):
+def test_refusals_are_final(stage):
     taken = problem(409, "seats_unavailable", {"conflicts": [{"seat_id": "A-1"}]})
     reply = stage.play(taken)
     expect(reply, error="Problem", code="seats_unavailable", status=409, asked="A",
@@ -109,19 +119,19 @@ def refusals_are_final(stage):
     expect(stage.play(answer(404, b"<h1>", "text/html")), error="Problem", code="", status=404)
 
 
-def pauses_double_up_to_two_seconds(stage):
+def test_pauses_double_up_to_two_seconds(stage):
     expect(stage.play(*[UNKNOWN] * 7, HELD), result=HOLD, asked="ABCABCAB",
            waits=[0.1, 0.2, 0.4, 0.8, 1.6, 2, 2])
 
 
-def after_503_another_node_is_asked_at_once(stage):
+def test_another_node_is_asked_at_once_after_503(stage):
     expect(stage.play(NO_LEADER, NO_LEADER, HELD), result=HOLD, asked="ABC", waits=[])
     expect(stage.play(*[NO_LEADER] * 3, HELD), result=HOLD, asked="ABCA", waits=[1])
     long = problem(503, "not_ready", Retry_After=5)
     expect(stage.play(long, DROP, DROP, HELD, nodes="AB"), asked="ABBB", waits=[0.1, 0.2])
 
 
-def retry_after_is_obeyed(stage):
+def test_retry_after_is_obeyed(stage):
     for status, code in [(429, "rate_limited"), (409, "idempotency_in_progress"),
                          (503, "overloaded")]:
         expect(stage.play(problem(status, code, Retry_After=3), HELD), result=HOLD, waits=[3])
@@ -131,7 +141,7 @@ def retry_after_is_obeyed(stage):
     expect(stage.play(answer(429, b"<h1>", "text/html", Retry_After=2), HELD), waits=[2])
 
 
-def redirects_are_followed(stage):
+def test_redirects_are_followed(stage):
     expect(stage.play(stage.to("C"), HELD), result=HOLD, asked="AC", waits=[])
     expect(stage.again(HELD), asked="C")
     expect(stage.play(stage.to("D"), HELD, nodes="ADC"), result=HOLD, asked="AC", waits=[0.1])
@@ -140,7 +150,7 @@ def redirects_are_followed(stage):
     expect(stage.play(answer(307), HELD), result=HOLD, asked="AB")
 
 
-def the_api_key_stays_with_the_listed_nodes(stage):
+def test_the_api_key_stays_with_the_listed_nodes(stage):
     """The drivers' environment also names the stranger as their proxy."""
     expect(stage.play(stage.to("S"), HELD), result=HOLD, asked="AB")
     reply = stage.play(stage.to("S"), nodes="A", timeout=0.5)
@@ -155,13 +165,13 @@ def the_api_key_stays_with_the_listed_nodes(stage):
     expect(stage.play(HELD, call=("call", "GET", path, {})), error="Misuse", asked="")
 
 
-def only_a_strict_client_prefers_strict_handling(stage):
+def test_only_a_strict_client_prefers_strict_handling(stage):
     for strict, preference in [(False, None), (True, "handling=strict")]:
         expect(stage.play(HELD, strict=strict), result=HOLD)
         assert stage.requests[-1].headers.get("prefer") == preference, stage.requests
 
 
-def mistakes_are_not_retried(stage):
+def test_mistakes_are_not_retried(stage):
     for nodes, api_key in [([], None), (["127.0.0.1"], None), ([stage.urls["A"] + "/v1"], None),
                            ([stage.urls["A"]], API_KEY + "\n")]:
         made = Client(stage.driver, nodes, api_key).made
@@ -170,7 +180,7 @@ def mistakes_are_not_retried(stage):
     expect(stage.play(HELD, call=("change", "hold_1", "a\nb", {})), error="Misuse", asked="")
 
 
-def dead_and_hanging_nodes_are_left(stage):
+def test_dead_and_hanging_nodes_are_skipped(stage):
     expect(stage.play(HELD, nodes="DB"), result=HOLD, asked="B", waits=[0.1])
     for nodes in ("AB", "TB"):
         for beginning in (b"", HELD[:20], HELD[:-5]):
@@ -179,7 +189,7 @@ def dead_and_hanging_nodes_are_left(stage):
             expect(stage.again(HELD), asked="B")
 
 
-def half_an_answer_is_no_answer(stage):
+def test_a_truncated_answer_is_retried(stage):
     for whole in (HELD, problem(409, "seats_unavailable")):
         for length in range(len(whole)):
             expect(stage.play(whole[:length], HELD), result=HOLD, asked="AB")
@@ -188,7 +198,7 @@ def half_an_answer_is_no_answer(stage):
         expect(stage.play(wrong, HELD), result=HOLD, asked="AB")
 
 
-def the_deadline_tells_the_truth(stage):
+def test_a_timeout_says_whether_the_call_may_have_been_done(stage):
     expect(stage.play(NO_LEADER, timeout=4), error="Unavailable", code="no_leader", waits=[1] * 3)
     expect(stage.play(HELD, nodes="D"), error="Unavailable", code="")
     expect(stage.play(Hang(), timeout=25), error="OutcomeUnknown", waits=[10, 0.1, 10, 0.2, 4.7])
@@ -202,12 +212,12 @@ def the_deadline_tells_the_truth(stage):
     assert stage.requests[0].body == first.body
 
 
-def the_real_clock_ends_a_call(stage):
+def test_the_real_clock_ends_a_call(stage):
     expect(stage.play(Hang(HELD[:-5]), nodes="A", timeout=1.5, is_time_still=False),
            error="OutcomeUnknown")
 
 
-def a_pending_payment_is_awaited(stage):
+def test_a_pending_payment_is_awaited(stage):
     def buy(*script, **options):
         return stage.play(*script, **{"call": BUYING} | options)
 
@@ -222,7 +232,7 @@ def a_pending_payment_is_awaited(stage):
     expect(buy(WAIT, call=("buy", "hold_1", "key-1", {"paying": {}})), result=PENDING, asked="A")
 
 
-def changes_go_on_where_they_were(stage):
+def test_changes_resume_at_their_cursor(stage):
     pages = [{"data": [{"type": "order.confirmed"}], "next": "c+1"}, {"data": [], "next": "c2"}]
     first, second = (answer(200, page) for page in pages)
     expect(stage.play(first, Hang(), second, call=("changes", 2, "c0", 25)), result=pages,
@@ -230,20 +240,3 @@ def changes_go_on_where_they_were(stage):
     assert [one.path for one in stage.requests] == [
         f"/changes?wait_seconds=25&after={after}" for after in ("c0", "c%2B1", "c%2B1")]
     expect(stage.play(problem(410, "changes_gone"), call=("changes", 1)), code="changes_gone")
-
-
-RULES = [
-    each_call_sends_its_key_every_time, refusals_are_final, pauses_double_up_to_two_seconds,
-    after_503_another_node_is_asked_at_once, retry_after_is_obeyed, redirects_are_followed,
-    the_api_key_stays_with_the_listed_nodes, mistakes_are_not_retried,
-    only_a_strict_client_prefers_strict_handling,
-    dead_and_hanging_nodes_are_left, half_an_answer_is_no_answer, the_deadline_tells_the_truth,
-    a_pending_payment_is_awaited, changes_go_on_where_they_were, the_real_clock_ends_a_call]
-
-
-def run(driver, base_port, tls):
-    with contextlib.ExitStack() as stack:
-        stage = Stage(stack, driver, base_port, tls)
-        for rule in RULES:
-            print(rule.__name__.replace("_", " "), flush=True)
-            rule(stage)

@@ -7,9 +7,10 @@ import functools
 import http.client
 import json
 import threading
-import time
 import uuid
 
+import pytest
+from cluster import PATIENCE_SECONDS
 from remote import Client, expect
 from wire import Server, answer
 
@@ -18,19 +19,17 @@ HALL = [{"id": "S", "name": "Stalls",
          "rows": [{"id": row, "seats": {"from": 1, "to": 20}} for row in "ABCDEF"]}]
 # Plain, with an answer that the provider loses, and slower than a node waits for it.
 TOKENS = ["tok_visa"] * 6 + ["tok_unknown", "tok_slow_2500"]
-# Long enough for any election on a busy machine.
-TIMEOUT_SECONDS = 120
 
 
 class Relays:
     """One before each node. They lose the first successful answer to every write, so the client
     has to repeat what was done. With the third one whose path has `fatal_end`, the leader dies."""
 
-    def __init__(self, stack, cluster, base_port, fatal_end=None):
+    def __init__(self, stack, cluster, fatal_end=None):
         self.cluster, self.fatal_end = cluster, fatal_end
         self.lost, self.has_killed, self.lock = set(), False, threading.Lock()
-        self.urls = [stack.enter_context(Server(port, functools.partial(self.serve, node))).url
-                     for port, node in enumerate(cluster.nodes, base_port)]
+        self.urls = [stack.enter_context(Server(functools.partial(self.serve, node))).url
+                     for node in cluster.nodes]
 
     def serve(self, node, request, connection):
         with contextlib.closing(http.client.HTTPConnection(node.removeprefix("http://"))) as link:
@@ -55,25 +54,13 @@ class Relays:
             self.lost.add(write)
             alike = [path for path, *_ in self.lost if path.split("/")[-1] == self.fatal_end]
             if len(alike) == 3 and not self.has_killed:
-                kill_leader(self.cluster)
+                self.cluster.do("kill", "leader")
                 self.has_killed = True
         return True
 
 
-def kill_leader(cluster):
-    """On a busy machine, the nodes may be electing one just now."""
-    for _ in range(100):
-        with contextlib.suppress(AssertionError):
-            return cluster.do("kill", "leader")
-        time.sleep(0.2)
-    raise AssertionError("there is no leader to kill")
-
-
 def charges(cluster):
-    link = http.client.HTTPConnection("127.0.0.1", cluster.base_port + 2000, timeout=60)
-    with contextlib.closing(link):
-        link.request("GET", "/charges")
-        return {charge["payment_id"]: charge for charge in json.load(link.getresponse())["data"]}
+    return {one["payment_id"]: one for one in cluster.provider.call("GET", "/charges").json["data"]}
 
 
 def follow(client, after, count):
@@ -87,15 +74,17 @@ def follow(client, after, count):
     return changes
 
 
-def sell(driver, cluster, base_port, fatal_end):
+@pytest.mark.parametrize("fatal_end", ["reservations", "commit"])
+def test_each_buyer_has_one_order_and_one_charge_when_the_leader_dies(driver, cluster, fatal_end):
     """Half of the buyers go through the relays. The others have no API key, so they get 307."""
     event = cluster.make_event("Concert", HALL, {"*": PRICE})
     start = cluster.ask("GET", "/changes?after=latest&consistency=linearizable")["next"]
     earlier = charges(cluster)
     with contextlib.ExitStack() as stack:
-        relays = Relays(stack, cluster, base_port, fatal_end)
-        shop = Client(driver, relays.urls, cluster.key, TIMEOUT_SECONDS, is_time_still=False)
-        public = Client(driver, cluster.nodes, None, TIMEOUT_SECONDS, is_time_still=False)
+        stack.callback(cluster.do, "up")
+        relays = Relays(stack, cluster, fatal_end)
+        shop = Client(driver, relays.urls, cluster.key, PATIENCE_SECONDS, is_time_still=False)
+        public = Client(driver, cluster.nodes, None, PATIENCE_SECONDS, is_time_still=False)
 
         def buy(number):
             client, key = (shop, public)[number % 2], str(uuid.uuid4())
@@ -123,16 +112,13 @@ def sell(driver, cluster, base_port, fatal_end):
         (one["payment"]["payment_id"], 2 * PRICE, 0) for one in orders), charged
     seats = cluster.ask("GET", f"/events/{event}/seatmap?consistency=linearizable")
     expect(seats["availability"]["counts"], held=0, booked=2 * BUYERS)
-    print(f"{BUYERS} buyers, {len(orders)} orders, {len(charged)} charges; the leader was killed "
-          f"at …/{fatal_end}, and {len(relays.lost)} answers were lost", flush=True)
-    cluster.do("up")
 
 
-def make_every_call(driver, cluster, base_port):
+def test_every_call_works_when_its_first_answer_is_lost(driver, cluster):
     event = cluster.make_event("Play", HALL, {"*": PRICE})
     with contextlib.ExitStack() as stack:
-        urls = Relays(stack, cluster, base_port).urls
-        shop = Client(driver, urls, cluster.key, TIMEOUT_SECONDS, is_time_still=False)
+        urls = Relays(stack, cluster).urls
+        shop = Client(driver, urls, cluster.key, PATIENCE_SECONDS, is_time_still=False)
 
         def hold(user, *seats):
             return shop.attempt("hold", event, user, {"user_id": user, "seat_ids": seats})
@@ -155,16 +141,15 @@ def make_every_call(driver, cluster, base_port):
         table = shop.do("call", "GET", f"/events/{event}/orders?consistency=linearizable",
                         {"headers": {"Accept": "text/csv"}})
         assert order in table["text"] and table["json"] is None, table
-    print("every call works although its first answer is lost", flush=True)
 
 
-def sell_with_names(driver, cluster, base_port):
+def test_ticket_types_names_and_partial_refunds_arrive(driver, cluster):
     types = [{"id": "adult", "name": "Adult"},
              {"id": "child", "name": "Child", "prices": {"S": 2000}}]
     event = cluster.make_event("Matinee", HALL, {"*": PRICE}, ticket_types=types)
     with contextlib.ExitStack() as stack:
-        urls = Relays(stack, cluster, base_port).urls
-        shop = Client(driver, urls, cluster.key, TIMEOUT_SECONDS, is_time_still=False)
+        urls = Relays(stack, cluster).urls
+        shop = Client(driver, urls, cluster.key, PATIENCE_SECONDS, is_time_still=False)
         hold = shop.do("hold", event, "dora", {
             "user_id": "dora", "seat_ids": ["S-A-1", "S-A-2", "S-A-3"], "reference": "basket-7",
             "tickets": {"S-A-2": "child"}})["hold_id"]
@@ -181,11 +166,3 @@ def sell_with_names(driver, cluster, base_port):
         new = shop.do("buy", hold, "pay-2", {})["order_id"]
         moved = shop.do("call", "GET", f"/orders/{old}?consistency=linearizable", {})["json"]
         expect(moved, moved_to=new, reason="exchanged")
-    print("ticket types, names and partial refunds arrive", flush=True)
-
-
-def run(driver, cluster, base_port):
-    for fatal_end in ("reservations", "commit"):
-        sell(driver, cluster, base_port, fatal_end)
-    make_every_call(driver, cluster, base_port)
-    sell_with_names(driver, cluster, base_port)

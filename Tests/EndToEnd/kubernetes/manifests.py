@@ -3,40 +3,26 @@
 import base64
 import collections
 import copy
-import pathlib
 import re
-import shutil
 import subprocess
-import sys
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
+import pytest
+from cluster import ROOT
+
 FOLDER = ROOT / "cluster-configs" / "kubernetes"
-# The release of Kubernetes whose schemas count, and the package that has them.
-RELEASE, SCHEMAS = "1.34", "kubernetes-validate==1.34.1"
-PACKAGES = ROOT / ".build-kubernetes" / SCHEMAS
+# The release of Kubernetes whose schemas count. requirements.txt has the package for it.
+RELEASE = "1.34"
 
 
 def fail(words):
-    sys.exit(f"error: {words}")
+    pytest.fail(words)
 
 
 def require_tools():
-    """kubectl, and the schemas in a folder of their own."""
-    if not shutil.which("kubectl"):
-        subprocess.run(
-            ["bash", "-c", ". scripts/prerequisites; install_package kubernetes-client"], cwd=ROOT,
-            check=True)
     version = subprocess.run(
-        ["kubectl", "version", "--client"], text=True, capture_output=True).stdout
+        "kubectl version --client", shell=True, text=True, capture_output=True).stdout
     if not re.search(r"Kustomize Version: v([5-9]|\d\d)", version):
-        fail("kubectl 1.27 or later is needed, and this system's packages have none")
-    if not PACKAGES.exists():
-        made = PACKAGES.with_name("new")
-        shutil.rmtree(made, ignore_errors=True)
-        subprocess.run(
-            [sys.executable, "-m", "pip", "install", "-q", "--target", made, SCHEMAS], check=True)
-        made.rename(PACKAGES)
-    sys.path.insert(0, str(PACKAGES))
+        pytest.skip("kubectl 1.27 or later is needed, and Debian 12's packages have none")
 
 
 def render(folder):

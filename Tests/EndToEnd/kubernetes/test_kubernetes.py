@@ -1,33 +1,13 @@
-#!/usr/bin/env python3
-"""Usage: scripts/check-kubernetes [--help]
+"""Renders each overlay of cluster-configs/kubernetes. Checks all objects against Kubernetes' schemas,
+and that everything they refer to exists."""
 
-Renders each overlay of cluster-configs/kubernetes. Checks all objects against Kubernetes' schemas,
-and that everything they refer to exists. Takes seconds once holdfast is built.
-
-The script installs kubectl, the schemas and openssl with apt-get and pip if they are missing. With
-HOLDFAST_BINARY set, it uses that program and builds nothing.
-
-Exits with 0 if all checks pass."""
-
-import os
-import pathlib
 import shutil
 import subprocess
-import sys
-import tempfile
-
-sys.dont_write_bytecode = True
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent / "kubernetes-parts"))
 
 import manifests
-from manifests import FOLDER, ROOT, fail
-
-PREPARE = """
-set -e
-. scripts/prerequisites
-command -v openssl >/dev/null || install_package openssl
-[ -n "${HOLDFAST_BINARY:-}" ] || { require_build_tools; swift build -c release --product holdfast; }
-"""
+import pytest
+from commands import PROGRAMS, require
+from manifests import FOLDER
 
 
 def make_files(folder):
@@ -39,36 +19,20 @@ def make_files(folder):
          "-nodes", "-days", "2", "-subj", "/CN=localhost", "-keyout", "certificate-key.pem",
          "-out", "certificate.pem"], cwd=folder, check=True, stderr=subprocess.DEVNULL)
     (folder / "programs").mkdir()
-    program = os.environ.get("HOLDFAST_BINARY") or ROOT / ".build/release/holdfast"
-    shutil.copy(program, folder / "programs/holdfast")
+    shutil.copy(PROGRAMS / "holdfast", folder / "programs/holdfast")
 
 
-def check_manifests(by_hand):
-    flawed = False
-    for overlay in ("trial", "production", "blue-green"):
-        rendered = manifests.render(FOLDER / overlay)
-        findings = manifests.Checker(rendered, by_hand).run()
-        for finding in findings:
-            print(f"{overlay}: {finding}")
-        flawed |= bool(findings)
-        if not findings:
-            print(f"ok: the {len(rendered.objects)} objects of {overlay}", flush=True)
-    if flawed:
-        fail("the manifests are wrong")
-
-
-def main(arguments):
-    if arguments and arguments[0] in ("--help", "-h"):
-        return print(__doc__)
-    if arguments:
-        fail("see scripts/check-kubernetes --help")
-    if subprocess.run(["bash", "-c", PREPARE], cwd=ROOT, stdin=subprocess.DEVNULL).returncode:
-        fail("something is missing")
+@pytest.fixture(scope="module")
+def by_hand(tmp_path_factory):
     manifests.require_tools()
-    with tempfile.TemporaryDirectory(prefix="holdfast-kubernetes-") as name:
-        folder = pathlib.Path(name)
-        make_files(folder)
-        check_manifests(manifests.objects_by_hand(folder))
+    require("openssl", "openssl")
+    folder = tmp_path_factory.mktemp("kubernetes")
+    make_files(folder)
+    return manifests.objects_by_hand(folder)
 
 
-main(sys.argv[1:])
+@pytest.mark.parametrize("overlay", ["trial", "production", "blue-green"])
+def test_overlay_matches_the_schemas_and_its_references_resolve(overlay, by_hand):
+    rendered = manifests.render(FOLDER / overlay)
+    assert rendered.objects
+    assert manifests.Checker(rendered, by_hand).run() == []

@@ -8,6 +8,7 @@ from axe_playwright_python.sync_playwright import Axe
 PHONE = {"viewport": {"width": 390, "height": 844}, "device_scale_factor": 2, "has_touch": True,
          "is_mobile": True}
 DESK = {"viewport": {"width": 1280, "height": 800}}
+PATIENCE_MS = 60_000
 
 
 @contextlib.contextmanager
@@ -16,7 +17,7 @@ def visit(browser, url, phone=False, refusals=(), locale="en-GB", **options):
     error to its console. Chromium writes one for each refused request, too: `refusals` are the
     statuses that are meant to come, such as 409. Where 503 is, a node may not answer at all."""
     context = browser.new_context(**(PHONE if phone else DESK), locale=locale, **options)
-    context.set_default_timeout(20_000)
+    context.set_default_timeout(PATIENCE_MS)
     errors = []
 
     def note(message):

@@ -8,7 +8,8 @@ from collections.abc import Iterable
 from typing import Any
 
 from books import Mirror, Organization
-from calls import Json, expect, read, refused, rows, wait_until
+from calls import Json, expect, read, refused, rows
+from cluster import wait_until
 from stories import ERASED, holder
 
 # By figure, then by seat or user. A source has only the figures that it knows.
@@ -122,8 +123,8 @@ def settle(seller: Organization) -> bool:
 
 def compare(seller: Organization) -> list[str]:
     """Prints each source's totals, and returns the differences by seat and by user."""
-    faults = [] if wait_until(lambda: settle(seller)) else [f"{seller.name}: refunds are missing"]
-    books = from_books(seller)
+    wait_until(lambda: settle(seller), "all refunds")
+    books, faults = from_books(seller), []
     sources = {
         "expected": books,
         **{f"maps, node {number}": from_maps(seller, node)
@@ -180,7 +181,6 @@ def check_apart(one: Organization, other: Organization) -> None:
               for part in ("", "/seatmap", "/orders", "/payments", "/log"))]:
         with refused("not_found"):
             one.admin.call(method, path)
-    print(f"==> the {one.name} sees nothing of the {other.name}")
 
 
 def check_erased(shop: Organization, theatre: Organization) -> None:
@@ -190,4 +190,3 @@ def check_erased(shop: Organization, theatre: Organization) -> None:
         for text in *holder(shop.name, user).values(), f"Address (shop {user})":
             expect((text, text in seen), (text, is_kept))
     expect(holder(theatre.name, ERASED)["name"] in everything(theatre), True)
-    print("==> the erased name is in no answer, and not in the shop's own copy")

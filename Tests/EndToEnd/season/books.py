@@ -1,13 +1,14 @@
 """An organization that sells through the API, and writes down what it expects.
 
-Prices and refunds in the books come from the script's own price lists, never from an answer."""
+Prices and refunds in the books come from the test's own price lists, never from an answer."""
 
 import uuid
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from typing import Any
 
-from calls import Cluster, Json, expect, in_days, read, rows
+from calls import Json, expect, in_days, read, rows
+from cluster import Cluster
 from holdfast import Client
 
 CHILD_PRICE = 1200
@@ -72,7 +73,7 @@ class Sale:
 class Organization:
     def __init__(self, cluster: Cluster, name: str, currency: str, venue: Json) -> None:
         self.cluster, self.name, self.currency = cluster, name, currency
-        self.admin = cluster.client((cluster.folder / "admin-key").read_text().strip())
+        self.admin = cluster.client()
         self.admin_key = self.new_key("owner", "admin")["key"]
         self.admin = cluster.client(self.admin_key)
         # Both organizations use the same key names, user ids and idempotency keys.

@@ -1,10 +1,10 @@
 """What happens at the theatre and in the shop. Each scene's docstring is printed as its title."""
 
 from concurrent.futures import ThreadPoolExecutor
-from functools import partial
 
 from books import Organization, Sale, Show
-from calls import Cluster, Json, expect, in_days, read, refused, rows, wait_until
+from calls import Json, expect, in_days, read, refused, rows
+from cluster import Cluster, wait_until
 from holdfast import Client
 
 PARTIES = [["adult", "adult"], ["adult", "child", "child"], ["adult"], ["adult", "adult", "child"]]
@@ -129,10 +129,10 @@ class Theatre(Organization):
         payment = till.buy(waiting.hold_id, key="surcharge", paying={})["payment_id"]
         moves = [offer(sale) for sale in others]
         with ThreadPoolExecutor(1) as pool:
-            kill = pool.submit(wait_until, partial(self.cluster.do, "kill", "leader", check=False))
+            kill = pool.submit(self.cluster.do, "kill", "leader")
             for move in moves[:-3]:
                 self.pay(till, move)
-            expect(kill.result(), True)
+            kill.result()
         for move in moves[-3:]:
             self.pay(till, move)
         with refused("payment_pending"):

@@ -1,52 +1,81 @@
-"""Runs and installs other programs for check-clients and check-webhooks."""
+"""Finds, installs and runs other programs."""
 
-import pathlib
+import contextlib
+import os
 import shutil
+import signal
 import ssl
 import subprocess
-import sys
+from pathlib import Path
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+import pytest
+from cluster import ROOT
 
-
-def step(words):
-    print(f"==> {words}", flush=True)
-
-
-def cannot(reason):
-    print(f"note: {pathlib.Path(sys.argv[0]).name} can't run here: {reason}", file=sys.stderr)
-    sys.exit(77)
+# holdfast, holdfast-payments, holdfast-stand-in and holdfast-sim.
+PROGRAMS = Path(os.environ["HOLDFAST_BINARY"]).parent
 
 
 def attempt(*command, **options):
     return subprocess.run(
         [str(word) for word in command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-        text=True, timeout=900, check=False, **options)
+        text=True, check=False, **options)
 
 
 def run(*command, **options):
-    """Runs a program. If it fails, this script ends with the program's output."""
+    """Returns the output of a program that must succeed."""
     done = attempt(*command, **options)
-    if done.returncode != 0:
-        sys.exit(f"{done.stdout}error: {pathlib.Path(command[0]).name} ended with "
-                 f"{done.returncode}")
+    if done.returncode:
+        pytest.fail(f"{done.stdout}{command[0]} exited with {done.returncode}", pytrace=False)
     return done.stdout
 
 
-def install(program, package):
-    """Returns whether the program is there now."""
-    if not shutil.which(program):
-        attempt("bash", "-c", '. "$1" && install_package "$2"', "-",
-                ROOT / "scripts" / "prerequisites", package)
-    return bool(shutil.which(program))
+@contextlib.contextmanager
+def running(*command, **options):
+    """Runs a program in the background. At the end, kills it and all its children."""
+    words = [str(word) for word in command]
+    with subprocess.Popen(words, start_new_session=True, **options) as process:
+        try:
+            yield process
+        finally:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+
+
+def run_script(*command, **options):
+    """Runs one of the project's scripts, which exit with 77 if this machine can't run them."""
+    words = [str(word) for word in command]
+    with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                          **options) as script:
+        try:
+            output = script.communicate()[0]
+        finally:
+            # Unlike SIGKILL, this lets an interrupted script stop what it has started.
+            script.terminate()
+    if script.returncode == 77:
+        pytest.skip(output.strip().splitlines()[-1])
+    if script.returncode:
+        pytest.fail(f"{output}{command[0]} exited with {script.returncode}", pytrace=False)
+    print(output)
+    return output
 
 
 def require(program, package):
-    if not install(program, package):
-        cannot(f"{program} is missing (Debian's package {package})")
+    """Installs the Debian package if the program is missing. Returns the program's path."""
+    if not shutil.which(program):
+        # apt-get fails if another worker is installing, so the workers take turns.
+        script = ROOT / "scripts/parts/prerequisites"
+        print(run("flock", script, "bash", "-c",
+                  '. "$1"; command -v "$2" || install_without_start "$3"',
+                  "-", script, program, package))
+    if not (path := shutil.which(program)):
+        # Skipping would hide a broken installation on a machine that should run everything.
+        can_install = os.geteuid() == 0 and shutil.which("apt-get")
+        (pytest.fail if can_install else pytest.skip)(f"{program} is missing: install {package}")
+    return path
 
 
 def make_certificate(folder):
+    """Writes certificate.pem and key.pem for 127.0.0.1. Returns a server's TLS context."""
     require("openssl", "openssl")
     run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
         "-nodes", "-subj", "/CN=node", "-addext", "subjectAltName=IP:127.0.0.1",
@@ -54,3 +83,15 @@ def make_certificate(folder):
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(folder / "certificate.pem", folder / "key.pem")
     return tls
+
+
+def trusting(certificate):
+    """Returns the words before a command that make it trust this certificate, and no other.
+
+    Foundation ignores SSL_CERT_FILE, so the command gets a mount namespace in which the certificate
+    replaces the machine's list. Each program replaces the last, so the pid stays."""
+    words = ["unshare", "--mount", *(["--map-root-user"] if os.geteuid() else []), "sh", "-c",
+             'mount --bind "$0" /etc/ssl/certs/ca-certificates.crt && exec "$@"', str(certificate)]
+    if (trial := attempt("env", *words, "true")).returncode:
+        pytest.skip(f"a certificate can't be mounted in a namespace: {trial.stdout.strip()}")
+    return words

@@ -7,6 +7,8 @@ import json
 import socketserver
 import threading
 
+from ports import free_port
+
 Request = collections.namedtuple("Request", "method path headers body")
 
 
@@ -16,7 +18,8 @@ class Server(socketserver.ThreadingTCPServer):
     allow_reuse_address = daemon_threads = True
     request_queue_size = 64
 
-    def __init__(self, port, serve, tls=None):
+    def __init__(self, serve, tls=None, port=None):
+        port = port or free_port()
         super().__init__(("127.0.0.1", port), None)
         self.serve, self.tls = serve, tls
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{port}"

@@ -1,5 +1,5 @@
 // swift-tools-version: 6.2
-// Depends on Holdfast as any other package would. scripts/check-openapi says where it is.
+// Depends on Holdfast as any other package would. ../test_openapi.py says where it is.
 import PackageDescription
 
 let package = Package(

@@ -1,0 +1,14 @@
+"""One scenario of `chaos`, whose judge checks the whole history of a sale."""
+
+import os
+
+from cluster import ROOT
+from commands import PROGRAMS, run_script
+from ports import reserve_base_port
+
+
+def test_a_sale_stays_linearizable_while_leaders_are_killed(tmp_path):
+    with reserve_base_port() as port:
+        run_script(ROOT / "chaos/kill-leader", "--seconds", 15, "--base-port", port,
+                   "--dir", tmp_path / "cluster",
+                   env=os.environ | {"HOLDFAST_SIM_BINARY": str(PROGRAMS / "holdfast-sim")})
