@@ -16,7 +16,7 @@ def camera(tmp_path_factory):
 
 @pytest.fixture(scope="session")
 def browser(camera):
-    chromium = require("chromium", "chromium")
+    chromium = require("chromium-headless-shell", "chromium-headless-shell")
     expect.set_options(timeout=PATIENCE_MS)
     with sync_playwright() as playwright:
         # The scanner's checks need a camera, and an address that Chromium takes for insecure.

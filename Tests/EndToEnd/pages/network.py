@@ -6,6 +6,8 @@ import http.server
 import threading
 import urllib.parse
 
+from ports import free_port
+
 
 class Network(http.server.ThreadingHTTPServer):
     """A proxy at `url`. Unlike Playwright's routes, it also carries a service worker's requests.
@@ -14,7 +16,7 @@ class Network(http.server.ThreadingHTTPServer):
     `edit(path, body)` can replace the body of an answer, and `reroute(path)` the request's path."""
 
     def __init__(self, target):
-        super().__init__(("127.0.0.1", 0), Relay)
+        super().__init__(("127.0.0.1", free_port()), Relay)
         self.target = urllib.parse.urlsplit(target).netloc
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.state = "up"

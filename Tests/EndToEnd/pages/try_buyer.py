@@ -3,6 +3,7 @@
 import datetime
 import re
 
+import pytest
 from visit import check_accessibility, visit
 
 ROWS = [{"id": "A", "seats": {"from": 1, "to": 12}}, {"id": "B", "seats": {"from": 1, "to": 12}}]
@@ -44,7 +45,7 @@ def see_seats(page, *seats):
 
 
 def see_ticket(page, *seats):
-    page.get_by_role("heading", name="Your ticket").wait_for(timeout=30_000)
+    page.get_by_role("heading", name="Your ticket").wait_for()
     shown = page.locator(".ticket .where").all_inner_texts()
     assert shown == [f"Stalls, row A, seat {seat}" for seat in seats], shown
 
@@ -291,7 +292,7 @@ def wait_in_line(browser, cluster):
         page.get_by_role("row", name="€20 sold out").wait_for()
         page.get_by_text("Keep this page open, or you may miss your turn").wait_for()
         check_accessibility(page, "the line")
-        page.get_by_text("It’s your turn").wait_for(timeout=40_000)
+        page.get_by_text("It’s your turn").wait_for()
         choose(page, 1)
         page.get_by_role("button", name="Reserve 1 seat").click()
         see_seats(page, 1)
@@ -308,12 +309,12 @@ def miss_turn(browser, cluster):
     with open_event(browser, cluster, event) as page:
         page.get_by_role("button", name="Join the queue").click()
         again = page.get_by_role("button", name="Join the queue again")
-        again.wait_for(timeout=40_000)
+        again.wait_for()
         check_accessibility(page, "the second chance")
         again.click()
         page.get_by_text("It’s your turn").wait_for()
         assert cluster.ask("PUT", queue, {"rejoin": False})["joined"] == 2
-        page.get_by_text("Your turn is over").wait_for(timeout=40_000)
+        page.get_by_text("Your turn is over").wait_for()
         assert again.count() == 0
 
 
@@ -400,11 +401,24 @@ def read_german(browser, cluster):
         check_accessibility(page, "the events in the dark")
 
 
-def run(browser, cluster):
-    for phone in (False, True):
-        buy(browser, cluster, phone)
-    for part in (buy_on_map, choose_by_finger, buy_best, lose_answer, read_older_event, pay_badly,
-                 await_sale, come_too_late, buy_for_a_class, run_out_of_time, use_two_tabs,
-                 wait_in_line, miss_turn, read_waits, read_german, lose_leader):
-        print(part.__name__.replace("_", " "), flush=True)
-        part(browser, cluster)
+@pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
+def test_a_purchase_survives_a_reload_after_each_step(browser, cluster, phone):
+    buy(browser, cluster, phone)
+
+
+test_a_click_on_the_map_chooses_a_seat = buy_on_map
+test_a_pinch_zooms_and_a_tap_chooses_a_seat = choose_by_finger
+test_the_best_seats_are_reserved_by_keyboard = buy_best
+test_a_hold_whose_answer_is_lost_is_made_once = lose_answer
+test_an_event_from_an_older_node_can_be_sold = read_older_event
+test_declined_slow_and_approved_payments_are_explained = pay_badly
+test_seats_can_be_chosen_before_the_sale_starts = await_sale
+test_sold_out_paused_and_cancelled_events_offer_no_seats = come_too_late
+test_the_limit_on_seats_is_explained = buy_for_a_class
+test_an_expired_hold_is_explained = run_out_of_time
+test_two_tabs_share_one_basket = use_two_tabs
+test_a_buyer_waits_in_the_queue_and_then_reserves = wait_in_line
+test_a_missed_turn_offers_to_rejoin_only_if_allowed = miss_turn
+test_waiting_times_are_grammatical_in_every_language = read_waits
+test_the_list_of_events_follows_language_and_colour_scheme = read_german
+test_a_purchase_survives_the_death_of_two_nodes_in_turn = lose_leader

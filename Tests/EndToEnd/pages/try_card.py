@@ -3,6 +3,7 @@ take the providers' place, and `holdfast-payments` speaks to them as it would to
 
 import re
 
+import pytest
 from paid_shop import open_shop
 from try_buyer import HALL, PRICES, choose, open_event, see_seats, see_ticket
 from visit import check_accessibility
@@ -11,6 +12,13 @@ PAYS, HAS_NO_MONEY, ASKS = "Card 4242", "Card 9995", "Card 3220"
 WAYS_TO_PAY = "Secure payment input frame"
 # The browser looks for an icon at the stand-in's bank, and needs a key there.
 NO_ICON = 401
+
+
+@pytest.fixture(scope="module")
+def shop(request, tmp_path_factory):
+    provider = getattr(request, "param", "stripe")
+    with open_shop(tmp_path_factory.mktemp(provider), provider) as shop:
+        yield shop
 
 
 def stripe_form(page):
@@ -34,7 +42,7 @@ def see_clean_address(page):
     assert page.evaluate("performance.getEntriesByType('navigation').length") == 1
 
 
-def buy_by_card(browser, shop):
+def test_stripes_form_keeps_its_input_while_the_basket_changes(browser, shop):
     """The form keeps what was entered while seats come and go."""
     event = shop.make_event("Card", HALL, PRICES)
     scripts = []
@@ -57,7 +65,7 @@ def buy_by_card(browser, shop):
         see_ticket(page, 1, 3)
 
 
-def decline(browser, shop):
+def test_a_declined_card_is_explained_and_another_one_pays(browser, shop):
     """The buyer reads why, and pays with another card."""
     event = shop.make_event("Declined", HALL, PRICES)
     with open_event(browser, shop, event, refusals=[402]) as page:
@@ -82,7 +90,7 @@ def decline(browser, shop):
         see_ticket(other, 1)
 
 
-def ask_the_bank(browser, shop):
+def test_3d_secure_can_fail_be_resumed_and_succeed(browser, shop):
     """The first time the buyer fails to prove who he is; he also comes back without an answer."""
     event = shop.make_event("Secure", HALL, PRICES)
     with open_event(browser, shop, event, refusals=[402, NO_ICON]) as page:
@@ -104,7 +112,7 @@ def ask_the_bank(browser, shop):
         see_clean_address(page)
 
 
-def pay_by_ideal(browser, shop):
+def test_an_ideal_payment_returns_to_the_ticket_in_every_tab(browser, shop):
     """Another tab looks on, and hears of the order first. Another browser is told where the ticket
     is."""
     event = shop.make_event("Redirect", HALL, PRICES)
@@ -131,7 +139,7 @@ def pay_by_ideal(browser, shop):
         see_clean_address(page)
 
 
-def lose_the_form(browser, shop):
+def test_a_payment_form_that_fails_to_load_can_be_retried(browser, shop):
     """The provider's script doesn't come at first."""
     event = shop.make_event("Blocked", HALL, PRICES)
     # The page has a module of the same name.
@@ -147,7 +155,7 @@ def lose_the_form(browser, shop):
         see_ticket(page, 1)
 
 
-def blame_the_shop(browser, shop):
+def test_a_rejected_request_is_not_called_a_declined_card(browser, shop):
     """The provider has rejected the request, so nobody says that the card was declined."""
     event = shop.make_event("Refused", HALL, PRICES)
     with open_event(browser, shop, event, refusals=[422]) as page:
@@ -162,7 +170,8 @@ def blame_the_shop(browser, shop):
         see_ticket(page, 1)
 
 
-def pay_in_window(browser, shop):
+@pytest.mark.parametrize("shop", ["razorpay"], indirect=True)
+def test_razorpays_window_can_be_closed_fail_and_succeed(browser, shop):
     """Razorpay's window is closed at first, then a payment fails in it, then one succeeds."""
     event = shop.make_event("Window", HALL, PRICES, currency="INR")
     with open_event(browser, shop, event, refusals=[400]) as page:
@@ -178,16 +187,3 @@ def pay_in_window(browser, shop):
         window.get_by_role("button", name="Let the payment fail").click()
         window.get_by_role("button", name="Pay", exact=True).click()
         see_ticket(page, 1)
-
-
-STRIPE = (buy_by_card, decline, ask_the_bank, pay_by_ideal, lose_the_form,
-          blame_the_shop)
-RAZORPAY = (pay_in_window,)
-
-
-def run(browser, cluster):
-    for provider, parts in (("stripe", STRIPE), ("razorpay", RAZORPAY)):
-        with open_shop(cluster, provider) as shop:
-            for part in parts:
-                print(part.__name__.replace("_", " "), flush=True)
-                part(browser, shop)

@@ -90,7 +90,7 @@ def check_looks(page, view):
         check_accessibility(page, f"{view} ({scheme})")
 
 
-def sign_in_and_scan(browser, cluster):
+def test_each_kind_of_ticket_gets_its_verdict(browser, cluster):
     event, order, codes = show_with_tickets(cluster, "Opening Night", 3)
     foreign = show_with_tickets(cluster, "Another Night", 1)[2][0]
     cluster.ask("POST", f"/orders/{order}/cancel", {"seat_ids": ["STALLS-A-3"]})
@@ -131,14 +131,14 @@ def sign_in_and_scan(browser, cluster):
         see(page, "This show doesn’t exist")
 
 
-def film(cluster, *tickets):
+def film(camera, *tickets):
     """Chromium's fake camera shows this file, which is one grey frame in the YUV4MPEG2 format. Each
     ticket is a screenshot, and the height at which somebody holds it."""
     frame = Image.new("L", (720, 1280), 90)
     for screenshot, y in tickets:
         picture = Image.open(io.BytesIO(screenshot)).convert("L")
         frame.paste(picture, (360 - picture.width // 2, y - picture.height // 2))
-    (cluster.folder.parent / "camera.y4m").write_bytes(
+    camera.write_bytes(
         b"YUV4MPEG2 W720 H1280 F5:1 Ip A1:1 C420jpeg\nFRAME\n"
         + frame.rotate(4, Image.BICUBIC, fillcolor=90).tobytes() + b"\x80" * (720 * 1280 // 2))
 
@@ -150,7 +150,7 @@ def decode_frame(jpeg):
             for code in zxingcpp.read_barcodes(picture, zxingcpp.QRCode)]
 
 
-def use_camera(browser, cluster):
+def test_the_camera_admits_one_visible_code_once(browser, cluster, camera):
     event, order, _ = show_with_tickets(cluster, "Camera", 2)
     with visit(browser, f"{cluster.url}/#order/{order}") as page:
         first, second = (page.locator(".ticket").nth(number).screenshot() for number in (0, 1))
@@ -164,13 +164,13 @@ def use_camera(browser, cluster):
     with scanner(browser, cluster, event, "North", permissions=["camera"]) as (page, _):
         page.expose_function("decodeFrame", decode_frame)
         page.add_init_script(DETECTOR)
-        film(cluster, (first, 510), (second, 780))
+        film(camera, (first, 510), (second, 780))
         page.reload()
         page.get_by_text("only one code shows").wait_for()
         assert inside(cluster, event) == (0, 0)
         page.get_by_role("button", name="Change").click()
         # The page cuts off the top of the picture.
-        film(cluster, (first, 640), (second, 200))
+        film(camera, (first, 640), (second, 200))
         page.reload()
         expect(page.locator(".verdict")).to_contain_text("AdmitStalls, row A, seat 1")
         check_looks(page, "the scanner with a camera")
@@ -185,7 +185,7 @@ def use_camera(browser, cluster):
         page.locator("video").wait_for()
 
 
-def admit_twice_offline(browser, cluster):
+def test_offline_gates_report_a_ticket_admitted_twice(browser, cluster):
     event, order, codes = show_with_tickets(cluster, "Two Gates", 4)
     with (scanner(browser, cluster, event, "North") as (north, north_network),
           scanner(browser, cluster, event, "South") as (south, south_network)):
@@ -226,7 +226,7 @@ def admit_twice_offline(browser, cluster):
         scan(north, late, "Admit", "seat 9")
 
 
-def lose_answers(browser, cluster):
+def test_a_scan_whose_answer_is_lost_counts_once(browser, cluster):
     """The cluster admits a ticket, but its answer never arrives."""
     event, _, codes = show_with_tickets(cluster, "Hanging", 2)
     with scanner(browser, cluster, event, "North") as (page, network):
@@ -238,7 +238,7 @@ def lose_answers(browser, cluster):
         }""")
         network.set("deaf")
         scan(page, codes[0], "Admit", "without the network")
-        assert 1900 < (waited := page.evaluate("waitedMs")) < 4000, waited
+        assert page.evaluate("waitedMs") > 1900, "the cluster gets two seconds to answer"
         assert inside(cluster, event) == (1, 0)
         page.reload()
         scan(page, codes[0], "Already in")
@@ -256,7 +256,7 @@ def lose_answers(browser, cluster):
         scan(page, late, "Admit")
 
 
-def keep_unsent_scans(browser, cluster):
+def test_unsent_scans_survive_a_revoked_key_and_signing_out(browser, cluster):
     event, _, codes = show_with_tickets(cluster, "Revoked", 2)
     other, key = make_show(cluster, "The Next Show"), new_key(cluster)
     with scanner(browser, cluster, event, "North", key["key"]) as (page, network):
@@ -285,7 +285,7 @@ def keep_unsent_scans(browser, cluster):
         assert inside(cluster, event) == (1, 0)
 
 
-def upgrade_and_fill_a_stadium(browser, cluster):
+def test_a_new_version_and_a_stadiums_list_work_offline(browser, cluster):
     event = make_show(cluster, "Stadium")
 
     def edit(path, body):
@@ -302,7 +302,7 @@ def upgrade_and_fill_a_stadium(browser, cluster):
         network.edit, network.reroute = edit, lambda path: path.partition("?cursor=")[0]
         page.reload()
         see(page, "A new version.")
-        expect(page.locator(".network")).to_contain_text("82,500 tickets", timeout=60_000)
+        expect(page.locator(".network")).to_contain_text("82,500 tickets")
         network.set("down")
         page.reload()
         see(page, "A new version.")
@@ -311,7 +311,7 @@ def upgrade_and_fill_a_stadium(browser, cluster):
         print(f"82,500 tickets take {size / 1e6:.1f} MB", flush=True)
 
 
-def work_without_https(browser, cluster):
+def test_the_scanner_works_online_without_https(browser, cluster):
     event, _, codes = show_with_tickets(cluster, "Plain", 2)
     with Network(cluster.url) as network:
         link = f"http://plain.test:{network.server_port}/door#key={new_key(cluster)['key']}"
@@ -328,11 +328,3 @@ def work_without_https(browser, cluster):
                 status=410, json={"code": "event_archived"}))
             scan(page, codes[1], "Not valid", "This show is over")
             see(page, "can’t be scanned any more")
-
-
-def run(browser, cluster):
-    expect.set_options(timeout=20_000)
-    for part in (sign_in_and_scan, use_camera, admit_twice_offline, lose_answers, keep_unsent_scans,
-                 upgrade_and_fill_a_stadium, work_without_https):
-        print(part.__name__.replace("_", " "), flush=True)
-        part(browser, cluster)

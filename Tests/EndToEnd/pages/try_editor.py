@@ -39,7 +39,7 @@ def enter(page, label, value):
 
 
 def see(page, text):
-    expect(page.locator("main")).to_contain_text(text, timeout=30_000)
+    expect(page.locator("main")).to_contain_text(text)
 
 
 def check_looks(page, view):
@@ -73,7 +73,8 @@ def drag(page, start, right, down):
 def touch(page, *frames):
     """Each frame has the place of each finger."""
     session = page.context.new_cdp_session(page)
-    for kind, fingers in zip(["Start"] + ["Move"] * (len(frames) - 1) + ["End"], [*frames, []]):
+    kinds = ["Start"] + ["Move"] * (len(frames) - 1) + ["End"]
+    for kind, fingers in zip(kinds, [*frames, []], strict=True):
         session.send("Input.dispatchTouchEvent", {"type": f"touch{kind}", "touchPoints": [
             {"x": x, "y": y, "id": number} for number, (x, y) in enumerate(fingers)]})
 
@@ -143,7 +144,7 @@ def draw_at_a_desk(browser, cluster):
     return venue, drawing
 
 
-def draw_on_a_phone(browser, cluster):
+def test_a_hall_is_drawn_by_touch(browser, cluster):
     with editor(browser, cluster, phone=True) as page:
         for name in ("Add rows of seats", "Rows: more", "Aisles: more", "Balcony"):
             page.get_by_role("button", name=name, exact=True).tap()
@@ -164,7 +165,7 @@ def draw_on_a_phone(browser, cluster):
     assert balcony > stalls + 24, "a finger moves the selected block"
 
 
-def save_through_failures(browser, cluster):
+def test_a_hall_is_saved_once_when_answers_are_lost(browser, cluster):
     """The cluster does each of the two calls, but its answer is lost, and the page loads again."""
     with editor(browser, cluster, refusals=[DEAD_NODE]) as page:
         unheard = ["POST", "PUT"]
@@ -229,12 +230,12 @@ def correct(browser, cluster, venue, drawing):
         assert (copy["sections"], copied) == (venue["sections"], mine)
 
 
-def import_table(browser, cluster):
+def test_a_table_is_imported_as_a_hall(browser, cluster):
     with editor(browser, cluster, refusals=[UNREADABLE]) as page:
         press(page, "Import")
         page.get_by_label("Paste a table").fill("Section,Row,Seat\nStalls,A,12-Jan")
         press(page, "Read the table")
-        expect(page.locator(".wrong")).to_contain_text("12-Jan", timeout=20_000)
+        expect(page.locator(".wrong")).to_contain_text("12-Jan")
         check_looks(page, "a table with a fault")
         page.get_by_label("Or open a table").set_input_files(
             {"name": "hall.txt", "mimeType": "text/plain", "buffer": TABLE.encode("utf-16")})
@@ -246,7 +247,7 @@ def import_table(browser, cluster):
     assert rows_of(venue) == rows_of(expected)
 
 
-def open_large_halls(browser, cluster):
+def test_large_halls_are_edited_up_to_the_limit(browser, cluster):
     def hall(row_count):
         rows = [{"id": str(row), "seats": {"from": 1, "to": 100}} for row in range(row_count)]
         return cluster.ask("POST", "/venues", {"name": f"{row_count} rows", "sections": [
@@ -275,11 +276,10 @@ def open_large_halls(browser, cluster):
         see(page, "This hall has 20,100 seats, but the editor can handle only 20,000.")
 
 
-def run(browser, cluster):
+def test_the_editors_model_passes_its_own_checks(browser, cluster):
     with visit(browser, f"{cluster.url}/organize") as page:
         print(page.evaluate(MODEL_CHECKS.read_text()), flush=True)
+
+
+def test_a_hall_is_drawn_by_mouse_corrected_and_copied(browser, cluster):
     correct(browser, cluster, *draw_at_a_desk(browser, cluster))
-    draw_on_a_phone(browser, cluster)
-    save_through_failures(browser, cluster)
-    open_large_halls(browser, cluster)
-    import_table(browser, cluster)

@@ -3,6 +3,7 @@
 import datetime
 import re
 
+import pytest
 from try_organizer import enter, figure, follow, new_key, press, see, sign_in
 from visit import check_accessibility, visit
 
@@ -56,25 +57,24 @@ def scan_twice(page, code):
     see(page, re.compile(r"Scanned at .*\sGate: Foyer"))
 
 
-def run(browser, cluster):
-    for device in ("desktop", "phone"):
-        print(f"an evening on a {device}", flush=True)
-        options = {"phone": device == "phone", "refusals": REFUSALS}
-        name = f"Tempest {device}"
-        with visit(browser, f"{cluster.url}/organize", **options) as office:
-            # A new organization has no halls and no shows.
-            sign_in(office, new_key(cluster, "admin", organization=device)["key"])
-            draw_hall(office)
-            put_on_sale(office, name)
-            with visit(browser, cluster.url, **options) as buyer:
-                code = buy_ticket(buyer, name)
-            figure(office, "Revenue", "€18.50")
-            see(office, "Ada Byron")
-            check_accessibility(office, f"the first sale on a {device}")
-            follow(office, "Door")
-            press(office, "Create a door key")
-            see(office, "Open it on each phone")
-            link = office.get_by_label("Link for the door staff").input_value()
-            with visit(browser, link, **options) as scanner:
-                scan_twice(scanner, code)
-            figure(office, "Admitted", "1")
+@pytest.mark.parametrize("device", ["desktop", "phone"])
+def test_a_new_theatre_draws_a_hall_sells_a_ticket_and_scans_it(browser, cluster, device):
+    options = {"phone": device == "phone", "refusals": REFUSALS}
+    name = f"Tempest {device}"
+    with visit(browser, f"{cluster.url}/organize", **options) as office:
+        # A new organization has no halls and no shows.
+        sign_in(office, new_key(cluster, "admin", organization=device)["key"])
+        draw_hall(office)
+        put_on_sale(office, name)
+        with visit(browser, cluster.url, **options) as buyer:
+            code = buy_ticket(buyer, name)
+        figure(office, "Revenue", "€18.50")
+        see(office, "Ada Byron")
+        check_accessibility(office, f"the first sale on a {device}")
+        follow(office, "Door")
+        press(office, "Create a door key")
+        see(office, "Open it on each phone")
+        link = office.get_by_label("Link for the door staff").input_value()
+        with visit(browser, link, **options) as scanner:
+            scan_twice(scanner, code)
+        figure(office, "Admitted", "1")

@@ -75,11 +75,11 @@ def enter(page, cluster, event):
 def see_drawing(page, seats=SEATS):
     """Fails unless the pixels show the drawing, scaled evenly. Returns where a point is."""
     canvas = page.locator("canvas.whole")
-    found = [[(one + other) / 2 for one, other in zip(*box)]
+    found = [[(one + other) / 2 for one, other in zip(*box, strict=True)]
              for box in canvas.evaluate(FIND_PATCHES, SEAT_COLOUR)]
     drawn = [point for rows in seats.values() for row in rows.values() for point in row]
     assert len(found) == len(drawn), f"{len(found)} seats are drawn, not {len(drawn)}"
-    (xs, ys), (drawn_xs, drawn_ys) = zip(*found), zip(*drawn)
+    (xs, ys), (drawn_xs, drawn_ys) = zip(*found, strict=True), zip(*drawn, strict=True)
     scale = (max(xs) - min(xs)) / (max(drawn_xs) - min(drawn_xs))
 
     def on_page(point):
@@ -89,7 +89,8 @@ def see_drawing(page, seats=SEATS):
     for point in drawn:
         assert min(math.dist(on_page(point), one) for one in found) < 2, f"no seat at {point}"
     stage = canvas.evaluate(FIND_PATCHES, STAGE_COLOUR)[0]
-    assert all(math.dist(on_page(one), other) < 4 for one, other in zip(STAGE[::2], stage)), stage
+    for corner, found_corner in zip(STAGE[::2], stage, strict=True):
+        assert math.dist(on_page(corner), found_corner) < 4, stage
     return on_page
 
 
@@ -97,7 +98,7 @@ def see_texts(page, *texts):
     page.wait_for_function("(all) => all.every((one) => texts.includes(one))", arg=list(texts))
 
 
-def point_at_seats(browser, cluster):
+def test_each_seat_is_where_the_drawing_puts_it(browser, cluster):
     """Each seat is at its position and has its name, also after a correction."""
     event = make_hall(cluster)
     with visit(browser, "about:blank") as page:
@@ -121,7 +122,7 @@ def point_at_seats(browser, cluster):
         see_drawing(page, corrected)
 
 
-def scroll_and_zoom(browser, cluster):
+def test_the_wheel_scrolls_the_page_and_zooms_with_control(browser, cluster):
     with visit(browser, "about:blank") as page:
         page.set_viewport_size({"width": 1280, "height": 700})
         canvas = enter(page, cluster, make_hall(cluster))
@@ -141,7 +142,7 @@ def scroll_and_zoom(browser, cluster):
         expect(page.locator(".chosen")).to_be_hidden()
 
 
-def use_fingers(browser, cluster):
+def test_a_finger_scrolls_the_page_and_a_tap_zooms(browser, cluster):
     """One finger scrolls the page. A tap zooms in, where rows keep their letters, and chooses."""
     with visit(browser, "about:blank", phone=True, reduced_motion="reduce") as page:
         canvas = enter(page, cluster, make_hall(cluster))
@@ -162,7 +163,7 @@ def use_fingers(browser, cluster):
         see_texts(page, "A", "B")
 
 
-def lose_seat(browser, cluster):
+def test_a_lost_seat_is_replaced_by_the_nearest(browser, cluster):
     """When a section sells out, the drawing says what is nearest, or else the layout's order."""
     for is_drawn, nearest in ((True, "Stalls, row A, seat 12"), (False, "Side, row Z, seat 1")):
         event = make_hall(cluster, is_drawn)
@@ -177,7 +178,7 @@ def lose_seat(browser, cluster):
             page.get_by_role("button", name=f"Remove {nearest}", exact=True).wait_for()
 
 
-def see_blocks(browser, cluster):
+def test_a_hall_without_a_drawing_is_never_called_a_map(browser, cluster):
     event = make_hall(cluster, is_drawn=False)
     for language, words in MAP_WORDS.items():
         with visit(browser, "about:blank", locale=language) as page:
@@ -188,7 +189,7 @@ def see_blocks(browser, cluster):
             assert not re.search(rf"({words})\b", said, re.IGNORECASE), said
 
 
-def miss_drawing(browser, cluster):
+def test_seats_sell_while_the_drawing_fails_or_hangs(browser, cluster):
     """Seats sell while the drawing fails or hangs, and a late drawing replaces the blocks."""
     event, hanging = make_hall(cluster), []
     for answer in (lambda route: route.fulfill(status=500), lambda route: route.fulfill(body="?"),
@@ -205,7 +206,7 @@ def miss_drawing(browser, cluster):
             page.get_by_text("Time left to pay").wait_for()
 
 
-def read_everywhere(browser, cluster):
+def test_map_and_blocks_are_accessible_on_every_device(browser, cluster):
     for view, event in (("map", make_hall(cluster)), ("blocks", make_hall(cluster, False))):
         for device in ("desktop", "phone"):
             with visit(browser, "about:blank", phone=device == "phone") as page:
@@ -213,11 +214,3 @@ def read_everywhere(browser, cluster):
                 for scheme in ("light", "dark"):
                     page.emulate_media(color_scheme=scheme)
                     check_accessibility(page, f"the {view} ({device}, {scheme})")
-
-
-def run(browser, cluster):
-    expect.set_options(timeout=20_000)
-    for part in (point_at_seats, scroll_and_zoom, use_fingers, lose_seat, see_blocks, miss_drawing,
-                 read_everywhere):
-        print(part.__name__.replace("_", " "), flush=True)
-        part(browser, cluster)

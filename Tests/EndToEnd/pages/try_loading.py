@@ -4,6 +4,7 @@ requests back instead of reading a clock, because a busy machine would fail any 
 import re
 import urllib.parse
 
+import pytest
 from try_buyer import HALL, PRICES
 from visit import visit
 
@@ -64,7 +65,7 @@ def see_first_words(browser, cluster, url, goal):
 
 
 def measure(browser, url, words, ready):
-    """For the README. Nothing depends on these times."""
+    """Prints the times, which `-n 0 -s` shows. Nothing depends on them."""
     with visit(browser, "about:blank", phone=True, refusals=[404]) as page:
         page.add_init_script(f"({NOTE_TIMES})({[words, ready]})")
         network = page.context.new_cdp_session(page)
@@ -77,15 +78,20 @@ def measure(browser, url, words, ready):
               f"{times[ready]:.0f} ms", flush=True)
 
 
-def run(browser, cluster):
-    event = cluster.make_event(NAME, HALL, PRICES, starts_at="2027-01-01T00:00:00Z",
-                               ends_at="2037-01-01T00:00:00Z")
-    # The page; its strings and the events; for an event, its venue and seats.
-    for view, words, ready, waves_max in (("", ".events h2", ".events .price", 2),
-                                          (f"#event/{event}", "h1", "canvas", 3)):
-        url = f"{cluster.url}/{view}"
-        waves = count_round_trips(browser, url, ready)
-        print(f"/{view[:6]} takes {len(waves)} round trips", flush=True)
-        assert len(waves) <= waves_max, waves
-        see_first_words(browser, cluster, url, words)
-        measure(browser, url, words, ready)
+@pytest.fixture(scope="module")
+def event(cluster):
+    return cluster.make_event(NAME, HALL, PRICES, starts_at="2027-01-01T00:00:00Z",
+                              ends_at="2037-01-01T00:00:00Z")
+
+
+# The page; its strings and the events; for an event, its venue and seats.
+@pytest.mark.parametrize(("view", "words", "ready", "waves_max"), [
+    ("", ".events h2", ".events .price", 2), ("#event/{}", "h1", "canvas", 3)],
+    ids=["list", "event"])
+def test_the_buyers_page_loads_in_few_round_trips(
+        browser, cluster, event, view, words, ready, waves_max):
+    url = f"{cluster.url}/{view.format(event)}"
+    waves = count_round_trips(browser, url, ready)
+    assert len(waves) <= waves_max, waves
+    see_first_words(browser, cluster, url, words)
+    measure(browser, url, words, ready)

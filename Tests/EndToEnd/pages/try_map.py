@@ -4,6 +4,7 @@ import math
 import threading
 import time
 
+import pytest
 from visit import visit
 
 SECTIONS, ROWS, SEATS = 60, 25, 55
@@ -106,7 +107,9 @@ def move_map(browser, url, phone):
         page.mouse.up()
 
 
-def run(browser, cluster):
+# A busy machine would fail the limits on a frame's time.
+@pytest.mark.slow
+def test_a_stadiums_map_moves_smoothly(browser, cluster):
     event = make_stadium(cluster)
     draw_stadium(cluster, event)
     url = f"{cluster.url}/#event/{event}"

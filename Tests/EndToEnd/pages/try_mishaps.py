@@ -2,12 +2,21 @@
 
 import contextlib
 
+import pytest
 from playwright.sync_api import expect
 from try_buyer import choose
 from try_organizer import HALL, buy, follow, look, press, see, sign_in
 from visit import visit
 
 PRICES = {"*": 2000}
+
+
+@pytest.fixture
+def page(browser, cluster):
+    with visit(browser, f"{cluster.url}/organize", refusals=[404, 409, 410, 503]) as page:
+        sign_in(page, cluster.key)
+        page.get_by_role("button", name="Sign out").wait_for()
+        yield page
 
 
 def sold(cluster, event):
@@ -43,7 +52,7 @@ def sell_without_answer(page, cluster, name, arrives):
     return event
 
 
-def give_up_sale(page, cluster):
+def test_an_unanswered_sale_is_not_booked_by_a_reload(page, cluster):
     """The buyer has left without paying, so opening the box office again must not book."""
     event = sell_without_answer(page, cluster, "Gone", arrives=False)
     with page.expect_response("**/seatmap*"):
@@ -59,7 +68,7 @@ def give_up_sale(page, cluster):
     assert sold(cluster, event) == [["STALLS-A-1", "STALLS-A-2"]]
 
 
-def finish_sale(page, cluster):
+def test_an_unanswered_sale_is_retried_or_found_booked(page, cluster):
     """Until the outcome is known, no other seats can be chosen in place of the booking's."""
     for action, arrives in (("Try again", False), ("Discard", True)):
         event = sell_without_answer(page, cluster, f"Then {action}", arrives)
@@ -71,7 +80,7 @@ def finish_sale(page, cluster):
         assert sold(cluster, event) == [["STALLS-A-1"]]
 
 
-def refund_used_ticket(page, cluster):
+def test_refunding_a_used_ticket_warns_first(page, cluster):
     event = cluster.make_event("Used", HALL, PRICES)
     order = buy(cluster, event, "Ina Side", "A-1", "A-2")
     cluster.ask("POST", f"/events/{event}/admissions", {"code": order["tickets"][0]["code"]})
@@ -84,7 +93,7 @@ def refund_used_ticket(page, cluster):
     see(page, "Already used at the door: Stalls, row A: 1. A new ticket admits")
 
 
-def pause_private_show(page, cluster):
+def test_a_private_show_stays_private_after_a_pause(page, cluster):
     event = cluster.make_event("Private", HALL, PRICES, listed=False)
     buy(cluster, event, "Guest", "A-1")
     page.goto(f"{cluster.url}/organize#show/{event}")
@@ -94,7 +103,7 @@ def pause_private_show(page, cluster):
     assert not cluster.ask("GET", f"/events/{event}?consistency=linearizable")["listed"]
 
 
-def open_archived_show(page, cluster):
+def test_an_archived_show_offers_only_reading_and_refunds(page, cluster):
     event = cluster.make_event("Past", HALL, PRICES, starts_at="2020-01-16T19:30:00Z")
     buy(cluster, event, "Old Friend", "A-1")
     for part in ("seatmap", "admissions", "admissions/list"):
@@ -110,13 +119,3 @@ def open_archived_show(page, cluster):
     page.get_by_role("link", name="Old Friend").click()
     page.get_by_role("button", name="Refund selected seats").wait_for()
     expect(page.get_by_role("button", name="Exchange")).to_have_count(0)
-
-
-def run(browser, cluster):
-    with visit(browser, f"{cluster.url}/organize", refusals=[404, 409, 410, 503]) as page:
-        sign_in(page, cluster.key)
-        page.get_by_role("button", name="Sign out").wait_for()
-        for part in (give_up_sale, finish_sale, refund_used_ticket, pause_private_show,
-                     open_archived_show):
-            print(part.__name__.replace("_", " "), flush=True)
-            part(page, cluster)

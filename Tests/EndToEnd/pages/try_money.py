@@ -3,6 +3,7 @@
 import re
 from fractions import Fraction
 
+from cluster import ROOT
 from try_buyer import HALL, choose, open_event, see_ticket
 from visit import visit
 
@@ -19,12 +20,12 @@ UNUSUAL_DECIMALS = """async (named) => {
 }"""
 
 
-def source(cluster, name):
-    (path,) = (cluster.root / "Sources").rglob(name)
+def source(name):
+    (path,) = (ROOT / "Sources").rglob(name)
     return path.read_text()
 
 
-def read_prices(browser, cluster):
+def test_prices_have_their_currencys_decimals(browser, cluster):
     """From the list of events to the ticket."""
     for currency, amount, shown in PRICES:
         event = cluster.make_event(f"Gala {currency}", HALL, {"*": amount}, currency=currency)
@@ -41,28 +42,22 @@ def read_prices(browser, cluster):
             page.locator(".receipt .total").get_by_text(shown, exact=True).wait_for()
 
 
-def compare_decimals(browser, cluster):
+def test_page_and_command_line_agree_on_decimals(browser, cluster):
     """The page and the command line each have a table."""
-    table = re.findall(r'"([A-Z]{3})": (\d)', source(cluster, "Money.swift"))
+    table = re.findall(r'"([A-Z]{3})": (\d)', source("Money.swift"))
     in_swift = {code: int(decimals) for code, decimals in table}
-    named = [*in_swift, *re.findall(r"\b([A-Z]{3}):", source(cluster, "buyer/words.js"))]
+    named = [*in_swift, *re.findall(r"\b([A-Z]{3}):", source("buyer/words.js"))]
     with visit(browser, cluster.url) as page:
         on_page = page.evaluate(UNUSUAL_DECIMALS, named)
     assert in_swift and on_page == in_swift, sorted(on_page.items() ^ in_swift.items())
 
 
-def compare_stripe_factors(_browser, cluster):
+def test_page_and_payment_program_agree_on_stripes_units():
     """Stripe's form has to show the amount that the payment program charges."""
-    table = source(cluster, "MinorUnits.swift").split("static let stripe")[1].split("])")[0]
+    table = source("MinorUnits.swift").split("static let stripe")[1].split("])")[0]
     in_swift = {code: Fraction(number) if rule == "times" else 1 / Fraction(number)
                 for code, rule, number in re.findall(r'"(\w+)": \.(times|dividedBy)\((\d+)', table)}
-    table = source(cluster, "payment/stripe.js").split("const factors =")[1].split(";")[0]
+    table = source("payment/stripe.js").split("const factors =")[1].split(";")[0]
     on_page = {code: Fraction(factor.replace(" ", ""))
                for code, factor in re.findall(r"(\w+): ([\d /]+)", table)}
     assert in_swift and on_page == in_swift, (on_page, in_swift)
-
-
-def run(browser, cluster):
-    for part in (read_prices, compare_decimals, compare_stripe_factors):
-        print(part.__name__.replace("_", " "), flush=True)
-        part(browser, cluster)

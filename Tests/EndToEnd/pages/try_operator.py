@@ -6,27 +6,11 @@ import itertools
 import re
 import threading
 
+import pytest
 from visit import check_accessibility, visit
 
 SECTIONS = [{"id": "STALLS", "name": "Stalls", "rows": [
     {"id": row, "seats": {"from": 1, "to": 100}} for row in "ABCDEFGHIJ"]}]
-
-
-def run(browser, cluster):
-    event = cluster.make_event("Operated", SECTIONS, {"STALLS": 4500})
-    cluster.make_event("An evening with a name that no phone has room for", SECTIONS,
-                       {"STALLS": 4500})
-    page = f"{cluster.url}/operate#{event}"
-    for phone in (False, True):
-        see_all_is_well(browser, page, phone)
-    begin_with_the_next_event(browser, cluster)
-    use_keys(browser, page, cluster.key)
-    see_load(browser, page, cluster, event)
-    see_the_day(browser, page)
-    see_a_whole_day(browser, page, cluster)
-    lead_a_queue(browser, page, cluster, event)
-    ask_for_a_seat(browser, page, cluster, event)
-    kill_the_leader(browser, page, cluster)
 
 
 def sign_in(page, key):
@@ -280,3 +264,37 @@ def kill_the_leader(browser, url, cluster):
         page.get_by_text(f"Node {leader} is responding again").first.wait_for()
         page.reload()
         page.get_by_text(f"Node {leader} counted them, and has restarted since").first.wait_for()
+
+
+@pytest.fixture(scope="module")
+def event(cluster):
+    event = cluster.make_event("Operated", SECTIONS, {"STALLS": 4500})
+    cluster.make_event("An evening with a name that no phone has room for", SECTIONS,
+                       {"STALLS": 4500})
+    return event
+
+
+@pytest.fixture
+def url(cluster, event):
+    return f"{cluster.url}/operate#{event}"
+
+
+@pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
+def test_a_healthy_cluster_shows_all_is_well(browser, url, phone):
+    see_all_is_well(browser, url, phone)
+
+
+def test_a_key_is_checked_remembered_and_forgotten(browser, url, cluster):
+    use_keys(browser, url, cluster.key)
+
+
+def test_a_sale_shows_in_the_rates_and_in_the_days_record(browser, url, cluster, event):
+    see_load(browser, url, cluster, event)
+    see_the_day(browser, url)
+
+
+test_the_page_opens_with_the_next_event = begin_with_the_next_event
+test_a_whole_day_tells_of_peaks_leaders_and_gaps = see_a_whole_day
+test_the_waiting_room_is_opened_paused_and_closed = lead_a_queue
+test_a_seats_history_is_shown = ask_for_a_seat
+test_killing_the_leader_asks_first_and_shows_the_failover = kill_the_leader

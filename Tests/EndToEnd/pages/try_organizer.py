@@ -27,12 +27,12 @@ def enter(page, **texts):
 
 
 def see(page, text):
-    expect(page.get_by_text(text).locator("visible=true").first).to_be_visible(timeout=20_000)
+    expect(page.get_by_text(text).locator("visible=true").first).to_be_visible()
 
 
 def figure(page, label, value):
     shown = page.locator(".figures div").filter(has=page.get_by_text(label, exact=True))
-    expect(shown.locator("dd")).to_have_text(value, timeout=20_000)
+    expect(shown.locator("dd")).to_have_text(value)
 
 
 def sign_in(page, key):
@@ -314,7 +314,7 @@ def price_in_other_currencies(page, cluster, _event):
     for currency, shown, amount in (("JPY", "1500", 7), ("KWD", "1.500", 7000), ("HUF", "15", 700)):
         event = cluster.make_event(currency, HALL, {"*": 1500}, currency=currency)
         page.goto(f"{cluster.url}/organize#show/{event}/details")
-        expect(page.get_by_label("Stalls", exact=True)).to_have_value(shown, timeout=20_000)
+        expect(page.get_by_label("Stalls", exact=True)).to_have_value(shown)
         enter(page, Pit="7")
         press(page, "Save changes")
         figure(page, "Sold", "0")
@@ -322,7 +322,7 @@ def price_in_other_currencies(page, cluster, _event):
         assert prices == {"STALLS": 1500, "PIT": amount}, prices
 
 
-def run(browser, cluster):
+def test_a_show_is_run_from_draft_to_cancellation(browser, cluster):
     with visit(browser, f"{cluster.url}/organize", refusals=[401, 403, 404, 409, 412],
                permissions=["clipboard-read", "clipboard-write"], **ELSEWHERE) as page:
         use_keys(page, cluster)

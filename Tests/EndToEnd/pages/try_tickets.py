@@ -53,7 +53,7 @@ def decode(picture):
     return sorted(one.text for one in zxingcpp.read_barcodes(picture, formats=zxingcpp.QRCode))
 
 
-def decode_random_codes(browser, cluster):
+def test_qr_codes_decode_without_error_correction(browser, cluster):
     alphabet, dice = "0123456789ABCDEFGHJKMNPQRSTVWXYZ", random.Random(1)
     codes = [letter * 20 for letter in alphabet]
     codes += ["".join(dice.choices(alphabet, k=20)) for _ in range(1000)]
@@ -73,7 +73,7 @@ def decode_random_codes(browser, cluster):
     assert len(masks) == 8, masks
 
 
-def take_tickets_along(browser, cluster):
+def test_tickets_can_be_scanned_from_screen_and_paper(browser, cluster):
     """The link opens the tickets in any browser, and their codes can be read in any form."""
     event = make_show(cluster, "Paper", ticket_types=TYPES)
     order = sell(cluster, event, *range(1, 8), holder={"name": "Ann Example"})
@@ -102,7 +102,7 @@ def read_printout(pdf, codes):
     assert sorted(found) == sorted(codes), found
 
 
-def lose_validity(browser, cluster):
+def test_refunded_cancelled_and_expired_tickets_lose_their_codes(browser, cluster):
     event = make_show(cluster, "Called Off")
     refunded, kept, last = (sell(cluster, event, *seats) for seats in ((1, 2), (3,), (4,)))
     with visit(browser, f"{cluster.url}/#order/{refunded}", refusals=[410]) as page:
@@ -142,7 +142,7 @@ def lose_validity(browser, cluster):
         see_after_a_while(0, "Expired")
 
 
-def read_local_times(browser, cluster):
+def test_times_are_shown_in_the_venues_time_zone(browser, cluster):
     event = make_show(cluster, "Broadway")
     later = make_show(cluster, "Broadway Late", ends_at="2031-01-18T03:00:00Z",
                       on_sale_at="2030-12-02T15:00:00Z")
@@ -171,7 +171,7 @@ def see(page, pattern):
     expect(page.locator("main")).to_contain_text(re.compile(pattern), use_inner_text=True)
 
 
-def find_running_show(browser, cluster):
+def test_a_show_is_listed_until_it_ends(browser, cluster):
     def in_hours(hours):
         time = datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=hours)
         return f"{time:%Y-%m-%dT%H:%M:%SZ}"
@@ -183,7 +183,7 @@ def find_running_show(browser, cluster):
         expect(page.locator(".events h2")).to_have_text(["Festival Running"])
 
 
-def buy_for_a_family(browser, cluster):
+def test_ticket_types_and_a_name_reach_the_order(browser, cluster):
     for phone in (False, True):
         make_show(cluster, f"Family {phone}", ticket_types=TYPES)
         with visit(browser, cluster.url, phone=phone, refusals=[NO_ROOM, 402]) as page:
@@ -243,7 +243,7 @@ def pay_with_name(page):
     pay.click()
 
 
-def follow_exchanges(browser, cluster):
+def test_an_old_link_leads_to_the_exchanged_tickets(browser, cluster):
     friday, sunday = make_show(cluster, "Friday Show"), make_show(cluster, "Sunday Show")
     first = sell(cluster, friday, 1, 2)
     with visit(browser, f"{cluster.url}/#order/{first}") as page:
@@ -272,7 +272,7 @@ def follow_exchanges(browser, cluster):
         see_now("no longer valid for entry", [])
 
 
-def come_with_companions(browser, cluster):
+def test_a_party_gets_one_wheelchair_space_with_seats_beside_it(browser, cluster):
     """There are two wheelchair spaces side by side, and a party needs only one of them."""
     spaces = [{"id": "1", "accessible": True}, {"id": "2", "accessible": True}]
     hall = [{"id": "STALLS", "name": "Stalls", "rows": [{"id": "A", "seats": [*spaces, "3", "4"]}]},
@@ -291,17 +291,8 @@ def come_with_companions(browser, cluster):
         see_seats(page, 2, 3, 4)
 
 
-def read_every_language(browser, cluster):
+def test_every_language_has_the_same_strings(browser, cluster):
     with visit(browser, cluster.url) as page:
         keys = page.evaluate("""() => Promise.all(["en", "de", "fr", "es", "it"].map(async (tag) =>
             Object.keys((await import(`/pages/buyer/strings.${tag}.js`)).default).sort()))""")
         assert all(one == keys[0] for one in keys), [set(one) ^ set(keys[0]) for one in keys]
-
-
-def run(browser, cluster):
-    expect.set_options(timeout=20_000)
-    for part in (decode_random_codes, take_tickets_along, lose_validity, read_local_times,
-                 find_running_show, buy_for_a_family, follow_exchanges, read_every_language,
-                 come_with_companions):
-        print(part.__name__.replace("_", " "), flush=True)
-        part(browser, cluster)

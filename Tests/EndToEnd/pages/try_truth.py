@@ -2,6 +2,7 @@
 
 import re
 
+from cluster import ROOT
 from playwright.sync_api import expect
 from try_buyer import HALL, PRICES, basket, choose, open_event, pay_with, see_seats, see_ticket
 from visit import check_accessibility, visit
@@ -37,7 +38,7 @@ def take(cluster, event, *seats):
         "seat_ids": [f"STALLS-A-{seat}" for seat in seats]})
 
 
-def pay_offline(browser, cluster):
+def test_a_payment_made_offline_is_not_sent_later(browser, cluster):
     """A payment that never left isn't under way, and isn't sent later by itself."""
     event = cluster.make_event("Offline", HALL, PRICES)
     with open_event(browser, cluster, event, refusals=[NO_NETWORK]) as page:
@@ -52,7 +53,7 @@ def pay_offline(browser, cluster):
         assert not cluster.ask("GET", f"/events/{event}/orders")["data"]
 
 
-def leave_before_paying(browser, cluster):
+def test_coming_back_does_not_send_an_abandoned_payment(browser, cluster):
     """A buyer who leaves before the payment is sent doesn't pay by coming back."""
     event = cluster.make_event("Second thoughts", HALL, PRICES)
     with open_event(browser, cluster, event) as page:
@@ -69,7 +70,7 @@ def leave_before_paying(browser, cluster):
         see_seats(page, 1)
 
 
-def lose_the_payment(browser, cluster):
+def test_a_payment_without_an_answer_is_called_unknown_and_made_once(browser, cluster):
     """The connection breaks during the commit. The page can't tell whether it has arrived."""
     event = cluster.make_event("Unknown", HALL, PRICES)
     with open_event(browser, cluster, event, refusals=[NO_NETWORK]) as page:
@@ -91,7 +92,7 @@ def lose_the_payment(browser, cluster):
     assert len(cluster.ask("GET", f"/events/{event}/payments")["data"]) == 1
 
 
-def give_up_at_the_bank(browser, cluster):
+def test_a_buyer_can_give_up_a_payment_that_awaits_approval(browser, cluster):
     event = cluster.make_event("Way back", HALL, PRICES)
     with open_event(browser, cluster, event) as page:
         reserve(page, 1)
@@ -113,7 +114,7 @@ def give_up_at_the_bank(browser, cluster):
     assert [order["seat_ids"] for order in orders] == [["STALLS-A-2"]], orders
 
 
-def lose_race(browser, cluster):
+def test_a_party_that_loses_a_seat_is_offered_seats_together(browser, cluster):
     """A party stays together and doesn't sit across an aisle, for as long as that is possible."""
     hall = [{"id": "STALLS", "name": "Stalls", "rows": [
         {"id": "A", "seats": ["1", "2", "3", "4", None, "5", "6", "7", "8", "9"]}]}]
@@ -137,7 +138,7 @@ def lose_race(browser, cluster):
         see_seats(page, 5, 6, 8)
 
 
-def see_the_price_first(browser, cluster):
+def test_the_best_seats_never_cost_more_than_the_button_said(browser, cluster):
     """The best seats never cost more than the button said, even if the page's map is behind."""
     event = cluster.make_event("Quote", HALL, PRICES | {"STALLS-B": 9000})
     with visit(browser, "about:blank", refusals=[404, 409, NO_NETWORK]) as page:
@@ -157,9 +158,9 @@ def see_the_price_first(browser, cluster):
         see_seats(page, 1, 12)
 
 
-def read_no_api_text(browser, cluster):
+def test_no_problem_code_shows_the_apis_text(browser, cluster):
     """Every code of the API, as the answer to a change of the basket."""
-    source = (cluster.root / "Sources/Core/API/Problems/ProblemCode.swift").read_text()
+    source = next((ROOT / "Sources").rglob("ProblemCode.swift")).read_text()
     codes = re.findall(r'case \w+ = "(\w+)"|^    case (\w+)$', source, re.MULTILINE)
     assert len(codes) > 30, codes
     event = cluster.make_event("Codes", HALL, PRICES)
@@ -176,7 +177,7 @@ def read_no_api_text(browser, cluster):
             assert "PROGRAMMERS" not in alert.inner_text(), code
 
 
-def see_labels(browser, cluster):
+def test_sold_out_free_paused_and_refunded_are_labelled(browser, cluster):
     """Sold out, free and refunded, in the list, at the event and in the basket."""
     full = cluster.make_event("Label Full", [HALL[1] | {"standing": 1}], {"*": 0})
     paid = cluster.make_event("Label Paid", HALL, PRICES)
@@ -208,7 +209,7 @@ def see_labels(browser, cluster):
         check_looks(page, "the list with labels")
 
 
-def preview_a_draft(browser, cluster):
+def test_a_draft_can_be_previewed_until_it_goes_on_sale(browser, cluster):
     event = cluster.make_event("Draft", HALL, PRICES, status="paused", listed=False)
     cluster.ask("PUT", f"/events/{event}/queue", {"state": "open"})
     with open_event(browser, cluster, event) as page:
@@ -220,7 +221,7 @@ def preview_a_draft(browser, cluster):
         page.get_by_role("button", name="Join the queue").wait_for()
 
 
-def lose_the_show(browser, cluster):
+def test_a_cancelled_event_empties_the_basket(browser, cluster):
     """A basket goes when its event is cancelled, and nobody is told that their time ran out."""
     event = cluster.make_event("Called off", HALL, PRICES)
     with open_event(browser, cluster, event) as page:
@@ -230,7 +231,7 @@ def lose_the_show(browser, cluster):
         expect(page.locator(".note:visible")).to_have_text([re.compile("has been cancelled")])
 
 
-def read_long_names(browser, cluster):
+def test_long_names_fit_a_narrow_phone(browser, cluster):
     types = [{"id": "a", "name": LONG}, {"id": "b", "name": "Child"}]
     cluster.make_event(LONG, [HALL[0] | {"name": LONG}], {"*": 4500}, ticket_types=types)
     with visit(browser, cluster.url, refusals=[404]) as page:
@@ -244,7 +245,7 @@ def read_long_names(browser, cluster):
         check_looks(page, "long names in the basket")
 
 
-def point_at_things(browser, cluster):
+def test_links_and_buttons_react_to_the_mouse(browser, cluster):
     event = cluster.make_event("Mouse", HALL, PRICES)
     look = "one => ['color', 'background', 'border'].map((name) => getComputedStyle(one)[name])"
     with visit(browser, cluster.url, refusals=[404], reduced_motion="reduce") as page:
@@ -256,15 +257,3 @@ def point_at_things(browser, cluster):
                 before = thing.evaluate(look)
                 thing.hover()
                 assert thing.evaluate(look) != before, f"{thing} ignores the mouse"
-
-
-PARTS = (pay_offline, leave_before_paying, lose_the_payment, give_up_at_the_bank, lose_race,
-         see_the_price_first, read_no_api_text, see_labels, preview_a_draft, lose_the_show,
-         read_long_names, point_at_things)
-
-
-def run(browser, cluster):
-    expect.set_options(timeout=20_000)
-    for part in PARTS:
-        print(part.__name__.replace("_", " "), flush=True)
-        part(browser, cluster)

@@ -2,9 +2,9 @@
 
 import datetime
 import re
-from typing import Any
 
-from playwright.sync_api import Browser, Page, expect
+import pytest
+from playwright.sync_api import expect
 from try_buyer import basket, open_event, see_ticket
 from try_organizer import enter, figure, look, press, see, sign_in
 from try_truth import NO_NETWORK, check_looks
@@ -18,36 +18,37 @@ LATER = "2030-06-01T10:00:00Z"
 class Show:
     """An event with four seats, and other people who want them."""
 
-    def __init__(self, cluster: Any, **fields: object) -> None:
+    def __init__(self, cluster, **fields):
         self.cluster = cluster
-        self.id: str = cluster.make_event("Small Concert", HALL, {"*": 4500}, **fields)
+        self.id = cluster.make_event("Small Concert", HALL, {"*": 4500}, **fields)
 
-    def ask(self, method: str, path: str = "", **body: object) -> Any:
+    def ask(self, method, path="", **body):
         return self.cluster.ask(method, f"/events/{self.id}{path}", body or None)
 
-    def hold(self, *seats: int) -> str:
+    def hold(self, *seats):
         """Returns the hold's path."""
         hold = self.ask("POST", "/reservations", client_reservation_id=str(seats), user_id="other",
                         seat_ids=[f"STALLS-A-{seat}" for seat in seats])
         return f"/reservations/{hold['hold_id']}"
 
-    def open_sale(self) -> None:
+    def open_sale(self):
         now = datetime.datetime.now(datetime.UTC)
         self.ask("PATCH", on_sale_at=f"{now:%Y-%m-%dT%H:%M:%SZ}")
 
-    def organize(self, browser: Browser, phone: bool) -> Any:
+    def organize(self, browser, phone):
         url = f"{self.cluster.url}/organize#show/{self.id}/wishes"
         return visit(browser, url, phone=phone, refusals=[404])
 
 
-def save(office: Page, state: str) -> None:
+def save(office, state):
     office.get_by_label(f"{state}:").check()
     form = office.locator("form").element_handle()
     press(office, "Save")
     form.wait_for_element_state("hidden")
 
 
-def use_waiting_list(browser: Browser, cluster: Any, phone: bool) -> None:
+@pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
+def test_a_buyer_on_the_waiting_list_gets_an_offer_and_pays(browser, cluster, phone):
     show = Show(cluster)
     first, second = show.hold(1, 2), show.hold(3, 4)
     with show.organize(browser, phone) as office:
@@ -90,7 +91,8 @@ def use_waiting_list(browser: Browser, cluster: Any, phone: bool) -> None:
         figure(office, "Waiting", "0")
 
 
-def use_ballot(browser: Browser, cluster: Any, phone: bool) -> None:
+@pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
+def test_a_ballots_loser_gets_the_seats_that_the_winner_declines(browser, cluster, phone):
     """Two parties want three of the four seats. The loser gets them when the winner declines."""
     show = Show(cluster, on_sale_at=LATER)
     with show.organize(browser, phone) as office:
@@ -124,13 +126,13 @@ def use_ballot(browser: Browser, cluster: Any, phone: bool) -> None:
             loser.get_by_role("heading", name="Your tickets").wait_for()
 
 
-def find_no_room_for_the_party(browser: Browser, cluster: Any) -> None:
+def test_a_party_too_large_for_the_free_seats_can_join_the_list(browser, cluster):
     """Also: a lost answer, a withdrawal, a pause, and an offer that runs out."""
     show = Show(cluster)
     hold = show.hold(1, 2)
     show.ask("PUT", "/wishes", state="open", offer_seconds=18)
     with visit(browser, "about:blank", refusals=[404, NO_NETWORK]) as page:
-        asked: list[str] = []
+        asked = []
         page.on("request", lambda request: asked.append(request.url))
         page.goto(f"{cluster.url}/#event/{show.id}")
         see(page, "Reserve the best 2 seats · €90")
@@ -142,7 +144,7 @@ def find_no_room_for_the_party(browser: Browser, cluster: Any) -> None:
         press(page, "One fewer seat")
         check_looks(page, "no room for the party")
 
-        def lose_answer(route: Any) -> None:
+        def lose_answer(route):
             route.fetch()
             route.abort()
 
@@ -164,12 +166,12 @@ def find_no_room_for_the_party(browser: Browser, cluster: Any) -> None:
         see(page, "Your position: 1")
         show.ask("PATCH", status="on_sale")
         see(page, "Time left to pay")
-        basket(page).wait_for(state="detached", timeout=40_000)
+        basket(page).wait_for(state="detached")
         see(page, "Your offer was declined or ran out")
         expect(page.get_by_text("reserve them again")).to_be_hidden()
 
 
-def wish_without_a_turn(browser: Browser, cluster: Any) -> None:
+def test_the_waiting_list_needs_no_turn_in_the_waiting_room(browser, cluster):
     show = Show(cluster)
     first, _ = show.hold(1, 2), show.hold(3, 4)
     show.ask("PUT", "/queue", state="open")
@@ -192,7 +194,7 @@ def wish_without_a_turn(browser: Browser, cluster: Any) -> None:
         expect(unlucky.get_by_role("button", name=JOIN)).to_be_hidden()
 
 
-def wait_for_the_ballot(browser: Browser, cluster: Any) -> None:
+def test_the_public_sale_waits_for_the_ballots_draw(browser, cluster):
     """The draw waits for its public value, and the public waits for the draw."""
     show = Show(cluster, on_sale_at=LATER)
     beacon = {"chain": "drand-quicknet", "round": 99_000_000}
@@ -211,13 +213,3 @@ def wait_for_the_ballot(browser: Browser, cluster: Any) -> None:
         hold = entrant.evaluate("JSON.stringify(localStorage).match(/purchase.(\\w+)/)[1]")
         cluster.ask("DELETE", f"/reservations/{hold}")
         expect(entrant.locator(".basket")).to_have_count(0)
-
-
-def run(browser: Browser, cluster: Any) -> None:
-    expect.set_options(timeout=20_000)
-    for phone in (False, True):
-        use_waiting_list(browser, cluster, phone)
-        use_ballot(browser, cluster, phone)
-    find_no_room_for_the_party(browser, cluster)
-    wish_without_a_turn(browser, cluster)
-    wait_for_the_ballot(browser, cluster)

@@ -46,7 +46,11 @@ def check_accessibility(page, view):
     # Colours fade when the scheme changes, and axe-core would judge one in between.
     page.evaluate("""() => document.getAnimations()
         .forEach((one) => one instanceof CSSTransition && one.finish())""")
-    found = Axe().run(page).response["violations"]
+    # `Axe.run` would load axe-core again each time, and copy every rule that passes to Python.
+    if not page.evaluate("'axe' in window"):
+        page.evaluate(Axe().axe_script)
+    found = page.evaluate(
+        "axe.run({resultTypes: ['violations']}).then((all) => all.violations)")
     serious = [f"{one['id']}: {one['help']} ({node['html'][:200]})" for one in found
                if one["impact"] in ("serious", "critical") for node in one["nodes"]]
     assert not serious, f"{view}:\n" + "\n".join(serious)
