@@ -1,4 +1,4 @@
-"""A client for Holdfast, for Python 3.11 or later. Copy this file into your program.
+"""A client for Holdfast, for Python 3.11 or later. Install it with pip, or copy this file.
 
     client = Client(["http://127.0.0.1:8101", "http://127.0.0.1:8102"], api_key)
     hold = client.hold(event_id, key=basket_id, user_id="u-1", pick={"quantity": 2})

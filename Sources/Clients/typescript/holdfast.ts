@@ -1,4 +1,4 @@
-// A client for Holdfast, for servers with `fetch`. Copy this file into your program.
+// A client for Holdfast, for servers with `fetch`. Install it with npm, or copy this file.
 //
 //   const client = new Client(["http://127.0.0.1:8101", "http://127.0.0.1:8102"], { apiKey });
 //   const hold = await client.hold(eventId, basketId, { user_id: "u-1", pick: { quantity: 2 } });
