@@ -1,0 +1,124 @@
+"""The buyer's map at its largest: 82,500 seats, of which 5,000 change each second."""
+
+import math
+import threading
+import time
+
+import pytest
+from visit import visit
+
+SECTIONS, ROWS, SEATS = 60, 25, 55
+# A call blocks or frees so many seats.
+BATCH, BATCHES_PER_SECOND = 1_000, 5
+# The cluster and whatever else runs here take their share of the processors, too.
+MEDIAN_MS_MAX, SLOW_MS_MAX = 34, 100
+
+FOLLOW_FRAMES = """() => {
+    window.frames_ms = [];
+    let last = performance.now();
+    const next = (now) => { frames_ms.push(now - last); last = now; requestAnimationFrame(next); };
+    requestAnimationFrame(next);
+}"""
+
+
+def make_stadium(cluster):
+    rows = [{"id": str(row), "seats": {"from": 1, "to": SEATS}} for row in range(1, ROWS + 1)]
+    return cluster.make_event("Stadium", [
+        {"id": f"S{section:02}", "name": f"Section {section}", "rows": rows}
+        for section in range(1, SECTIONS + 1)], {"*": 5_000, "S01": 9_000, "S02": 7_000})
+
+
+def draw_stadium(cluster, event):
+    """Three rings of curved rows around a pitch. The first section is at the bottom."""
+    def place(section, row, seat):
+        first, count = next(ring for ring in ((0, 15), (15, 20), (35, 25)) if section < sum(ring))
+        radius = count * 9.2 + row * 1.3
+        angle = 2 * math.pi * (section - first) / count + (seat - SEATS // 2) / radius
+        return [round(300 + radius * side(angle), 2) for side in (math.sin, math.cos)]
+
+    venue = cluster.ask("GET", f"/events/{event}")["venue_id"]
+    cluster.ask("PUT", f"/venues/{venue}/drawing", {
+        "size": [600, 600],
+        "seats": {f"S{section + 1:02}": {
+            str(row + 1): [place(section, row, seat) for seat in range(SEATS)]
+            for row in range(ROWS)} for section in range(SECTIONS)},
+        "shapes": [{"points": [[200, 235], [400, 235], [400, 365], [200, 365]], "text": "Pitch"}]})
+
+
+class Changes(threading.Thread):
+    """Takes seats off sale and puts them back, all over the stadium, until it is ended."""
+
+    def __init__(self, cluster, event):
+        super().__init__(daemon=True)
+        self.cluster, self.event = cluster, event
+        self.count, self.ending = 0, threading.Event()
+
+    def run(self):
+        start = time.monotonic()
+        while not self.ending.is_set():
+            batch = self.count // BATCH
+            seats = [batch // 2 % 25 * 3_300 + place * 3 for place in range(BATCH)]
+            self.cluster.ask("POST", f"/events/{self.event}/blocks", {
+                "seat_ids": [f"S{seat // (ROWS * SEATS) + 1:02}-{seat // SEATS % ROWS + 1}"
+                             f"-{seat % SEATS + 1}" for seat in seats],
+                "blocked": batch % 2 == 0})
+            self.count += BATCH
+            self.ending.wait(start + self.count / BATCH / BATCHES_PER_SECOND - time.monotonic())
+        self.per_second = self.count / (time.monotonic() - start)
+
+
+def measure(page, name, move):
+    """Prints how long the frames take while `move` moves the map for some seconds."""
+    page.evaluate("frames_ms.length = 0")
+    end = time.monotonic() + 4
+    turn = 0
+    while time.monotonic() < end:
+        move(turn)
+        turn += 1
+    frames = sorted(page.evaluate("frames_ms"))
+    median, slow = frames[len(frames) // 2], frames[len(frames) * 95 // 100]
+    print(f"{name}: a frame takes {median:.0f} ms, 95 of 100 at most {slow:.0f} ms, the slowest "
+          f"{frames[-1]:.0f} ms", flush=True)
+    assert median < MEDIAN_MS_MAX and slow < SLOW_MS_MAX, "the map is not smooth"
+
+
+def move_map(browser, url, phone):
+    with visit(browser, url, phone=phone, reduced_motion="reduce") as page:
+        canvas = page.get_by_role("img", name="Seat map")
+        canvas.scroll_into_view_if_needed()
+        box = canvas.bounding_box()
+        # In the middle ring.
+        x, y = box["x"] + box["width"] / 2, box["y"] + box["height"] * 0.87
+        page.evaluate(FOLLOW_FRAMES)
+        device = "phone" if phone else "desktop"
+        measure(page, f"{device}, all sections", lambda turn: page.wait_for_timeout(100))
+        page.mouse.move(x, y)
+        page.keyboard.down("Control")
+        measure(page, f"{device}, zooming", lambda turn: page.mouse.wheel(
+            0, -12 if turn // 40 % 2 == 0 else 12))
+        page.keyboard.up("Control")
+        page.get_by_role("button", name="Show all seats").click()
+        page.locator("canvas.whole").wait_for()
+        page.mouse.click(x, y)
+        page.locator("canvas:not(.whole)").wait_for()
+        page.mouse.down()
+        measure(page, f"{device}, moving among seats", lambda turn: page.mouse.move(
+            x + turn % 80 - 40, y + turn % 50 - 25))
+        page.mouse.up()
+
+
+# A busy machine would fail the limits on a frame's time.
+@pytest.mark.slow
+def test_a_stadiums_map_moves_smoothly(browser, cluster):
+    event = make_stadium(cluster)
+    draw_stadium(cluster, event)
+    url = f"{cluster.url}/#event/{event}"
+    changes = Changes(cluster, event)
+    changes.start()
+    try:
+        for phone in (False, True):
+            move_map(browser, url, phone)
+    finally:
+        changes.ending.set()
+        changes.join()
+    print(f"{changes.per_second:,.0f} seats changed each second", flush=True)
