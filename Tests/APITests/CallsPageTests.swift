@@ -7,7 +7,7 @@ import Testing
 /// `HOLDFAST_REWRITE_GOLDEN=1 scripts/test API` writes the page.
 @Test func thePageOfCallsFollowsTheRoutes() throws {
     let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..")
-    let file = root.appending(path: "Sources/Core/API/CALLS.md").standardized
+    let file = root.appending(path: "Sources/Documentation/Reference/API/Calls.md").standardized
     let page = introduction + Route.all.map(row).joined()
     if ProcessInfo.processInfo.environment["HOLDFAST_REWRITE_GOLDEN"] == "1" {
         try page.write(to: file, atomically: true, encoding: .utf8)
@@ -21,7 +21,7 @@ private let introduction = """
     <!-- Generated from the routes by Tests/APITests/CallsPageTests.swift. -->
 
     [The API reference](README.md) explains the calls, their [roles](README.md#keys-and-roles) and
-    the [error codes](README.md#problems). The last column leaves out errors that most calls share,
+    the [error codes](Problems.md). The last column leaves out errors that most calls share,
     such as `invalid_field` and `no_leader`.
 
     | call | purpose | role | success | errors |

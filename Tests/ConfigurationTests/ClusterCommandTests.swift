@@ -176,7 +176,7 @@ import Testing
         arguments: [
             ("holdfast serve: boom", "'A node that won't start'"),
             ("holdfast serve: x: http_listen is y: bind: Address already in use", "--base-port P"),
-            ("Primitives/Invariant.swift:25: Fatal error: INV-02: boom", "RUNBOOK.md"),
+            ("Primitives/Invariant.swift:25: Fatal error: INV-02: boom", "Runbook/Cluster.md"),
         ])
     func showsWhyANodeHasEnded(_ words: String, advice: String) throws {
         try makeCluster()

@@ -176,7 +176,8 @@ private enum Page {
 
     /// The rows of every table whose first column is a key.
     static func rows() throws -> [Row] {
-        let text = try String(contentsOf: folder.appending(path: "README.md"), encoding: .utf8)
+        let page = folder.appending(path: "../Sources/Documentation/Reference/Settings.md")
+        let text = try String(contentsOf: page, encoding: .utf8)
         return text.split(separator: "\n").filter { $0.hasPrefix("| `") }.map { line in
             let cells = line.split(separator: "|", omittingEmptySubsequences: false).map {
                 $0.trimmingCharacters(in: .whitespaces)

@@ -17,7 +17,7 @@ extension ClusterTests {
             try bytes.write(to: file)
         }
 
-        /// What `cluster-configs/RUNBOOK.md` says under "Damaged files".
+        /// What the runbook says under "Damaged files".
         private func putBack(_ node: Int, _ files: ClusterFiles) throws {
             let folder = files.dataFolder(of: node)
             try Self.turnBit(ofLogIn: "\(folder)/damaged")

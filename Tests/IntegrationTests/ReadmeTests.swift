@@ -46,7 +46,8 @@ extension ClusterTests {
 
         /// Each line that prints says behind it what comes out.
         @Test func leadThroughASale() throws {
-            let program = try blocks("python", of: "Sources/Core/API/GUIDE.md").joined()
+            let guide = "Sources/Documentation/Guides/FirstSale.md"
+            let program = try blocks("python", of: guide).joined()
             let result = try type("cluster up\npython3 - <<'END'\n\(program)END\n")
             #expect(result.exitCode == 0, "\(result.output)\(result.errors)")
             let promised = program.split(separator: "\n").filter { $0.hasPrefix("print(") }

@@ -1,11 +1,11 @@
 import Foundation
 import Testing
 
-/// The README names a test for each rule of the providers that Holdfast depends on.
+/// The manual names a test for each rule of the providers that Holdfast depends on.
 struct RuleTableTests {
     @Test func eachRuleHasItsTest() throws {
         let folder = URL(filePath: #filePath).deletingLastPathComponent()
-        let page = folder.appending(path: "../../Sources/Verification/ProviderStandIns/README.md")
+        let page = folder.appending(path: "../../Sources/Documentation/Contributing/StandIns.md")
         let names = try String(contentsOf: page, encoding: .utf8)
             .matches(of: /`(\w+Tests)\.(\w+)` \|\n/)
         #expect(names.count >= 19)

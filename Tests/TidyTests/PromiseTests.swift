@@ -3,15 +3,15 @@ import Testing
 
 /// A reader who doubts a promise must be able to find its proof.
 @Test func everyPromiseHasItsProof() throws {
-    let page = try #require(SourceFile("Sources/PROMISES.md"))
+    let page = try #require(SourceFile("Sources/Documentation/Reference/Promises.md"))
     let rows = page.lines.drop { !$0.hasPrefix("| promise |") }.dropFirst(2)
         .prefix { $0.hasPrefix("|") }
         .map { $0.split(separator: "|").map { $0.trimmingCharacters(in: .whitespaces) } }
     #expect(rows.count > 10)
     let rules = try #require(Tree.swift.first { $0.path.hasSuffix("/Violation.swift") })
     let mutants = try #require(Tree.swift.first { $0.path.hasSuffix("/Mutant.swift") })
-    let invariants = try #require(SourceFile("Sources/INVARIANTS.md"))
-    let catches = try #require(SourceFile("chaos/README.md")).lines
+    let invariants = try #require(SourceFile("Sources/Documentation/Reference/Invariants.md"))
+    let catches = try #require(SourceFile("Sources/Documentation/Contributing/Simulation.md")).lines
         .drop { !$0.hasPrefix("| caught by |") }.prefix { $0.hasPrefix("|") }
     #expect(catches.count > 10)
     // The page's command runs these layers.
@@ -42,7 +42,7 @@ import Testing
 
 @Test func everyPlantedBugIsListed() throws {
     let mutants = try #require(Tree.swift.first { $0.path.hasSuffix("/Mutant.swift") })
-    let page = try #require(SourceFile("chaos/README.md"))
+    let page = try #require(SourceFile("Sources/Documentation/Contributing/Simulation.md"))
     let names = mutants.lines.compactMap { $0.firstMatch(of: /case \w+ = "(.+)"/)?.1 }
     #expect(names.count > 25 && names.filter { !page.has("`\($0)`") } == [])
 }

@@ -77,7 +77,7 @@ private let impureWords = [
     }
 
     @Test func registersItsInvariants() throws {
-        let register = try #require(SourceFile("Sources/INVARIANTS.md"))
+        let register = try #require(SourceFile("Sources/Documentation/Reference/Invariants.md"))
         let known = register.lines.flatMap { $0.matches(of: /^\| (INV-\w+)/).map(\.1) }
         #expect(Set(known).count == known.count, "a number has two rows")
         let cited = Tree.swift.filter { $0.path.hasPrefix("Sources/") }.flatMap { file in
@@ -111,7 +111,7 @@ private let impureWords = [
 
     /// Whoever keeps a backup has to know what is in it, which is every table of the shards' files.
     @Test func listsWhatABackupHolds() throws {
-        let page = try #require(SourceFile("cluster-configs/RUNBOOK.md"))
+        let page = try #require(SourceFile("Sources/Documentation/Operations/Runbook/Backups.md"))
         let rows = page.lines.drop { !$0.hasPrefix("| in a backup |") }.prefix { $0.hasPrefix("|") }
         let named = rows.flatMap { row in
             (row.split(separator: "|").last ?? "").matches(of: /`(\w+)`/).map(\.1)

@@ -10,8 +10,6 @@ WORKDIR /holdfast
 COPY Package.swift ./
 COPY Sources Sources
 COPY Tests Tests
-# The pages show it.
-COPY cluster-configs/RUNBOOK.md cluster-configs/
 COPY scripts/package-parts/programs scripts/package-parts/
 ARG COMMIT=unknown
 RUN HOLDFAST_COMMIT=$COMMIT scripts/package-parts/programs /programs holdfast holdfast-payments

@@ -581,7 +581,7 @@ tests:
   # What people are told. The link begins with the label `runbook` from prometheus.yml.
   - interval: 1m
     external_labels:
-      runbook: https://git.example.net/holdfast/RUNBOOK.md
+      runbook: https://git.example.net/holdfast/Runbook
     input_series:
       - {series: 'holdfast_holds_total{outcome="accepted", job="holdfast"}', values: 0+980x10}
       - {series: 'holdfast_holds_total{outcome="unknown", job="holdfast"}', values: 0+20x10}
@@ -594,4 +594,4 @@ tests:
               summary: >-
                 So many holds fail that the month's error budget will be gone in two days
               description: 2% of holds failed in the last hour.
-              runbook_url: https://git.example.net/holdfast/RUNBOOK.md#some-holds-fail
+              runbook_url: https://git.example.net/holdfast/Runbook/Cluster.md#some-holds-fail

@@ -1,4 +1,4 @@
-# Alerts on a Holdfast cluster. ../RUNBOOK.md#alerts says how to load them, and which numbers to
+# Alerts on a Holdfast cluster. "Alerts" in the runbook says how to load them, and which numbers to
 # change first. One job is one cluster, and its name begins with `holdfast`.
 #
 #   severity: page      needs somebody now
@@ -48,7 +48,7 @@ groups:
         annotations:
           summary: So many holds fail that the month's error budget will be gone in two days
           description: '{{ $value | humanizePercentage }} of holds failed in the last hour.'
-          runbook_url: '{{ $externalLabels.runbook }}#some-holds-fail'
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#some-holds-fail'
       - alert: HoldfastBudgetBurns
         expr: |
           job:holdfast_hold_failures:ratio_rate6h > 6 * 0.0005
@@ -57,7 +57,7 @@ groups:
         annotations:
           summary: So many holds fail that the month's error budget will be gone in five days
           description: '{{ $value | humanizePercentage }} of holds failed in the last six hours.'
-          runbook_url: '{{ $externalLabels.runbook }}#some-holds-fail'
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#some-holds-fail'
       - alert: HoldfastBudgetShrinks
         expr: |
           job:holdfast_hold_failures:ratio_rate3d > 0.0005
@@ -66,7 +66,7 @@ groups:
         annotations:
           summary: Holds fail more often than the objective allows
           description: '{{ $value | humanizePercentage }} of holds failed in the last three days.'
-          runbook_url: '{{ $externalLabels.runbook }}#some-holds-fail'
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#some-holds-fail'
 
   - name: holdfast-soundness
     rules:
@@ -77,28 +77,28 @@ groups:
         annotations:
           summary: A node's memory and its files disagree about a seat
           description: '{{ $labels.instance }} has left the cluster. Keep a copy of its files.'
-          runbook_url: '{{ $externalLabels.runbook }}#oversell'
+          runbook_url: '{{ $externalLabels.runbook }}/Storage.md#oversell'
       - alert: HoldfastPaymentMismatch
         expr: increase(holdfast_payment_mismatches_total[1d]) > 0
         labels: {severity: page}
         annotations:
           summary: The payment provider reports another amount than the cluster
           description: '{{ $labels.instance }} noticed this within the last 24 hours.'
-          runbook_url: '{{ $externalLabels.runbook }}#another-amount-at-the-provider-'
+          runbook_url: '{{ $externalLabels.runbook }}/Payments.md#another-amount-at-the-provider-'
       - alert: HoldfastMoneyUnbalanced
         expr: holdfast_unbalanced_events > 0
         labels: {severity: page}
         annotations:
           summary: An event's payments don't match its orders and refunds
           description: '{{ $labels.instance }} reports {{ $value }} such events.'
-          runbook_url: '{{ $externalLabels.runbook }}#money-that-does-not-balance'
+          runbook_url: '{{ $externalLabels.runbook }}/Payments.md#money-that-does-not-balance'
       - alert: HoldfastFilesDamaged
         expr: holdfast_files_damaged > 0
         labels: {severity: page}
         annotations:
           summary: A node's files are damaged, so it works from memory
           description: 'Back up another node before you restart {{ $labels.instance }}.'
-          runbook_url: '{{ $externalLabels.runbook }}#damaged-files'
+          runbook_url: '{{ $externalLabels.runbook }}/Storage.md#damaged-files'
 
   - name: holdfast-cluster
     rules:
@@ -110,7 +110,7 @@ groups:
         annotations:
           summary: Nobody can buy, because no node leads
           description: 'No node of {{ $labels.job }} reports that it is the leader.'
-          runbook_url: '{{ $externalLabels.runbook }}#no-leader'
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#no-leader'
       - alert: HoldfastUnwatched
         expr: absent(up{job=~"holdfast.*"})
         for: 1m
@@ -118,7 +118,7 @@ groups:
         annotations:
           summary: Prometheus has no node to scrape, so no other alert can fire
           description: No target has a job name that begins with holdfast.
-          runbook_url: '{{ $externalLabels.runbook }}#nothing-is-monitored'
+          runbook_url: '{{ $externalLabels.runbook }}/Monitoring.md#nothing-is-monitored'
       - alert: HoldfastNodeDown
         expr: up{job=~"holdfast.*"} == 0
         for: 1m
@@ -127,7 +127,7 @@ groups:
           summary: A node doesn't respond to Prometheus
           description: >-
             {{ $labels.instance }} may be down. In a cluster of three, the next failure stops sales.
-          runbook_url: '{{ $externalLabels.runbook }}#a-dead-node'
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#a-dead-node'
       - alert: HoldfastPeerMissing
         expr: |
           holdfast_peers_connected
@@ -137,14 +137,14 @@ groups:
         annotations:
           summary: A node can't reach all other nodes
           description: '{{ $labels.instance }} reaches only {{ $value }} of them.'
-          runbook_url: '{{ $externalLabels.runbook }}#peers'
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#peers'
       - alert: HoldfastPeerFramesMalformed
         expr: holdfast_peer_frames_malformed_total > 0
         labels: {severity: ticket}
         annotations:
           summary: A node has received malformed messages from another node
           description: '{{ $labels.instance }} has received {{ $value }} since it started.'
-          runbook_url: '{{ $externalLabels.runbook }}#peers'
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#peers'
       # A planned restart of three nodes makes three terms at most.
       - alert: HoldfastTermsRise
         expr: max by (job) (holdfast_raft_term) - max by (job) (holdfast_raft_term offset 10m) > 3
@@ -153,7 +153,7 @@ groups:
           summary: The leader keeps changing
           description: >-
             {{ $value }} elections in ten minutes. Check the network, the disks and the load.
-          runbook_url: '{{ $externalLabels.runbook }}#the-leader-keeps-changing'
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#the-leader-keeps-changing'
 
       # Half of the offset that keeps a node from leading.
       - alert: HoldfastClockDiffers
@@ -165,7 +165,7 @@ groups:
           description: >-
             {{ $labels.instance }} is off by {{ $value | humanizeDuration }}. Above 0.5 s, it can't
             lead.
-          runbook_url: '{{ $externalLabels.runbook }}#clocks-disagree'
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#clocks-disagree'
       # The lead at which nodes report `log_clock_ahead`.
       - alert: HoldfastLogClockAhead
         expr: holdfast_log_clock_ahead_seconds > 10
@@ -173,7 +173,7 @@ groups:
         annotations:
           summary: The cluster's time is ahead, so sales open and close too early
           description: '{{ $labels.instance }} finds it {{ $value | humanizeDuration }} ahead.'
-          runbook_url: '{{ $externalLabels.runbook }}#the-logs-clock-is-ahead'
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#the-logs-clock-is-ahead'
       - alert: HoldfastDescriptorsRunOut
         expr: process_open_fds{job=~"holdfast.*"} > 0.9 * process_max_fds
         for: 1m
@@ -181,7 +181,7 @@ groups:
         annotations:
           summary: A node can accept few more connections
           description: '{{ $labels.instance }} has {{ $value }} files and connections open.'
-          runbook_url: '{{ $externalLabels.runbook }}#too-many-connections'
+          runbook_url: '{{ $externalLabels.runbook }}/Sale.md#too-many-connections'
 
   - name: holdfast-holds
     rules:
@@ -195,7 +195,7 @@ groups:
         annotations:
           summary: More than 1% of holds fail
           description: '{{ $value | humanizePercentage }} failed in the last minute.'
-          runbook_url: '{{ $externalLabels.runbook }}#some-holds-fail'
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#some-holds-fail'
       # Includes refusals for any reason except taken seats.
       - alert: HoldfastHoldsFail
         expr: |
@@ -209,7 +209,7 @@ groups:
           description: >-
             {{ $value | humanizePercentage }} failed in the last five minutes. If most are
             "refused", the shop asks for seats that don't exist, or for a sale that isn't open.
-          runbook_url: '{{ $externalLabels.runbook }}#holds-are-refused'
+          runbook_url: '{{ $externalLabels.runbook }}/Sale.md#holds-are-refused'
       # Looks at a short time, because the first minute of a sale counts most. Less than ten calls a
       # second count as ten, because a script that is stopped in a quiet night is no crowd.
       - alert: HoldfastCallersLimited
@@ -223,7 +223,7 @@ groups:
           description: >-
             {{ $value | humanizePercentage }} of all calls get status 429. If the edges are not in
             trusted_proxies, all buyers share one caller's limit.
-          runbook_url: '{{ $externalLabels.runbook }}#callers-are-turned-away'
+          runbook_url: '{{ $externalLabels.runbook }}/Sale.md#callers-are-turned-away'
       # Half of queue_depth_max.
       - alert: HoldfastRequestsQueue
         expr: holdfast_queue_depth{queue="node_mailbox"} > 8192
@@ -232,7 +232,7 @@ groups:
         annotations:
           summary: Requests pile up in a node, which will soon reject new ones
           description: '{{ $value }} requests are waiting in {{ $labels.instance }}.'
-          runbook_url: '{{ $externalLabels.runbook }}#a-crowd-at-the-door'
+          runbook_url: '{{ $externalLabels.runbook }}/Sale.md#a-crowd-at-the-door'
       # New holds are rejected at 0.75.
       - alert: HoldfastMemoryFills
         expr: holdfast_memory_needed_bytes / holdfast_memory_max_bytes > 0.6
@@ -241,14 +241,14 @@ groups:
         annotations:
           summary: A node's memory is filling up, and new holds will soon be rejected
           description: '{{ $labels.instance }} needs {{ $value | humanizePercentage }} of its limit.'
-          runbook_url: '{{ $externalLabels.runbook }}#memory-fills-up'
+          runbook_url: '{{ $externalLabels.runbook }}/Sale.md#memory-fills-up'
       - alert: HoldfastMemoryFull
         expr: holdfast_memory_full == 1
         labels: {severity: page}
         annotations:
           summary: New holds are rejected because a node is low on memory
           description: '{{ $labels.instance }} reports `memory_full`.'
-          runbook_url: '{{ $externalLabels.runbook }}#memory-fills-up'
+          runbook_url: '{{ $externalLabels.runbook }}/Sale.md#memory-fills-up'
       # Three quarters of ended_holds_bytes_max.
       - alert: HoldfastEndedHoldsGrow
         expr: holdfast_ended_holds_bytes > 3e9
@@ -257,7 +257,7 @@ groups:
         annotations:
           summary: Ended holds fill a node's memory, and new holds will soon be rejected
           description: 'They take {{ $value | humanize1024 }}B in {{ $labels.instance }}.'
-          runbook_url: '{{ $externalLabels.runbook }}#ended-holds-fill-the-memory'
+          runbook_url: '{{ $externalLabels.runbook }}/Sale.md#ended-holds-fill-the-memory'
 
   - name: holdfast-payments
     rules:
@@ -272,7 +272,7 @@ groups:
         annotations:
           summary: The payment program doesn't respond, so nobody can pay
           description: '{{ $labels.instance }} has had no response for 30 seconds.'
-          runbook_url: '{{ $externalLabels.runbook }}#provider-unreachable'
+          runbook_url: '{{ $externalLabels.runbook }}/Payments.md#provider-unreachable'
       # A provider that is down declines nothing, so payments stay open.
       - alert: HoldfastNobodyPays
         expr: |
@@ -287,7 +287,7 @@ groups:
           description: >-
             All {{ printf "%.0f" $value }} attempts of the last five minutes are still open or have
             failed.
-          runbook_url: '{{ $externalLabels.runbook }}#provider-unreachable'
+          runbook_url: '{{ $externalLabels.runbook }}/Payments.md#provider-unreachable'
       # Each node counts all payments, so the share is right for their sum too.
       - alert: HoldfastPaymentsFail
         expr: |
@@ -300,7 +300,7 @@ groups:
         annotations:
           summary: Fewer than 90% of payments succeed
           description: '{{ $value | humanizePercentage }} succeeded in the last five minutes.'
-          runbook_url: '{{ $externalLabels.runbook }}#some-payments-fail'
+          runbook_url: '{{ $externalLabels.runbook }}/Payments.md#some-payments-fail'
       - alert: HoldfastCommitsFail
         expr: |
           sum by (job) (rate(holdfast_commits_total{outcome=~"declined|unavailable|unknown"}[5m]))
@@ -313,7 +313,7 @@ groups:
           description: >-
             {{ $value | humanizePercentage }} of commits failed in the last five minutes. Check the
             provider's status page too.
-          runbook_url: '{{ $externalLabels.runbook }}#some-payments-fail'
+          runbook_url: '{{ $externalLabels.runbook }}/Payments.md#some-payments-fail'
       - alert: HoldfastCommitsPending
         expr: |
           sum by (job) (rate(holdfast_commits_total{outcome="pending"}[5m]))
@@ -325,7 +325,7 @@ groups:
           description: >-
             {{ $value | humanizePercentage }} of commits are answered before the payment is
             complete.
-          runbook_url: '{{ $externalLabels.runbook }}#some-payments-fail'
+          runbook_url: '{{ $externalLabels.runbook }}/Payments.md#some-payments-fail'
       - alert: HoldfastRefundsDue
         expr: holdfast_refunds_due > 0
         for: 10m
@@ -333,21 +333,21 @@ groups:
         annotations:
           summary: Refunds are waiting for the payment provider
           description: '{{ $labels.instance }} reports {{ $value }} refunds.'
-          runbook_url: '{{ $externalLabels.runbook }}#refunds-due'
+          runbook_url: '{{ $externalLabels.runbook }}/Payments.md#refunds-due'
       - alert: HoldfastPaymentsOverdue
         expr: holdfast_payments_overdue > 0
         labels: {severity: ticket}
         annotations:
           summary: Seats are kept for payments that a seller has left open too long
           description: '{{ $labels.instance }} reports {{ $value }} such payments.'
-          runbook_url: '{{ $externalLabels.runbook }}#payments-overdue'
+          runbook_url: '{{ $externalLabels.runbook }}/Payments.md#payments-overdue'
       - alert: HoldfastWebhooksUnmatched
         expr: increase(holdfast_webhooks_unmatched_total[10m]) > 0
         labels: {severity: ticket}
         annotations:
           summary: The payment provider reports payments that the cluster doesn't know
           description: '{{ $labels.instance }} has saved these reports.'
-          runbook_url: '{{ $externalLabels.runbook }}#unmatched-webhooks'
+          runbook_url: '{{ $externalLabels.runbook }}/Payments.md#unmatched-webhooks'
 
   - name: holdfast-storage
     rules:
@@ -358,7 +358,7 @@ groups:
         annotations:
           summary: A node's disk is filling up
           description: '{{ $labels.instance }} has only {{ $value | humanize1024 }}B left.'
-          runbook_url: '{{ $externalLabels.runbook }}#a-disk-that-fills-up'
+          runbook_url: '{{ $externalLabels.runbook }}/Storage.md#a-disk-that-fills-up'
       - alert: HoldfastDiskRefusesWrites
         expr: increase(holdfast_disk_refusals_total[5m]) > 0
         for: 1m
@@ -366,7 +366,7 @@ groups:
         annotations:
           summary: A node can't write to its disk
           description: '{{ $labels.instance }} keeps trying to write this file: {{ $labels.file }}.'
-          runbook_url: '{{ $externalLabels.runbook }}#a-disk-that-refuses-writes'
+          runbook_url: '{{ $externalLabels.runbook }}/Storage.md#a-disk-that-refuses-writes'
       - alert: HoldfastDiskSlow
         expr: histogram_quantile(0.99, rate(holdfast_wal_fsync_duration_seconds_bucket[5m])) > 0.1
         for: 5m
@@ -375,7 +375,7 @@ groups:
           summary: A node's disk is slow
           description: >-
             1% of syncs on {{ $labels.instance }} take {{ $value | humanizeDuration }} or longer.
-          runbook_url: '{{ $externalLabels.runbook }}#a-disk-that-hangs'
+          runbook_url: '{{ $externalLabels.runbook }}/Storage.md#a-disk-that-hangs'
       - alert: HoldfastApplyLags
         expr: holdfast_raft_commit_index - holdfast_raft_applied_index > 10000
         for: 1m
@@ -383,7 +383,7 @@ groups:
         annotations:
           summary: A node is falling behind the cluster
           description: '{{ $labels.instance }} has yet to apply {{ $value }} log entries.'
-          runbook_url: '{{ $externalLabels.runbook }}#write-behind-backlog'
+          runbook_url: '{{ $externalLabels.runbook }}/Storage.md#write-behind-backlog'
       # Half of write_behind_depth_max.
       - alert: HoldfastRowsQueue
         expr: holdfast_queue_depth{queue="write_behind"} > 200000
@@ -392,7 +392,7 @@ groups:
         annotations:
           summary: A node writes to its SQLite files too slowly
           description: '{{ $value }} rows are waiting in {{ $labels.instance }}.'
-          runbook_url: '{{ $externalLabels.runbook }}#write-behind-backlog'
+          runbook_url: '{{ $externalLabels.runbook }}/Storage.md#write-behind-backlog'
       - alert: HoldfastFileHeld
         expr: max by (job, instance) (holdfast_sqlite_wal_held) == 1
         for: 5m
@@ -402,7 +402,7 @@ groups:
           description: >-
             The file grows until that process ends. Look for it on the machine of
             {{ $labels.instance }}.
-          runbook_url: '{{ $externalLabels.runbook }}#a-reader-that-holds-a-file'
+          runbook_url: '{{ $externalLabels.runbook }}/Storage.md#a-reader-that-holds-a-file'
       # Only for clusters with nightly backups.
       - alert: HoldfastNoBackup
         expr: |
@@ -412,4 +412,4 @@ groups:
         annotations:
           summary: Nobody has taken a backup since yesterday
           description: 'No node of {{ $labels.job }} has sent one in the last 26 hours.'
-          runbook_url: '{{ $externalLabels.runbook }}#backups'
+          runbook_url: '{{ $externalLabels.runbook }}/Backups.md#backups'

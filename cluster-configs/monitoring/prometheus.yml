@@ -4,8 +4,8 @@ global:
   scrape_interval: 10s
   evaluation_interval: 10s
   external_labels:
-    # Where people who are alerted read on: each alert's `runbook_url` begins with it.
-    runbook: https://git.example.net/holdfast/blob/main/cluster-configs/RUNBOOK.md
+    # The runbook's folder: each alert's `runbook_url` begins with it.
+    runbook: https://git.example.net/holdfast/blob/main/Sources/Documentation/Operations/Runbook
 
 rule_files:
   - holdfast-alerts.yml

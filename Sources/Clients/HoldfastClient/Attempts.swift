@@ -1,6 +1,6 @@
 import Foundation
 
-/// Says whom to ask next about one request, and when: the rules of Sources/Core/API/README.md, "Any
+/// Says whom to ask next about one request, and when: the API reference's rules in "Any
 /// node may be asked". It has no clock and no connection.
 struct Attempts {
     /// What came back.

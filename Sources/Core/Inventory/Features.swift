@@ -1,8 +1,8 @@
 package import Primitives
 
 // Where features take part in a sale: their commands, and the moments of an event's life at which
-// the kernel calls them. Each list has a line for each feature concerned. Sources/README.md names
-// the other lists.
+// the kernel calls them. Each list has a line for each feature concerned. The manual's
+// Extending.md names the other lists.
 
 package enum FeatureCommand: Hashable, Sendable {
     case allotments(SetAllotment)

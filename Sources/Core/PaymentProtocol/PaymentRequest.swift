@@ -1,8 +1,8 @@
 package import HTTPProtocol
 package import Primitives
 
-/// A node's request to the program that talks to its payment provider. The `README.md` beside this
-/// file describes the calls for authors of such programs.
+/// A node's request to the program that talks to its payment provider. `PaymentProtocol.md` in the
+/// manual describes the calls for authors of such programs.
 ///
 /// On the wire, `attempt_id` is our id of a payment and `payment_id` is the provider's. Here, the
 /// provider's id is called a reference.

@@ -2,7 +2,7 @@
 ///
 /// The standard library's `precondition` drops its message in optimised builds, where operators
 /// need it most. This function keeps it. If a message begins with an invariant's number,
-/// `Sources/INVARIANTS.md` explains it. Each part of the program has its own range of numbers:
+/// `Invariants.md` explains it. Each part of the program has its own range of numbers:
 ///
 /// 01 to 19: `Raft`. 20 to 29: the log (`Storage`). 30 to 39: `NodeCore`. 40 to 49: `Inventory` and
 /// `Wire`. 50 to 59: HTTP and connections to peers. 60 to 69: payments. 70 to 79: `NodeRuntime` and

@@ -74,7 +74,7 @@ extension ClusterCommand {
         guard !empty.isEmpty else { return "" }
         return "without data: node \(empty.joined(separator: ", node ")). They wait for a leader, "
             + "which the others must elect. If they don't form a majority, change nothing and "
-            + "see \"No leader\" in cluster-configs/RUNBOOK.md\n"
+            + "see \"No leader\" in Sources/Documentation/Operations/Runbook/Cluster.md\n"
     }
 }
 

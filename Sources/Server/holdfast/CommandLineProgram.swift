@@ -49,7 +49,7 @@ enum CommandLineProgram {
               130  stopped immediately by a second SIGINT
               132  (133 on ARM) broken invariant: the program stopped because it reached an
                    impossible state. Standard error has "Fatal error: " with the invariant's number,
-                   which Sources/INVARIANTS.md explains, and a backtrace. To omit the backtrace, set
+                   which the manual explains, and a backtrace. To omit the backtrace, set
                    SWIFT_BACKTRACE=enable=no
 
             """

@@ -17,7 +17,7 @@ enum VenueCommand {
           list               list all venues, each with the number of its listed events
 
         FILE is a table of seats (CSV), a pretix seating plan (JSON), or the body of POST /venues;
-        `-` reads standard input. Sources/Core/API/SeatingPlans/README.md describes these formats.
+        `-` reads standard input. For the formats, see SeatingPlans.md in the manual.
 
         OPTIONS
           --name NAME        the venue's name; by default the plan's, or the file's

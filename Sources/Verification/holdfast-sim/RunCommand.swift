@@ -22,7 +22,7 @@ struct RunCommand {
                           120 s and no faults, instead of what the seed draws
           --files         use real SQLite files instead of a model
           --column        print a line for each Raft transition of a node (one seed only)
-          --trace-json    the same as JSON; for the fields, see chaos/README.md
+          --trace-json    the same as JSON; for the fields, see Simulation.md in the manual
           --mutant NAME   plant this bug (only in builds with -D MUTANTS)
           --commit HASH   version of the program to print with a failure
 

@@ -393,7 +393,27 @@ static const unsigned char page_96[] = {
 };
 
 static const unsigned char page_97[] = {
-#embed "../operator/runbook.txt"
+#embed "../../Documentation/Operations/Runbook/Backups.md"
+,
+#embed "../../Documentation/Operations/Runbook/Cluster.md"
+,
+#embed "../../Documentation/Operations/Runbook/Inspection.md"
+,
+#embed "../../Documentation/Operations/Runbook/Maintenance.md"
+,
+#embed "../../Documentation/Operations/Runbook/Monitoring.md"
+,
+#embed "../../Documentation/Operations/Runbook/Payments.md"
+,
+#embed "../../Documentation/Operations/Runbook/README.md"
+,
+#embed "../../Documentation/Operations/Runbook/Restore.md"
+,
+#embed "../../Documentation/Operations/Runbook/Sale.md"
+,
+#embed "../../Documentation/Operations/Runbook/Storage.md"
+,
+#embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
 static const unsigned char page_98[] = {

@@ -1,4 +1,4 @@
-// Calls of the HTTP API, from a page of any node. Sources/Core/API/README.md describes them.
+// Calls of the HTTP API, from a page of any node. The manual's API reference describes them.
 // Each node makes nodes.js itself: the addresses of all.
 import { nodes } from "./nodes.js";
 

@@ -1,4 +1,4 @@
-// Starts the operator's page. It uses the public API alone: Sources/Core/API/README.md.
+// Starts the operator's page. It uses the public API alone.
 
 import { showDay } from "./day.js";
 import { armDrill, showDrill } from "./drill.js";

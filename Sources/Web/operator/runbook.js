@@ -1,4 +1,4 @@
-// Shows a section of the runbook, cluster-configs/RUNBOOK.md, which the nodes serve, too.
+// Shows a section of the runbook, whose pages the nodes serve as one text.
 
 import { askOnce } from "./ask.js";
 import { byID, make } from "./dom.js";
@@ -10,7 +10,7 @@ const anchorOf = (title) => title.toLowerCase().replace(/[^\w\- ]/g, "").replace
 
 /** Links to other sections open them here. Links to other pages become plain text. */
 function inline(text) {
-  const own = text.replace(/\[([^\]]*)\]\((?!#)[^)]*\)/g, "$1");
+  const own = text.replace(/\]\(\w+\.md#/g, "](#").replace(/\[([^\]]*)\]\((?!#)[^)]*\)/g, "$1");
   return own.split(/(\[[^\]]*\]\(#[^)]*\)|`[^`]+`|\*\*[^*]+\*\*)/).map((part) => {
     if (part.startsWith("`")) return make("code", {}, part.slice(1, -1));
     if (part.startsWith("**")) return make("strong", {}, ...inline(part.slice(2, -2)));
@@ -44,7 +44,7 @@ load();
 /** @param title of a section, or how it begins, or its anchor */
 export async function showRunbook(title) {
   await load();
-  const sections = runbook?.split(/\n##+ /) ?? [];
+  const sections = runbook?.split(/^#+ /m) ?? [];
   const text = sections.find((section) => anchorOf(titleOf(section)).startsWith(anchorOf(title)))
     ?? `${title}\n${words.noAnswerYet}`;
   byID("runbook-title").textContent = titleOf(text);

@@ -1,4 +1,4 @@
-// What the API answers, as far as this page reads it. Sources/Core/API/README.md explains it.
+// What the API answers, as far as this page reads it. The manual's API reference explains it.
 
 /**
  * @typedef {Record<string, number>} Prices by section or row, in the currency's minor unit

@@ -1,4 +1,4 @@
-# As production, with two sets of edges and payment programs. ../README.md says how to change over.
+# As production, with two sets of edges and payment programs. See Kubernetes.md in the manual.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: holdfast

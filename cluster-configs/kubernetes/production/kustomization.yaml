@@ -1,4 +1,4 @@
-# Three nodes on machines of their own, cards by Stripe, TLS. ../README.md says what to set.
+# Three nodes on machines of their own, cards by Stripe, TLS. See Kubernetes.md in the manual.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: holdfast

@@ -59,9 +59,9 @@ extension APIDescription {
     }
 
     private static let about = """
-        Holdfast sells seats. Sources/Core/API/README.md explains every call and code, and how to \
-        retry. Any write may be redirected to the leader with 307, and any request that can't be \
-        read is rejected with 400, 408, 413, 414, 417, 431, 501 or 505.
+        Holdfast sells seats. Sources/Documentation/Reference/API explains every call and code, \
+        and how to retry. Any write may be redirected to the leader with 307, and any request that \
+        can't be read is rejected with 400, 408, 413, 414, 417, 431, 501 or 505.
         """
 
     /// Each path with its methods, in the table's order.

@@ -1,6 +1,6 @@
 import Primitives
 
-/// One page of a certificate's public text. The feature's README.md describes the lines.
+/// One page of a certificate's public text. The manual's Certificates.md describes the lines.
 package struct CertificatePage: Sendable {
     package var lines: [UInt8]
     /// The place among the event's orders where the next page begins. Nil at the end.

@@ -1,7 +1,7 @@
 package import Primitives
 
 // A move is an exchange for seats of another event. The two events may be in different shards, so
-// it takes several commands. The feature's README.md describes the steps.
+// it takes several commands. Sources/Core/README.md describes the steps.
 
 /// The id of something that may be in another shard. The log stores other ids without their shard.
 package struct RemoteID<Kind: ResourceKind>: Hashable, Sendable, FieldValue {

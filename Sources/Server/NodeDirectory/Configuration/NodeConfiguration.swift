@@ -10,7 +10,7 @@ package import Telemetry
 package import Wire
 package import Storage
 
-/// What a node is told by its configuration file, checked. `cluster-configs/README.md` explains
+/// What a node is told by its configuration file, checked. The manual's `Settings.md` explains
 /// every key; a setting that may be left out has its default where it is kept, here or in the
 /// configuration of a part of the node.
 package struct NodeConfiguration: Equatable, Sendable {

@@ -131,7 +131,7 @@ struct NewCluster {
         }
         return """
             // Node \(node.id), written by `holdfast new-cluster`. For all other settings, see
-            // /usr/share/holdfast/cluster-configs/README.md.
+            // /usr/share/holdfast/Sources/Documentation/Reference/Settings.md.
             {
                 "cluster_id": "\(id)",
                 "node_id": \(node.id),

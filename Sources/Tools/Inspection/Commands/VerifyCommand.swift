@@ -66,7 +66,7 @@ enum VerifyCommand {
         guard verification.isSound, let digest = verification.digest else {
             return "\(directory) is FLAWED. If you start this node, it sets a damaged log or shard "
                 + "aside and gets the other members' state; with a damaged identity it can't "
-                + "start. See cluster-configs/RUNBOOK.md"
+                + "start. See Sources/Documentation/Operations/Runbook/Inspection.md"
         }
         return "\(directory) is sound: state_digest \(Hex.encode(digest.value)) at entry "
             + "\(digest.index.rawValue)"

@@ -113,7 +113,7 @@ spec:
     apiVersion: apps/v1
     kind: Deployment
     name: holdfast-edge
-  # It follows a crowd too slowly for a sale's first minute: ../../README.md
+  # It follows a crowd too slowly for a sale's first minute: see Kubernetes.md in the manual
   minReplicas: 2
   maxReplicas: 24
   metrics:
