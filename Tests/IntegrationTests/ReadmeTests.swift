@@ -46,7 +46,8 @@ extension ClusterTests {
 
         /// Each `print` line has its expected output in a trailing comment.
         @Test func guideProgramPrintsWhatItPromises() throws {
-            let program = try blocks("python", of: "Sources/Core/API/GUIDE.md").joined()
+            let guide = "Sources/Documentation/Guides/FirstSale.md"
+            let program = try blocks("python", of: guide).joined()
             let result = try type("cluster up\npython3 - <<'END'\n\(program)END\n")
             #expect(result.exitCode == 0, "\(result.output)\(result.errors)")
             let promised = program.split(separator: "\n").filter { $0.hasPrefix("print(") }
