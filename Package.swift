@@ -87,7 +87,7 @@ let tests: [Target] = [
     test("SeatStore", "Storage RandomSales", without: ["Golden"]),
     test("SystemIO", "SystemIO"),
     test("Telemetry", "Telemetry"),
-    test("HTTPConnections", "HTTPConnections"),
+    test("HTTPConnections", "TestSupport"),
     test("Configuration", "NodeDirectory"),
     test("NodeDirectory", "NodeDirectory Simulation"),
     test("NodeRuntime", "NodeRuntime"),

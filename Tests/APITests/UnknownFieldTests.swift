@@ -120,8 +120,8 @@ private let strict = ["handling=strict"]
         guard case .submit(.write(.hold(let hold))) = try OpenCall.hold.decode(more).1 else {
             throw UnreadableResponse()
         }
-        #expect(hold.wishes?.annotations == Annotations(reference: "r"))
-        #expect(hold.wishes?.tickets == [:])
+        #expect(hold.options?.annotations == Annotations(reference: "r"))
+        #expect(hold.options?.tickets == [:])
     }
 
     @Test func changeWithOnlyAnInvalidValueIsRefusedForThatValue() throws {

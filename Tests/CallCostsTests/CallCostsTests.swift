@@ -6,7 +6,7 @@ import Testing
 /// No call may occupy the node's thread for long, because others would wait and a leader would be
 /// deposed. Times depend on the machine, so each call is compared with a hold.
 @Test func noCallTakesTheThreadForLong() throws {
-    // `scripts/bench-calls` asks for the figures, in a state as large as the limits allow.
+    // `scripts/bench calls` asks for the figures, in a state as large as the limits allow.
     guard ProcessInfo.processInfo.environment["HOLDFAST_CALLS"] == nil else {
         return print(try CostTable(.largest).text + costsPerByte())
     }

@@ -1,3 +1,4 @@
+@testable import Inspection
 @testable import NodeDirectory
 import Primitives
 import SystemIO

@@ -1,6 +1,6 @@
 import Testing
 
-/// Scenarios with their expected traces, in `Scripts`. `README.md` beside this file explains their
+/// Scenarios with their expected traces, in `Scripts`. `GoldenScripts.md` explains their
 /// language. `HOLDFAST_REWRITE_GOLDEN=1 scripts/test --filter GoldenTests` writes the current
 /// output into the files. Read the diff before you commit it.
 @Suite struct GoldenTests {

@@ -23,7 +23,7 @@ private final class Script: Sendable {
         HoldfastClient(
             nodes: ["http://a:1", "http://b:2/"].compactMap { URL(string: $0) }, key: "k-1",
             timeLimit: timeLimit, strict: strict,
-            time: PassingTime(
+            time: ClientClock(
                 now: { self.now.withLock { $0 } },
                 wait: { pause in self.now.withLock { $0 += pause } })
         ) { request in

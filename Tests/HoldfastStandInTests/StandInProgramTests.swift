@@ -58,7 +58,7 @@ struct StandInProgramTests {
             [], ["paypal"], ["stripe"], ["stripe", "--dir"], ["stripe", "--colour", "red"],
             ["stripe"] + flags + ["--dir", "x"], ["stripe"] + flags + ["--misbehave", "often"],
             ["razorpay"] + flags + ["--calls-per-second", "50"],
-            ["stripe"] + flags + ["--webhook-url", "https://127.0.0.1/"], ["sign", "paypal"],
+            ["stripe"] + flags + ["--webhook-url", "ftp://127.0.0.1/"], ["sign", "paypal"],
         ] {
             #expect(try StandInProcess.run(arguments).exitCode == 2, "\(arguments)")
         }

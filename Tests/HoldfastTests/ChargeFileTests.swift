@@ -1,7 +1,8 @@
+import CommandSupport
 import TestSupport
 import Testing
 
-@testable import holdfast
+@testable import Organizer
 
 /// Reading a provider's list of charges.
 struct ChargeFileTests {

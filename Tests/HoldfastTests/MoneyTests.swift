@@ -1,6 +1,7 @@
+import CommandSupport
 import Testing
 
-@testable import holdfast
+@testable import Organizer
 
 /// Amounts and times as people write them.
 struct MoneyTests {

@@ -1,4 +1,5 @@
 import API
+import CommandSupport
 import NodeDirectory
 import Primitives
 import SystemIO
@@ -10,7 +11,7 @@ import Testing
 /// Nodes must accept the files that `holdfast new-cluster` writes.
 struct NewClusterTests {
     private func cluster(_ words: [String]) throws -> NewCluster {
-        try NewCluster(CommandWords(words, NewClusterCommand.syntax))
+        try NewCluster(ParsedArguments(words, NewClusterCommand.syntax))
     }
 
     private func nodes(of words: [String]) throws -> [NodeConfiguration] {

@@ -4,7 +4,7 @@ import SystemIO
 import TestSupport
 import Testing
 
-@testable import holdfast
+@testable import Organizer
 
 /// The advice that `holdfast order compare` derives from a provider's charges.
 struct OrderComparisonTests {
@@ -78,7 +78,7 @@ struct OrderComparisonTests {
         ]
         return try shell.run { () -> [String] in
             do {
-                let arguments = try CommandWords(words, OrderComparison.verb.syntax)
+                let arguments = try ParsedArguments(words, OrderComparison.verb.syntax)
                 return try OrderComparison.findings(in: try ChargeFile(file), arguments)
                     .map(\.advice)
             } catch {

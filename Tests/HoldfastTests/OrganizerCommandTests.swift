@@ -3,7 +3,7 @@ import HTTPConnections
 import TestSupport
 import Testing
 
-@testable import holdfast
+@testable import Organizer
 
 /// The requests that the organizer's commands send to the nodes.
 struct OrganizerCommandTests {

@@ -3,7 +3,7 @@ import Inventory
 import Primitives
 import Testing
 
-@testable import NodeDirectory
+@testable import Inspection
 
 @Suite struct ItemTests {
     private let hold = Item("hold").with("hold_id", "hold_1").with("user_id", "ann \"the\" buyer")

@@ -4,7 +4,7 @@ import Raft
 import Testing
 import Wire
 
-@testable import NodeDirectory
+@testable import Inspection
 
 /// A log and its rows, for the history of seat A-1. Each begins with the same event in shard 0.
 private struct Story {
@@ -82,7 +82,7 @@ private struct Story {
                     HoldSeats(
                         event: event, hold: hold, user: user, key: key,
                         seats: numbers.map { SeatIndex($0 - 1) }, ttlSeconds: nil,
-                        wishes: exchange.map { HoldWishes(exchange: $0) }))))
+                        options: exchange.map { HoldOptions(exchange: $0) }))))
         return hold
     }
 

@@ -56,7 +56,7 @@ extension ClusterTests {
             #expect(KeptRequests.releases == KeptRelease.all.map(\.name))
         }
 
-        @Test(.enabled(if: released != nil, "scripts/keep-release asks for it"))
+        @Test(.enabled(if: released != nil, "scripts/parts/keep-release asks for it"))
         func keepReleaseRequests() throws {
             let program = try #require(Self.environment["HOLDFAST_RELEASED_PROGRAM"])
             // The first release doesn't know this setting.
@@ -68,7 +68,7 @@ extension ClusterTests {
             try ShopProgram(in: cluster).kept.write(of: try #require(Self.released))
         }
 
-        @Test(.enabled(if: released != nil, "scripts/keep-release asks for it"))
+        @Test(.enabled(if: released != nil, "scripts/parts/keep-release asks for it"))
         func keepReleaseFiles() throws {
             let release = KeptRelease(name: try #require(Self.released))
             guard !release.exists else { return }

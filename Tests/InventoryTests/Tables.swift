@@ -17,7 +17,7 @@ struct Tables {
         var appliedIndex = LogIndex.zero
         var clock = WallTime.zero
         var digest: UInt64 = 0
-        var checksum = FileChecksum.ofNothing
+        var checksum = FileChecksum.ofEmptyShard
         var events: [UInt32: EventRow] = [:]
         var seats: [SeatKey: SeatImage] = [:]
         var holds: [UInt64: HoldRow] = [:]

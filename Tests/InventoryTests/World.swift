@@ -384,7 +384,7 @@ extension Refusal {
         case .saleClosed(let status): "closed \(status)"
         case .eventInvalid(let fault): "event \(fault)"
         case .tooFewSeats(let available): "too few, \(available) free"
-        case .wishRefused(let fault): "wish \(fault)"
+        case .optionRefused(let fault): "wish \(fault)"
         case .fareInvalid(let fault): "fare \(fault)"
         case .refundTooHigh(let max): "refund above \(max)"
         }

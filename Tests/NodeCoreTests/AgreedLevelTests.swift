@@ -8,12 +8,12 @@ import Testing
 /// The agreed feature level is permanent. No member may forget it in a restart.
 @Suite struct AgreedLevelTests {
     private static func pick(_ sale: NodeSale, _ number: Int) -> WriteOperation {
-        var wishes = NewWishes()
-        wishes.pick = SeatPick(quantity: 1)
+        var options = NewHoldOptions()
+        options.pick = SeatPick(quantity: 1)
         return .hold(
             NewHold(
                 event: sale.event, user: "u", key: "\(number)", seats: [], ttlSeconds: nil,
-                wishes: wishes, holdBits: NodeSale.bits(number)))
+                options: options, holdBits: NodeSale.bits(number)))
     }
 
     private static func restartWithoutTheThird(_ cluster: inout NodeCluster) {

@@ -98,7 +98,7 @@ extension Refusal {
         case .feature(let refusal): refusal.word
         case .eventInvalid(let fault): "event \(fault)"
         case .tooFewSeats: "too few seats"
-        case .wishRefused(let fault): "wish \(fault)"
+        case .optionRefused(let fault): "wish \(fault)"
         }
     }
 }

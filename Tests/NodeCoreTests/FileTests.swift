@@ -55,7 +55,7 @@ import Testing
         let flush = cluster.submit(.administer(.flush), to: leader)
         cluster.run(for: Milliseconds(300))
         #expect(cluster.replies[flush] == nil)
-        cluster.syncByItself(leader)
+        cluster.syncAutomatically(leader)
         cluster.run(for: Milliseconds(300))
         #expect(cluster.replies[flush]?.answer.word == "done")
     }

@@ -94,7 +94,7 @@ import Testing
         for id in others { cluster[id].logSyncing = .manual }
         let hold = sale.hold([0], key: "k", number: 1)
         #expect(cluster.answer(to: .write(hold), at: leader).word == "unknown outcome")
-        for id in others { cluster.syncByItself(id) }
+        for id in others { cluster.syncAutomatically(id) }
         cluster.run(for: .seconds(2))
         #expect(cluster.answer(to: hold).word == "held again")
     }
@@ -264,7 +264,7 @@ import Testing
         #expect(cluster.leader != old)
         #expect(cluster[old].events.contains { if case .logStalled = $0 { true } else { false } })
         #expect(cluster.answer(to: sale.hold([1], key: "b", number: 2)).word == "held")
-        cluster.syncByItself(old)
+        cluster.syncAutomatically(old)
         cluster.run(for: .seconds(1))
         #expect(cluster[old].events.contains(.logRecovered))
         #expect(cluster.core(old).raft.eligibility == .full)

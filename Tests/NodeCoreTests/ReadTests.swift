@@ -57,7 +57,7 @@ import Testing
         cluster.run(for: Milliseconds(200))
         #expect(!cluster.core(new).raft.hasCommittedInTerm)
         #expect(cluster.replies[read] == nil)
-        for id in cluster.ids { cluster.syncByItself(id) }
+        for id in cluster.ids { cluster.syncAutomatically(id) }
         cluster.run(for: Milliseconds(200))
         #expect(cluster.replies[read]?.answer.word == "held")
     }

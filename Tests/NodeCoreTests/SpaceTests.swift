@@ -180,7 +180,7 @@ import Testing
         #expect(cluster.leader == id)
         #expect(cluster.replies[late]?.answer.word == "unknown outcome")
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held again")
-        cluster.syncByItself(id)
+        cluster.syncAutomatically(id)
         cluster.handle(.freeSpace(bytes: .max), at: id)
         #expect(cluster.answer(to: sale.hold([1], key: "l", number: 2)).word == "held again")
     }

@@ -32,11 +32,11 @@ import Wire
         var configuration = try configuration(in: "\(folder)/data")
         configuration.file = "\(folder)/node.json"
         let directory = DataDirectory(of: configuration)
-        directory.noteBeginning()
+        directory.recordFounding()
         #expect(!directory.hasClusterBegun)
-        try Data().write(to: URL(filePath: directory.beginningRecord))
+        try Data().write(to: URL(filePath: directory.foundingRecordPath))
         #expect(!directory.hasClusterBegun)
-        directory.noteBeginning()
+        directory.recordFounding()
         #expect(directory.hasClusterBegun)
     }
 

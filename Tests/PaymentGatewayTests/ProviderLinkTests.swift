@@ -1,6 +1,5 @@
 import HTTPProtocol
 import HTTPConnections
-import PaymentPrograms
 import PaymentProviders
 import Primitives
 import SystemIO
@@ -9,30 +8,17 @@ import Testing
 
 @testable import PaymentGateway
 
-/// Both links to a provider. Foundation's is tested without TLS, except for TLS's own features.
 struct ProviderLinkTests {
-    enum Kind: CaseIterable {
-        case plain
-        case secure
-    }
-
     private let loop: EventLoop
 
     init() throws { loop = try makeLoop() }
 
-    private func link(_ kind: Kind, to base: String) throws -> any ProviderLink {
-        switch kind {
-        case .plain:
-            PlainLink(
-                loop: loop, base: base, url: try #require(ServerURL(base)), callsMax: 4,
-                timeout: .seconds(3_600))
-        case .secure:
-            SecureLink(base: base, callsMax: 4, timeout: .seconds(3_600), wakeup: loop.wakeup)
-        }
+    private func link(to base: String) -> ProviderLink {
+        ProviderLink(loop: loop, base: base, callsMax: 4, timeout: .seconds(3_600))
     }
 
     private func answer(
-        to request: WebRequest, by link: any ProviderLink
+        to request: WebRequest, by link: ProviderLink
     ) throws -> ProviderAnswer {
         link.send(request, as: 7)
         var answers: [ProviderAnswer] = []
@@ -45,10 +31,9 @@ struct ProviderLinkTests {
         return answers[0]
     }
 
-    @Test(arguments: Kind.allCases)
-    func aCallGetsItsAnswer(_ kind: Kind) throws {
+    @Test func aCallGetsItsAnswer() throws {
         let server = try StubServer(loop: loop) { _ in .json(.paymentRequired, "{}") }
-        let link = try link(kind, to: "http://\(server.address)/base")
+        let link = link(to: "http://\(server.address)/base")
         let request = WebRequest(
             "POST", "/v1/x?a=%5B1%5D", headers: ["Authorization": "Bearer 1"],
             body: Array("a=1".utf8))
@@ -67,29 +52,26 @@ struct ProviderLinkTests {
     }
 
     /// A list of a hundred Stripe payments takes a few hundred KiB.
-    @Test(arguments: Kind.allCases)
-    func aLongListIsRead(_ kind: Kind) throws {
+    @Test func aLongListIsRead() throws {
         let list = String(repeating: "x", count: 500_000)
         let server = try StubServer(loop: loop) { _ in .json(.ok, list) }
-        let link = try link(kind, to: "http://\(server.address)")
+        let link = link(to: "http://\(server.address)")
         let response = try answer(to: WebRequest("GET", "/"), by: link).response
         #expect(response?.body.count == 500_000)
     }
 
     /// The target of a redirect must not get our key.
-    @Test(arguments: Kind.allCases)
-    func aRedirectIsReturnedNotFollowed(_ kind: Kind) throws {
+    @Test func aRedirectIsReturnedNotFollowed() throws {
         let other = try StubServer(loop: loop) { _ in .json(.ok, "{}") }
         let server = try StubServer(loop: loop) { _ in .redirect("http://\(other.address)/") }
-        let link = try link(kind, to: "http://\(server.address)")
+        let link = link(to: "http://\(server.address)")
         #expect(try answer(to: WebRequest("GET", "/"), by: link).response?.status == 307)
         #expect(other.requests.isEmpty)
     }
 
-    @Test(arguments: Kind.allCases)
-    func anAuthenticationChallengeIsReturnedAsIs(_ kind: Kind) throws {
+    @Test func anAuthenticationChallengeIsReturnedAsIs() throws {
         let server = try StubServer(loop: loop) { _ in .challenge("{}") }
-        let link = try link(kind, to: "http://\(server.address)")
+        let link = link(to: "http://\(server.address)")
         for count in 1...10 {
             let response = try answer(to: WebRequest("GET", "/"), by: link).response
             #expect(response?.status == 401 && response?.body == Array("{}".utf8))
@@ -97,12 +79,11 @@ struct ProviderLinkTests {
         }
     }
 
-    @Test(arguments: Kind.allCases)
-    func aRefusedConnectionGivesNoResponse(_ kind: Kind) throws {
+    @Test func aRefusedConnectionGivesNoResponse() throws {
         let address: SocketAddress
         do { address = try ListeningSocket(at: .loopback).address }
         let found = try answer(
-            to: WebRequest("GET", "/"), by: try link(kind, to: "http://\(address)"))
+            to: WebRequest("GET", "/"), by: link(to: "http://\(address)"))
         #expect(found.response == nil)
         #expect(!found.failure.isEmpty)
     }
@@ -110,7 +91,7 @@ struct ProviderLinkTests {
     /// A server without TLS stands in for any server that can't prove its identity.
     @Test func anUnverifiedServerGetsNoRequest() throws {
         let server = try StubServer(loop: loop) { _ in .json(.ok, "{}") }
-        let link = try link(.secure, to: "https://\(server.address)")
+        let link = link(to: "https://\(server.address)")
         #expect(try answer(to: WebRequest("GET", "/"), by: link).response == nil)
         #expect(server.requests.isEmpty)
     }

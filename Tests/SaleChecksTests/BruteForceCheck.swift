@@ -102,7 +102,7 @@ struct BruteForceCheck {
             next.since = time
             guard canHaveSeats(hold, next) else { return false }
         }
-        if step.actsAsItAnswers {
+        if step.takesEffectAtAnswer {
             guard let claim = step.claim, next.fulfils(claim), showsSeatsAsTheyAre(step) else {
                 return false
             }

@@ -33,7 +33,7 @@ private struct AuditedShard {
         let delta = ShardDelta(
             shard: ShardAuditTests.shard, appliedIndex: LogIndex(1), clock: WallTime(clock),
             digest: 0, checksum: 0, changes: changes)
-        var words = EntryWords()
+        var words = EntryFacts()
         words.observed = observed
         words.asked = Set(changes.holds.map(\.id))
         return Set(audit.take(delta, words).map(\.rule))

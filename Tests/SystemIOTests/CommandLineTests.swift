@@ -10,7 +10,7 @@ struct CommandLineTests {
     /// The parsed arguments, in one line.
     private static func read(_ line: [String]) -> String {
         do throws(UsageError) {
-            let words = try CommandWords(line, syntax)
+            let words = try ParsedArguments(line, syntax)
             var parts = words.words
             if let name = words.value("--name") { parts.append("name=\(name)") }
             if let count = try words.integer("--count", in: 1...9) {
@@ -57,10 +57,10 @@ struct CommandLineTests {
 
     @Test func anExtraArgumentIsNamed() {
         #expect(throws: UsageError("x: unknown argument")) {
-            try CommandWords(["--json", "x"], CommandSyntax(flags: ["--json"]))
+            try ParsedArguments(["--json", "x"], CommandSyntax(flags: ["--json"]))
         }
         #expect(throws: UsageError("expected FILE")) {
-            try CommandWords(["f", "x"], CommandSyntax(words: ["FILE"]))
+            try ParsedArguments(["f", "x"], CommandSyntax(words: ["FILE"]))
         }
     }
 

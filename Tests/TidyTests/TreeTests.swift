@@ -104,7 +104,10 @@ private let impureWords = [
         let embedded = list.lines.flatMap {
             $0.matches(of: /#embed "\.\.\/(.+)"/).map { String($0.1) }
         }
-        let pages = Tree.webPages.map { String($0.dropFirst("Sources/Web/".count)) }
+        let runbook = Tree.pages.map(\.path).filter { $0.contains("/Runbook/") }
+        let pages =
+            Tree.webPages.map { String($0.dropFirst("Sources/Web/".count)) }
+            + runbook.map { ".." + $0.dropFirst("Sources".count) }
         #expect(pages.count > 20 && Set(embedded) == Set(pages), "run embed-pages")
     }
 

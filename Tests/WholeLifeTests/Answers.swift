@@ -23,7 +23,7 @@ extension Refusal {
 extension Command {
     /// Whether it leaves the choice of seats to the inventory.
     var isChoice: Bool {
-        if case .shard(_, .hold(let hold)) = unsigned { hold.wishes?.pick != nil } else { false }
+        if case .shard(_, .hold(let hold)) = unsigned { hold.options?.pick != nil } else { false }
     }
 }
 
@@ -78,11 +78,11 @@ extension Sale {
     func lie(in refusal: Refusal, to command: Command) -> String? {
         switch (refusal, command) {
         case (.feature(.waitingRoom(.admissionRequired)), .shard(_, .hold(let hold))):
-            if hold.wishes?.exchange != nil { return "an exchange needs no turn" }
-            return hold.wishes?.allotment != nil ? "a presale needs no turn" : nil
+            if hold.options?.exchange != nil { return "an exchange needs no turn" }
+            return hold.options?.allotment != nil ? "a presale needs no turn" : nil
         case (.limitExceeded(.seatsPerUser(let max)), .shard(_, .hold(let hold))):
-            let count = hold.wishes?.pick.map { Int($0.quantity) } ?? hold.seats.count
-            let back = hold.wishes?.exchange?.seats.count ?? 0
+            let count = hold.options?.pick.map { Int($0.quantity) } ?? hold.seats.count
+            let back = hold.options?.exchange?.seats.count ?? 0
             return lie(in: max, of: hold.user, count - back, at: hold.event)
         case (.limitExceeded(.seatsPerUser(let max)), .shard(_, .amendHold(let change))):
             guard let hold = inventory.hold(change.hold, at: now) else { return nil }

@@ -15,16 +15,16 @@ extension Attempt {
 
     static let detailedHolds = [
         current("annotated, at a seller's price") { show, sale in
-            var wishes = HoldWishes()
-            wishes.annotations = person
-            wishes.fares = [FareChoice(seat: spare(1)[0], amount: 70)]
+            var options = HoldOptions()
+            options.annotations = person
+            options.fares = [FareChoice(seat: spare(1)[0], amount: 70)]
             let bits = sale.bits()
             return [
                 .hold(
                     HoldSeats(
                         event: show.event, hold: HoldID(shard: Sale.shard, bits: bits),
                         user: "guest", key: "\(bits)", seats: spare(2), ttlSeconds: nil,
-                        ticketBits: show.tickets["guest"], wishes: wishes))
+                        ticketBits: show.tickets["guest"], options: options))
             ]
         }
     ]

@@ -6,14 +6,14 @@ extension Attempt {
     /// A hold by a buyer who is admitted, if there is a waiting room.
     private static func hold(
         _ show: Show, _ sale: inout Sale, _ seats: [SeatIndex], user: String = "guest",
-        amounts: [Int64]? = nil, wishes: HoldWishes? = nil
+        amounts: [Int64]? = nil, options: HoldOptions? = nil
     ) -> ShardCommand {
         let bits = sale.bits()
         return .hold(
             HoldSeats(
                 event: show.event, hold: HoldID(shard: Sale.shard, bits: bits), user: user,
                 key: "\(bits)", seats: seats, ttlSeconds: nil, amounts: amounts,
-                ticketBits: show.tickets[user], wishes: wishes))
+                ticketBits: show.tickets[user], options: options))
     }
 
     static let holds = [
@@ -24,14 +24,14 @@ extension Attempt {
         Attempt("too many seats") { [hold($0, &$1, spare(4))] },
         Attempt("at a seller's prices") { [hold($0, &$1, spare(2), amounts: [100, 200])] },
         Attempt("chosen seats") {
-            [hold($0, &$1, [], wishes: HoldWishes(pick: SeatPick(quantity: 2)))]
+            [hold($0, &$1, [], options: HoldOptions(pick: SeatPick(quantity: 2)))]
         },
         Attempt("chosen seats of a seller") {
-            [hold($0, &$1, [], amounts: [], wishes: HoldWishes(pick: SeatPick(quantity: 2)))]
+            [hold($0, &$1, [], amounts: [], options: HoldOptions(pick: SeatPick(quantity: 2)))]
         },
         Attempt("kept seats") {
             let key = AllotmentKey(name: Show.allotment, code: Show.code)
-            return [hold($0, &$1, Role.kept.seats([2]), wishes: HoldWishes(allotment: key))]
+            return [hold($0, &$1, Role.kept.seats([2]), options: HoldOptions(allotment: key))]
         },
     ]
 
@@ -44,7 +44,7 @@ extension Attempt {
                     order: order.id, seats: Array(order.seats.prefix(count)))
                 return hold(
                     show, &sale, spare(1, from: place), user: order.user,
-                    wishes: HoldWishes(exchange: exchange))
+                    options: HoldOptions(exchange: exchange))
             }
         }
     }

@@ -70,7 +70,7 @@ extension Sale {
                 HoldSeats(
                     event: show.event, hold: hold, user: order.user, key: "exchange",
                     seats: Attempt.spare(1), ttlSeconds: nil, amounts: [50],
-                    wishes: HoldWishes(exchange: exchange))))
+                    options: HoldOptions(exchange: exchange))))
         apply(
             .beginPayment(
                 BeginPayment(

@@ -56,7 +56,7 @@ extension Sale {
         case .kept:
             allot(role.seats([0, 1, 2, 3]), of: show)
             let key = AllotmentKey(name: Show.allotment, code: Show.code)
-            hold(role, &show, wishes: HoldWishes(allotment: key))
+            hold(role, &show, options: HoldOptions(allotment: key))
         case .released:
             let hold = hold(role, &show)
             apply(.releaseHold(hold))
@@ -80,14 +80,14 @@ extension Sale {
     @discardableResult
     private mutating func hold(
         _ role: Role, _ show: inout Show, _ places: [UInt32] = [0, 1], ttl: UInt32? = nil,
-        amounts: [Int64]? = nil, wishes: HoldWishes? = nil
+        amounts: [Int64]? = nil, options: HoldOptions? = nil
     ) -> HoldID {
         let hold = HoldID(shard: Self.shard, bits: bits())
         let command = ShardCommand.hold(
             HoldSeats(
                 event: show.event, hold: hold, user: role.user, key: "\(places)",
                 seats: role.seats(places), ttlSeconds: ttl, amounts: amounts,
-                ticketBits: show.tickets[role.user], wishes: wishes))
+                ticketBits: show.tickets[role.user], options: options))
         apply(command)
         show.requests.append((role, command))
         return hold
@@ -176,7 +176,8 @@ extension Sale {
         guard let order = order(role, &show) else { return }
         let isDown = [.movedDown, .movingDown].contains(role)
         let exchange = SeatExchange(order: order, seats: role.seats(isDown ? [0, 1] : [0]))
-        let hold = hold(role, &show, isDown ? [2] : [2, 3], wishes: HoldWishes(exchange: exchange))
+        let hold = hold(
+            role, &show, isDown ? [2] : [2, 3], options: HoldOptions(exchange: exchange))
         switch role {
         case .moved, .movedDown, .movingByCard, .movingLate:
             guard let payment = pay(role, &show, hold: hold, key: "move"), role != .movingByCard

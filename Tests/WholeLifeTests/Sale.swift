@@ -23,7 +23,7 @@ struct Sale {
     /// - Parameter stream: sales with other numbers draw other ids.
     init(level: FeatureLevel, stream: UInt32 = 0) {
         self.level = level
-        audit = SaleAudit(inventory, tellsKnownFaults: true)
+        audit = SaleAudit(inventory, reportsKnownFaults: true)
         lastBits = UInt64(stream) << 32
     }
 

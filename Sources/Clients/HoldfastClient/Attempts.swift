@@ -1,7 +1,7 @@
 import Foundation
 
 /// Decides which node to try next for one request, and when, by the rules of
-/// Sources/Core/API/README.md, "Any node may be asked". It has no clock and no connection.
+/// the API reference, "Any node may be asked". It has no clock and no connection.
 struct Attempts {
     /// The result of an attempt.
     enum Outcome: Hashable {

@@ -64,22 +64,22 @@ extension HoldfastClient {
         let end = time.now() + timeLimit
         var attempts = Attempts(nodes: nodes)
         var node = attempts.first
-        var mayBeDone = false
+        var mayHaveTakenEffect = false
         while true {
             let answer = try await transport(
                 try call.request(to: node, key: key, isStrict: isStrict))
             var outcome = answer?.outcome ?? .unknown
             // "Not now" says nothing about an earlier attempt, so it can't be the final answer.
-            if mayBeDone, let answer, answer.asksToWait {
+            if mayHaveTakenEffect, let answer, answer.asksToWait {
                 outcome = .unavailable(retryAfter: answer.retryAfter)
             }
-            if outcome == .unknown { mayBeDone = true }
+            if outcome == .unknown { mayHaveTakenEffect = true }
             guard let step = attempts.next(after: outcome) else {
                 guard let answer else { throw NoAnswer() }
                 return try answer.content
             }
             guard time.now() + step.pause < end else {
-                guard let answer, !mayBeDone else { throw NoAnswer() }
+                guard let answer, !mayHaveTakenEffect else { throw NoAnswer() }
                 return try answer.content
             }
             try await time.wait(step.pause)

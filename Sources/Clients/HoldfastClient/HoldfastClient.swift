@@ -16,7 +16,7 @@ public struct HoldfastClient: Sendable {
     let key: String?
     let timeLimit: Duration
     let isStrict: Bool
-    let time: PassingTime
+    let time: ClientClock
     let transport: Transport
 
     /// - Parameters:
@@ -37,7 +37,7 @@ public struct HoldfastClient: Sendable {
 
     init(
         nodes: [URL], key: String?, timeLimit: Duration, strict: Bool = false,
-        time: PassingTime = .system, transport: @escaping Transport
+        time: ClientClock = .system, transport: @escaping Transport
     ) {
         self.nodes = nodes
         self.key = key

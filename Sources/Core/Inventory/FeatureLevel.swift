@@ -48,9 +48,9 @@ extension FeatureLevel {
     /// Whether a refund's id is derived from what is refunded, whatever its command says.
     var derivesRefundIDs: Bool { self >= .wholeLives }
     /// Whether an order remembers when it lost seats, and who had it before.
-    var keepsOrdersPast: Bool { self >= .wholeLives }
+    var retainsOrderHistory: Bool { self >= .wholeLives }
     /// Whether everything that the feed mentions stays as long as the feed does.
-    var keepsWhatIsTold: Bool { self >= .wholeLives }
+    var retainsFeedReferences: Bool { self >= .wholeLives }
     /// Whether turns only run while seats can be taken, and all seats that need a turn are refused
     /// without one.
     var keepsTurns: Bool { self >= .wholeLives }

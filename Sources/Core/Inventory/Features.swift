@@ -206,7 +206,7 @@ extension EventShard {
 
     /// The organizer is about to change the event.
     mutating func prepareChange(ofEvent index: Int, at now: WallTime, _ level: FeatureLevel) {
-        windTurns(ofEvent: index, at: now, level)
+        advanceTurnClock(ofEvent: index, at: now, level)
         reviewWishes(ofEvent: index)
     }
 
@@ -221,13 +221,13 @@ extension EventShard {
     /// The seat has become free for the public.
     @inline(__always)
     mutating func noteFree(_ seat: SeatIndex, ofEvent index: Int) {
-        if !wishes.lists.isEmpty { noteWishedFor(seat, ofEvent: index) }
+        if !wishes.lists.isEmpty { noteFreeForWishes(seat, ofEvent: index) }
     }
 
     /// The entry's last command has been applied, and the clock is at its stamp.
     @inline(__always)
     mutating func finishEntry() {
-        if !wishes.stirred.isEmpty { finishSearches() }
+        if !wishes.dirtyLists.isEmpty { finishSearches() }
     }
 
     /// Whether the sale's time has come, but something else has to happen before the public buys.
@@ -259,7 +259,7 @@ extension EventShard {
 
     /// The order belongs to another user than its buyer. Also called when the order is loaded.
     mutating func noteHandover(of order: OrderRow) {
-        noteGiver(of: order)
+        noteHandedOverOrder(of: order)
     }
 
     /// When work is due that no command asks for.

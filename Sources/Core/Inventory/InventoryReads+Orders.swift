@@ -81,7 +81,7 @@ extension EventShard {
             .map { view(ofHold: $0, at: now) }
     }
 
-    private static let ordersLookedAtMax = 10_000
+    private static let ordersScannedMax = 10_000
 
     /// See `Inventory.orders`.
     fileprivate func orders(
@@ -92,7 +92,7 @@ extension EventShard {
         var found: [OrderMoney] = []
         var next = min(skipped, numbers.count)
         // If a status is rare, a single read must not go through a whole stadium's orders.
-        let end = min(numbers.count, next + max(limit, Self.ordersLookedAtMax))
+        let end = min(numbers.count, next + max(limit, Self.ordersScannedMax))
         // A row for a seat costs as much as ten seats that are only named.
         var partsLeft = hasSeats ? Inventory.partsShownMax / 10 : Inventory.partsShownMax
         var pass = search?.pass(overEvent: event, in: self)

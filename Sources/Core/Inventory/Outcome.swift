@@ -58,7 +58,7 @@ package enum Refusal: Error, Hashable, Sendable {
     case eventInvalid(EventFault)
     /// Only this many seats could be chosen in the requested way.
     case tooFewSeats(available: Int)
-    case wishRefused(WishFault)
+    case optionRefused(HoldOptionFault)
     case fareInvalid(FareFault)
     /// At most this much can be refunded for the seats, in minor units.
     case refundTooHigh(max: Int64)

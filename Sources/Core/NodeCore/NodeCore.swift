@@ -297,7 +297,7 @@ extension NodeCore {
         guard halted == nil else { return }
         if !buggify.takes(.proposeLater) { propose() }
         emitRaftEffects(&effects)
-        if buggify.takes(.takeRowsEarly) { writeBehind.takeSoon() }
+        if buggify.takes(.takeRowsEarly) { writeBehind.scheduleImmediately() }
         writeBehind.take(from: &inventory, appliedIndex: appliedIndex, at: now.monotonic)
         if let index = writeBehind.handOver(durableIndex: raft.durableIndex, &effects) {
             effects.snapshot = raft.term(at: index).map { LogPosition(term: $0, index: index) }

@@ -10,10 +10,12 @@ extension String {
     package var lineForTerminal: String { harmless { _ in false } }
 
     private func harmless(_ isKept: (Unicode.Scalar) -> Bool) -> String {
-        guard unicodeScalars.contains(where: { $0.isObeyed && !isKept($0) }) else { return self }
+        guard unicodeScalars.contains(where: { $0.isTerminalControl && !isKept($0) }) else {
+            return self
+        }
         return String(
             String.UnicodeScalarView(
-                unicodeScalars.map { $0.isObeyed && !isKept($0) ? "?" : $0 }))
+                unicodeScalars.map { $0.isTerminalControl && !isKept($0) ? "?" : $0 }))
     }
 }
 
@@ -25,7 +27,7 @@ extension [UInt8] {
         var text: [UInt8] = []
         text.reserveCapacity(count)
         for scalar in String(decoding: self, as: UTF8.self).unicodeScalars {
-            if scalar.value >= 0x7F, scalar.isObeyed {
+            if scalar.value >= 0x7F, scalar.isTerminalControl {
                 text += "\\u\(Hex.encode(UInt16(scalar.value)))".utf8
             } else {
                 text += UTF8.encode(scalar) ?? UTF8.encodedReplacementCharacter
@@ -38,7 +40,7 @@ extension [UInt8] {
 extension Unicode.Scalar {
     /// Whether a terminal acts on the character instead of showing it. Control characters begin
     /// commands, and direction marks move other characters.
-    fileprivate var isObeyed: Bool {
+    fileprivate var isTerminalControl: Bool {
         switch value {
         case ..<0x20, 0x7F...0x9F, 0x61C, 0x200E, 0x200F, 0x2028...0x202E, 0x2066...0x2069: true
         default: false

@@ -51,7 +51,7 @@ enum Column: CaseIterable {
     }
 
     /// Names that may also mean something else.
-    private var lesserNames: String {
+    private var ambiguousNames: String {
         switch self {
         case .section: "category level tier kategorie ebene rang categorie categoria kategoria"
         case .seat: "number numbers no nummer nummern nr numero numer cislo"
@@ -79,7 +79,7 @@ enum Column: CaseIterable {
             {
                 all[name] = (column, .other)
             }
-            for name in column.lesserNames.split(separator: " ") {
+            for name in column.ambiguousNames.split(separator: " ") {
                 all[String(name)] = (column, .lesser)
             }
             for name in column.names { all["\(name)"] = (column, .usual) }

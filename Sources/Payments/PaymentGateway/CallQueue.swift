@@ -73,21 +73,21 @@ struct CallQueue<Element> {
 
     /// When `next` will return a call. Nil if only refunds are queued, behind other refunds.
     var opensAt: MonotonicTime? {
-        lines.indices.filter(mayGoOn).map(opensAt(line:)).min().map { max($0, pace.opensAt) }
+        lines.indices.filter(mayProceed).map(opensAt(line:)).min().map { max($0, pace.opensAt) }
     }
 
     private func opensAt(line: Int) -> MonotonicTime {
         paces[lines[line].operation.rawValue].opensAt
     }
 
-    private func mayGoOn(line: Int) -> Bool {
+    private func mayProceed(line: Int) -> Bool {
         !lines[line].waiting.isEmpty
             && !(lines[line].isOfRefunds && refundsUnderWay >= limits.refundCallsMax)
     }
 
     /// Among equally urgent operations, picks the one whose pace has been open for longest.
     private func firstOpen(at now: MonotonicTime) -> Int? {
-        lines.indices.filter { mayGoOn(line: $0) && opensAt(line: $0) <= now }.min { a, b in
+        lines.indices.filter { mayProceed(line: $0) && opensAt(line: $0) <= now }.min { a, b in
             (lines[a].urgency, opensAt(line: a)) < (lines[b].urgency, opensAt(line: b))
         }
     }

@@ -30,7 +30,7 @@ final class ConversationRunner {
     private let link: ProviderLink
     private let limits: CallLimits
     private let metrics: GatewayMetrics
-    private let complaints: Complaints
+    private let errorLog: ThrottledErrorLog
     private var queue: CallQueue<UInt64>
     private var running: [UInt64: Running] = [:]
     private var lastID: UInt64 = 0
@@ -40,13 +40,13 @@ final class ConversationRunner {
 
     init(
         loop: EventLoop, adapter: any ProviderAdapter, url: String, limits: CallLimits,
-        metrics: GatewayMetrics, complaints: Complaints, seed: UInt64
+        metrics: GatewayMetrics, errorLog: ThrottledErrorLog, seed: UInt64
     ) {
         self.loop = loop
         self.adapter = adapter
         self.limits = limits
         self.metrics = metrics
-        self.complaints = complaints
+        self.errorLog = errorLog
         link = ProviderLink(
             loop: loop, base: url, callsMax: limits.connectionsMax, timeout: limits.timeout)
         queue = CallQueue(limits)
@@ -104,7 +104,7 @@ final class ConversationRunner {
     func takeAnswers() {
         for answer in link.takeAnswers() {
             connections -= 1
-            if answer.response == nil { complaints.noteSilence(answer.failure, at: loop.now) }
+            if answer.response == nil { errorLog.noteSilence(answer.failure, at: loop.now) }
             take(answer.response, for: answer.call)
         }
         makeCalls()
@@ -128,7 +128,7 @@ final class ConversationRunner {
             case .end(let finding):
                 running[id] = nil
                 if let rejection = conversation.rejection {
-                    complaints.note(rejection, at: loop.now)
+                    errorLog.note(rejection, at: loop.now)
                 }
                 completion(finding)
             case .call(let call):

@@ -8,8 +8,8 @@ struct GatewayMetrics {
     let refusedConversations: Counter
     let waitingCalls: Gauge
     let callsUnderWay: Gauge
-    let notices: Labeled<NoticeEnd, Counter>
-    let webhooks: Labeled<WebhookEnd, Counter>
+    let notices: Labeled<NoticeOutcome, Counter>
+    let webhooks: Labeled<WebhookOutcome, Counter>
     private let calls: [Counter]
     private let durations: Histogram
     private let registry: MetricsRegistry
@@ -37,9 +37,10 @@ struct GatewayMetrics {
             "provider_refused_requests_total",
             "Requests rejected because too many calls were waiting.")
         notices = registry.counters(
-            "provider_notices_total", "Notices sent to the nodes.", by: NoticeEnd.self)
+            "provider_notices_total", "Notices sent to the nodes.", by: NoticeOutcome.self)
         webhooks = registry.counters(
-            "provider_webhooks_total", "Webhooks received from the provider.", by: WebhookEnd.self)
+            "provider_webhooks_total", "Webhooks received from the provider.",
+            by: WebhookOutcome.self)
         self.registry = registry
     }
 
@@ -86,7 +87,7 @@ private enum CallOutcome: Int, MetricLabel {
 }
 
 /// The result of sending a notice.
-enum NoticeEnd: Int, MetricLabel {
+enum NoticeOutcome: Int, MetricLabel {
     case taken
     /// No node accepted it, so nodes will find out by polling.
     case untaken
@@ -95,7 +96,7 @@ enum NoticeEnd: Int, MetricLabel {
 }
 
 /// The result of handling a provider's webhook.
-enum WebhookEnd: Int, MetricLabel {
+enum WebhookOutcome: Int, MetricLabel {
     case told
     case irrelevant
     case forged

@@ -41,7 +41,7 @@ package final class PaymentGateway {
     let metrics = GatewayMetrics()
     private let notices: PaymentNotifier
     private let logger: Logger
-    private let complaints: Complaints
+    private let errorLog: ThrottledErrorLog
     private var server: HTTPServer<PaymentGateway>?
     private var reviewer: Reviewer?
     /// By our id.
@@ -75,11 +75,11 @@ package final class PaymentGateway {
         adapter = configuration.adapter
         providerURL = configuration.providerURL
         form = providerURL == adapter.url ? adapter.form(from: nil) : nil
-        complaints = Complaints(logger: logger)
+        errorLog = ThrottledErrorLog(logger: logger)
         var random = SecureRandom()
         runner = ConversationRunner(
             loop: loop, adapter: configuration.adapter, url: configuration.providerURL,
-            limits: configuration.limits, metrics: metrics, complaints: complaints,
+            limits: configuration.limits, metrics: metrics, errorLog: errorLog,
             seed: UInt64(truncatingIfNeeded: random.nextUInt128()))
         // One round is enough, because the provider retries for days, and nodes poll.
         var limits = WebhookLimits()
@@ -98,7 +98,7 @@ package final class PaymentGateway {
 
     package var address: SocketAddress? { server?.address }
     /// Whether all connections have closed. Use it after `stop`.
-    package var isDeserted: Bool { server?.connectionCount == 0 }
+    package var hasNoConnections: Bool { server?.connectionCount == 0 }
 
     /// Runs one turn of the loop, and handles its results.
     package func turn() { turn(waitingAtMost: .seconds(1)) }
@@ -110,7 +110,7 @@ package final class PaymentGateway {
     }
 
     /// Stops accepting connections, and closes the open ones after their answers. Keep turning
-    /// until `isDeserted`. There is no need to wait for calls to the provider.
+    /// until `hasNoConnections`. There is no need to wait for calls to the provider.
     package func stop() {
         reviewer = nil
         server?.drain()
@@ -278,7 +278,7 @@ package final class PaymentGateway {
         switch finding {
         case .payment(let payment): recent.note(payment, at: loop.now)
         case .refund, .dispute: break
-        case .problem(let problem): complaints.note(problem, at: loop.now)
+        case .problem(let problem): errorLog.note(problem, at: loop.now)
         }
     }
 
@@ -327,7 +327,7 @@ package final class PaymentGateway {
             let reply = Reply(loop, timeout: Self.webhookTimeout) { [weak self] in
                 self?.end(.postponed, place)
             }
-            let finish = { [weak self] (end: WebhookEnd) in
+            let finish = { [weak self] (end: WebhookOutcome) in
                 if reply.end() { self?.end(end, place) }
             }
             runner.begin(conversation) { [weak self] finding in
@@ -342,7 +342,7 @@ package final class PaymentGateway {
         }
     }
 
-    private func end(_ end: WebhookEnd, _ place: ResponsePlace) {
+    private func end(_ end: WebhookOutcome, _ place: ResponsePlace) {
         metrics.webhooks[end].add()
         switch end {
         case .told, .irrelevant: respond(.json { $0.field("received", true) }, at: place)

@@ -11,7 +11,7 @@ extension ProviderPayment {
     /// How long to cache the provider's status of an open payment. Webhooks report its end, so
     /// lookups become rare. A payment that takes days costs a few hundred.
     /// - Parameter age: how long the payment has had this status.
-    func restSpan(age: Milliseconds) -> Milliseconds {
+    func cacheDuration(age: Milliseconds) -> Milliseconds {
         switch status {
         case .processing: Milliseconds(age.rawValue / 20)
         // Buyers who have acted don't want to wait.

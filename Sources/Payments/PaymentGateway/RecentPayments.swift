@@ -35,7 +35,7 @@ struct RecentPayments {
     func resting(_ reference: String, at now: MonotonicTime) -> ProviderPayment? {
         guard let entry = entry(reference) else { return nil }
         let age = entry.seenAt.milliseconds(since: entry.since)
-        let isResting = now < entry.seenAt + entry.payment.restSpan(age: age)
+        let isResting = now < entry.seenAt + entry.payment.cacheDuration(age: age)
         return isResting ? entry.payment : nil
     }
 

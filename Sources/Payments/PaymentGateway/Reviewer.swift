@@ -23,7 +23,7 @@ final class Reviewer {
 
     private static let firstPause = Milliseconds.seconds(5)
     private static let pauseMin = Milliseconds.seconds(60)
-    private static let toldMax = 50_000
+    private static let notifiedMax = 50_000
     /// Counts pages with news, of a hundred items each. The rest follow a minute later.
     private static let pagesMax = 20
 
@@ -111,7 +111,7 @@ final class Reviewer {
     }
 
     private func remember(_ id: String) {
-        if told.count >= Self.toldMax {
+        if told.count >= Self.notifiedMax {
             toldBefore = told
             told = []
         }

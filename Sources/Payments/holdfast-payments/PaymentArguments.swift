@@ -47,7 +47,7 @@ struct PaymentArguments {
 
     init(_ kind: Kind, _ arguments: [String]) throws(UsageError) {
         self.kind = kind
-        let words = try CommandWords(
+        let words = try ParsedArguments(
             arguments,
             CommandSyntax(
                 options: kind == .stripe ? Self.options.union(Self.stripeOptions) : Self.options,
@@ -61,7 +61,7 @@ struct PaymentArguments {
         keyFile = try words.needed("--key-file")
         webhookSecretFile = try words.needed("--webhook-secret-file")
         providerURL = try Self.url("--provider-url", words, else: kind.providerURL)
-            .withoutLastSlashes
+            .withoutTrailingSlashes
         returnURL = try Self.url("--return-url", words, else: firstNode)
         callsPerSecond = try words.integer("--calls-per-second", in: CallLimits.range)
         callsAtOnce = try words.integer("--calls-at-once", in: CallLimits.range)
@@ -91,7 +91,7 @@ struct PaymentArguments {
     }
 
     private static func url(
-        _ flag: String, _ words: CommandWords, else other: String
+        _ flag: String, _ words: ParsedArguments, else other: String
     ) throws(UsageError) -> String {
         guard let text = words.value(flag) else { return other }
         guard HTTPURL(text) != nil else {

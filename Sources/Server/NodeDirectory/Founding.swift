@@ -8,22 +8,22 @@ import Wire
 extension DataDirectory {
     /// Exists once the configured cluster has begun with this node, and stops `init` from founding
     /// it again.
-    package var beginningRecord: String { "\(configuration.file).began" }
+    package var foundingRecordPath: String { "\(configuration.file).began" }
 
     /// Whether this machine has a record that the cluster with this id has begun.
     var hasClusterBegun: Bool {
-        guard FileSystem.exists(beginningRecord) else { return false }
-        guard let bytes = try? readFile(beginningRecord) else { return true }
+        guard FileSystem.exists(foundingRecordPath) else { return false }
+        guard let bytes = try? readFile(foundingRecordPath) else { return true }
         return String(decoding: bytes, as: UTF8.self).contains(configuration.clusterID.hex)
     }
 
     /// Records that the cluster has begun, if this user may write the file. A service may write
     /// only the file that its package created, so the command that runs at each of its starts never
     /// founds a cluster anyway.
-    package func noteBeginning() {
+    package func recordFounding() {
         guard !hasClusterBegun else { return }
         var disk = PosixDisk()
-        let name = beginningRecord.split(separator: "/").last.map(String.init) ?? ""
+        let name = foundingRecordPath.split(separator: "/").last.map(String.init) ?? ""
         let text = """
             The cluster \(configuration.clusterID.hex) has begun.
             This file tells `holdfast init` not to found the cluster again, even if data_dir is
@@ -31,10 +31,10 @@ extension DataDirectory {
 
             """
         do throws(DiskError) {
-            try disk.writeFile(name, in: Self.parent(of: beginningRecord), Array(text.utf8))
+            try disk.writeFile(name, in: Self.parent(of: foundingRecordPath), Array(text.utf8))
         } catch {
             // A truncated record names no cluster, so it is written again.
-            guard let file = try? disk.open(beginningRecord, mode: .existing) else { return }
+            guard let file = try? disk.open(foundingRecordPath, mode: .existing) else { return }
             defer { disk.close(file) }
             try? disk.write(file, at: 0, Array(text.utf8))
             try? disk.sync(file)
@@ -46,24 +46,24 @@ extension DataDirectory {
     private var newClusterMark: String { "\(path)/\(DirectoryLayout.newClusterName)" }
 
     /// Whether this node, which waits for a cluster, has been told to found one.
-    package var isToldToFound: Bool { FileSystem.exists(newClusterMark) }
+    package var isFoundingRequested: Bool { FileSystem.exists(newClusterMark) }
 
     /// Refuses to found a cluster that has begun before.
     func requireNewCluster() throws(StartError) {
         guard hasClusterBegun else { return }
         throw configuration.unusable(
             "cluster_id", configuration.clusterID.hex,
-            "this cluster already exists (\(beginningRecord)). If the disk of data_dir isn't "
+            "this cluster already exists (\(foundingRecordPath)). If the disk of data_dir isn't "
                 + "mounted, mount it. If its data is lost, run `holdfast init --join`. A new "
                 + "cluster needs a new cluster_id")
     }
 
     /// Founds a cluster if the node was told to while it waited. If a cluster has added the node
     /// meanwhile, that takes precedence.
-    func foundClusterIfTold(
+    func foundClusterIfRequested(
         _ waiting: RecoveredNode<PosixDisk>
     ) throws(StartError) -> RecoveredNode<PosixDisk> {
-        guard isToldToFound else { return waiting }
+        guard isFoundingRequested else { return waiting }
         var node = waiting
         var disk = PosixDisk()
         if node.identity.bootstrap == .none, node.isEmpty {

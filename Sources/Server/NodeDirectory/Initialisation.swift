@@ -122,7 +122,7 @@ extension DataDirectory {
         } catch {
             throw unusable("\(error)")
         }
-        if hasIdentity { throw holdsNode }
+        if hasIdentity { throw alreadyHasNodeError }
         if hasData {
             throw unusable(
                 "holds data but no identity file. If you don't need the data, delete `wal` and "
@@ -131,7 +131,9 @@ extension DataDirectory {
     }
 
     /// The error for a directory that already has a node.
-    var holdsNode: StartError { unusable("already holds a node, and data is never overwritten") }
+    var alreadyHasNodeError: StartError {
+        unusable("already holds a node, and data is never overwritten")
+    }
 
     /// Creates the files first, and the identity last.
     func make(_ identity: DirectoryIdentity, _ disk: inout some Disk) throws(StartError) {

@@ -30,8 +30,8 @@ final class BackupDownload {
     private static let bytesPerSecondMin = 65_536
 
     /// - Parameter arguments: the arguments of `holdfast backup`.
-    init(_ arguments: CommandWords) throws {
-        url = arguments.words[0].withoutLastSlashes
+    init(_ arguments: ParsedArguments) throws {
+        url = arguments.words[0].withoutTrailingSlashes
         guard HTTPURL(url) != nil else {
             throw CommandFailure.misused("\(url) is not a node's URL such as http://host:port")
         }

@@ -42,11 +42,13 @@ enum ClusterCommand {
             ])
     }
 
-    private static func changes(_ arguments: CommandWords) throws(CommandFailure) -> MemberChanges {
+    private static func changes(_ arguments: ParsedArguments) throws(CommandFailure)
+        -> MemberChanges
+    {
         MemberChanges(try ClusterClient(keyFile: arguments.keyFile), arguments.url)
     }
 
-    private static func status(_ arguments: CommandWords) throws -> Int32 {
+    private static func status(_ arguments: ParsedArguments) throws -> Int32 {
         let client = try ClusterClient(keyFile: arguments.keyFile)
         let status = try client.clusterStatus(at: arguments.url)
         switch arguments.form {

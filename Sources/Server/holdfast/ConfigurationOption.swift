@@ -8,7 +8,7 @@ extension CommandSyntax {
     }
 }
 
-extension CommandWords {
+extension ParsedArguments {
     var configuration: NodeConfiguration {
         get throws { try NodeConfiguration(file: try needed("--config")) }
     }

@@ -36,7 +36,8 @@ enum InitCommand {
             let configuration = try arguments.configuration
             let directory = DataDirectory(of: configuration)
             let result = try directory.initialise(
-                as: joins || isCommandOfUnit() ? .joiner : founds ? .newCluster : .bootstrapNode)
+                as: joins || isSystemdUnitCommand()
+                    ? .joiner : founds ? .newCluster : .bootstrapNode)
             writeToStandardOutput(
                 summary(of: result, "node \(configuration.nodeID)", directory) + "\n")
             return ExitCode.success
@@ -51,7 +52,7 @@ enum InitCommand {
         case .made: "initialised \(node) in \(folder)"
         case .madeToReturn:
             "initialised \(node) in \(folder). It will get its data from the other members, "
-                + "because its cluster already exists (\(directory.beginningRecord)). If a disk "
+                + "because its cluster already exists (\(directory.foundingRecordPath)). If a disk "
                 + "should be mounted there, mount it before you start the node"
         case .wasTold:
             "\(node) in \(folder) will create the cluster once all members are set up and running"

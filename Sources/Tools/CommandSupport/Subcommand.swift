@@ -9,13 +9,13 @@ package struct Subcommand {
         package var name: String?
         package var syntax: CommandSyntax
         /// Returns the exit code.
-        package var run: (CommandWords) throws -> Int32
+        package var run: (ParsedArguments) throws -> Int32
 
         /// A verb that asks a cluster.
         package init(
             _ name: String, _ words: [String] = [], options: Set<String> = [],
             repeatable: Set<String> = [], flags: Set<String> = [],
-            _ run: @escaping (CommandWords) throws -> Void
+            _ run: @escaping (ParsedArguments) throws -> Void
         ) {
             self.name = name
             syntax = CommandSyntax(
@@ -30,7 +30,7 @@ package struct Subcommand {
 
         package init(
             _ name: String?, _ syntax: CommandSyntax,
-            _ run: @escaping (CommandWords) throws -> Int32
+            _ run: @escaping (ParsedArguments) throws -> Int32
         ) {
             self.name = name
             self.syntax = syntax
@@ -72,7 +72,7 @@ package struct Subcommand {
     /// A command without verbs.
     package init(
         _ name: String, _ summary: String, help: String, _ syntax: CommandSyntax,
-        _ run: @escaping (CommandWords) throws -> Int32
+        _ run: @escaping (ParsedArguments) throws -> Int32
     ) {
         self.init(name, summary, help: help, verbs: [Verb(nil, syntax, run)])
     }
@@ -87,7 +87,7 @@ package struct Subcommand {
         }
         do {
             let (verb, rest) = try verb(of: arguments)
-            return try verb.run(try CommandWords(rest, verb.syntax))
+            return try verb.run(try ParsedArguments(rest, verb.syntax))
         } catch {
             return report(error)
         }
@@ -118,7 +118,7 @@ package struct Subcommand {
 }
 
 /// The options that several commands have.
-extension CommandWords {
+extension ParsedArguments {
     package enum Form {
         case text
         case json
@@ -127,5 +127,5 @@ extension CommandWords {
     package var form: Form { has("--json") ? .json : .text }
     package var keyFile: String? { value("--key-file") }
     /// The URL of a node, without a slash at its end.
-    package var url: String { (value("--url") ?? "http://127.0.0.1:8101").withoutLastSlashes }
+    package var url: String { (value("--url") ?? "http://127.0.0.1:8101").withoutTrailingSlashes }
 }

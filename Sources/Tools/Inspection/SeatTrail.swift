@@ -75,7 +75,7 @@ struct SeatTrail {
             // Picked seats appear only in the hold's row.
             guard hold.event == claims.event,
                 hold.seats.contains(claims.seat)
-                    || hold.wishes?.pick != nil && wasChosen(for: hold.hold)
+                    || hold.options?.pick != nil && wasChosen(for: hold.hold)
             else { return false }
             holds.insert(hold.hold)
             return true

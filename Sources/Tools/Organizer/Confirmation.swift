@@ -2,7 +2,7 @@ import CommandSupport
 import SystemIO
 
 /// Asks for confirmation of something that can't be undone. Throws unless the answer is yes.
-func confirm(_ question: String, _ arguments: CommandWords) throws(CommandFailure) {
+func confirm(_ question: String, _ arguments: ParsedArguments) throws(CommandFailure) {
     guard !arguments.has("--yes") else { return }
     guard isStandardInputTerminal else {
         throw CommandFailure(

@@ -76,7 +76,7 @@ package enum EventCommand {
             ])
     }
 
-    private static func list(_ arguments: CommandWords) throws {
+    private static func list(_ arguments: ParsedArguments) throws {
         var query = [("limit", "200")]
         for (option, name) in [("--from", "from"), ("--to", "to")] {
             guard let text = arguments.value(option) else { continue }
@@ -91,7 +91,7 @@ package enum EventCommand {
         writeToStandardOutput(textTable(["EVENT", "STARTS", "STATUS", "NAME"], rows))
     }
 
-    private static func show(_ arguments: CommandWords) throws {
+    private static func show(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let answer = try client.read(path("/events", arguments.words[0]))
         // A cached map may not show what the organizer has just done.
@@ -106,7 +106,7 @@ package enum EventCommand {
 
     /// Shows an event as it is now.
     static func printEvent(
-        _ answer: ClusterClient.Answer, _ arguments: CommandWords, _ seats: JSONValue? = nil
+        _ answer: ClusterClient.Answer, _ arguments: ParsedArguments, _ seats: JSONValue? = nil
     ) {
         guard arguments.form == .text, let event = answer.document else {
             return writeToStandardOutput(json: answer.bytes)
@@ -114,7 +114,7 @@ package enum EventCommand {
         writeToStandardOutput(EventSummary(event, seats).text)
     }
 
-    private static func setStatus(_ status: String, _ arguments: CommandWords) throws {
+    private static func setStatus(_ status: String, _ arguments: ParsedArguments) throws {
         let body = jsonBody { $0.field("status", status) }
         let answer = try OrganizerClient(arguments).sendWrite(
             .patch, path("/events", arguments.words[0]), body)
@@ -123,7 +123,7 @@ package enum EventCommand {
 
     /// This can't be undone, so it first asks a question that names the event.
     private static func end(
-        _ status: String, _ arguments: CommandWords, _ question: (String) -> String
+        _ status: String, _ arguments: ParsedArguments, _ question: (String) -> String
     ) throws {
         let event = try OrganizerClient(arguments).read(path("/events", arguments.words[0]))
         let name = event.document?["name"]?.text ?? ""

@@ -52,7 +52,7 @@ package enum OrderCommand {
             ])
     }
 
-    private static func list(_ arguments: CommandWords) throws {
+    private static func list(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let orders = path("/events", arguments.words[0], "/orders")
         let status = arguments.value("--status")
@@ -70,7 +70,7 @@ package enum OrderCommand {
         writeToStandardOutput(textTable(head, rows))
     }
 
-    private static func cancel(_ arguments: CommandWords) throws {
+    private static func cancel(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let order = path("/orders", arguments.words[0])
         let seats = arguments.words.dropFirst()
@@ -100,7 +100,7 @@ package enum OrderCommand {
     }
 
     /// Shows an order as it is now.
-    private static func printOrder(_ answer: ClusterClient.Answer, _ arguments: CommandWords) {
+    private static func printOrder(_ answer: ClusterClient.Answer, _ arguments: ParsedArguments) {
         guard arguments.form == .text, let order = answer.document else {
             return writeToStandardOutput(json: answer.bytes)
         }

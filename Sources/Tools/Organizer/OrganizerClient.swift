@@ -11,7 +11,7 @@ struct OrganizerClient {
     /// The answer for a venue includes all of its seats.
     private static let answerBytesMax = 256 * 1_024 * 1_024
 
-    init(_ arguments: CommandWords) throws(CommandFailure) {
+    init(_ arguments: ParsedArguments) throws(CommandFailure) {
         client = try ClusterClient(keyFile: arguments.keyFile, of: "an organizer")
         url = arguments.url
     }

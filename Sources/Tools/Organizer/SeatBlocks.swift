@@ -10,11 +10,11 @@ struct SeatBlocks {
     /// The API's limit for one request.
     private static let seatsMax = 1_000
 
-    func send(_ arguments: CommandWords) throws {
+    func send(_ arguments: ParsedArguments) throws {
         try send(Array(arguments.words.dropFirst()), arguments)
     }
 
-    func send(_ seats: [String], _ arguments: CommandWords) throws {
+    func send(_ seats: [String], _ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         var last: ClusterClient.Answer?
         for start in stride(from: 0, to: seats.count, by: Self.seatsMax) {

@@ -12,7 +12,7 @@ struct SeatFile {
     private let file: PlanFile
 
     /// Reports every invalid line before it throws.
-    init(_ arguments: CommandWords) throws {
+    init(_ arguments: ParsedArguments) throws {
         path = arguments.words.last ?? "-"
         let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
         do throws(PlanFaults) {
@@ -33,7 +33,7 @@ struct SeatFile {
     }
 
     private static func failure(
-        _ error: PlanFaults, of path: String, _ form: CommandWords.Form
+        _ error: PlanFaults, of path: String, _ form: ParsedArguments.Form
     ) -> CommandFailure {
         if form == .json {
             let body = jsonBody { object in

@@ -41,7 +41,7 @@ package enum VenueCommand {
             ])
     }
 
-    private static func check(_ arguments: CommandWords) throws {
+    private static func check(_ arguments: ParsedArguments) throws {
         let file = try SeatFile(arguments)
         switch arguments.form {
         case .json: writeToStandardOutput(json: file.bodyWithDrawing)
@@ -49,7 +49,7 @@ package enum VenueCommand {
         }
     }
 
-    private static func add(_ arguments: CommandWords) throws {
+    private static func add(_ arguments: ParsedArguments) throws {
         let file = try SeatFile(arguments)
         writeToStandardError(file.notes)
         let client = try OrganizerClient(arguments)
@@ -80,7 +80,7 @@ package enum VenueCommand {
     /// The only reason for a 404 when the venue exists.
     private static let tooOld = "the cluster is too old for drawings; upgrade all of its nodes"
 
-    private static func draw(_ arguments: CommandWords) throws {
+    private static func draw(_ arguments: ParsedArguments) throws {
         let (id, client) = (arguments.words[0], try OrganizerClient(arguments))
         let file = try SeatFile(arguments)
         writeToStandardError(file.notes)
@@ -96,7 +96,7 @@ package enum VenueCommand {
         }
     }
 
-    private static func edit(_ arguments: CommandWords) throws {
+    private static func edit(_ arguments: ParsedArguments) throws {
         let (name, zone) = (arguments.value("--name"), arguments.value("--time-zone"))
         guard name != nil || zone != nil else {
             throw CommandFailure.misused("edit requires --name or --time-zone")
@@ -116,7 +116,7 @@ package enum VenueCommand {
         }
     }
 
-    private static func list(_ arguments: CommandWords) throws {
+    private static func list(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let venues = try client.list("/venues", [("limit", "200")])
         var counts: [String: Int64] = [:]

@@ -166,7 +166,7 @@ package struct HistoryRecorder: Sendable {
         case .notFound(.hold), .notFound(.order): .said(.notFound)
         case .notFound, .eventArchived, .notOnSale, .saleClosed, .eventInvalid, .limitExceeded,
             .ttlOutOfRange, .unknownSeat, .layoutIncomplete, .pricesInvalid, .amountMismatch,
-            .tooFewSeats, .wishRefused, .feature, .fareInvalid, .refundTooHigh:
+            .tooFewSeats, .optionRefused, .feature, .fareInvalid, .refundTooHigh:
             .other(code: "\(refusal)")
         }
     }

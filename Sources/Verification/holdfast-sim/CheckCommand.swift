@@ -33,7 +33,7 @@ enum CheckCommand {
     static func run(_ arguments: [String]) -> Int32 {
         var limits = LinearizabilityCheck.Limits()
         do throws(UsageError) {
-            let words = try CommandWords(
+            let words = try ParsedArguments(
                 arguments, CommandSyntax(words: ["FILE"], repeatable: ["--steps"]))
             if let steps = try words.integer("--steps", in: 1...Int.max) { limits.stepsMax = steps }
             return judge(words.words[0], limits)

@@ -11,7 +11,7 @@ enum SimulatedHistory {
 
     /// Answers that no order of the requests explains. Empty if the checker can't judge this run.
     static func violations(of run: SimulationRun) -> [Violation] {
-        guard run.scenario.isByTheRules else { return [] }
+        guard run.scenario.isCheckable else { return [] }
         let offers = offers(of: run)
         let offered = Set(
             offers.compactMap { if case .hold(let hold, _) = $0.action { hold.key } else { nil } })

@@ -4,7 +4,7 @@ import Primitives
 import ProviderStandIns
 import SystemIO
 
-extension CommandWords {
+extension ParsedArguments {
     /// Parses the arguments after `holdfast-stand-in stripe`, `razorpay` or `sign stripe`.
     init(ofStandIn arguments: some Sequence<String>) throws(UsageError) {
         try self.init(

@@ -45,14 +45,14 @@ enum StandInCommand {
         do throws(UsageError) {
             switch arguments.first {
             case "stripe":
-                let read = try CommandWords(ofStandIn: rest)
+                let read = try ParsedArguments(ofStandIn: rest)
                 let provider = StripeStandIn(
                     key: try read.key(), webhookSecrets: try read.webhookSecrets(),
                     limits: try read.integer("--calls-per-second", in: 0...1_000_000)
                         .map { StripeLimits(operation: $0) })
                 return try serve(provider, read)
             case "razorpay":
-                let read = try CommandWords(ofStandIn: rest)
+                let read = try ParsedArguments(ofStandIn: rest)
                 let key = try read.key()
                 guard read.value("--calls-per-second") == nil else {
                     throw UsageError("--calls-per-second: only for stripe")
@@ -74,7 +74,7 @@ enum StandInCommand {
     }
 
     private static func serve<Account: ProviderAccount>(
-        _ provider: ProviderStandIn<Account>, _ arguments: CommandWords
+        _ provider: ProviderStandIn<Account>, _ arguments: ParsedArguments
     ) throws(UsageError) -> Int32 {
         let listen = try arguments.addresses("--listen")
         let directory = try arguments.needed("--dir")
@@ -109,7 +109,7 @@ enum StandInCommand {
     }
 
     private static func sign(_ arguments: ArraySlice<String>) throws(UsageError) -> Int32 {
-        let read = try CommandWords(ofStandIn: arguments.dropFirst())
+        let read = try ParsedArguments(ofStandIn: arguments.dropFirst())
         let secrets = try read.webhookSecrets()
         let body: [UInt8]
         do throws(SystemError) {

@@ -10,7 +10,7 @@ import Testing
     var client = Client()
     let answer = try client.response(
         "GET", "/events/\(Sample.eventText)/seatmap?allotment=fans&code=x",
-        to: .outcome(.refused(.wishRefused(.unknownAllotment))))
+        to: .outcome(.refused(.optionRefused(.unknownAllotment))))
     #expect(answer.status == 400)
     #expect(answer.document?["errors"]?[0]?["field"]?.text == "allotment")
 }

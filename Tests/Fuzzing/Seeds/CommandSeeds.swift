@@ -22,7 +22,7 @@ enum CommandSeeds {
         let ofEvents = [
             sale(venue), payments, checkouts,
             queues,
-            tickets, wishes,
+            tickets, options,
         ]
         return system.map { .system($0) } + ofEvents.joined().map { .shard(shard, $0) }
     }
@@ -66,12 +66,12 @@ enum CommandSeeds {
         return change
     }
 
-    private static let wishes: [ShardCommand] = [
+    private static let options: [ShardCommand] = [
         .hold(
             HoldSeats(
                 event: id(1), hold: id(5), user: "u", key: "k", seats: [], ttlSeconds: nil,
                 ticketBits: 3,
-                wishes: HoldWishes(
+                options: HoldOptions(
                     pick: SeatPick(quantity: 3, sections: [1, 2], priceMax: 6_000),
                     allotment: AllotmentKey(name: "fans", code: "F4N"),
                     exchange: SeatExchange(order: id(11), seats: seats)))),

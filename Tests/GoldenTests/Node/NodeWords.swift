@@ -166,7 +166,7 @@ extension Refusal {
         case .tooFewSeats: "too few seats"
         case .fareInvalid: "fare invalid"
         case .refundTooHigh: "refund too high"
-        case .wishRefused(let fault): "wish: \(fault)"
+        case .optionRefused(let fault): "wish: \(fault)"
         case .layoutIncomplete: "layout incomplete"
         case .unknownSeat: "unknown seat"
         case .pricesInvalid: "prices invalid"

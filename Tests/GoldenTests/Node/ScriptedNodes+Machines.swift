@@ -35,7 +35,7 @@ extension ScriptedNodes {
         let id = try command.node(cluster.ids)
         switch try command.word("stall, resume or sync") {
         case "stall": cluster[id].logSyncing = .manual
-        case "resume": cluster.syncByItself(id)
+        case "resume": cluster.syncAutomatically(id)
         case "sync": cluster.sync(id, writes: command.numberIfAny() ?? .max)
         case let word: throw ScriptError("`disk` can't `\(word)`")
         }

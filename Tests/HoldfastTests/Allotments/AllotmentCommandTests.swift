@@ -3,7 +3,7 @@ import HTTPProtocol
 import TestSupport
 import Testing
 
-@testable import holdfast
+@testable import Organizer
 
 extension OrganizerCommandTests {
     @Test func allotCommandSetsTheCodeBeforeTheSeats() throws {

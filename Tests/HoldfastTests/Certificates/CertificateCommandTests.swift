@@ -3,7 +3,7 @@ import HTTPProtocol
 import TestSupport
 import Testing
 
-@testable import holdfast
+@testable import Organizer
 
 /// `holdfast certificate check` against files and answers that somebody has changed.
 struct CertificateCommandTests {

@@ -4,7 +4,7 @@ import Primitives
 import TestSupport
 import Testing
 
-@testable import holdfast
+@testable import Organizer
 
 /// The public answers about a draw of five tickets, as a node that may be lying gives them.
 private struct Story {

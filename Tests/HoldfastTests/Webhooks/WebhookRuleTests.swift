@@ -1,8 +1,9 @@
+import CommandSupport
 import HTTPProtocol
 import Primitives
 import Testing
 
-@testable import holdfast
+@testable import Followers
 
 /// Signatures, ids, verdicts and the cursor's line.
 struct WebhookRuleTests {

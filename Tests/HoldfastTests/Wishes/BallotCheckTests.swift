@@ -3,7 +3,7 @@ import Inventory
 import Primitives
 import Testing
 
-@testable import holdfast
+@testable import Organizer
 
 /// The public record of a ballot in which two couples wish for a row of two seats.
 private struct Record {

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-@testable import NodeDirectory
+@testable import Inspection
 
 /// Two nodes' waiting rooms are compared row by row.
 @Test func differingPlacesAndAdmissionsAreNamed() {

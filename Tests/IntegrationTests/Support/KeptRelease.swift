@@ -4,7 +4,7 @@ import Testing
 
 /// The data that a release's program left behind, as one archive in `Releases`. It has the folder
 /// of a single-node cluster (configuration, secrets, data directory and a backup) and the node's
-/// answers. `scripts/keep-release` makes the next one.
+/// answers. `scripts/parts/keep-release` makes the next one.
 struct KeptRelease: CustomTestStringConvertible {
     /// The release's commit.
     let name: String

@@ -4,7 +4,7 @@ import Primitives
 import Testing
 
 /// The requests that a release accepted from a shop, with its answers. They are a file in
-/// `Releases`, which `scripts/keep-release` records by playing `ShopProgram`.
+/// `Releases`, which `scripts/parts/keep-release` records by playing `ShopProgram`.
 struct KeptRequests: Codable {
     /// The feature level that the release reached.
     let level: Int

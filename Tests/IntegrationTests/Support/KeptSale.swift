@@ -109,8 +109,8 @@ struct KeptSale {
     }
 
     /// - Returns: the order.
-    private mutating func book(_ wishes: String, user: String) throws -> String {
-        try commit(try sale.hold(with: wishes, user: user), Self.card("tok_visa", user))
+    private mutating func book(_ options: String, user: String) throws -> String {
+        try commit(try sale.hold(with: options, user: user), Self.card("tok_visa", user))
     }
 
     private mutating func commit(_ hold: String, _ body: String) throws -> String {
@@ -145,14 +145,14 @@ extension Sale {
     }
 
     /// - Returns: the hold.
-    func hold(with wishes: String, user: String, key: String = "first") throws -> String {
+    func hold(with options: String, user: String, key: String = "first") throws -> String {
         let fields = #""client_reservation_id":"\#(key)","user_id":"\#(user)",\#(wishes)"#
         let hold = try expect(.post, "/events/\(event)/reservations", fields)
         return try #require(hold["hold_id"]?.text)
     }
 
     /// - Returns: the order.
-    func buy(with wishes: String, user: String) throws -> String {
+    func buy(with options: String, user: String) throws -> String {
         let paid = try cluster.persist(
             .post(
                 "/reservations/\(try hold(with: wishes, user: user))/commit",

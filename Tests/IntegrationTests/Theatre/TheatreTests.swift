@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 // What brings a cluster down when it is old, or when everything comes together: ten years of a
-// theatre. `scripts/decade` asks for all of them, the tests of every day for a short one.
+// theatre. `scripts/soak decade` asks for all of them, the tests of every day for a short one.
 
 extension ClusterTests {
     @Suite struct TheatreTests {
@@ -22,7 +22,8 @@ extension ClusterTests {
         /// - `HOLDFAST_THEATRE_YEARS`: how many, with `HOLDFAST_THEATRE_SHOWS` each.
         /// - `HOLDFAST_THEATRE_RELEASES`: programs with which it begins, the oldest first. Each
         ///   has a year, and is then upgraded under way.
-        @Test(.enabled(if: environment["HOLDFAST_THEATRE_YEARS"] != nil, "scripts/decade asks"))
+        @Test(
+            .enabled(if: environment["HOLDFAST_THEATRE_YEARS"] != nil, "scripts/soak decade asks"))
         func theatreRunsForManyYears() throws {
             func number(_ name: String) throws -> Int {
                 try #require(Self.environment[name].flatMap { Int($0) }, "\(name)")

@@ -14,11 +14,11 @@ struct ErasureTests {
     private mutating func hold(_ seat: UInt32, user: String = "u", _ annotations: Annotations = all)
         -> Outcome
     {
-        var wishes = HoldWishes()
-        wishes.annotations = annotations
+        var options = HoldOptions()
+        options.annotations = annotations
         let command = HoldSeats(
             event: event, hold: HoldID(shard: event.shard, bits: world.bits()), user: user,
-            key: "\(seat)", seats: [SeatIndex(seat)], ttlSeconds: nil, wishes: wishes)
+            key: "\(seat)", seats: [SeatIndex(seat)], ttlSeconds: nil, options: options)
         return world.apply(.shard(event.shard, .hold(command)))
     }
 
@@ -112,12 +112,12 @@ struct ErasureTests {
 
     @Test mutating func erasingManyHoldsTakesSeveralSteps() throws {
         for number in 0..<501 {
-            var wishes = HoldWishes()
-            wishes.annotations = Self.all
+            var options = HoldOptions()
+            options.annotations = Self.all
             let id = HoldID(shard: event.shard, bits: world.bits())
             let command = HoldSeats(
                 event: event, hold: id, user: "till", key: "\(number)", seats: [SeatIndex(0)],
-                ttlSeconds: nil, wishes: wishes)
+                ttlSeconds: nil, options: options)
             world.apply(.shard(event.shard, .hold(command)))
             _ = world.release(id)
         }

@@ -7,12 +7,12 @@ struct ReceiptTests {
     @Test func anOpenPaymentHasTheEmailUntilItIsErased() throws {
         let (start, event) = World.withEvent()
         var world = start
-        var wishes = HoldWishes()
-        wishes.annotations = Annotations(
+        var options = HoldOptions()
+        options.annotations = Annotations(
             reference: "basket-7", holder: TicketHolder(email: "ann@example.com"))
         let command = HoldSeats(
             event: event, hold: HoldID(shard: event.shard, bits: world.bits()), user: "ann",
-            key: "once", seats: [SeatIndex(0)], ttlSeconds: nil, wishes: wishes)
+            key: "once", seats: [SeatIndex(0)], ttlSeconds: nil, options: options)
         let hold = try #require(world.apply(.shard(event.shard, .hold(command))).hold)
         let payment = try world.begun(hold.id)
         #expect(payment.shopReference == "basket-7")

@@ -155,6 +155,7 @@ extension World {
                         event: event, hold: HoldID(shard: event.shard, bits: bits), user: user,
                         key: key ?? "key-\(bits)", seats: seats.map(SeatIndex.init),
                         ttlSeconds: nil,
-                        wishes: HoldWishes(pick: pick, allotment: allotment, exchange: exchange)))))
+                        options: HoldOptions(pick: pick, allotment: allotment, exchange: exchange)))
+            ))
     }
 }

@@ -68,7 +68,7 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
         var hold = HoldSeats(
             event: event, hold: HoldID(shard: event.shard, bits: world.bits()), user: "u",
             key: "till \(seat)", seats: [SeatIndex(seat)], ttlSeconds: nil,
-            wishes: exchange.map { HoldWishes(exchange: $0) })
+            options: exchange.map { HoldOptions(exchange: $0) })
         hold.isBySeller = true
         return world.apply(.shard(event.shard, .hold(hold)))
     }

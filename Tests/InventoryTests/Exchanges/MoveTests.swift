@@ -26,12 +26,12 @@ struct MoveTests {
     ) throws -> HoldView {
         let bits = world.bits()
         let exchange = SeatExchange(order: order ?? former.id, seats: old.map(SeatIndex.init))
-        var wishes = HoldWishes()
-        (wishes.move, wishes.inherited) = try world.inventory.moveSource(
+        var options = HoldOptions()
+        (options.move, options.inherited) = try world.inventory.moveSource(
             exchange, to: events[event], for: ("u", "\(bits)"))
         let command = HoldSeats(
             event: events[event], hold: HoldID(shard: events[event].shard, bits: bits), user: "u",
-            key: "\(bits)", seats: seats.map(SeatIndex.init), ttlSeconds: nil, wishes: wishes)
+            key: "\(bits)", seats: seats.map(SeatIndex.init), ttlSeconds: nil, options: options)
         return try #require(world.apply(.shard(events[event].shard, .hold(command))).hold)
     }
 

@@ -29,11 +29,12 @@ struct FareTests {
     }
 
     private mutating func hold(_ seats: [UInt32], _ fares: FareChoice...) -> Outcome {
-        var wishes = HoldWishes()
-        wishes.fares = fares
+        var options = HoldOptions()
+        options.fares = fares
         let command = HoldSeats(
             event: event, hold: HoldID(shard: event.shard, bits: world.bits()), user: "u", key: "k",
-            seats: seats.map(SeatIndex.init), ttlSeconds: nil, wishes: fares.isEmpty ? nil : wishes)
+            seats: seats.map(SeatIndex.init), ttlSeconds: nil,
+            options: fares.isEmpty ? nil : options)
         return world.apply(.shard(event.shard, .hold(command)))
     }
 

@@ -86,7 +86,7 @@ import Testing
         #expect(world.hold(event, [0]).refusal == .wishes(.ballotRuns))
         #expect(try world.catchUp(event) == 0)
         #expect(try lines(.entries).count == 40)
-        world.pass(EntryDraw.beaconPatience)
+        world.pass(EntryDraw.beaconTimeout)
         try world.catchUp(event)
         #expect(try lines(.results) == recomputed())
         #expect(try world.inventory.wish(late, of: event).number == 41)

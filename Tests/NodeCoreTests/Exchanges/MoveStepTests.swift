@@ -26,8 +26,8 @@ struct MoveStepTests {
     private func hold(_ number: Int, row: String = "B") -> WriteOperation {
         var hold = NewHold(
             event: other.event, user: "u", key: "x\(number)", seats: (1...3).map { "\(row)-\($0)" },
-            ttlSeconds: nil, wishes: NewWishes(), holdBits: NodeSale.bits(number))
-        hold.wishes?.exchange = (former, ["A-1", "A-2"])
+            ttlSeconds: nil, options: NewHoldOptions(), holdBits: NodeSale.bits(number))
+        hold.options?.exchange = (former, ["A-1", "A-2"])
         return .hold(hold)
     }
 

@@ -13,8 +13,8 @@ import Testing
         return try (0..<3).map { _ in try BytePipe(bytesMax: 1 << 30, receiver: wakeup) }
     }
 
-    private func twoBackups(_ pipes: [BytePipe]) -> GivenBackups {
-        var backups = GivenBackups()
+    private func twoBackups(_ pipes: [BytePipe]) -> ActiveBackups {
+        var backups = ActiveBackups()
         for number in 0..<2 {
             #expect(backups.hasRoom)
             backups.begin(RequestID(UInt64(number)), into: pipes[number])
@@ -24,7 +24,7 @@ import Testing
     }
 
     /// Simulates one interval, in which each client reads `taken` pieces and leaves one more.
-    private func pass(_ pipes: [BytePipe], _ backups: inout GivenBackups, taken: [Int]) {
+    private func pass(_ pipes: [BytePipe], _ backups: inout ActiveBackups, taken: [Int]) {
         for (pipe, count) in zip(pipes, taken) {
             for _ in 0...count { #expect(pipe.send(piece)) }
             for _ in 0..<count { _ = pipe.next() }

@@ -46,6 +46,6 @@ import Wire
             if case .snapshot(.backupEnded(_, .failed)) = $0 { true } else { false }
         }
         #expect(ended == 2)
-        #expect(backups.takeNews().count == 2)
+        #expect(backups.takeUpdates().count == 2)
     }
 }

@@ -7,7 +7,7 @@ import Testing
 extension ProviderArguments {
     /// The words after `holdfast provider`.
     init(_ words: [String]) throws(UsageError) {
-        try self.init(CommandWords(words, ProviderCommand.syntax))
+        try self.init(ParsedArguments(words, ProviderCommand.syntax))
     }
 }
 

@@ -91,7 +91,7 @@ struct LatePaymentTests {
 
     @Test(arguments: [
         ("tok_visa", PaymentToken.succeeds), ("", .succeeds), ("tok_declined", .declines),
-        ("tok_timeout", .succeedsLate(.seconds(30))), ("tok_unknown", .succeedsUnheard),
+        ("tok_timeout", .succeedsLate(.seconds(30))), ("tok_unknown", .succeedsSilently),
         ("tok_slow_0", .succeedsLate(.zero)), ("tok_slow_250", .succeedsLate(Milliseconds(250))),
         ("tok_slow_86400000", .succeedsLate(.seconds(86_400))), ("tok_slow_86400001", .succeeds),
         ("tok_slow_-1", .succeeds), ("tok_slow_", .succeeds), ("tok_slow_1.5", .succeeds),

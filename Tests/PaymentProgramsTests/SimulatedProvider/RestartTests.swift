@@ -71,7 +71,7 @@ struct RestartTests {
         try first?.send(.post, "/v1/payments/\(id)/confirm") { reply = $0 }
         try first?.turn { (try? first?.fetch("pay_1"))?["status"]?.text == "processing" }
         first?.service.stop()
-        try first?.turn { first?.service.isDeserted == true && reply != nil }
+        try first?.turn { first?.service.hasNoConnections == true && reply != nil }
         #expect(reply?["status"]?.text == "processing")
         first = nil
         let second = try ProviderFixture(in: directory)

@@ -10,7 +10,7 @@ struct WaitingConfirmsTests {
     }
 
     @Test func aPaymentsWaitingConfirmsAreTakenTogetherInOrder() {
-        var waiting = WaitingConfirms(countMax: 9)
+        var waiting = PendingConfirms(countMax: 9)
         waiting.add(place(1), for: "pi_1")
         waiting.add(place(2), for: "pi_2")
         waiting.add(place(3), for: "pi_1")
@@ -20,7 +20,7 @@ struct WaitingConfirmsTests {
     }
 
     @Test func theLimitCoversAllPaymentsAndTakingMakesRoom() {
-        var waiting = WaitingConfirms(countMax: 2)
+        var waiting = PendingConfirms(countMax: 2)
         waiting.add(place(1), for: "pi_1")
         #expect(!waiting.isFull)
         waiting.add(place(2), for: "pi_2")

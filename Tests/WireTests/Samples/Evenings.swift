@@ -16,11 +16,11 @@ extension CommandSamples {
         ]),
         CommandForms("15d7e71", "hold", Release.hold, { .hold($0) }).only([
             "with a wheelchair place": {
-                $0.wishes = HoldWishes(pick: SeatPick(quantity: 4, accessibleCount: 1))
+                $0.options = HoldOptions(pick: SeatPick(quantity: 4, accessibleCount: 1))
             },
             "with a reference and a pick": {
-                $0.wishes = HoldWishes(pick: SeatPick(quantity: 4))
-                $0.wishes?.annotations = Annotations(reference: "r")
+                $0.options = HoldOptions(pick: SeatPick(quantity: 4))
+                $0.options?.annotations = Annotations(reference: "r")
             },
         ]),
     ]

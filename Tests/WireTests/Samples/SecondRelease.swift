@@ -8,7 +8,7 @@ extension CommandSamples.Release {
     static let second = [
         sales, payments,
         queues,
-        tickets, eventChanges, wishes, growth,
+        tickets, eventChanges, options, growth,
         allotments,
         handovers,
     ].joined().flatMap(\.self)
@@ -113,28 +113,28 @@ extension CommandSamples.Release {
     static let exchange = SeatExchange(order: Samples.id(9), seats: Samples.seats)
 
     private static func wish(
-        _ wishes: HoldWishes, seats: Bool = false
+        _ options: HoldOptions, seats: Bool = false
     ) -> (inout HoldSeats) -> Void {
         {
-            $0.wishes = wishes
+            $0.options = options
             if !seats { $0.seats = [] }
         }
     }
 
-    private static let wishes: [[CommandSamples.Sample]] = [
+    private static let options: [[CommandSamples.Sample]] = [
         forms("hold with wishes", hold, { .hold($0) }).only([
-            "none": wish(HoldWishes()), "pick": wish(HoldWishes(pick: SeatPick(quantity: 1))),
+            "none": wish(HoldOptions()), "pick": wish(HoldOptions(pick: SeatPick(quantity: 1))),
             "pick, everything": wish(
-                HoldWishes(
+                HoldOptions(
                     pick: SeatPick(
                         quantity: .max, sections: [0, 999], priceMax: .max, isTogether: false,
                         isAccessible: true))),
-            "allotment": wish(HoldWishes(allotment: AllotmentKey(name: "fans"))),
+            "allotment": wish(HoldOptions(allotment: AllotmentKey(name: "fans"))),
             "allotment with code": wish(
-                HoldWishes(allotment: AllotmentKey(name: "", code: "ö")), seats: true),
-            "exchange": wish(HoldWishes(exchange: exchange), seats: true),
+                HoldOptions(allotment: AllotmentKey(name: "", code: "ö")), seats: true),
+            "exchange": wish(HoldOptions(exchange: exchange), seats: true),
             "everything": {
-                $0.wishes = HoldWishes(
+                $0.options = HoldOptions(
                     pick: SeatPick(quantity: 2), allotment: AllotmentKey(name: "f", code: ""),
                     exchange: SeatExchange(order: Samples.id(9), seats: []))
                 ($0.ttlSeconds, $0.ticketBits, $0.amounts) = (nil, 5, amounts)

@@ -30,17 +30,17 @@ extension CommandSamples {
             "that takes another's seats": {
                 var exchange = Release.exchange
                 exchange.changesHands = true
-                $0.wishes = HoldWishes(exchange: exchange)
+                $0.options = HoldOptions(exchange: exchange)
             },
             "with a reference": {
-                $0.wishes = HoldWishes()
-                $0.wishes?.annotations = Annotations(reference: "Bestellung 17")
+                $0.options = HoldOptions()
+                $0.options?.annotations = Annotations(reference: "Bestellung 17")
             },
             "with a reference, that takes another's seats": {
                 var exchange = Release.exchange
                 exchange.changesHands = true
-                $0.wishes = HoldWishes(exchange: exchange)
-                $0.wishes?.annotations = Annotations(reference: "é")
+                $0.options = HoldOptions(exchange: exchange)
+                $0.options?.annotations = Annotations(reference: "é")
             },
         ]),
         forms(

@@ -27,11 +27,11 @@ extension CommandSamples {
 
     static var details: [[Sample]] {
         var hold = Release.hold
-        hold.wishes = HoldWishes()
-        hold.wishes?.fares = fares
-        hold.wishes?.annotations = person
-        hold.wishes?.inherited = Annotations(reference: "16")
-        hold.wishes?.move = MoveSource(
+        hold.options = HoldOptions()
+        hold.options?.fares = fares
+        hold.options?.annotations = person
+        hold.options?.inherited = Annotations(reference: "16")
+        hold.options?.move = MoveSource(
             order: otherOrder, seats: [SeatIndex(1)], names: ["A-2"], worth: 900, holder: "u")
         var change = AmendHold(hold: id(7), extendSeconds: nil, releaseSeats: [], key: nil)
         (change.fares, change.annotations) = (fares, Annotations(reference: "", metadata: []))

@@ -28,7 +28,7 @@ extension RouteGroup {
         ],
         documents: [.allotmentChange, .allotment, .allotmentList],
         problem: { refusal, endpoint in
-            guard case .wishRefused(let fault) = refusal else { return nil }
+            guard case .optionRefused(let fault) = refusal else { return nil }
             return fault.allotmentProblem(at: endpoint)
         },
         response: { answer, rendering in
@@ -53,7 +53,7 @@ extension SetAllotment: RequestBody {
     }
 }
 
-extension WishFault {
+extension HoldOptionFault {
     /// Nil for faults that have nothing to do with allotments.
     fileprivate func allotmentProblem(at endpoint: Endpoint) -> Problem? {
         switch self {

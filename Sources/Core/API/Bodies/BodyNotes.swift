@@ -22,7 +22,7 @@ extension Exchange {
         guard !head.fields.prefersStrictHandling, notes.ignored.misfit(name) == nil else {
             return false
         }
-        notes.ignored.addMisfit(name, problem)
+        notes.ignored.addInvalid(name, problem)
         return true
     }
 

@@ -180,7 +180,7 @@ struct BodyReader {
     private mutating func read<Kind: FieldKind>(_ kind: Kind, isFirst: Bool) -> Kind.Value? {
         do {
             if !isFirst { try json.refuseDuplicate(true) }
-            if progress.isAdded { return readIfItFits(kind) }
+            if progress.isAdded { return readIfValid(kind) }
             hasValue = true
             return try kind.read(&self)
         } catch {
@@ -190,7 +190,7 @@ struct BodyReader {
     }
 
     /// Leaves a value that doesn't fit unread, like that of an unknown field.
-    private mutating func readIfItFits<Kind: FieldKind>(_ kind: Kind) -> Kind.Value? {
+    private mutating func readIfValid<Kind: FieldKind>(_ kind: Kind) -> Kind.Value? {
         let name = progress.key?.text ?? ""
         if ignored.misfit(name) == nil {
             var trial = self
@@ -201,9 +201,9 @@ struct BodyReader {
                     (json, ignored, hasValue) = (trial.json, trial.ignored, true)
                     return value
                 }
-                ignored.addMisfit(name, problem)
+                ignored.addInvalid(name, problem)
             } catch {
-                ignored.addMisfit(name, Problem(error))
+                ignored.addInvalid(name, Problem(error))
             }
         }
         (progress.isOpen, progress.isMisfit) = (true, true)

@@ -43,7 +43,7 @@ struct IgnoredFields: Sendable {
     }
 
     /// Adds a known field whose value doesn't fit.
-    mutating func addMisfit(_ name: String, _ problem: Problem) {
+    mutating func addInvalid(_ name: String, _ problem: Problem) {
         fields.append(Field(name: name, reason: .misfit(problem)))
     }
 

@@ -20,7 +20,7 @@ struct EventBody: RequestBody {
     private var isPaused: Bool?
     private var endsAt: WallTime?
     private var ticketTypes: [TicketType]?
-    private var draft = DraftSigns()
+    private var draft = DraftIndicators()
 
     init(bounds: HoldTTL) { self.bounds = bounds }
 

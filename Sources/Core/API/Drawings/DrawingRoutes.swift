@@ -16,7 +16,8 @@ extension RouteGroup {
                 let venue: VenueID = try request.id(.venue)
                 let body = try request.body(DrawingBody())
                 return .write(
-                    .setDrawing(try body.drawing(of: venue, seen: request.exchange.seenDrawing())))
+                    .setDrawing(
+                        try body.drawing(of: venue, seen: request.exchange.expectedDrawing())))
             },
             Route(
                 .readDrawing, .get, "/venues/{id}/drawing", [.id(VenueID.self)], for: .buyer,
@@ -49,7 +50,7 @@ extension RouteGroup {
 
 extension Exchange {
     /// The drawing that the request may replace. Nil for any.
-    fileprivate func seenDrawing() throws(Problem) -> UInt128? {
+    fileprivate func expectedDrawing() throws(Problem) -> UInt128? {
         guard let tag = head.fields.text("if-match"), tag != "*" else {
             return head.fields.text("if-none-match") == "*" ? DrawingPart.noDrawing : nil
         }

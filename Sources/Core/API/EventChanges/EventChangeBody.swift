@@ -66,14 +66,14 @@ extension Request {
         // Repeating the request changes nothing, with or without a key.
         _ = try exchange.idempotencyKey()
         let change = try body(EventChangeBody(of: event, bounds: configuration.holdTTL))
-        let (revision, history) = try exchange.seenState()
+        let (revision, history) = try exchange.expectedState()
         return .amendEvent(change.command(seen: revision), seenIn: history)
     }
 }
 
 extension Exchange {
     /// The event's state according to the `ETag` in `If-Match`.
-    fileprivate func seenState() throws(Problem) -> (Revision?, SeenHistory) {
+    fileprivate func expectedState() throws(Problem) -> (Revision?, SeenHistory) {
         guard let text = head.fields.text("if-match"), text != "*" else { return (nil, .any) }
         if let version = EventVersion(text) { return (version.revision, .named(version.history)) }
         let digits = text.split(separator: "\"").last?.prefix { $0 != "-" }

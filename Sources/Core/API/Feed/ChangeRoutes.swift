@@ -110,11 +110,11 @@ extension FeedChange {
         if let event { offer?.writeOffer(to: &change, event.content.layout) }
         if let payment { change.field("payment_id", payment) }
         if let outcome = kind.outcome { change.field("outcome", outcome) }
-        if let refund = refundThen { change.object("refund") { refund.writeRefund(to: &$0) } }
+        if let refund = refundAtChange { change.object("refund") { refund.writeRefund(to: &$0) } }
     }
 
     /// The refund as it was then, without later changes.
-    private var refundThen: RefundView? {
+    private var refundAtChange: RefundView? {
         guard kind == .refundDue, var refund else { return refund }
         refund.status = .due
         refund.reference = ""

@@ -59,7 +59,7 @@ struct HoldBody: RequestBody {
     }
 
     /// Why `tickets` doesn't fit the requested seats. Nil if it does.
-    var ticketsMisfit: Problem? {
+    var ticketsProblem: Problem? {
         guard let seat = tickets?.keys.filter({ seats?.contains($0) != true }).min() else {
             return nil
         }
@@ -72,24 +72,24 @@ struct HoldBody: RequestBody {
 
     /// Nil for most holds, which only ask for seats by name.
     /// - Parameter mayChangeHands: whether one user's seats may be exchanged for another's.
-    func wishes(mayChangeHands: Bool) -> NewWishes? {
+    func options(mayChangeHands: Bool) -> NewHoldOptions? {
         guard
             pick != nil || exchange != nil || allotment.name != nil || tickets != nil
                 || annotations.areGiven
         else {
             return nil
         }
-        var wishes = NewWishes()
-        wishes.pick = pick?.pick
-        wishes.allotment = allotment.key
-        wishes.sections = pick?.sections ?? []
-        wishes.exchange = exchange.flatMap { exchange in
+        var options = NewHoldOptions()
+        options.pick = pick?.pick
+        options.allotment = allotment.key
+        options.sections = pick?.sections ?? []
+        options.exchange = exchange.flatMap { exchange in
             OrderID(exchange.order).map { ($0, exchange.seats) }
         }
-        wishes.mayChangeHands = mayChangeHands
-        wishes.tickets = tickets ?? [:]
-        wishes.annotations = annotations.additions
-        return wishes
+        options.mayChangeHands = mayChangeHands
+        options.tickets = tickets ?? [:]
+        options.annotations = annotations.additions
+        return options
     }
 }
 
@@ -113,7 +113,7 @@ extension Request {
     mutating func newHold(_ draw: () -> UInt128) throws(Problem) -> WriteOperation {
         let event: EventID = try id(.event)
         var hold = try body(HoldBody(seatsMax: configuration.seatsPerRequestMax))
-        if hold.tickets != nil, let problem = hold.ticketsMisfit {
+        if hold.tickets != nil, let problem = hold.ticketsProblem {
             guard exchange.ignore("tickets", for: problem) else { throw problem }
             hold.tickets = nil
         }
@@ -122,7 +122,7 @@ extension Request {
         var new = NewHold(
             event: event, user: hold.user, key: hold.key, seats: hold.seats ?? [],
             ttlSeconds: hold.ttlSeconds, amounts: hold.amounts,
-            wishes: hold.wishes(mayChangeHands: exchange.isByOrganizer), holdBits: draw())
+            options: hold.options(mayChangeHands: exchange.isByOrganizer), holdBits: draw())
         new.ticket = try exchange.ticket(inBody: hold.ticket, for: event)
         new.isBySeller = exchange.isBySeller
         return .hold(new)

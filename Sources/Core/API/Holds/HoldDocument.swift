@@ -42,8 +42,8 @@ extension HoldView {
             text.put("\"")
         }
         withStrings { user, key in
-            hold.field("user_id", LentText(bytes: user))
-            hold.field("client_reservation_id", LentText(bytes: key))
+            hold.field("user_id", BorrowedText(bytes: user))
+            hold.field("client_reservation_id", BorrowedText(bytes: key))
         }
         let (seats, terms) = (seats, terms)
         hold.field(
@@ -69,7 +69,7 @@ extension HoldView {
 }
 
 /// UTF-8 that is written without creating a `String`.
-private struct LentText: JSONEncodable {
+private struct BorrowedText: JSONEncodable {
     let bytes: UnsafeRawBufferPointer
 
     func appendJSON(to json: inout [UInt8]) {

@@ -61,7 +61,7 @@ extension Exchange {
         case .write(let write):
             if let issued { return .write(.by(issued, write)) }
             guard let role, role != .buyer else { return operation }
-            if case .hold(let hold) = write, hold.wishes?.exchange == nil { return operation }
+            if case .hold(let hold) = write, hold.options?.exchange == nil { return operation }
             let requester = Requester(name: owner, maySell: isBySeller, mayOrganize: isByOrganizer)
             return .write(.by(requester, write))
         }

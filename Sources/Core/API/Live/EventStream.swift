@@ -146,7 +146,7 @@ extension Exchange {
     }
 
     /// Whether the client has followed the event before.
-    package var followsAgain: Bool { lastEventID != nil }
+    package var isReconnect: Bool { lastEventID != nil }
 
     /// The answer if no more clients can follow events.
     package var streamRefusal: HTTPResponse {

@@ -9,7 +9,7 @@ struct CancellationBody: RequestBody {
     private(set) var seats: [String]?
     private(set) var refund: Int64??
     /// Any other list was probably meant as seats. Ignoring it would cancel all of them.
-    private var otherList: IgnoredField?
+    private var misnamedSeatList: IgnoredField?
     private(set) var limits = CancellationLimits()
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
@@ -21,12 +21,12 @@ struct CancellationBody: RequestBody {
 
     mutating func notice(_ field: IgnoredField) throws(JSONError) {
         let value = try field.value()
-        if case .array = value { otherList = field }
+        if case .array = value { misnamedSeatList = field }
         limits.notice(field, value)
     }
 
     mutating func check() throws(Problem) {
-        if let otherList { throw otherList.refusal(use: "seat_ids") }
+        if let misnamedSeatList { throw misnamedSeatList.refusal(use: "seat_ids") }
         if seats != nil { limits.onSeats = [] }
         if refund != nil { limits.onRefund = [] }
     }

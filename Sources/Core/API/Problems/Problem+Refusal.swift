@@ -52,7 +52,7 @@ extension Exchange {
                     ? "No matching seats are available."
                     : "Too few matching seats are available, or they aren't next to each other.",
                 available: available)
-        case .wishRefused(let fault): fault.problem ?? ofGroup(refusal)
+        case .optionRefused(let fault): fault.problem ?? ofGroup(refusal)
         case .fareInvalid(let fault): fault.problem
         case .refundTooHigh(let max):
             .unprocessable("refund", "must be at most \(max), which was paid for these seats")
@@ -149,7 +149,7 @@ extension DeclineCause {
     }
 }
 
-extension WishFault {
+extension HoldOptionFault {
     fileprivate var problem: Problem? {
         switch self {
         case .unknownSection(let position):

@@ -33,7 +33,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     package var method: HTTPMethod { route.method }
     package var access: Access { route.access }
     /// Whether an answer may have megabytes. A connection gets only one of these at a time.
-    package var mayAnswerAtLength: Bool { route.traits.contains(.long) }
+    package var mayHaveLargeResponse: Bool { route.traits.contains(.long) }
     /// Whether its requests take turns with each other and with the sale.
     package var waitsForTurn: Bool { route.waitsForTurn }
     /// How many of those requests a thread works on at once, if they are cheap.

@@ -68,7 +68,7 @@ private struct BlockBody: RequestBody {
     }
 }
 
-private struct WantedMap {
+private struct SeatMapQuery {
     let event: EventID
     var form = SeatMapForm.full
     /// An allotment whose free seats this client sees as available.
@@ -78,7 +78,7 @@ private struct WantedMap {
 extension Request {
     fileprivate mutating func readSeatMap() throws(Problem) -> Decision {
         let query = try query()
-        var wanted = WantedMap(event: try id(.event))
+        var wanted = SeatMapQuery(event: try id(.event))
         wanted.allotment = try query.allotment()
         wanted.form = try query.seatMapForm(accept: exchange.head.fields.values("accept"))
         // Only the core knows an allotment's code.

@@ -6,7 +6,7 @@ extension EventShard {
     func checkAllotment(of command: HoldSeats, _ plan: inout HoldPlan, _ level: FeatureLevel)
         throws(Refusal)
     {
-        guard let key = command.wishes?.allotment else { return }
+        guard let key = command.options?.allotment else { return }
         let number = try allotment(key, ofEvent: plan.eventIndex, level).number
         plan.terms?.allotment = number
         plan.group = number
@@ -17,10 +17,10 @@ extension EventShard {
     ) throws(Refusal) -> AllotmentRow {
         let rows = events[index].allotments.rows
         guard let row = rows.first(where: { $0.name.hasSameUTF8(as: key.name) }) else {
-            throw .wishRefused(.unknownAllotment)
+            throw .optionRefused(.unknownAllotment)
         }
         guard row.accepts(code: key.code, level) || Mutant.codeNotCompared.isPlanted
-        else { throw .wishRefused(.wrongCode) }
+        else { throw .optionRefused(.wrongCode) }
         return row
     }
 
@@ -31,7 +31,7 @@ extension EventShard {
     ) throws(Refusal) -> WallTime? {
         guard number > 0 else { return nil }
         let row = events[index].allotments.rows[Int(number) - 1]
-        if let closesAt = row.closesAt, closesAt <= now { throw .wishRefused(.allotmentClosed) }
+        if let closesAt = row.closesAt, closesAt <= now { throw .optionRefused(.allotmentClosed) }
         return has(seats, allotment: number, ofEvent: index) ? row.opensAt : nil
     }
 

@@ -18,14 +18,14 @@ extension EventShard {
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
         let former = events[index].allotments.rows.first { $0.name.hasSameUTF8(as: command.name) }
         guard former != nil || events[index].allotments.rows.count < Self.allotmentsMax else {
-            return .refuse(.wishRefused(.tooManyAllotments))
+            return .refuse(.optionRefused(.tooManyAllotments))
         }
         var row = former ?? nextAllotment(command.name, ofEvent: index)
         row.code = command.code ?? row.code
         row.opensAt = command.opensAt ?? row.opensAt
         row.closesAt = command.closesAt ?? row.closesAt
         if let opensAt = row.opensAt, let closesAt = row.closesAt, opensAt >= closesAt {
-            return .refuse(.wishRefused(.allotmentWithoutTime))
+            return .refuse(.optionRefused(.allotmentWithoutTime))
         }
         // `==` treats two codes that look the same as equal, even if their bytes differ.
         let isSame =
@@ -74,7 +74,7 @@ extension EventShard {
     func allotment(named name: String, ofEvent index: Int) throws(Refusal) -> UInt8 {
         let rows = events[index].allotments.rows
         if let row = rows.first(where: { $0.name.hasSameUTF8(as: name) }) { return row.number }
-        guard rows.count < Self.allotmentsMax else { throw .wishRefused(.tooManyAllotments) }
+        guard rows.count < Self.allotmentsMax else { throw .optionRefused(.tooManyAllotments) }
         return UInt8(rows.count + 1)
     }
 

@@ -40,6 +40,6 @@ extension EventShard {
         guard !holdTerms.isEmpty, let first = holdTerms[hold.number]?.firstAnnotations else {
             return true
         }
-        return first == command.wishes?.annotations?.fieldsDigest
+        return first == command.options?.annotations?.fieldsDigest
     }
 }

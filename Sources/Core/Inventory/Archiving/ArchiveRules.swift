@@ -94,7 +94,7 @@ extension EventShard {
     mutating func performPurge(
         _ step: RetireEvent, _ index: Int, _ level: FeatureLevel
     ) -> Outcome {
-        if level.keepsWhatIsTold, events[index].toldCount > 0 {
+        if level.retainsFeedReferences, events[index].feedReferenceCount > 0 {
             forget(event: index)
         } else {
             purgeOrders(ofEvent: index, atMost: step.limit)
@@ -132,7 +132,7 @@ extension EventShard {
     private mutating func purgeOrder(_ index: Int) {
         let order = orders[index]
         events[Int(order.row.eventNumber) - 1].money -= money(ofOrder: index)
-        events[Int(order.row.eventNumber) - 1].toldCount -= order.toldCount
+        events[Int(order.row.eventNumber) - 1].feedReferenceCount -= order.feedReferenceCount
         for payment in order.payments { purgePayment(Int(payment) - 1, of: order.row) }
         if order.isDirty { journal.changes.orders.append(order.row) }
         journal.changes.forgottenOrders.append(order.row.number)

@@ -19,22 +19,22 @@ extension EventShard {
     }
 
     /// A forgotten event that the feed no longer mentions.
-    var spentEvent: Int? {
+    var unreferencedEvent: Int? {
         forgottenEvents.numbers.lazy.map { Int($0) - 1 }.first {
-            events[$0].toldCount == 0 && events[$0].awaitedCount == 0
+            events[$0].feedReferenceCount == 0 && events[$0].awaitedCount == 0
         }
     }
 
     /// Adds a change to the counts of how often the feed mentions its order and event, or subtracts
     /// it.
-    mutating func countTold(_ row: FeedRow, _ difference: Int) {
+    mutating func countFeedReferences(_ row: FeedRow, _ difference: Int) {
         var event = Int(row.subjectNumber) - 1
         if !row.kind.isOfEvent {
             let order = Int(row.orderNumber) - 1
             guard orders.contains(order) else { return }
-            orders[order].toldCount += difference
+            orders[order].feedReferenceCount += difference
             event = Int(orders[order].row.eventNumber) - 1
         }
-        if events.contains(event) { events[event].toldCount += difference }
+        if events.contains(event) { events[event].feedReferenceCount += difference }
     }
 }

@@ -52,16 +52,16 @@ extension Inventory {
         let youngest = min(retirement.archiveAge, retirement.purgeAge)
         let events = catalog.events(
             from: place, startingBy: WallTime(now.rawValue - youngest.rawValue),
-            count: Self.retirementsLookedAtMax)
+            count: Self.retirementsScannedMax)
         for event in events {
             if let command = retirementStep(of: event, retirement, at: now) { return command }
             place += 1
         }
-        if events.count < Self.retirementsLookedAtMax { place = 0 }
+        if events.count < Self.retirementsScannedMax { place = 0 }
         return nil
     }
 
-    private static let retirementsLookedAtMax = 256
+    private static let retirementsScannedMax = 256
 
     private mutating func retirementStep(
         of event: EventID, _ retirement: Retirement, at now: WallTime

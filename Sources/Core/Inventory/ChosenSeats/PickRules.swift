@@ -8,7 +8,7 @@ extension EventShard {
     mutating func chooseSeats(
         for command: HoldSeats, _ plan: inout HoldPlan, _ level: FeatureLevel
     ) throws(Refusal) -> Bool {
-        guard let pick = command.wishes?.pick else { return false }
+        guard let pick = command.options?.pick else { return false }
         switch choose(pick, for: plan.group, ofEvent: plan.eventIndex, level) {
         case .seats(let seats): plan.seats = seats
         case .tooFew(let available): throw .tooFewSeats(available: available)
@@ -49,7 +49,7 @@ extension EventShard {
     /// Ends expired holds before seats are chosen, because a buyer who named such a seat would get
     /// it, too.
     mutating func endLapsedHolds(for command: HoldSeats, at now: WallTime) {
-        guard command.wishes?.pick != nil else { return }
+        guard command.options?.pick != nil else { return }
         var remaining = Self.lapsedHoldsMax
         while remaining > 0, let due = dueTimer(at: now), due.kind == .holdExpiry {
             remaining -= 1

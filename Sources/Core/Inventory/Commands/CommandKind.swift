@@ -46,14 +46,14 @@ package enum CommandKind: UInt8, Sendable {
     case admittedHold = 40
     case amendEvent = 41
     /// A hold of any kind that asks for more than named seats.
-    case wishedHold = 42
+    case holdWithOptions = 42
     /// `amendHold` that adds seats.
     case growHold = 43
     /// `setBlocked` for an allotment.
     case allotSeats = 44
     case setAllotment = 45
     case giveOrder = 46
-    /// `wishedHold` whose exchange may take another user's seats.
+    /// `holdWithOptions` whose exchange may take another user's seats.
     case handoverHold = 50
     /// A seller requested the hold, or its growth, that follows.
     case bySeller = 53
@@ -110,7 +110,7 @@ package enum CommandKind: UInt8, Sendable {
             .checkouts
         case .setQueue, .joinQueue, .admitNext, .admittedHold: .waitingRooms
         case .amendEvent: .eventChanges
-        case .wishedHold, .growHold, .allotSeats, .setAllotment, .giveOrder: .chosenSeats
+        case .holdWithOptions, .growHold, .allotSeats, .setAllotment, .giveOrder: .chosenSeats
         case .issueKey, .revokeKey, .amendVenue, .publishZonedVenue, .drawingPart, .handoverHold,
             .bySeller, .setDraw, .declinePayment, .observeDispute, .createEventWithTerms,
             .amendShow, .detailedHold, .detailHold, .annotatedPayment, .annotatedBooking,

@@ -89,7 +89,7 @@ extension FieldVisitor {
         case .setWishes: .shard(shard, .feature(.wishes(.set(try read(kind)))))
         case .makeWish: .shard(shard, .feature(.wishes(.make(try read(kind)))))
         case .withdrawWish: .shard(shard, .feature(.wishes(.withdraw(try read(kind)))))
-        case .hold, .pricedHold, .admittedHold, .wishedHold, .handoverHold, .detailedHold:
+        case .hold, .pricedHold, .admittedHold, .holdWithOptions, .handoverHold, .detailedHold:
             .shard(shard, .hold(try read(kind)))
         case .amendHold, .growHold, .detailHold: .shard(shard, .amendHold(try read(kind)))
         case .releaseHold: .shard(shard, .releaseHold(try read(kind)))

@@ -22,13 +22,13 @@ package struct HoldSeats: Hashable, Sendable {
     /// Whether a seller makes the request. Sellers don't have to wait in line.
     package var isBySeller = false
     /// Requests that few holds make besides named seats.
-    @Rare package var wishes: HoldWishes?
+    @Rare package var options: HoldOptions?
     package init(
         event: EventID, hold: HoldID, user: String, key: String, seats: [SeatIndex],
         ttlSeconds: UInt32?, amounts: [Int64]? = nil, ticketBits: UInt128? = nil,
-        wishes: HoldWishes? = nil
+        options: HoldOptions? = nil
     ) {
-        _wishes = Rare(wrappedValue: wishes)
+        _options = Rare(wrappedValue: options)
         self.event = event
         self.hold = hold
         self.user = user
@@ -42,7 +42,7 @@ package struct HoldSeats: Hashable, Sendable {
 
 extension HoldSeats: CommandRecord {
     package var kind: CommandKind {
-        if let wishes { return wishes.kind }
+        if let options { return options.kind }
         return ticketBits != nil ? .admittedHold : amounts == nil ? .hold : .pricedHold
     }
     package static var blank: Self {
@@ -64,7 +64,7 @@ extension HoldSeats: CommandRecord {
             try visitor.field("", &isPriced)
             if isPriced { try visitAmounts(&visitor) }
         }
-        if HoldWishes.areIn(kind) { try visitWishes(of: kind, &visitor) }
+        if HoldOptions.areIn(kind) { try visitOptions(of: kind, &visitor) }
     }
 }
 

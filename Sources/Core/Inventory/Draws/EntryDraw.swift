@@ -11,7 +11,7 @@ package struct EntryDraw: Hashable, Sendable {
     }
 
     /// How long the draw waits for the beacon's value.
-    package static let beaconPatience = Milliseconds.seconds(60)
+    package static let beaconTimeout = Milliseconds.seconds(60)
 }
 
 /// A public random value that was named before anybody joined.
@@ -72,7 +72,7 @@ extension EntryDraw {
     func step(at now: WallTime, of event: DrawnEvent, entries: UInt32) -> Step? {
         guard closedAt != nil || event.isOpening else { return nil }
         guard let beacon else { return .draw }
-        let deadline = (closedAt ?? now) + Self.beaconPatience
+        let deadline = (closedAt ?? now) + Self.beaconTimeout
         let isReady = beacon.value != nil || entries == 0 || deadline <= now && !event.isPaused
         return isReady ? .draw : closedAt == nil ? .close : nil
     }

@@ -11,7 +11,7 @@ extension ShardCommand {
             .feature(.waitingRoom(.set)), .cancelOrder, .cancelSeats, .giveOrder, .observeRefund,
             .beginPayment, .bookPaid, .settlePayment, .feature(.wishes(.set)):
             true
-        case .hold(let hold): hold.wishes?.exchange != nil
+        case .hold(let hold): hold.options?.exchange != nil
         case .moveStep(let step): step.kind == .pledgeSeats
         case .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)), .amendHold,
             .releaseHold, .trackPayment, .observePayment, .observeDispute, .expireDue,
@@ -114,7 +114,7 @@ extension EventShard {
             log(.refundPaidOut, of: orders[order].row.id, subject: word.refund.text, at: now)
         case .hold(let hold):
             // A refused hold changes the digest, too, if it ends lapsed holds.
-            guard case .hold(_, .first) = outcome, let exchange = hold.wishes?.exchange else {
+            guard case .hold(_, .first) = outcome, let exchange = hold.options?.exchange else {
                 return
             }
             log(.exchangeOffered, of: exchange.order, exchange.seats, at: now)

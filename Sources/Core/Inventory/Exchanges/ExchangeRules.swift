@@ -7,19 +7,19 @@ extension EventShard {
     func checkExchange(
         of command: HoldSeats, _ plan: inout HoldPlan, _ level: FeatureLevel
     ) throws(Refusal) {
-        guard let exchange = command.wishes?.exchange, var terms = plan.terms else { return }
+        guard let exchange = command.options?.exchange, var terms = plan.terms else { return }
         guard let order = orderIndex(exchange.order),
             Int(orders[order].row.eventNumber) == plan.eventIndex + 1,
             orders[order].row.status == .confirmed
         else {
-            throw .wishRefused(.orderNotExchangeable)
+            throw .optionRefused(.orderNotExchangeable)
         }
         let row = orders[order].row
-        guard row.has(exchange.seats) else { throw .wishRefused(.seatsNotInOrder) }
-        if row.hasPledged(anyOf: exchange.seats) { throw .wishRefused(.seatsPledged) }
+        guard row.has(exchange.seats) else { throw .optionRefused(.seatsNotInOrder) }
+        if row.hasPledged(anyOf: exchange.seats) { throw .optionRefused(.seatsPledged) }
         if level.keepsHolders {
             guard exchange.changesHands || row.holder.hasSameUTF8(as: command.user) else {
-                throw .wishRefused(.seatsOfAnother)
+                throw .optionRefused(.seatsOfAnother)
             }
             terms.formerHolder = KeyDigest.of(.holder, row.holder)
         }
@@ -82,7 +82,7 @@ extension EventShard {
 
     /// Frees the seats of holds that were meant to replace seats which the order or its holder no
     /// longer has, because nobody can buy them.
-    mutating func endVainExchanges(ofOrder index: Int, at now: WallTime) {
+    mutating func endImpossibleExchanges(ofOrder index: Int, at now: WallTime) {
         guard !exchangesByOrder.isEmpty,
             let slots = exchangesByOrder[orders[index].row.number]
         else { return }
@@ -162,6 +162,6 @@ extension EventShard {
         let isOver = orders[index].row.status == .cancelled
         note(
             isOver ? .orderCancelled : .orderChanged, ofOrder: index,
-            subject: rules.keepsOrdersPast ? mark.subject : 0, at: now)
+            subject: rules.retainsOrderHistory ? mark.subject : 0, at: now)
     }
 }

@@ -37,7 +37,7 @@ extension EventShard {
             return row.status == .pending ? .refuse(.paymentPending) : .perform(index)
         }
         switch row.status {
-        case .confirmed where row.hasPledge: return .refuse(.wishRefused(.seatsPledged))
+        case .confirmed where row.hasPledge: return .refuse(.optionRefused(.seatsPledged))
         case .confirmed: return .perform(index)
         case .pending: return .refuse(.paymentPending)
         case .failed, .cancelled: return .refuse(.holdReleased)
@@ -71,7 +71,7 @@ extension EventShard {
         }
         if ordersByUser[former]?.isEmpty == true { ordersByUser[former] = nil }
         let moment = PastMoment(.handedOver(orders[index].row.holder), at: now)
-        let past = rules.keepsOrdersPast ? [moment] : []
+        let past = rules.retainsOrderHistory ? [moment] : []
         updateOrder(index) { row in
             let isBuyer = row.user.hasSameUTF8(as: holder)
             row.changeTerms { terms in
@@ -83,6 +83,6 @@ extension EventShard {
         let place = ordersByUser[user, default: []].partitionIndex { $0 >= number }
         ordersByUser[user, default: []].insert(number, at: place)
         noteHandover(of: orders[index].row)
-        endVainExchanges(ofOrder: index, at: now)
+        endImpossibleExchanges(ofOrder: index, at: now)
     }
 }

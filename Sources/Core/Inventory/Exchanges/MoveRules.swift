@@ -12,7 +12,7 @@ extension EventShard {
             guard canMove(seats, ofOrder: index), holder == KeyDigest.of(.holder, row.holder) else {
                 return .refuse(.holdReleased)
             }
-            if row.hasPledged(anyOf: seats) { return .refuse(.wishRefused(.seatsPledged)) }
+            if row.hasPledged(anyOf: seats) { return .refuse(.optionRefused(.seatsPledged)) }
             return .perform((index, row.moves.count))
         case (.release, let place?), (.finish, let place?):
             return row.moves[place].isPledge ? .perform((index, place)) : .answer(.done)
@@ -41,7 +41,7 @@ extension EventShard {
             let move = Move(
                 hold: RemoteID(step.hold), seats: seats, taker: taker, signer: signer)
             updateMoves(ofOrder: plan.order) { $0.append(move) }
-            endVainExchanges(ofOrder: plan.order, at: now)
+            endImpossibleExchanges(ofOrder: plan.order, at: now)
         case .release:
             updateMoves(ofOrder: plan.order) { $0.remove(at: plan.move) }
         case .finish(let successor, let credit):
@@ -71,7 +71,7 @@ extension EventShard {
         }
         takeSeats(seats, worth: share, fromOrder: index, for: .moved(finished), at: now)
         logMove(orders[index].row.moves[finished], ofOrder: index, at: now)
-        endVainExchanges(ofOrder: index, at: now)
+        endImpossibleExchanges(ofOrder: index, at: now)
     }
 
     private mutating func passRefund(
@@ -138,7 +138,7 @@ extension EventShard {
 
     /// Whether the refund is for money that a payment of another event holds, and hasn't been
     /// passed on yet. If that has failed, it is due from a person like any other failed refund.
-    func isToPassOn(_ refund: RefundRow) -> Bool {
+    func needsPassingOn(_ refund: RefundRow) -> Bool {
         payments[Int(refund.paymentNumber) - 1].row.isMoved && refund.failedAt == nil
     }
 }

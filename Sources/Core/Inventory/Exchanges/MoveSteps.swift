@@ -13,7 +13,7 @@ extension Inventory {
         guard let place = place(exchange.order.shard),
             let index = eventShards[place].orderIndex(exchange.order),
             let target = self.event(event)
-        else { throw .wishRefused(.orderNotExchangeable) }
+        else { throw .optionRefused(.orderNotExchangeable) }
         let row = eventShards[place].orders[index].row
         let former = eventShards[place].view(ofOrder: index).event.content
         let isSameUser = row.holder.hasSameUTF8(as: hold.user)
@@ -23,13 +23,13 @@ extension Inventory {
             guard eventShards[place].canMove(row.seats, ofOrder: index),
                 organizations[0] == organizations[1]
             else {
-                throw .wishRefused(.orderNotExchangeable)
+                throw .optionRefused(.orderNotExchangeable)
             }
             guard former.event.currency == target.content.event.currency else {
-                throw .wishRefused(.otherCurrency)
+                throw .optionRefused(.otherCurrency)
             }
-            guard row.has(exchange.seats) else { throw .wishRefused(.seatsNotInOrder) }
-            guard isSameUser || exchange.changesHands else { throw .wishRefused(.seatsOfAnother) }
+            guard row.has(exchange.seats) else { throw .optionRefused(.seatsNotInOrder) }
+            guard isSameUser || exchange.changesHands else { throw .optionRefused(.seatsOfAnother) }
         }
         var source = MoveSource(
             order: row.id, seats: exchange.seats,

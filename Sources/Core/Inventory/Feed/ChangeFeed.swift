@@ -103,7 +103,7 @@ extension EventShard {
 
     private mutating func tell(_ change: FeedRow) {
         feed.append(change)
-        countTold(change, 1)
+        countFeedReferences(change, 1)
         digest &+= RowHash.feed(change)
         journal.changes.feed.append(change)
     }
@@ -130,7 +130,7 @@ extension EventShard {
             remaining -= removed.count
             for row in removed {
                 digest &-= RowHash.feed(row)
-                countTold(row, -1)
+                countFeedReferences(row, -1)
             }
             journal.changes.forgottenFeed = last.index
             retire { $0.feed = last.index }

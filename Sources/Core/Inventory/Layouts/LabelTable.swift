@@ -5,7 +5,7 @@ struct LabelTable: Sendable {
     /// Positions in the row. At most three of four slots are in use.
     private var slots: [UInt32]
     /// For labels whose look differs from their spelling.
-    private var looks = LookTable()
+    private var looks = LookalikeTable()
     private static let vacant = UInt32.max
 
     /// An empty table for this many labels. Ranges have none.
@@ -36,7 +36,7 @@ struct LabelTable: Sendable {
         var slot = label.withUTF8 { firstSlot(of: $0) }
         while slots[slot] != Self.vacant { slot = (slot + 1) & (slots.count - 1) }
         slots[slot] = UInt32(position)
-        if let look = label.lookIfOther {
+        if let look = label.appearanceIfDifferent {
             looks.insert(look, at: position, of: labels, slotCount: slots.count)
         }
     }
@@ -68,7 +68,7 @@ struct LabelTable: Sendable {
 
 /// The same by how labels look. Few halls have labels that need this, and the others pay nothing
 /// for it.
-private struct LookTable: Sendable {
+private struct LookalikeTable: Sendable {
     /// The lower half is a position in the row. The upper half is half of the hash of its look, to
     /// tell others apart.
     private var slots: [UInt64] = []

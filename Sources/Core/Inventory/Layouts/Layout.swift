@@ -80,10 +80,10 @@ package final class Layout: Sendable {
     /// number of lookups, because a name made only of dashes has a hundred possible prefixes.
     let prefixLengths: [Int]
     /// Rows whose prefix looks different from its spelling, by how it looks.
-    let rowsByLook: [SeatPrefix: [Int]]
+    let rowsByAppearance: [SeatPrefix: [Int]]
     /// The first section with each id, and the sections by how their ids look.
     let sectionsByID: [SeatPrefix: Int]
-    let sectionsByLook: [SeatPrefix: [Int]]
+    let sectionsByAppearance: [SeatPrefix: [Int]]
     /// The rows in `rows` that have accessible seats.
     let accessibleRows: [Int]
     /// The sections with seats, or all sections if there are only standing places.
@@ -134,13 +134,13 @@ package final class Layout: Sendable {
             if let look = place.look { lengths.insert(look.count) }
         }
         prefixLengths = lengths.sorted(by: >)
-        rowsByLook = Dictionary(
+        rowsByAppearance = Dictionary(
             grouping: places.indices.filter { places[$0].look != nil },
             by: { SeatPrefix(bytes: places[$0].look ?? []) })
         sectionsByID = Dictionary(
             zip(sections.map { SeatPrefix(bytes: Array($0.id.utf8)) }, sections.indices),
             uniquingKeysWith: { first, _ in first })
-        sectionsByLook = Dictionary(
+        sectionsByAppearance = Dictionary(
             grouping: sections.indices, by: { SeatPrefix(bytes: sections[$0].id.look) })
         accessibleRows = places.indices.filter { row in
             places[row].marks.contains { $0.contains(.accessible) }
@@ -306,7 +306,7 @@ struct RowPlace: Sendable {
         self.labels = labels
         let name = [section.id, row.id].filter { !$0.isEmpty }.joined(separator: "-")
         prefix = Array(name.utf8)
-        look = name.lookIfOther
+        look = name.appearanceIfDifferent
         marks = row.marks
         isStanding = row.isStanding
     }

@@ -49,7 +49,7 @@ struct LayoutReader: Sendable {
 
     /// Reads the next bytes.
     mutating func read(_ bytes: [UInt8]) {
-        if let fault, !fault.isLackOfBytes { return }
+        if let fault, !fault.isTruncation { return }
         let bytes = rest.isEmpty ? bytes : rest + bytes
         var reader = ByteReader(bytes)
         var start = 0
@@ -166,7 +166,7 @@ struct LayoutReader: Sendable {
 }
 
 extension LayoutCodecError {
-    fileprivate var isLackOfBytes: Bool {
+    fileprivate var isTruncation: Bool {
         if case .bytes(.truncated) = self { true } else { false }
     }
 }

@@ -19,7 +19,7 @@ extension String {
     }
 
     /// The same, if it differs from the text's bytes. Nil for nearly every text.
-    var lookIfOther: [UInt8]? {
+    var appearanceIfDifferent: [UInt8]? {
         if isPlain { return nil }
         let look = look
         return utf8.elementsEqual(look) ? nil : look
@@ -83,7 +83,8 @@ extension Layout {
     /// request would stop the node, so such rows are found only by their exact spelling.
     private func rows(lookingLike prefix: [UInt8]) -> [Int] {
         let alikeCountMax = 16
-        let alike = rowsByLook.isEmpty ? [] : rowsByLook[SeatPrefix(bytes: prefix)] ?? []
+        let alike =
+            rowsByAppearance.isEmpty ? [] : rowsByAppearance[SeatPrefix(bytes: prefix)] ?? []
         return alike.count > alikeCountMax ? [] : rows(withPrefix: prefix) + alike
     }
 
@@ -104,7 +105,9 @@ extension Layout {
         guard !isPriced(asSection: bytes), rows(withPrefix: bytes).isEmpty else { return nil }
         let look = id.look
         let sections =
-            (sectionsByLook[SeatPrefix(bytes: look)] ?? []).prefix(2).map { self.sections[$0].id }
+            (sectionsByAppearance[SeatPrefix(bytes: look)] ?? []).prefix(2).map {
+                self.sections[$0].id
+            }
             + (look == PriceList.all ? [String(decoding: look, as: UTF8.self)] : [])
         let alike =
             sections.isEmpty

@@ -39,6 +39,6 @@ extension Layout {
     /// The index of the section whose id looks like this one. Nil if there is none.
     package func section(lookingLike id: String) -> Int? {
         sectionsByID[SeatPrefix(bytes: Array(id.utf8))]
-            ?? sectionsByLook[SeatPrefix(bytes: id.look)]?.first
+            ?? sectionsByAppearance[SeatPrefix(bytes: id.look)]?.first
     }
 }

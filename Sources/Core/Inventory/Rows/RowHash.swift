@@ -331,7 +331,7 @@ package enum FileChecksum {
     }
 
     /// The checksum of a shard without any entries.
-    package static var ofNothing: UInt64 {
+    package static var ofEmptyShard: UInt64 {
         of(appliedIndex: .zero, clock: .zero, digest: 0, excludedDigest: 0)
     }
 }

@@ -7,7 +7,7 @@ package struct RowTables: Sendable {
     package private(set) var appliedIndex = LogIndex.zero
     private var clock = WallTime.zero
     private var digest: UInt64
-    private var checksum = FileChecksum.ofNothing
+    private var checksum = FileChecksum.ofEmptyShard
     private var events: [UInt32: EventRow] = [:]
     private var seats = Seats()
     /// By number.

@@ -94,8 +94,8 @@ package struct AmendmentRecord: Hashable, Sendable {
     /// Something else that the hold remembers, stored in the same list as amendments. No key has
     /// such a hash.
     enum Note: UInt8 {
-        /// The digest of the `HoldWishes` that the hold was created with.
-        case wishes = 0
+        /// The digest of the `HoldOptions` that the hold was created with.
+        case options = 0
         /// How many of its `requestedSeats` the hold was created with, once it has grown.
         case firstSeatCount = 1
         /// The digest of the user whose seats the hold will replace.
@@ -188,8 +188,8 @@ package struct HoldRow: Equatable, Sendable {
         set { details.fields.amendments = newValue }
     }
 
-    /// The digest of the `HoldWishes` that the hold was created with.
-    package var wishesDigest: UInt128? { note(.wishes) }
+    /// The digest of the `HoldOptions` that the hold was created with.
+    package var optionsDigest: UInt128? { note(.options) }
 
     func note(_ note: AmendmentRecord.Note) -> UInt128? {
         amendments.first { $0.keyHash == UInt128(note.rawValue) }?.bodyHash

@@ -9,8 +9,8 @@ extension EventShard {
         var seats: [SeatIndex]
         /// The allotment that the seats may belong to; 0 for public seats.
         var group: UInt8 = 0
-        /// The wishes as the hold remembers them, if it has any.
-        @Rare var terms: WishedTerms?
+        /// The options as the hold remembers them, if it has any.
+        @Rare var terms: OptionTerms?
     }
 
     mutating func decideHold(
@@ -30,7 +30,7 @@ extension EventShard {
         let seconds = command.ttlSeconds ?? content.event.ttl.defaultSeconds
         var plan = HoldPlan(
             eventIndex: index, keyHash: keyHash, ttl: .seconds(Int64(seconds)),
-            seats: command.seats, terms: command.wishes.map(WishedTerms.init))
+            seats: command.seats, terms: command.options.map(OptionTerms.init))
         do throws(Refusal) {
             try check(command, &plan, content, at: now, level)
         } catch {
@@ -48,7 +48,7 @@ extension EventShard {
     ) throws(Refusal) {
         try command.checkTTL(within: content.event.ttl)
         try command.checkAmounts()
-        try command.wishes?.pick?.checkQuantity()
+        try command.options?.pick?.checkQuantity()
         if plan.terms != nil { try checkAllotment(of: command, &plan, level) }
         try checkOpening(of: command.seats, for: plan.group, ofEvent: plan.eventIndex, at: now)
         if plan.terms != nil { try checkExchange(of: command, &plan, level) }
@@ -132,9 +132,9 @@ extension EventShard {
     ) -> Outcome {
         let row = holds.row(at: place)
         // If the cluster chose the seats, they were not part of the request.
-        guard command.wishes?.pick != nil || row.firstSeats == command.seats,
+        guard command.options?.pick != nil || row.firstSeats == command.seats,
             row.requestedTTLSeconds == command.ttlSeconds,
-            row.wishesDigest == command.wishes?.digest || hasIgnoredFares(row, of: command),
+            row.optionsDigest == command.options?.digest || hasIgnoredFares(row, of: command),
             isPriced(row, as: command, level), isAnnotated(row, as: command)
         else { return .refused(.idempotencyKeyReused) }
         switch row.status(at: now) {

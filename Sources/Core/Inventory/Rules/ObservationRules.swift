@@ -14,7 +14,7 @@ extension EventShard {
         case giveBack(Int, RefundReason)
     }
 
-    func decidePaymentWord(
+    func decidePaymentReport(
         _ command: ObservePayment, at now: WallTime, _ level: FeatureLevel
     ) -> Decision<ObservationPlan> {
         guard let index = paymentIndex(command.payment) else {
@@ -81,7 +81,7 @@ extension EventShard {
             ? .book(index) : .giveBack(index, .seatsTaken)
     }
 
-    mutating func performPaymentWord(
+    mutating func performPaymentReport(
         _ command: ObservePayment, _ plan: ObservationPlan, at now: WallTime,
         _ level: FeatureLevel
     ) -> Outcome {
@@ -159,7 +159,7 @@ extension EventShard {
         }
         if let former = formerOrder(ofHold: holds[slot].row.number) {
             noteSuccessor(order)
-            endVainExchanges(ofOrder: former, at: now)
+            endImpossibleExchanges(ofOrder: former, at: now)
         }
         for number in orders[order].payments
         where payments[Int(number) - 1].row.status == .pending {

@@ -29,7 +29,7 @@ extension EventShard {
     private func refusal(toCancel seats: [SeatIndex], of row: OrderRow, for amount: Int64?)
         -> Refusal?
     {
-        if row.hasPledged(anyOf: seats) { return .wishRefused(.seatsPledged) }
+        if row.hasPledged(anyOf: seats) { return .optionRefused(.seatsPledged) }
         guard let amount else { return nil }
         let paid =
             row.status != .confirmed
@@ -49,7 +49,7 @@ extension EventShard {
             row.status = .cancelled
             row.cancelledAt = now
         }
-        endVainExchanges(ofOrder: index, at: now)
+        endImpossibleExchanges(ofOrder: index, at: now)
         if !Mutant.cancelledOrderNotOwed.isPlanted {
             let seats = ReturnedSeats(
                 seats: orders[index].row.seats, worth: orders[index].row.amount)
@@ -103,7 +103,7 @@ extension EventShard {
             shard.payments[payment].refunds.append(number)
         }
         updateRefund(index) { _ in }
-        if isToPassOn(refunds[index].row) { return }
+        if needsPassingOn(refunds[index].row) { return }
         note(.refundDue, ofOrder: order, subject: number, at: now)
     }
 
@@ -163,14 +163,14 @@ extension EventShard {
         }
         let funds = Mutant.partNotOwed.isPlanted ? [] : takeFunds(share, ofOrder: index)
         let moment = PastMoment(.seatsCancelled(plan.seats), at: now)
-        let keepsPast = rules.keepsOrdersPast
+        let keepsPast = rules.retainsOrderHistory
         updateOrder(index) { row in
             row.seats.removeAll { plan.seats.contains($0) }
             row.cancelledSeats += plan.seats
             if keepsPast { row.changeTerms { $0.past.append(moment) } }
             row.amount -= share
         }
-        endVainExchanges(ofOrder: index, at: now)
+        endImpossibleExchanges(ofOrder: index, at: now)
         giveBack(
             funds, upTo: command.amount, ofOrder: index,
             for: ReturnedSeats(seats: plan.seats, worth: share), as: command.refund, at: now)
@@ -183,7 +183,7 @@ extension EventShard {
 
     /// The provider's reports count until it has given up. After that, only a person's report
     /// counts, so that a late message isn't mistaken for it.
-    func decideRefundWord(_ command: ObserveRefund) -> Decision<Int> {
+    func decideRefundReport(_ command: ObserveRefund) -> Decision<Int> {
         guard let index = refundIndex(command.refund) else { return .refuse(.notFound(.refund)) }
         let row = refunds[index].row
         let isNews =
@@ -195,7 +195,7 @@ extension EventShard {
         return isNews ? .perform(index) : .answer(.done)
     }
 
-    mutating func performRefundWord(_ command: ObserveRefund, _ index: Int, at now: WallTime)
+    mutating func performRefundReport(_ command: ObserveRefund, _ index: Int, at now: WallTime)
         -> Outcome
     {
         let hasFailed = command.word == .failed
@@ -206,7 +206,7 @@ extension EventShard {
             row.reference = command.reference
         }
         let row = refunds[index].row
-        if isToPassOn(row) { return .done }
+        if needsPassingOn(row) { return .done }
         note(
             hasFailed ? .refundFailed : .refundSucceeded,
             ofOrder: orderIndex(ofPayment: Int(row.paymentNumber) - 1), subject: row.number, at: now

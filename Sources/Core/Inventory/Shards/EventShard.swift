@@ -96,7 +96,7 @@ struct EventShard: Sendable {
         case .beginPayment(let command): decidePayment(command, at: now).answer
         case .bookPaid(let command): decidePaidBooking(command, at: now).answer
         case .trackPayment(let command): decideTracking(command).answer
-        case .observePayment(let command): decidePaymentWord(command, at: now, scope.level).answer
+        case .observePayment(let command): decidePaymentReport(command, at: now, scope.level).answer
         case .observeDispute(let command): decideDispute(command).answer
         case .settlePayment(let command): decideSettlement(command, at: now, scope.level).answer
         case .cancelOrder(let command): decideCancellation(command, scope.level).answer
@@ -104,7 +104,7 @@ struct EventShard: Sendable {
         case .giveOrder(let command): decideHandover(command).answer
         case .moveStep(let step): decideMoveStep(step).answer
         case .erasePersonalData(let step): decideErasure(step).answer
-        case .observeRefund(let command): decideRefundWord(command).answer
+        case .observeRefund(let command): decideRefundReport(command).answer
         case .expireDue(let step):
             nextDue(for: step, by: scope.level).map { $0 <= now } == true ? nil : .done
         case .archiveEvent(let step): decideArchive(step, at: now).answer
@@ -148,8 +148,8 @@ struct EventShard: Sendable {
         case .trackPayment(let command):
             perform(decideTracking(command)) { $0.performTracking(command, $1, at: now) }
         case .observePayment(let command):
-            perform(decidePaymentWord(command, at: now, scope.level)) {
-                $0.performPaymentWord(command, $1, at: now, scope.level)
+            perform(decidePaymentReport(command, at: now, scope.level)) {
+                $0.performPaymentReport(command, $1, at: now, scope.level)
             }
         case .observeDispute(let command):
             perform(decideDispute(command)) { $0.performDispute(command, $1, at: now) }
@@ -172,7 +172,7 @@ struct EventShard: Sendable {
         case .erasePersonalData(let step):
             perform(decideErasure(step)) { $0.performErasure(step, $1) }
         case .observeRefund(let command):
-            perform(decideRefundWord(command)) { $0.performRefundWord(command, $1, at: now) }
+            perform(decideRefundReport(command)) { $0.performRefundReport(command, $1, at: now) }
         case .expireDue(let step): expireDue(step, at: now, scope.level)
         case .archiveEvent(let step):
             perform(decideArchive(step, at: now)) { $0.performArchive(step, $1, at: now) }

@@ -175,7 +175,7 @@ extension EventShard {
     /// Money from another event is only shown if a person has to refund it.
     private func isShown(payment index: Int) -> Bool {
         !payments[index].row.isMoved
-            || payments[index].refunds.contains { !isToPassOn(refunds[Int($0) - 1].row) }
+            || payments[index].refunds.contains { !needsPassingOn(refunds[Int($0) - 1].row) }
     }
 
     private func view(ofPaymentNumber number: UInt64) -> PaymentView {

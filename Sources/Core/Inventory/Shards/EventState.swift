@@ -25,7 +25,7 @@ struct EventState: Sendable {
     /// Open payments and due refunds, which still wait for the provider.
     var awaitedCount = 0
     /// The number of changes in the feed that mention the event or its orders.
-    var toldCount = 0
+    var feedReferenceCount = 0
     var money = EventMoney()
     /// The sum of its seats' hashes.
     var seatsHash: UInt64 = 0

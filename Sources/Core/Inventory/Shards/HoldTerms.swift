@@ -1,8 +1,8 @@
 import Primitives
 
 /// The parts of its request that a hold remembers.
-struct WishedTerms {
-    /// The digest of the request's wishes.
+struct OptionTerms {
+    /// The digest of the request's options.
     let digest: UInt128?
     /// 0 for none.
     var allotment: UInt8 = 0
@@ -21,9 +21,9 @@ struct WishedTerms {
     let annotations: Annotations?
     var inherited: Annotations?
 
-    init(_ wishes: HoldWishes) {
-        (digest, annotations, inherited) = (wishes.digest, wishes.annotations, wishes.inherited)
-        (moveSource, amountGivenBack) = (wishes.move, wishes.move?.worth ?? 0)
+    init(_ options: HoldOptions) {
+        (digest, annotations, inherited) = (options.digest, options.annotations, options.inherited)
+        (moveSource, amountGivenBack) = (options.move, options.move?.worth ?? 0)
     }
 
     /// The price of the hold's seats. Nil if it has no fares.
@@ -32,7 +32,7 @@ struct WishedTerms {
     /// The parts that the hold's own row remembers.
     var notes: [AmendmentRecord] {
         [
-            digest.map { AmendmentRecord(.wishes, $0) },
+            digest.map { AmendmentRecord(.options, $0) },
             formerHolder.map { AmendmentRecord(.formerHolder, $0) },
         ].compactMap(\.self)
     }
@@ -62,7 +62,7 @@ package struct MoveView: Hashable, Sendable {
 
 extension EventShard {
     /// Stores nothing for most holds, because they have no terms.
-    mutating func setTerms(_ terms: WishedTerms, of hold: HoldRow, in slot: Int) {
+    mutating func setTerms(_ terms: OptionTerms, of hold: HoldRow, in slot: Int) {
         guard
             terms.allotment > 0 || terms.exchangedOrder > 0 || terms.moveSource != nil
                 || terms.annotations != nil || !terms.fares.isEmpty

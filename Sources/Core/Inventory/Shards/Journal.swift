@@ -205,11 +205,13 @@ extension EventShard {
 
     /// A due refund waits for its provider or a person, or else for the event that has the money.
     mutating func noteDue(_ row: RefundRow) {
-        let (isDue, isToPassOn) = (row.status == .due, isToPassOn(row))
+        let (isDue, needsPassingOn) = (row.status == .due, needsPassingOn(row))
         let number = row.number
-        var change = isDue && !isToPassOn ? dueRefunds.insert(number) : dueRefunds.remove(number)
+        var change =
+            isDue && !needsPassingOn ? dueRefunds.insert(number) : dueRefunds.remove(number)
         change +=
-            isDue && isToPassOn ? refundsToPassOn.insert(number) : refundsToPassOn.remove(number)
+            isDue && needsPassingOn
+            ? refundsToPassOn.insert(number) : refundsToPassOn.remove(number)
         noteAwaited(change, payment: Int(row.paymentNumber) - 1)
     }
 

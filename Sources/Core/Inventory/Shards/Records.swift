@@ -17,7 +17,7 @@ struct OrderRecord: Sendable {
     /// The number of the event's order that last replaced some of its seats; 0 for none.
     var successor: UInt64 = 0
     /// The number of changes in the feed that mention the order.
-    var toldCount = 0
+    var feedReferenceCount = 0
     var hash: UInt64 = 0
     var isDirty = false
 }

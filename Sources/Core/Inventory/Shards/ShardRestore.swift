@@ -259,7 +259,7 @@ extension EventShard {
             }
             last = row
             feed.append(row)
-            countTold(row, 1)
+            countFeedReferences(row, 1)
         }
     }
 

@@ -14,7 +14,7 @@ struct EndedHolds: Sendable {
     private static let pieceCountMax = firstPlace / pieceWords
     /// No hold begins after this. The last hold of a piece may extend beyond it.
     private static let pieceBytes = (pieceWords - 1) * wordBytes
-    private static let holdBytesMostly = 128
+    private static let holdBytesTypical = 128
 
     /// All pieces except the newest.
     private var full = Ring<[UInt8]>(capacity: pieceCountMax - 1)
@@ -38,7 +38,7 @@ struct EndedHolds: Sendable {
             newest = ByteWriter()
         }
         let offset = newest.count
-        if offset == 0 { newest.reserve(Self.pieceBytes + Self.holdBytesMostly) }
+        if offset == 0 { newest.reserve(Self.pieceBytes + Self.holdBytesTypical) }
         newest.hold(hold)
         while newest.count % Self.wordBytes != 0 { newest.u8(0) }
         if oldestEnd == nil { oldestEnd = hold.endedAt }

@@ -90,9 +90,10 @@ extension EventShard {
 
     /// Whether older members made the hold from this request, and left out its ticket types.
     func hasIgnoredFares(_ hold: HoldRow, of command: HoldSeats) -> Bool {
-        var wishes = command.wishes
-        wishes?.fares = []
-        return hold.wishesDigest == wishes?.digest && holdTerms[hold.number]?.fares.isEmpty ?? true
+        var options = command.options
+        options?.fares = []
+        return hold.optionsDigest == options?.digest
+            && holdTerms[hold.number]?.fares.isEmpty ?? true
     }
 
     /// Empty if the hold's seats cost what the event said when it was created.
@@ -108,7 +109,7 @@ extension EventContent {
     func addFares(
         of command: HoldSeats, to plan: inout EventShard.HoldPlan
     ) throws(Refusal) {
-        let choices = command.wishes?.fares ?? []
+        let choices = command.options?.fares ?? []
         guard !ticketTypes.isEmpty || !choices.isEmpty else { return }
         var fares = plan.seats.map { usualFare(of: $0, atHold: .max) }
         // `amounts` has a price for every seat. If there are choices, they have the seller's own.
@@ -118,7 +119,7 @@ extension EventContent {
             }
         }
         try choose(choices, in: &fares, held: plan.seats, atHold: .max)
-        plan.terms = plan.terms ?? WishedTerms(HoldWishes())
+        plan.terms = plan.terms ?? OptionTerms(HoldOptions())
         plan.terms?.fares = fares
     }
 

@@ -57,7 +57,7 @@ extension Inventory {
         skipping skipped: Int, limit: Int, in organization: String? = nil
     ) -> (venues: [VenueView], next: Int?) {
         var (found, next) = ([VenueView](), skipped)
-        for id in system.venueOrder.dropFirst(skipped).prefix(Self.venuesLookedAtMax) {
+        for id in system.venueOrder.dropFirst(skipped).prefix(Self.venuesScannedMax) {
             if let venue = venue(id), Owner.isVisible(venue.content.owner, to: organization) {
                 if found.count == limit { break }
                 found.append(venue)
@@ -68,5 +68,5 @@ extension Inventory {
     }
 
     /// Most venues may belong to other organizations.
-    private static let venuesLookedAtMax = 10_000
+    private static let venuesScannedMax = 10_000
 }

@@ -79,7 +79,7 @@ extension EventShard {
     }
 
     /// Winds up the turn clock. Call this before any change that affects whether the clock runs.
-    mutating func windTurns(ofEvent index: Int, at now: WallTime, _ level: FeatureLevel) {
+    mutating func advanceTurnClock(ofEvent index: Int, at now: WallTime, _ level: FeatureLevel) {
         guard let queue = waitingRooms.place(ofEvent: index),
             let turns = turns(ofEvent: index, queue, at: now, level)
         else { return }
@@ -176,7 +176,7 @@ extension EventShard {
         let isDue =
             plan.count > 0 || plan.lobbyStep != nil
             || waitingRooms.rooms[queue].admissions.hasLapsed(at: turnTime)
-            || plan.turns != nil && needsWinding(ofEvent: index, queue, at: now)
+            || plan.turns != nil && needsAdvancing(ofEvent: index, queue, at: now)
         return isDue ? .perform(plan) : .answer(.done)
     }
 

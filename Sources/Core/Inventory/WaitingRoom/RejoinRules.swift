@@ -32,7 +32,7 @@ extension EventShard {
     }
 
     /// The order is no longer among its buyer's, because they have handed it over.
-    mutating func noteGiver(of order: OrderRow) {
+    mutating func noteHandedOverOrder(of order: OrderRow) {
         events[Int(order.eventNumber) - 1].givers.insert(KeyHash.of(.user, order.user))
     }
 

@@ -4,15 +4,15 @@ extension TurnClock {
     /// The longest that the clock runs without being wound up. While turns run, the leader winds it
     /// up sooner. So the clock stops while there is no leader, and after a restore.
     private static let runMax = Milliseconds.seconds(10)
-    static let windingInterval = Milliseconds.seconds(5)
+    static let advanceInterval = Milliseconds.seconds(5)
 
     func time(at now: WallTime, _ sale: SaleHours) -> WallTime {
         time + min(sale.span(from: at, to: now), Self.runMax)
     }
 
     /// `at` is in the future after a restore has set the log's clock back.
-    func needsWinding(at now: WallTime, _ sale: SaleHours) -> Bool {
-        now < at || sale.span(from: at, to: now) >= Self.windingInterval
+    func needsAdvancing(at now: WallTime, _ sale: SaleHours) -> Bool {
+        now < at || sale.span(from: at, to: now) >= Self.advanceInterval
     }
 }
 

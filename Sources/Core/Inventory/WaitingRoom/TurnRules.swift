@@ -28,10 +28,10 @@ extension EventShard {
     }
 
     /// Whether turns are running and their clock would soon stop.
-    func needsWinding(ofEvent index: Int, _ queue: Int, at now: WallTime) -> Bool {
+    func needsAdvancing(ofEvent index: Int, _ queue: Int, at now: WallTime) -> Bool {
         guard waitingRooms.rooms[queue].admissions.activeCount > 0 else { return false }
         let turns = waitingRooms.rooms[queue].row.terms?.turns
-        return turns?.needsWinding(at: now, turnHours(ofEvent: index, queue)) ?? true
+        return turns?.needsAdvancing(at: now, turnHours(ofEvent: index, queue)) ?? true
     }
 
     /// The wall time for a turn that ends at `end` on the turn clock, assuming that the sale
@@ -65,7 +65,7 @@ extension EventShard {
         if command.isBySeller, command.ticketBits == nil { return false }
         guard level.keepsTurns, let terms = plan.terms else { return true }
         return !arePromised(
-            command.seats, count: Int(command.wishes?.pick?.quantity ?? 0) + command.seats.count,
+            command.seats, count: Int(command.options?.pick?.quantity ?? 0) + command.seats.count,
             to: plan.group, exchanged: terms.exchangedSeats.count, ofEvent: plan.eventIndex)
     }
 

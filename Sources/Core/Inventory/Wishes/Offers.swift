@@ -8,7 +8,7 @@ extension EventShard {
 
     /// The seat has become free for the public.
     @inline(never)
-    mutating func noteWishedFor(_ seat: SeatIndex, ofEvent index: Int) {
+    mutating func noteFreeForWishes(_ seat: SeatIndex, ofEvent index: Int) {
         guard let list = wishes.place(ofEvent: index), let layout = events[index].content?.layout
         else { return }
         beginSearch(list, WishSearch(rank: 0, sections: [UInt32(layout.section(of: seat))]))
@@ -27,7 +27,7 @@ extension EventShard {
         else { return }
         // Otherwise a request would change something although it was judged to be refused.
         guard canServe(list, at: now), !wishes.lists[list].row.isBallotPending,
-            wishes.lists[list].row.search == nil || wishes.stirred.contains(index)
+            wishes.lists[list].row.search == nil || wishes.dirtyLists.contains(index)
         else { return }
         for seat in seats where seat.rawValue < events[index].row.seatCount {
             freeLapsed(seat, ofEvent: index, at: now)
@@ -64,10 +64,10 @@ extension EventShard {
 
     /// Called at the end of an entry, so seats that come back together are offered together.
     mutating func finishSearches() {
-        for index in wishes.stirred {
+        for index in wishes.dirtyLists {
             if let list = wishes.place(ofEvent: index) { searchNow(list, at: clock) }
         }
-        wishes.stirred = []
+        wishes.dirtyLists = []
         wishes.budget = .ofEntry
     }
 
@@ -84,7 +84,7 @@ extension EventShard {
                 } else if !wishes.lists[list].isDrawn, isPaused, row.lot?.draw.closedAt != nil {
                     nil
                 } else if !wishes.lists[list].isDrawn {
-                    row.lot?.draw.closedAt.map { $0 + EntryDraw.beaconPatience } ?? opening
+                    row.lot?.draw.closedAt.map { $0 + EntryDraw.beaconTimeout } ?? opening
                 } else if !wishes.lists[list].isLinedUp {
                     .zero
                 } else if row.isBallotPending || row.search != nil, !isPaused {
@@ -136,7 +136,7 @@ extension EventShard {
 
     private mutating func stir(_ list: Int) {
         let index = wishes.lists[list].eventIndex
-        if !wishes.stirred.contains(index) { wishes.stirred.append(index) }
+        if !wishes.dirtyLists.contains(index) { wishes.dirtyLists.append(index) }
     }
 
     /// Searches with the entry's budget.

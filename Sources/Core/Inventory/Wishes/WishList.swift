@@ -179,7 +179,7 @@ struct WishLists: Sendable {
     /// By rising event number.
     var lists: [WishList] = []
     /// The indices of the events whose search has begun during the current entry.
-    var stirred: [Int] = []
+    var dirtyLists: [Int] = []
     /// What is left for these searches during the current entry.
     var budget = WishBudget.ofEntry
 

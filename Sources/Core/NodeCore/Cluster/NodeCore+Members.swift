@@ -118,7 +118,7 @@ extension NodeCore {
         clocks.peers.record(clock, from: peer.node, at: now.monotonic)
         if let list = gossip.memberList {
             clocks.peers.received(list, with: clock, from: peer.node, at: now.monotonic)
-            lookForItself(in: list)
+            checkOwnMembership(in: list)
         }
         raft.noteInstance(peer)
         if raft.membership.names(peer) {
@@ -167,7 +167,7 @@ extension NodeCore {
 
     /// If a node was down when it was removed, it can only learn this from the others, because it
     /// is sent no more entries.
-    private mutating func lookForItself(in list: MemberList) {
+    private mutating func checkOwnMembership(in list: MemberList) {
         guard !list.members.isEmpty, list.index >= members.told.index else { return }
         let instance = configuration.raft.instance
         members.told = (list.index, list.members.contains { $0.instance == instance })

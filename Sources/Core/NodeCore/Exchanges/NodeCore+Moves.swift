@@ -18,8 +18,8 @@ extension NodeCore {
         if let answer = judge(purchase) { return .answer(.outcome(answer)) }
         return switch outcome {
         case nil: .step(pledge.command)
-        case .refused(.wishRefused(let fault))?:
-            settlement(of: pledge.order) ?? .refuse(.wishRefused(fault))
+        case .refused(.optionRefused(let fault))?:
+            settlement(of: pledge.order) ?? .refuse(.optionRefused(fault))
         // The old seats are gone, so nobody can buy the hold.
         case _?: .step(.shard(hold.shard, .releaseHold(hold)))
         }

@@ -42,7 +42,7 @@ extension NodeCore {
     private static let reportDelayMax = Milliseconds.seconds(1)
     /// The attempts to pay for a hold that are accepted even when memory is exhausted.
     private static let lastAttemptsMax = 2
-    private static let endedHoldBytesMostly = 84
+    private static let endedHoldBytesTypical = 84
     /// A seat's state, version and claim, and its share of the tables and maps that are made later.
     private static let bytesPerSeat = 16
     /// A layout's tables, for each byte of its encoding.
@@ -62,7 +62,7 @@ extension NodeCore {
 
     mutating func watchMemory() {
         // All current holds may end without an order, and are then remembered for a while.
-        let live = inventory.activeHolds * Self.endedHoldBytesMostly
+        let live = inventory.activeHolds * Self.endedHoldBytesTypical
         memory.canRememberHolds = inventory.endedHoldBytes + live < configuration.endedHoldBytesMax
         var fullest = memory.own ?? MemoryReport(room: .ample, spareBytes: .max)
         for member in raft.membership.members {
@@ -86,8 +86,8 @@ extension NodeCore {
         guard hasDiskSpace(for: command) else { return .storageFull }
         switch memory.ofCluster.room {
         case .ample: break
-        case .scarce: if command.beginsSomething { return .memoryFull }
-        case .exhausted: if !endsSomething(command) { return .memoryFull }
+        case .scarce: if command.startsNewWork { return .memoryFull }
+        case .exhausted: if !finishesExistingWork(command) { return .memoryFull }
         }
         if !memory.canRememberHolds, case .shard(_, .hold) = command.unsigned { return .overloaded }
         // A few small requests for large halls could fill the memory between two reports.
@@ -110,9 +110,9 @@ extension NodeCore {
     /// Whether the command brings something to its end. Unlike changes, such commands can't be
     /// repeated until the memory is full. But purchases and cancellations may take more than was
     /// reserved for them, so they stop at the limit. Payments that have begun always finish.
-    private func endsSomething(_ command: Command) -> Bool {
+    private func finishesExistingWork(_ command: Command) -> Bool {
         switch command {
-        case .signed: endsSomething(command.unsigned)
+        case .signed: finishesExistingWork(command.unsigned)
         case .shard(_, .cancelOrder), .shard(_, .cancelSeats): !memory.ofCluster.isAtLimit
         case .shard(_, .beginPayment(let payment)):
             !memory.ofCluster.isAtLimit && payment.annotations?.metadata == nil

@@ -56,7 +56,7 @@ extension NodeCore {
     @inline(__always) func lacksRoom(for message: Message) -> Bool {
         switch message {
         case .appendRequest(let request):
-            (space.own == .exhausted || isFullOfEntries)
+            (space.own == .exhausted || hasEntryBacklog)
                 && request.entries.contains { $0.kind == .commands }
         case .snapshotOffer: space.own != .ample
         case .voteRequest, .voteResponse, .appendResponse, .heartbeat, .heartbeatResponse,
@@ -66,7 +66,7 @@ extension NodeCore {
     }
 
     /// Whether entries have piled up in memory because the files can't keep up.
-    private var isFullOfEntries: Bool {
+    private var hasEntryBacklog: Bool {
         mustPauseApplying
             && raft.cachedBytes > Self.unappliedTailsMax * configuration.raft.tailBytesMax
     }
@@ -76,7 +76,7 @@ extension NodeCore {
     func hasDiskSpace(for command: Command) -> Bool {
         switch space.ofCluster {
         case .ample: true
-        case .scarce: !command.beginsSomething
+        case .scarce: !command.startsNewWork
         case .exhausted: false
         }
     }
@@ -123,12 +123,12 @@ extension NodeCore {
 }
 
 extension Command {
-    var beginsSomething: Bool {
+    var startsNewWork: Bool {
         switch self {
         case .system(.importVenuePart), .system(.publishVenue), .shard(_, .createEvent),
             .shard(_, .hold), .system(.keys(.issue)), .system(.drawingPart):
             true
-        case .signed: unsigned.beginsSomething
+        case .signed: unsigned.startsNewWork
         case .shard(_, .feature(let command)): command.traits.user != nil
         case .system(.keepWebhook), .system(.expireDue), .shard(_, .amendEvent),
             .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),

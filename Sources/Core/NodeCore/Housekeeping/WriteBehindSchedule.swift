@@ -68,7 +68,7 @@ package struct WriteBehindSchedule: Sendable {
     package mutating func beginSnapshot() { snapshot = .begins }
 
     /// Makes the next turn take all rows there are.
-    package mutating func takeSoon() { takenAt = .zero }
+    package mutating func scheduleImmediately() { takenAt = .zero }
 
     /// Takes the rows that are due.
     package mutating func take(

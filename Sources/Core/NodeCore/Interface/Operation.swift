@@ -104,16 +104,16 @@ package struct NewHold: Sendable {
     package var amounts: [String: Int64]?
     /// The ticket of the user's place in the event's waiting room.
     package var ticket: TicketID?
-    @Rare package var wishes: NewWishes?
+    @Rare package var options: NewHoldOptions?
     /// Random bits for the hold's id.
     package var holdBits: UInt128
     package var isBySeller = false
     package init(
         event: EventID, user: String, key: String, seats: [String], ttlSeconds: UInt32?,
-        amounts: [String: Int64]? = nil, ticket: TicketID? = nil, wishes: NewWishes? = nil,
+        amounts: [String: Int64]? = nil, ticket: TicketID? = nil, options: NewHoldOptions? = nil,
         holdBits: UInt128
     ) {
-        _wishes = Rare(wrappedValue: wishes)
+        _options = Rare(wrappedValue: options)
         self.ticket = ticket
         self.amounts = amounts
         self.event = event

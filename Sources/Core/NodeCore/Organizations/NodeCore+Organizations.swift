@@ -24,9 +24,9 @@ extension NodeCore {
             return unlessOwn(inventory.owner(of: command.traits.event), .event)
         case .hold(let hold):
             if let refusal = unlessOwn(inventory.owner(of: hold.event), .event) { return refusal }
-            guard let order = hold.wishes?.exchange?.order else { return nil }
+            guard let order = hold.options?.exchange?.order else { return nil }
             return Owner.isVisible(inventory.owner(of: order), to: organization)
-                ? nil : .wishRefused(.orderNotExchangeable)
+                ? nil : .optionRefused(.orderNotExchangeable)
         case .amendHold(let change): return unlessOwn(inventory.owner(of: change.hold), .hold)
         case .releaseHold(let hold): return unlessOwn(inventory.owner(of: hold), .hold)
         case .purchase(let payment): return unlessOwn(inventory.owner(of: payment.hold), .hold)

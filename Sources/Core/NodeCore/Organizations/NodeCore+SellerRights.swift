@@ -19,7 +19,7 @@ extension NodeCore {
         // configuration could always do that.
         case .hold(let hold) where hold.amounts != nil && requester.issuedKey != nil:
             isOwn =
-                hold.wishes?.exchange.flatMap { inventory.wasSold($0.order, by: requester.owner) }
+                hold.options?.exchange.flatMap { inventory.wasSold($0.order, by: requester.owner) }
                 ?? true
         case .amendHold(let change) where !change.amounts.isEmpty && requester.issuedKey != nil:
             let terms = inventory.hold(change.hold)?.terms

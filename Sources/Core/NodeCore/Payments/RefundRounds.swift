@@ -30,7 +30,7 @@ struct RefundRounds: Sendable {
     private(set) var refused: Set<RefundID> = []
     private static let refusedMax = 100_000
     /// Thousands of refunds may wait for the same balance. Only the first ones are reported.
-    private static let refusalsToldMax = 16
+    private static let refusalsReportedMax = 16
     /// Refunds that became due one at a time, because somebody cancelled an order or paid too late.
     private var urgent = Ring<RefundID>()
 
@@ -38,7 +38,7 @@ struct RefundRounds: Sendable {
     private var nextRoundAt = MonotonicTime.zero
     private var hasSettled = false
     /// Consecutive rounds that settled nothing.
-    private var vainRounds = 0
+    private var unproductiveRounds = 0
 
     /// How many calls may be in progress: one after a failure, and one more after each answer.
     private var width = RefundShare.callsMax
@@ -70,7 +70,7 @@ struct RefundRounds: Sendable {
     /// The inventory has more due refunds.
     mutating func noteMore(at now: MonotonicTime) {
         round.goOn()
-        vainRounds = 0
+        unproductiveRounds = 0
         nextRoundAt = min(nextRoundAt, now + Self.pauseMin)
     }
 
@@ -86,9 +86,9 @@ struct RefundRounds: Sendable {
             return refund
         }
         if round.isOver, !wasOver {
-            if hasSettled { vainRounds = 0 }
-            nextRoundAt = now + Self.pause(after: vainRounds, share: 0)
-            vainRounds += 1
+            if hasSettled { unproductiveRounds = 0 }
+            nextRoundAt = now + Self.pause(after: unproductiveRounds, share: 0)
+            unproductiveRounds += 1
             hasSettled = false
         }
         return nil
@@ -124,7 +124,7 @@ struct RefundRounds: Sendable {
         let isKnown = refused.contains(refund)
         answered(refund)
         if refused.count < Self.refusedMax { refused.insert(refund) }
-        return isKnown || refused.count > Self.refusalsToldMax
+        return isKnown || refused.count > Self.refusalsReportedMax
             ? .goesOn : .unreachable(.refund(refund), reason: reason)
     }
 

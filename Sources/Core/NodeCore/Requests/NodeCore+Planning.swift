@@ -27,7 +27,7 @@ extension NodeCore {
         case .amendVenue(let change) where inventory.venue(change.venue) == nil:
             .refuse(.notFound(.venue))
         case .amendVenue(let change):
-            ifAllKnow(.propose(.system(.amendVenue(change))), .wholeLives)
+            requiringLevel(.propose(.system(.amendVenue(change))), .wholeLives)
         case .setDrawing(let drawing): plan(drawing)
         case .createEvent(let event):
             proposal(
@@ -81,11 +81,11 @@ extension NodeCore {
         guard isOurs(hold.event), let layout = inventory.layout(ofEvent: hold.event) else {
             return .refuse(.notFound(.event))
         }
-        var wishes: HoldWishes?
-        if let wanted = hold.wishes ?? (hold.amounts == nil ? nil : NewWishes()) {
+        var options: HoldOptions?
+        if let wanted = hold.options ?? (hold.amounts == nil ? nil : NewHoldOptions()) {
             do throws(Unresolved) {
                 let found = try resolve(wanted, of: hold, in: layout)
-                wishes = found == HoldWishes() ? nil : found
+                options = found == HoldOptions() ? nil : found
             } catch {
                 return .answer(error.answer)
             }
@@ -95,12 +95,12 @@ extension NodeCore {
             var command = HoldSeats(
                 event: hold.event, hold: HoldID(shard: hold.event.shard, bits: hold.holdBits),
                 user: hold.user, key: hold.key, seats: seats, ttlSeconds: hold.ttlSeconds,
-                amounts: amounts(of: seats, in: hold), wishes: wishes)
+                amounts: amounts(of: seats, in: hold), options: options)
             addClaims(of: hold, to: &command)
             // The command's own level is not checked here, because its ticket proves that members
             // can read tickets.
-            let level = wishes?.kind.level ?? (hold.amounts != nil ? .checkouts : .first)
-            return ifAllKnow(.propose(.shard(hold.event.shard, .hold(command))), level)
+            let level = options?.kind.level ?? (hold.amounts != nil ? .checkouts : .first)
+            return requiringLevel(.propose(.shard(hold.event.shard, .hold(command))), level)
         case .failure(let unknown): return .answer(.unknownSeats(unknown.positions))
         }
     }
@@ -108,8 +108,8 @@ extension NodeCore {
     /// Whether a request with the same key has been answered before.
     private mutating func remembers(_ operation: WriteOperation) -> Bool {
         switch plan(operation) {
-        case .propose(let command): judge(command)?.recallsKey == true
-        case .answer(.outcome(let outcome)): outcome.recallsKey
+        case .propose(let command): judge(command)?.isKeyReplay == true
+        case .answer(.outcome(let outcome)): outcome.isKeyReplay
         case .importVenue, .answer, .keep, .step: false
         }
     }
@@ -157,7 +157,7 @@ extension NodeCore {
                 break
             }
         }
-        return ifAllKnow(.propose(command), command.featureLevel)
+        return requiringLevel(.propose(command), command.featureLevel)
     }
 
     mutating func judge(_ command: Command, at time: WallTime = .zero) -> Outcome? {
@@ -228,11 +228,11 @@ extension NodeCore {
             ?? proposal(command, of: payment.hold, .hold)
         switch payment.form {
         case .token(let token) where !token.isEmpty: return plan
-        case .token where configuration.paysInWindow: return ifAllKnow(plan)
+        case .token where configuration.paysInWindow: return requiringLevel(plan)
         case .token:
             let hold = isOurs(payment.hold) ? inventory.hold(payment.hold) : nil
             guard hold?.amount ?? 0 > 0, judge(.shard(shard, command)) == nil else {
-                return ifAllKnow(plan)
+                return requiringLevel(plan)
             }
             return .answer(.tokenMissing)
         case .paid, .paying: return plan
@@ -366,7 +366,7 @@ extension NodeCore {
 // Further requests from sellers.
 extension NodeCore {
     /// The plan, if every member can read its command.
-    private func ifAllKnow(_ plan: Plan, _ level: FeatureLevel = .checkouts) -> Plan {
+    private func requiringLevel(_ plan: Plan, _ level: FeatureLevel = .checkouts) -> Plan {
         guard case .propose = plan, members.featureLevel < level else { return plan }
         return .answer(.unavailable(.membersAreOlder))
     }
@@ -401,7 +401,7 @@ extension Plan {
 
 extension Outcome {
     /// Whether this answers a request whose key was used before.
-    fileprivate var recallsKey: Bool {
+    fileprivate var isKeyReplay: Bool {
         switch self {
         case .venue(_, .replayed), .event(_, .replayed), .hold(_, .replayed),
             .payment(_, .replayed), .refused(.paymentDeclined), .refused(.idempotencyKeyReused):

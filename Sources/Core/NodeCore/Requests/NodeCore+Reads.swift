@@ -160,7 +160,7 @@ extension NodeCore {
         query.found += inventory.events(
             from: query.from, to: query.to, words: query.words, in: organization,
             withUnlisted: query.hasUnlisted, after: query.after.map { ($0.startsAt, $0.event) },
-            limit: query.limit + 1 - query.found.count, lookingAt: Self.eventsLookedAtMax
+            limit: query.limit + 1 - query.found.count, lookingAt: Self.eventsScannedMax
         ) { rest = EventPosition(startsAt: $0.startsAt, event: $0.event) }
         if let rest {
             query.after = rest
@@ -182,7 +182,7 @@ extension NodeCore {
     }
 
     /// Comparing this many names takes a few milliseconds.
-    private static let eventsLookedAtMax = 1_000
+    private static let eventsScannedMax = 1_000
 
     /// The first elements, at most `limit`. There are fewer if they have many parts, because all
     /// parts must be written to the response.

@@ -44,7 +44,7 @@ extension NodeCore {
         var (command, sections) = (wish, Set(wish.pick.sections))
         for (position, name) in wish.sectionNames.enumerated() {
             guard let section = layout.section(lookingLike: name) else {
-                return .refuse(.wishRefused(.unknownSection(position)))
+                return .refuse(.optionRefused(.unknownSection(position)))
             }
             sections.insert(UInt32(section))
         }

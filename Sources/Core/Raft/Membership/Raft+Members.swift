@@ -126,7 +126,7 @@ extension Raft {
     /// Whether this node is meant to bootstrap a cluster from a backup and its log has no other
     /// entries yet. Its committed entries then come from another cluster's log. If a node was
     /// restored by mistake for a cluster that already exists, it must not count as up to date.
-    var hasOnlyABackup: Bool {
+    var hasOnlyRestoredEntries: Bool {
         !membership.isBootstrapped && !membership.members.isEmpty && log.base.index > .zero
             && log.last == log.base
     }

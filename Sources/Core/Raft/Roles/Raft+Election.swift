@@ -60,7 +60,7 @@ extension Raft {
     }
 
     /// The end of the log, as elections compare it. A log that only has a backup counts as empty.
-    private var electoralLast: LogPosition { hasOnlyABackup ? .zero : log.last }
+    private var electoralLast: LogPosition { hasOnlyRestoredEntries ? .zero : log.last }
 
     mutating func countOwnVote(_ effects: inout RaftEffects) {
         guard ledger.isHardStateSynced else { return }

@@ -28,7 +28,7 @@ extension Raft {
         }
         guard previous.index >= log.base.index else {
             // The entries that were cut off here were committed, so the leader has them, too.
-            if !hasOnlyABackup { accept(commitIndex, from: sender, effects: &effects) }
+            if !hasOnlyRestoredEntries { accept(commitIndex, from: sender, effects: &effects) }
             return
         }
         let reaches = Mutant.previousNotCompared.isPlanted && previous.index <= log.last.index
@@ -129,7 +129,7 @@ extension Raft {
             effects.snapshotSource = sender
             return
         }
-        guard !hasOnlyABackup else { return }
+        guard !hasOnlyRestoredEntries else { return }
         accept(max(commitIndex, offer.base.index), from: sender, effects: &effects)
     }
 

@@ -2,14 +2,14 @@ package import HTTPConnections
 package import Primitives
 package import SystemIO
 
-extension CommandWords {
+extension ParsedArguments {
     /// Parses and resolves a repeatable option's URLs.
     /// - Parameter path: appended to each URL.
     package func webhookURLs(
         _ option: String, path: String = ""
     ) throws(UsageError) -> [ServerURL] {
         try values(option).map { text throws(UsageError) in
-            let base = path.isEmpty ? text : text.withoutLastSlashes
+            let base = path.isEmpty ? text : text.withoutTrailingSlashes
             guard let url = ServerURL(base + path) else {
                 throw UsageError("\(option): \(text): not an http URL whose host can be resolved")
             }

@@ -82,7 +82,7 @@ package struct ProviderArguments {
     let webhookSecretFile: String
     let webhookURLs: [ServerURL]
 
-    package init(_ words: CommandWords) throws(UsageError) {
+    package init(_ words: ParsedArguments) throws(UsageError) {
         listen = try words.addresses("--listen")
         directory = try words.needed("--dir")
         webhookSecretFile = try words.needed("--webhook-secret-file")
@@ -91,7 +91,7 @@ package struct ProviderArguments {
 
     /// Parses the arguments of `holdfast-payments simulated`.
     package init(ofPaymentProgram arguments: [String]) throws(UsageError) {
-        let words = try CommandWords(
+        let words = try ParsedArguments(
             arguments,
             CommandSyntax(
                 options: ["--listen", "--dir", "--node-secret-file"], repeatable: ["--node"]))

@@ -11,7 +11,7 @@ package protocol StoppableService: AnyObject {
     /// Stops accepting connections, and closes the open ones after their answers.
     func stop()
     /// Whether all connections have closed. Use it after `stop`.
-    var isDeserted: Bool { get }
+    var hasNoConnections: Bool { get }
 }
 
 /// Runs a server as a process. It serves until a signal arrives, then stops gracefully.
@@ -55,7 +55,7 @@ package final class ServerProcess<Service: StoppableService> {
                 logger.error(Service.failureMessage, ["reason": .string("\(error)")])
                 return ExitCode.failure
             }
-            if case .stopping = state, service.isDeserted {
+            if case .stopping = state, service.hasNoConnections {
                 state = .ended(exitCode: ExitCode.success)
             }
             if case .ended(let exitCode) = state {

@@ -32,7 +32,7 @@ package final class ProviderService {
     private var server: HTTPServer<ProviderService>?
     private var random = SecureRandom()
     private var answers: [(ResponsePlace, ProviderAnswer)] = []
-    private var waiting = WaitingConfirms(countMax: 4_096)
+    private var waiting = PendingConfirms(countMax: 4_096)
 
     private static let bodyBytesMax = 16 * 1_024
 
@@ -72,7 +72,7 @@ package final class ProviderService {
     package var paymentCount: Int { provider.book.payments.count }
     package var tornBytes: Int { provider.tornBytes }
     /// Whether all connections have closed. Use it after `stop`.
-    package var isDeserted: Bool { server?.connectionCount == 0 }
+    package var hasNoConnections: Bool { server?.connectionCount == 0 }
 
     /// Runs one turn: reads requests, makes them durable, then answers. After an error, nothing
     /// from this turn has been answered, and the process must end.
@@ -92,12 +92,12 @@ package final class ProviderService {
     }
 
     /// Stops accepting connections, and closes the open ones after their answers. Clients that wait
-    /// for a late payment are told that it is in progress. Keep turning until `isDeserted`.
+    /// for a late payment are told that it is in progress. Keep turning until `hasNoConnections`.
     package func stop() {
         for (reference, places) in waiting.takeAll() {
             for place in places { giveStatus(of: reference, at: place) }
         }
-        waiting = WaitingConfirms(countMax: 0)
+        waiting = PendingConfirms(countMax: 0)
         server?.drain()
     }
 
@@ -212,7 +212,7 @@ extension ProviderService: HTTPService {
 
 /// Confirms that are answered when their late payments settle. They are bounded, because a client
 /// may keep giving up and retrying for as long as a payment is in progress.
-struct WaitingConfirms {
+struct PendingConfirms {
     private var places: [String: [ResponsePlace]] = [:]
     private var count = 0
     private let countMax: Int
@@ -236,7 +236,7 @@ struct WaitingConfirms {
 
     /// Takes all waiting confirms.
     mutating func takeAll() -> [(reference: String, places: [ResponsePlace])] {
-        defer { self = WaitingConfirms(countMax: countMax) }
+        defer { self = PendingConfirms(countMax: countMax) }
         return places.map { ($0.key, $0.value) }
     }
 }

@@ -90,7 +90,7 @@ struct SimulatedProvider<Store: Disk> {
             return .payment(try shown(reference, page))
         case .wantsAction(let succeeds):
             return .payment(settle(reference, succeeds ? .succeeded : .declined))
-        case .succeeds, .refundsLate, .refundsInVain:
+        case .succeeds, .refundsLate, .refundFailsLater:
             return .payment(settle(reference, .succeeded))
         case .declines:
             return .payment(settle(reference, .declined))
@@ -99,7 +99,7 @@ struct SimulatedProvider<Store: Disk> {
             late.insert(
                 Late(dueAt: now.monotonic + span, id: reference, subject: .payment))
             return .onceSettled(reference: reference)
-        case .succeedsUnheard:
+        case .succeedsSilently:
             persistRecord(.moved(reference: reference, .succeeded, dueAt: nil))
             return .never
         }
@@ -162,7 +162,7 @@ struct SimulatedProvider<Store: Disk> {
         let span: Milliseconds
         switch (book.payment(reference: refund.paymentReference).map { PaymentToken($0.token) }) {
         case .refundsLate(let delay)? where refund.status == .pending: span = delay
-        case .refundsInVain? where refund.status == .succeeded: span = .seconds(1)
+        case .refundFailsLater? where refund.status == .succeeded: span = .seconds(1)
         default: return
         }
         late.insert(Late(dueAt: now.monotonic + span, id: refund.id, subject: .refund))
@@ -264,13 +264,13 @@ enum PaymentToken: Hashable {
     /// Succeeds after this delay, and only then answers `confirm`.
     case succeedsLate(Milliseconds)
     /// Succeeds silently. The answer to `confirm` is lost, and there is no webhook.
-    case succeedsUnheard
+    case succeedsSilently
     /// The buyer has to act first, as with 3-D Secure. Then it succeeds or is declined.
     case wantsAction(succeeds: Bool)
     /// Succeeds, but a refund takes this long.
     case refundsLate(Milliseconds)
     /// Succeeds. A refund succeeds too, but fails a second later.
-    case refundsInVain
+    case refundFailsLater
 
     private static let delayMax = Milliseconds.seconds(86_400)
 
@@ -279,10 +279,10 @@ enum PaymentToken: Hashable {
         switch text {
         case "tok_declined": self = .declines
         case "tok_timeout": self = .succeedsLate(.seconds(30))
-        case "tok_unknown": self = .succeedsUnheard
+        case "tok_unknown": self = .succeedsSilently
         case "tok_3ds": self = .wantsAction(succeeds: true)
         case "tok_3ds_declined": self = .wantsAction(succeeds: false)
-        case "tok_refund_fails": self = .refundsInVain
+        case "tok_refund_fails": self = .refundFailsLater
         default:
             self =
                 Self.delay(text, after: "tok_slow_").map { .succeedsLate($0) }

@@ -210,7 +210,7 @@ extension StripeAdapter: ProviderAdapter {
             return StripeRefund(adapter: self, lookingAt: refund.id)
         }
         if object["object"]?.text == "dispute", let dispute = object["id"]?.text {
-            return StripeDisputeLook(adapter: self, dispute: dispute)
+            return StripeDisputeLookup(adapter: self, dispute: dispute)
         }
         guard let intent = StripeIntent(object), !intent.ourID.isEmpty else { return nil }
         // Success is final, so no call is needed to verify it.

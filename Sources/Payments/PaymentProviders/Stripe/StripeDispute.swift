@@ -2,7 +2,7 @@ import HTTPProtocol
 import PaymentProtocol
 
 /// Looks up a dispute's state, and its payment.
-struct StripeDisputeLook: Conversation {
+struct StripeDisputeLookup: Conversation {
     let adapter: StripeAdapter
     /// Stripe's id of the dispute.
     let dispute: String

@@ -4,7 +4,7 @@ import Primitives
 
 extension ConfigurationObject {
     /// 32 random hexadecimal digits. An example's zeros are rejected.
-    mutating func drawnNumber(_ key: String) throws(ConfigurationError) -> UInt128 {
+    mutating func randomID(_ key: String) throws(ConfigurationError) -> UInt128 {
         guard let bytes = Hex.decode(try text(key).utf8), bytes.count == 16 else {
             throw error(key, .badForm(expected: "32 lowercase hexadecimal digits"))
         }
@@ -62,7 +62,7 @@ extension ConfigurationObject {
     }
 
     /// A URL that this node calls: `http://host[:port]`, without a path.
-    mutating func ownCallURL(_ key: String) throws(ConfigurationError) -> String {
+    mutating func outboundURL(_ key: String) throws(ConfigurationError) -> String {
         let text = try text(key)
         let scheme = "http://"
         guard text.hasPrefix(scheme), isAuthority(text.dropFirst(scheme.count)) else {

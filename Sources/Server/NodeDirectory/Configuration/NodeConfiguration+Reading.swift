@@ -34,7 +34,7 @@ extension NodeConfiguration {
     ) throws(ConfigurationError) {
         var root = try ConfigurationFile(path: path, contents: contents).root()
         file = path
-        clusterID = ClusterID(try root.drawnNumber("cluster_id"))
+        clusterID = ClusterID(try root.randomID("cluster_id"))
         let node = try root.nodeID()
         dataDirectory = try root.dataDirectory()
         httpListen = try root.address("http_listen", ports: 0...65_535)
@@ -117,7 +117,7 @@ extension NodeConfiguration {
         try root.read("changes_days", 1...365, .days, into: &core.feedAge)
         switch payments.provider {
         case .simulated, .stripe, .razorpay:
-            payments.url = try provider.ownCallURL("url")
+            payments.url = try provider.outboundURL("url")
             payments.webhookSecret = try provider.secretFile("webhook_secret_file")
         case .nobody:
             // These keys may remain in a file in which only the kind was changed.

@@ -10,7 +10,7 @@ package import Telemetry
 package import Wire
 package import Storage
 
-/// A node's validated configuration. `cluster-configs/README.md` explains every key. An optional
+/// A node's validated configuration. The manual's `Settings.md` explains every key. An optional
 /// setting has its default where it is stored, either here or in a component's configuration.
 package struct NodeConfiguration: Equatable, Sendable {
     /// The path that it was read from, for error messages.

@@ -20,7 +20,7 @@ extension DataDirectory {
         var told: Int?
         while true {
             do throws(StartError) {
-                return try foundClusterIfTold(recoverOrReplace(found, logger))
+                return try foundClusterIfRequested(recoverOrReplace(found, logger))
             } catch {
                 guard error.isFullDisk else { throw error }
                 let missing = bytesMissing(after: error)

@@ -32,7 +32,7 @@ extension DataDirectory {
         }
         let identity = try finishReplacement(of: found)
         do throws(StartError) {
-            return try openPatiently(identity, logger)
+            return try openWithRetries(identity, logger)
         } catch {
             guard error.isDamage else { throw error }
             guard hadOtherVoters(than: identity.node.node) ?? identity.hasPeers else {
@@ -48,7 +48,7 @@ extension DataDirectory {
     /// SQLite also reports a file as damaged when the disk fails a read (sqlite.org/rescode.html,
     /// SQLITE_IOERR_CORRUPTFS). Trusting the first report would give up a healthy node over a
     /// transient fault, or the whole cluster if two nodes share a disk. Real damage is repeatable.
-    private func openPatiently(
+    private func openWithRetries(
         _ identity: DirectoryIdentity, _ logger: Logger
     ) throws(StartError) -> RecoveredNode<PosixDisk> {
         var reason = ""

@@ -115,7 +115,7 @@ extension DataDirectory {
 
     private func beginRestoration(_ disk: inout PosixDisk) throws(StartError) -> DirectoryLock {
         // The source directory may be this one, which is then already locked.
-        if FileSystem.exists(identityFile) { throw isInTheWay }
+        if FileSystem.exists(identityFile) { throw existingNodeError }
         try makeFolders(&disk)
         let lock = try lock()
         try removeInitialisation(&disk)
@@ -240,7 +240,7 @@ extension DataDirectory {
         guard let bytes = try? readFile(identityFile) else { return false }
         // A node of the old cluster isn't a configuration error.
         if let former = DirectoryIdentity(bytes), former.node.cluster != configuration.clusterID {
-            throw isInTheWay
+            throw existingNodeError
         }
         let identity = try identity()
         let note = try? readFile("\(path)/\(DirectoryLayout.restoredName)")
@@ -255,7 +255,7 @@ extension DataDirectory {
         }
     }
 
-    private var isInTheWay: StartError {
+    private var existingNodeError: StartError {
         unusable(
             "already holds a node, and data is never overwritten. Move its contents to another "
                 + "folder, which `holdfast restore` can also read")

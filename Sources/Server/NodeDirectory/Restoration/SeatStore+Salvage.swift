@@ -51,7 +51,7 @@ extension SeatStore {
         }
         var reach = LogReach(complete: complete, committed: committed, last: last)
         if let voterSets = inventory.membership?.voterSets {
-            reach.isAllThereWas =
+            reach.isCompleteLog =
                 voterSets.voters == [node] && voterSets.outgoingVoters.isEmpty
         }
         return Salvage(
@@ -86,7 +86,7 @@ package struct LogReach: Hashable, Sendable {
     /// The last entry whose changes are included.
     package var last: LogIndex
     /// Whether no other node can have had more, because this node alone decided what is committed.
-    package var isAllThereWas = false
+    package var isCompleteLog = false
 
     package init(complete: LogIndex, committed: LogIndex, last: LogIndex) {
         self.complete = complete
@@ -98,7 +98,7 @@ package struct LogReach: Hashable, Sendable {
 extension LogReach: CustomStringConvertible {
     package var description: String {
         var text = "This is all data from the node's files and log, up to entry \(last.rawValue)."
-        if !isAllThereWas {
+        if !isCompleteLog {
             text +=
                 " No leader has confirmed it, so other members may have had later entries."
             if last > committed {

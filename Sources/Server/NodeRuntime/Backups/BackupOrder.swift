@@ -8,7 +8,7 @@ import SystemIO
 package struct BackupOrder: Sendable {
     let id: RequestID
     let pipe: BytePipe
-    fileprivate let news: Mailbox<BackupNews>
+    fileprivate let news: Mailbox<BackupUpdate>
 
     /// The archive follows in the pipe.
     func begin(_ view: BackupView) { tell(.success(view)) }
@@ -17,12 +17,12 @@ package struct BackupOrder: Sendable {
     package func refuse(_ refusal: BackupRefusal) { tell(.failure(refusal)) }
 
     private func tell(_ beginning: Result<BackupView, BackupRefusal>) {
-        _ = news.offer(BackupNews(order: self, beginning: beginning))
+        _ = news.offer(BackupUpdate(order: self, beginning: beginning))
     }
 }
 
 /// A backup's status, for its request handler.
-struct BackupNews: Sendable {
+struct BackupUpdate: Sendable {
     var order: BackupOrder
     var beginning: Result<BackupView, BackupRefusal>
 }
@@ -35,7 +35,7 @@ struct AwaitedBackups {
     private static let pipeBytesMax = 512 * 1_024
 
     private let wakeup: Wakeup
-    private let news: Mailbox<BackupNews>
+    private let news: Mailbox<BackupUpdate>
     private var awaited = 0
 
     /// - Parameter wakeup: wakes the request handler's loop.
@@ -57,9 +57,9 @@ struct AwaitedBackups {
     }
 
     /// The updates since the last call.
-    mutating func takeNews() -> [BackupNews] {
+    mutating func takeUpdates() -> [BackupUpdate] {
         guard awaited > 0 else { return [] }
-        var batch: [BackupNews] = []
+        var batch: [BackupUpdate] = []
         news.drain(into: &batch)
         awaited -= batch.count
         return batch

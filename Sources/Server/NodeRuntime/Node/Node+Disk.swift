@@ -13,13 +13,13 @@ extension Node {
         // Entries need room in the log, whatever the file system says is free.
         if file == .log, isOutOfRoom { handle(.freeSpace(bytes: 0)) }
         if !canFlush { refuseFlushes(.storageFull) }
-        tellImpairments()
+        reportImpairments()
     }
 
     func noteRoom(for file: StoredFile) {
         filesWithoutRoom.remove(file)
         logger.info("the disk accepts writes again", ["file": "\(file.text)"])
-        tellImpairments()
+        reportImpairments()
     }
 
     func noteFreeSpace(_ bytes: Int) {
@@ -33,7 +33,7 @@ extension Node {
     }
 
     /// The log can work without its spare file.
-    func tellImpairments() {
+    func reportImpairments() {
         var impairments: [Impairment] = []
         if !canFlush { impairments.append(.diskFull) }
         if metrics.storage.filesDamaged.value > 0 { impairments.append(.filesDamaged) }

@@ -62,7 +62,7 @@ extension Node: PeerReceiver {
         if case .handshake(.otherOrigin(let others)) = error {
             considerBootstrap(against: others)
         }
-        let count = refusalLines.admit("\(error)", count: suppressed + 1, at: loop.now)
+        let count = refusalLogThrottle.admit("\(error)", count: suppressed + 1, at: loop.now)
         guard let count else { return }
         logger.warn(
             "connection refused",

@@ -18,7 +18,7 @@ extension Node {
             metrics.storage.snapshotsMade.add()
             // Creating the snapshot has read and checked all files.
             metrics.storage.filesDamaged.set(0)
-            tellImpairments()
+            reportImpairments()
             logger.info(
                 "snapshot made",
                 [
@@ -46,7 +46,7 @@ extension Node {
     /// would wait for ever, so a node with intact files should lead.
     private func noteDamage(_ reason: String) {
         metrics.storage.filesDamaged.set(1)
-        tellImpairments()
+        reportImpairments()
         logger.error(
             "a shard's file is damaged; read the runbook before you restart this node",
             ["reason": "\(reason)"])
@@ -92,7 +92,7 @@ extension Node {
     private func watchBackups() {
         backups.isWatched = !backups.isEmpty
         guard backups.isWatched else { return }
-        loop.schedule(after: GivenBackups.interval) { [weak self] in
+        loop.schedule(after: ActiveBackups.interval) { [weak self] in
             self?.backups.watch()
             self?.watchBackups()
         }

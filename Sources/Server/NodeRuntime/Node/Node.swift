@@ -49,7 +49,7 @@ final class Node {
     let metrics: NodeMetrics
     var phase = Phase.running
     /// Throttles log lines about refused connections.
-    var refusalLines = LogThrottle(intervalMax: .seconds(3_600))
+    var refusalLogThrottle = LogThrottle(intervalMax: .seconds(3_600))
 
     let inbox: Mailbox<NodeMessage>
     private let requests: Mailbox<NodeRequest>
@@ -60,13 +60,13 @@ final class Node {
     var oldestSnapshot: LogIndex?
     /// Whether a snapshot is being created. A new request gets it, or asks again afterwards.
     var isMakingSnapshot = false
-    var backups = GivenBackups()
+    var backups = ActiveBackups()
     private var messages: [NodeMessage] = []
     private var arrivals: [NodeRequest] = []
     /// Answers that have yet to be delivered.
     private var replies: [Reply] = []
     /// Whether the core has had input since its last turn. Sending answers may uncover requests.
-    private var hasNews = false
+    private var hasNewInput = false
     private var backlogRows = 0
     private(set) var callsUnderWay = 0
     /// When the money gauges were last set.
@@ -143,7 +143,7 @@ final class Node {
 
     func turn() {
         let mustGoOn =
-            isMember && (hasNews || Self.hasWorkLeft(&core))
+            isMember && (hasNewInput || Self.hasWorkLeft(&core))
             || !arrivals.isEmpty || requests.count > 0 || !replies.isEmpty
         loop.turn(waitingAtMost: mustGoOn ? .zero : NodeCoreConfiguration.tick)
         inbox.drain(into: &messages)
@@ -166,7 +166,7 @@ final class Node {
 
     func handle(_ input: Input) {
         guard isMember else { return }
-        if case .turn = input { hasNews = false } else { hasNews = true }
+        if case .turn = input { hasNewInput = false } else { hasNewInput = true }
         core.handle(input, at: loop.instant, effects: &effects)
     }
 

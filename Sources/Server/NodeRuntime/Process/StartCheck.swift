@@ -31,7 +31,7 @@ package struct StartCheck {
         for (key, address) in [
             ("http_listen", configuration.httpListen), ("raft_listen", configuration.raftListen),
         ] {
-            if let reason = Self.faultOfListening(at: address) {
+            if let reason = Self.listenError(at: address) {
                 errors.append("\(configuration.unusable(key, address, reason))")
             }
         }
@@ -65,7 +65,7 @@ package struct StartCheck {
     }
 
     /// Nil if this machine has the address. The port may be in use by the node itself.
-    private static func faultOfListening(at address: String) -> String? {
+    private static func listenError(at address: String) -> String? {
         do {
             _ = try ListeningSocket(at: SocketAddress.resolve(address).map { $0.with(port: 0) })
             return nil

@@ -37,7 +37,7 @@ final class Followers {
         var isEmpty: Bool { places.isEmpty && newcomers.isEmpty }
 
         func beginning(for exchange: Exchange) -> LivePiece {
-            if exchange.followsAgain { return LivePiece(stream.beginning(for: exchange)) }
+            if exchange.isReconnect { return LivePiece(stream.beginning(for: exchange)) }
             let piece = beginning ?? LivePiece(stream.beginning(for: exchange))
             beginning = piece
             return piece
@@ -71,10 +71,10 @@ final class Followers {
     /// An idle connection gets a keep-alive after this time.
     private static let silenceMax = Milliseconds.seconds(15)
     /// After this long without contact, another node may know more than this one.
-    private static let ignoranceMax = Milliseconds.seconds(10)
-    private static let toldAtOnceMax = 256
+    private static let stalenessLimit = Milliseconds.seconds(10)
+    private static let notifiedAtOnceMax = 256
     /// The core is queried for this many events at a time, or a sixteenth of all if that is more.
-    private static let askedAtOnceMax = 256
+    private static let queriedAtOnceMax = 256
     private let bytesMax: Int
 
     /// - Parameter ask: queries the core for the event's seats, and leads to `tell` or `end`.
@@ -139,7 +139,7 @@ final class Followers {
     func miss(_ event: EventID) {
         guard let audience = audiences[event] else { return }
         audience.round = .over
-        if audience.knownAt + Self.ignoranceMax <= loop.now { end(event) }
+        if audience.knownAt + Self.stalenessLimit <= loop.now { end(event) }
     }
 
     /// Ends the event's streams, so that its followers reconnect here or elsewhere.
@@ -162,7 +162,7 @@ final class Followers {
 
     private func goOn(_ audience: Audience) {
         guard case .telling(let piece, let told) = audience.round else { return }
-        let end = min(told + Self.toldAtOnceMax, audience.places.count)
+        let end = min(told + Self.notifiedAtOnceMax, audience.places.count)
         var kept = told
         for place in audience.places[told..<end] where send(piece, to: place) {
             audience.places[kept] = place
@@ -190,7 +190,7 @@ final class Followers {
 
     /// Queries the core for the seats of the audiences whose turn it is.
     private func beginRound() {
-        let due = max(Self.askedAtOnceMax, order.count / 16)
+        let due = max(Self.queriedAtOnceMax, order.count / 16)
         for _ in 0..<min(due, order.count) {
             if next >= order.count { next = 0 }
             let audience = order[next]

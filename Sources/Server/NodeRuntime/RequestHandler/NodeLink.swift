@@ -25,7 +25,7 @@ enum NodeRequest: Sendable {
 final class NodeLink: NodeInterface {
     private let mailboxes: NodeMailboxes
     private var outgoing: [NodeRequest] = []
-    private var mustTellOfDrained = false
+    private var mustReportDrained = false
 
     init(_ mailboxes: NodeMailboxes) { self.mailboxes = mailboxes }
 
@@ -37,10 +37,10 @@ final class NodeLink: NodeInterface {
 
     func backUp(_ order: BackupOrder) { outgoing.append(.backUp(order)) }
 
-    func handlerDrained() { mustTellOfDrained = true }
+    func handlerDrained() { mustReportDrained = true }
 
     /// Whether nothing waits for the next `post`.
-    var isEmpty: Bool { outgoing.isEmpty && !mustTellOfDrained }
+    var isEmpty: Bool { outgoing.isEmpty && !mustReportDrained }
 
     /// Sends everything to the node. Requests that don't fit are refused at once, without effect.
     func post(for handler: RequestHandler) {
@@ -59,8 +59,8 @@ final class NodeLink: NodeInterface {
                 }
             }
         }
-        guard mustTellOfDrained else { return }
-        mustTellOfDrained = false
+        guard mustReportDrained else { return }
+        mustReportDrained = false
         _ = mailboxes.node.offer(.handlerDrained)
     }
 

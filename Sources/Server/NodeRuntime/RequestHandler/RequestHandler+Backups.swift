@@ -27,7 +27,7 @@ extension RequestHandler {
             since: request.startedAt)
     }
 
-    func take(_ news: BackupNews) {
+    func take(_ news: BackupUpdate) {
         guard let request = pending.remove(news.order.id) else { return news.order.pipe.abandon() }
         switch news.beginning {
         case .success(let view): begin(view, news.order.pipe, request)

@@ -12,7 +12,7 @@ extension RequestHandler {
 
     /// Requests a table's next page, or checks again for the change that a reader awaits.
     /// - Returns: false if the answer is complete.
-    func goesOn(_ request: PendingRequest, after answer: Answer) -> Bool {
+    func continuesPaging(_ request: PendingRequest, after answer: Answer) -> Bool {
         if continuesList(request, after: answer) { return true }
         if continuesWithKeys(request, after: answer) { return true }
         if let exchange = request.exchange.reconsidered(after: answer) {

@@ -17,7 +17,7 @@ extension RequestHandler {
     /// Decodes a large body on another thread. That includes every venue, because even a short body
     /// may name a million seats.
     /// - Returns: false if the body should be decoded at once.
-    func readsAside(
+    func decodesInBackground(
         _ exchange: Exchange, _ body: [UInt8], from origin: Origin, at now: WallTime,
         isRepeated: Bool
     ) -> Bool {

@@ -18,7 +18,7 @@ extension RequestHandler: HTTPService {
             while admitted.count <= connection.slot { admitted.append(nil) }
             admitted[connection.slot] = exchange
             return .accept(
-                bodyBytesMax: bodyBytesMax, alone: exchange.endpoint.mayAnswerAtLength)
+                bodyBytesMax: bodyBytesMax, alone: exchange.endpoint.mayHaveLargeResponse)
         case .refused(let response):
             return .reject(counted(response, of: head))
         }

@@ -31,8 +31,8 @@ package final class RequestHandler {
     /// Whether a timer will end the loop's wait, for the reads in `turns`.
     var isWakeupScheduled = false
     var keys = HandlerKeys()
-    let bodies: SideThreads<DecodedBody>
-    let documents: SideThreads<[UInt8]>
+    let bodies: BackgroundWorkers<DecodedBody>
+    let documents: BackgroundWorkers<[UInt8]>
     /// The requests that wait for each large document being rendered.
     var awaited: [DocumentKey: [(request: PendingRequest, reply: Reply)]] = [:]
     var backups: AwaitedBackups
@@ -97,8 +97,8 @@ package final class RequestHandler {
         self.node = node
         pending = PendingRequests(handler: number)
         forwardTimeout = max(.seconds(10), configuration.core.purchaseTimeout + .seconds(5))
-        bodies = SideThreads(wakeup: loop.wakeup)
-        documents = SideThreads(wakeup: loop.wakeup)
+        bodies = BackgroundWorkers(wakeup: loop.wakeup)
+        documents = BackgroundWorkers(wakeup: loop.wakeup)
         backups = AwaitedBackups(wakeup: loop.wakeup)
         leaderless = LeaderlessRequests(since: loop.now)
         scheduleSweep()
@@ -142,7 +142,8 @@ package final class RequestHandler {
     ) {
         if exchange.issued != nil, refusesLostKey(exchange, from: origin, since: start) { return }
         let now = loop.instant.wall
-        guard !readsAside(exchange, body, from: origin, at: now, isRepeated: isRepeated) else {
+        guard !decodesInBackground(exchange, body, from: origin, at: now, isRepeated: isRepeated)
+        else {
             return
         }
         let decision = decoder.decode(
@@ -219,7 +220,7 @@ package final class RequestHandler {
     // MARK: replies
 
     func respond(to request: PendingRequest, with reply: Reply) {
-        if goesOn(request, after: reply.answer) || follows(request, reply) { return }
+        if continuesPaging(request, after: reply.answer) || follows(request, reply) { return }
         if let document = renderer.largeDocument(for: request.exchange, reply.answer) {
             return sendLargeDocument(document, for: request, reply)
         }
@@ -292,7 +293,7 @@ package final class RequestHandler {
     }
 
     /// Resubmits the requests that found no leader, in case there is one by now.
-    private func askAgain() {
+    private func resubmitLeaderless() {
         for request in leaderless.removeAll() {
             take(
                 request.exchange, request.body, from: request.origin, since: request.startedAt,
@@ -342,7 +343,7 @@ package final class RequestHandler {
             let now = loop.now
             giveUp { _, until in until <= now }
             endStreamsOfInvalidKeys()
-            askAgain()
+            resubmitLeaderless()
             scheduleSweep()
         }
     }
@@ -410,7 +411,7 @@ extension RequestHandler: HandlerInterface {
     func leads(_ leader: NodeID) {
         self.leader = leader
         guard !leaderless.isEmpty else { return }
-        loop.schedule(after: .zero) { [weak self] in self?.askAgain() }
+        loop.schedule(after: .zero) { [weak self] in self?.resubmitLeaderless() }
     }
 
     func announceEnd(in delay: Milliseconds) {
@@ -447,7 +448,7 @@ extension RequestHandler: HandlerInterface {
     }
 
     /// Whether every request has been answered.
-    private var owesNothing: Bool {
+    private var hasNoPendingAnswers: Bool {
         pending.isEmpty && !waitsForOtherThreads && server?.hasAnsweredAll ?? true
     }
 
@@ -459,7 +460,7 @@ extension RequestHandler: HandlerInterface {
         beginWaitingReads()
         bodies.finish()
         documents.finish()
-        for news in backups.takeNews() { take(news) }
+        for news in backups.takeUpdates() { take(news) }
         if let server {
             server.flush()
             metrics.httpConnections.add(Int64(server.connectionCount - countedConnections))
@@ -469,7 +470,7 @@ extension RequestHandler: HandlerInterface {
             metrics.followers.add(Int64(count - countedFollowers))
             countedFollowers = count
         }
-        if case .draining = state, turns.waitingCount == 0, owesNothing {
+        if case .draining = state, turns.waitingCount == 0, hasNoPendingAnswers {
             state = .drained
             node.handlerDrained()
         }

@@ -13,7 +13,7 @@ struct PieceRequests {
 
     private var requests: [Request] = []
     /// The round-trip time without queueing.
-    private var leastSpan = Milliseconds.zero
+    private var roundTripMin = Milliseconds.zero
     private var heardAt = MonotonicTime.zero
     /// How many requests may be in flight.
     private(set) var countMax = 1
@@ -39,9 +39,9 @@ struct PieceRequests {
         heardAt = now
         if !requests.isEmpty, requests[0].part != next { removeAll() }
         let span = max(Milliseconds(1), now.milliseconds(since: request.askedAt))
-        leastSpan = request.flight == 1 ? span : min(leastSpan, span)
-        if span - leastSpan > Self.waitMax {
-            countMax = max(1, request.flight * Int(leastSpan.rawValue) / Int(span.rawValue))
+        roundTripMin = request.flight == 1 ? span : min(roundTripMin, span)
+        if span - roundTripMin > Self.waitMax {
+            countMax = max(1, request.flight * Int(roundTripMin.rawValue) / Int(span.rawValue))
         } else if request.flight == countMax {
             countMax = min(countMax + 1, Self.countLimit)
         }

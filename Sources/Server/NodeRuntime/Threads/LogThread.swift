@@ -51,7 +51,7 @@ struct LogThread {
     /// The delay before an urgent write is retried.
     private static let fullDiskPause = Milliseconds(100)
     /// A batch of this many bytes (about four holds) counts as load.
-    private static let manyBytes = 512
+    private static let busyBatchBytes = 512
     /// No sync is delayed for longer than this after the last one began.
     private static let syncIntervalMax = Milliseconds(1)
 
@@ -91,7 +91,9 @@ struct LogThread {
             case .closed:
                 // Otherwise, damage to the last batch would look like a torn tail at the next
                 // start.
-                return try whatCanWait { (log) throws(WALError) in try log.appendIdleMark() }
+                return try attemptBackgroundWrite { (log) throws(WALError) in
+                    try log.appendIdleMark()
+                }
             }
         }
     }
@@ -111,7 +113,7 @@ struct LogThread {
         metrics.logFsync.observe(nanoseconds: duration)
         post(.durable(report))
         metrics.show(log)
-        guard bytes >= Self.manyBytes else { return .zero }
+        guard bytes >= Self.busyBatchBytes else { return .zero }
         let rested = MonotonicTime(nanoseconds: start.nanoseconds + 4 * duration)
         return min(rested, start + Self.syncIntervalMax)
     }
@@ -139,7 +141,7 @@ struct LogThread {
     }
 
     /// Runs background work. If the disk is full, the work is done later.
-    private mutating func whatCanWait(
+    private mutating func attemptBackgroundWrite(
         _ work: (inout WriteAheadLog<PosixDisk>) throws(WALError) -> Void
     ) throws(WALError) {
         do throws(WALError) {
@@ -174,7 +176,7 @@ struct LogThread {
     private mutating func carryOut(_ cut: LogCut) throws(WALError) {
         dispensable = cut.mayGo
         let (base, bytesMax) = (log.base, room.bytesMax)
-        try whatCanWait { (log) throws(WALError) in
+        try attemptBackgroundWrite { (log) throws(WALError) in
             try log.cut(shouldGo: cut.shouldGo, mayGo: cut.mayGo, bytesMax: bytesMax)
         }
         if log.base != base { post(.logCut(log.base)) }
@@ -183,7 +185,7 @@ struct LogThread {
 
     /// - Returns: the delay until there is more to do. Nil means after the next write.
     private mutating func useIdleTime() throws(WALError) -> Milliseconds? {
-        try whatCanWait { (log) throws(WALError) in try log.appendIdleMark() }
+        try attemptBackgroundWrite { (log) throws(WALError) in try log.appendIdleMark() }
         // Preallocation must not fill the disk.
         guard room.has(log.spareBytesMissing) else {
             log.dropSpare()

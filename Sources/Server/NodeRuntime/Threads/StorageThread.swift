@@ -83,7 +83,9 @@ struct StorageThread {
             checkpointAt = now + Self.checkpointInterval
             measureSpace()
             noteVoters()
-            if waitsForCluster, directory.isToldToFound { _ = mailboxes.node.offer(.toldToFound) }
+            if waitsForCluster, directory.isFoundingRequested {
+                _ = mailboxes.node.offer(.toldToFound)
+            }
             try writeDeltas()
             try checkpoint()
             if hasImported { trimMalloc() }
@@ -148,7 +150,7 @@ struct StorageThread {
             case .voters(let voters, let areOfLog):
                 self.voters = voters
                 waitsForCluster = false
-                if areOfLog { directory.noteBeginning() }
+                if areOfLog { directory.recordFounding() }
             }
         }
         try writeDeltas()

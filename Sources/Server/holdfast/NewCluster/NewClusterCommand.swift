@@ -40,7 +40,7 @@ enum NewClusterCommand {
             help: help, syntax
         ) { arguments in
             let cluster = try NewCluster(arguments)
-            let directory = arguments.value("--dir")?.withoutLastSlashes ?? "holdfast-cluster"
+            let directory = arguments.value("--dir")?.withoutTrailingSlashes ?? "holdfast-cluster"
             let files = cluster.nodes.isEmpty ? cluster.kubernetesFiles : cluster.files
             try makeFolder(directory)
             try writeFiles(cluster.keyFiles, to: directory)
@@ -82,7 +82,7 @@ extension NewCluster {
 
     /// The cluster that the options of `holdfast new-cluster` describe. Without nodes, it is for
     /// Kubernetes.
-    init(_ arguments: CommandWords) throws(CommandFailure) {
+    init(_ arguments: ParsedArguments) throws(CommandFailure) {
         var nodes: [Node] = []
         for text in arguments.values("--node") {
             guard let node = Node(text, id: nodes.count + 1) else {

@@ -38,7 +38,7 @@ package enum WebhookCommand {
                 repeatable: ["--url"]), run)
     }
 
-    private static func run(_ arguments: CommandWords) throws -> Int32 {
+    private static func run(_ arguments: ParsedArguments) throws -> Int32 {
         let follower = try WebhookFollower(arguments)
         // The follower blocks these signals from posting a change until it has saved the cursor.
         for stop in StopSignal.allCases where stop != .hangUp {

@@ -21,7 +21,7 @@ final class WebhookFollower {
     /// The default `limit` of `GET /changes`.
     private static let pageChangesMax = 100
 
-    init(_ arguments: CommandWords) throws {
+    init(_ arguments: ParsedArguments) throws {
         let receiver = try arguments.needed("--to")
         secretFile = try arguments.needed("--secret-file")
         let keyFile = try arguments.needed("--key-file")
@@ -32,7 +32,7 @@ final class WebhookFollower {
         guard let start = starts[arguments.value("--from") ?? "oldest"] else {
             throw UsageError("--from: must be oldest or latest")
         }
-        nodes = arguments.values("--url").map(\.withoutLastSlashes)
+        nodes = arguments.values("--url").map(\.withoutTrailingSlashes)
         if nodes.isEmpty { nodes = [arguments.url] }
         if let node = nodes.first(where: { HTTPURL($0) == nil }) {
             throw UsageError("--url: \(node) is not a node's URL such as http://host:port")

@@ -30,7 +30,7 @@ package enum LogCommand {
             ])
     }
 
-    private static func dump(_ arguments: CommandWords) throws -> Int32 {
+    private static func dump(_ arguments: ParsedArguments) throws -> Int32 {
         let directory = arguments.words[0]
         let first = try arguments.integer("--from") ?? UInt64(1)
         let end = min(try arguments.integer("--to") ?? .max, UInt64.max - 1) + 1

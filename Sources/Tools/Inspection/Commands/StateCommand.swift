@@ -31,7 +31,7 @@ package enum StateCommand {
             ])
     }
 
-    private static func compare(_ arguments: CommandWords) throws -> Int32 {
+    private static func compare(_ arguments: ParsedArguments) throws -> Int32 {
         let rows = try arguments.integer("--rows") ?? rowsMax
         let difference = try StateDifference(
             between: try StoppedNode(directory: arguments.words[0]),

@@ -47,7 +47,7 @@ package enum VerifyCommand {
         }
     }
 
-    private static func verify(backup file: String, _ form: CommandWords.Form) throws -> Int32 {
+    private static func verify(backup file: String, _ form: ParsedArguments.Form) throws -> Int32 {
         let backup = try BackupFile(file)
         try backup.check()
         let manifest = backup.manifest

@@ -7,7 +7,7 @@ enum Allotments {
     private static let options: Set = ["--code", "--opens-at", "--closes-at"]
 
     /// `allot ID NAME [SEAT…]`.
-    static func allot(_ arguments: CommandWords) throws {
+    static func allot(_ arguments: ParsedArguments) throws {
         let (event, name) = (arguments.words[0], arguments.words[1])
         let seats = Array(arguments.words.dropFirst(2))
         guard !seats.isEmpty || arguments.hasAny(options) else {
@@ -36,7 +36,7 @@ enum Allotments {
     }
 
     /// The request body for the options. `none` removes a value.
-    private static func terms(by arguments: CommandWords) throws -> [UInt8] {
+    private static func terms(by arguments: ParsedArguments) throws -> [UInt8] {
         var fields: [JSONValue.Member] = []
         if let code = arguments.value("--code") {
             fields.append(.init("code", code == "none" ? .null : .string(code)))
@@ -50,14 +50,14 @@ enum Allotments {
     }
 
     /// `allotments ID`.
-    static func list(_ arguments: CommandWords) throws {
+    static func list(_ arguments: ParsedArguments) throws {
         let answer = try OrganizerClient(arguments).read(
             path("/events", arguments.words[0], "/allotments"))
         printAllotments(answer.document?.list("data") ?? [], arguments, answer)
     }
 
     private static func printAllotments(
-        _ allotments: [JSONValue], _ arguments: CommandWords, _ answer: ClusterClient.Answer
+        _ allotments: [JSONValue], _ arguments: ParsedArguments, _ answer: ClusterClient.Answer
     ) {
         guard arguments.form == .text else {
             return writeToStandardOutput(json: answer.bytes)

@@ -37,7 +37,7 @@ package enum CertificateCommand {
             ])
     }
 
-    private static func write(_ arguments: CommandWords) throws -> Int32 {
+    private static func write(_ arguments: ParsedArguments) throws -> Int32 {
         let event = arguments.words[0]
         let answer = try OrganizerClient(arguments)
             .sendWrite(.post, path("/events", event, "/certificates"))
@@ -50,7 +50,7 @@ package enum CertificateCommand {
         return ExitCode.success
     }
 
-    private static func check(_ arguments: CommandWords) throws -> Int32 {
+    private static func check(_ arguments: ParsedArguments) throws -> Int32 {
         // Mail programs and editors may have changed the line endings.
         let bytes = try readFile(arguments.words[0]).filter { $0 != UInt8(ascii: "\r") }
         let file = String(decoding: bytes, as: UTF8.self)
@@ -91,7 +91,7 @@ package enum CertificateCommand {
     }
 
     private static func compare(
-        _ certificate: SaleCertificate, _ arguments: CommandWords
+        _ certificate: SaleCertificate, _ arguments: ParsedArguments
     ) throws -> DrawCheck.Finding {
         let answer = try fetch(
             certificate["certificate_id"], of: certificate["event_id"], arguments)
@@ -106,7 +106,7 @@ package enum CertificateCommand {
 
     /// A linearizable read, because a follower may not know a new certificate yet.
     private static func fetch(
-        _ id: String, of event: String, _ arguments: CommandWords
+        _ id: String, of event: String, _ arguments: ParsedArguments
     ) throws -> SaleCertificate {
         let url = arguments.url + path("/events", event, "/certificates") + path("", id)
         var bytes: [UInt8] = []

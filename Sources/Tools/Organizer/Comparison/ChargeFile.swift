@@ -65,7 +65,7 @@ struct ChargeFile {
             do throws(CommandFailure) {
                 guard !record.isOpen else { throw CommandFailure("unclosed quote") }
                 guard let charge = try columns.charge(record.cells) else { continue }
-                if columns.tellForeign, !charge.isOurs {
+                if columns.identifiesForeignCharges, !charge.isOurs {
                     foreignCount += 1
                 } else {
                     charges.append(charge)
@@ -103,7 +103,7 @@ private struct ChargeColumns {
         where !names.contains(where: { places[$0] != nil }) {
             throw CommandFailure("\(path) has no column \(names[0]); export all columns")
         }
-        guard tellForeign || isRazorpays else {
+        guard identifiesForeignCharges || isRazorpays else {
             throw CommandFailure(
                 "\(path) has no column \(Self.ownIDColumn); export all columns and the metadata. "
                     + "If you already did, none of the charges came from Holdfast")
@@ -111,7 +111,7 @@ private struct ChargeColumns {
     }
 
     /// Whether a charge without a Holdfast id certainly belongs to another shop.
-    var tellForeign: Bool { places[Self.ownIDKey] != nil }
+    var identifiesForeignCharges: Bool { places[Self.ownIDKey] != nil }
     private static let ownIDKey = ownIDColumn.replacing(" ", with: "_")
 
     /// Nil if no money was taken.

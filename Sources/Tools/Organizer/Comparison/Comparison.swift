@@ -44,9 +44,9 @@ struct Comparison {
     mutating func run() throws(CommandFailure) -> [Finding] {
         let events = shop.events.sorted { $0.key < $1.key }
         for (event, orders) in events {
-            if let sale = try books.sale(of: event) { repeatLosses(orders, in: sale) }
+            if let sale = try books.sale(of: event) { repeatSeatReturns(orders, in: sale) }
         }
-        for charge in charges { try judgeReturned(charge) }
+        for charge in charges { try judgeRefundedCharge(charge) }
         let payers = Dictionary(
             charges.filter { books.payment(of: $0)?.isExternal ?? true }.compactMap { charge in
                 shop.order(paidBy: charge).map { ($0.id, charge) }
@@ -78,7 +78,9 @@ struct Comparison {
 
     /// Repeats the returns that buyers made after the backup. Seats that they got in exchange count
     /// as a lost order.
-    private mutating func repeatLosses(_ orders: [ShopRecords.Order], in sale: ClusterBooks.Sale) {
+    private mutating func repeatSeatReturns(
+        _ orders: [ShopRecords.Order], in sale: ClusterBooks.Sale
+    ) {
         for order in orders {
             let seats = sale[order.id]?.seats ?? []
             let losses = shop.losses(of: order.id, having: seats)
@@ -95,7 +97,7 @@ struct Comparison {
     }
 
     /// Handles a refund for which neither the cluster nor the shop's records show a returned seat.
-    private mutating func judgeReturned(_ charge: Charge) throws(CommandFailure) {
+    private mutating func judgeRefundedCharge(_ charge: Charge) throws(CommandFailure) {
         guard let payment = books.payment(of: charge), charge.refunded > payment.refunded,
             let sale = try books.sale(of: payment.event)
         else { return }

@@ -11,7 +11,7 @@ enum OrderComparison {
             run)
     }
 
-    private static func run(_ arguments: CommandWords) throws {
+    private static func run(_ arguments: ParsedArguments) throws {
         let file = try ChargeFile(arguments.words[0])
         let findings = try findings(in: file, arguments)
         guard arguments.form == .text else { return writeList(findings.map(json)) }
@@ -41,7 +41,7 @@ enum OrderComparison {
     }
 
     static func findings(
-        in file: ChargeFile, _ arguments: CommandWords
+        in file: ChargeFile, _ arguments: ParsedArguments
     ) throws -> [Comparison.Finding] {
         let client = try OrganizerClient(arguments)
         let shop = try arguments.value("--changes").map { try ShopRecords($0) } ?? ShopRecords()

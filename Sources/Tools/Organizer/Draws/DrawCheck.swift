@@ -160,7 +160,7 @@ struct DrawCheck {
         guard evidence.value == nil else {
             return finding("\(name) has this value, and appeared after the lobby closed", .sound)
         }
-        guard publishedAt <= closedAt + EntryDraw.beaconPatience else {
+        guard publishedAt <= closedAt + EntryDraw.beaconTimeout else {
             return finding("\(name) wasn't due in time, so its value can't have been known", .wrong)
         }
         return finding(

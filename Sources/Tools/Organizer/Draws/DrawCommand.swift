@@ -36,7 +36,7 @@ package enum DrawCommand {
             verbs: [.init("check", syntax, check)])
     }
 
-    private static func check(_ arguments: CommandWords) throws -> Int32 {
+    private static func check(_ arguments: ParsedArguments) throws -> Int32 {
         let evidence = try DrawEvidence(arguments)
         let ticket = try arguments.value("--ticket").map { text in
             guard let ticket = TicketID(text) else {
@@ -45,7 +45,8 @@ package enum DrawCommand {
             return ticket
         }
         let queue =
-            arguments.words[0].withoutLastSlashes + path("/events", arguments.words[1], "/queue")
+            arguments.words[0].withoutTrailingSlashes
+            + path("/events", arguments.words[1], "/queue")
         let client = try ClusterClient(keyFile: arguments.keyFile, of: "a buyer")
         // The answer lists every price, and each row of a stadium may have its own.
         let answer = try client.answer(

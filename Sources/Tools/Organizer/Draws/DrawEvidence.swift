@@ -47,7 +47,7 @@ struct DrawEvidence {
 
 extension DrawEvidence {
     /// Reads `--value` and `--saved`.
-    init(_ arguments: CommandWords) throws {
+    init(_ arguments: ParsedArguments) throws {
         if let text = arguments.value("--value") {
             guard let bytes = Hex.decode(text.lowercased().utf8), bytes.count == 32 else {
                 throw CommandFailure.misused("--value: must be 64 hexadecimal digits")

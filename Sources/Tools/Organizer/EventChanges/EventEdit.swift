@@ -4,7 +4,7 @@ import SystemIO
 
 /// The options of `holdfast event add` and `set`.
 struct EventEdit {
-    private let arguments: CommandWords
+    private let arguments: ParsedArguments
     /// Each section's price as it was typed, because an amount can't be parsed until the event's
     /// currency is known.
     private let priceTexts: [(section: String, amount: String)]
@@ -12,7 +12,7 @@ struct EventEdit {
     /// How many times to try if somebody else changes the event first.
     private static let attemptsMax = 5
 
-    private init(_ arguments: CommandWords) throws(CommandFailure) {
+    private init(_ arguments: ParsedArguments) throws(CommandFailure) {
         self.arguments = arguments
         var texts: [(section: String, amount: String)] = []
         for text in arguments.values("--price") {
@@ -28,7 +28,7 @@ struct EventEdit {
         priceTexts = texts
     }
 
-    static func add(_ arguments: CommandWords) throws {
+    static func add(_ arguments: ParsedArguments) throws {
         let edit = try EventEdit(arguments)
         for option in ["--venue", "--name", "--starts", "--currency", "--price"]
         where arguments.value(option) == nil {
@@ -52,7 +52,7 @@ struct EventEdit {
         EventCommand.printEvent(answer, arguments)
     }
 
-    static func set(_ arguments: CommandWords) throws {
+    static func set(_ arguments: ParsedArguments) throws {
         let edit = try EventEdit(arguments)
         let fields = try edit.fields()
         let client = try OrganizerClient(arguments)

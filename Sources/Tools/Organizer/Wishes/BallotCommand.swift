@@ -29,10 +29,10 @@ package enum BallotCommand {
             verbs: [.init("check", syntax, check)])
     }
 
-    private static func check(_ arguments: CommandWords) throws -> Int32 {
+    private static func check(_ arguments: ParsedArguments) throws -> Int32 {
         let (evidence, wish) = (try DrawEvidence(arguments), arguments.value("--wish"))
         let client = try ClusterClient(keyFile: arguments.keyFile, of: "a buyer")
-        let root = arguments.words[0].withoutLastSlashes
+        let root = arguments.words[0].withoutTrailingSlashes
         let event = root + path("/events", arguments.words[1])
         func get(_ url: String, or returned: Set<Int> = []) throws -> ClusterClient.Answer {
             try client.answer(

@@ -10,13 +10,13 @@ struct FeedAudit {
     /// Checks the changes of one entry.
     /// - Parameter orders: the orders before the entry.
     mutating func take(
-        _ changes: RowChanges, _ orders: [UInt64: OrderRow], _ words: EntryWords
+        _ changes: RowChanges, _ orders: [UInt64: OrderRow], _ words: EntryFacts
     ) -> [Violation] {
         for row in changes.feed { told[row.orderNumber] = row.index }
         forgotten = changes.forgottenFeed ?? forgotten
         var violations = words.hasFeed ? check(changes, orders) : []
         for number in changes.forgottenOrders {
-            guard let last = told.removeValue(forKey: number), words.keepsWhatIsTold,
+            guard let last = told.removeValue(forKey: number), words.retainsFeedReferences,
                 last > forgotten
             else { continue }
             violations.append(

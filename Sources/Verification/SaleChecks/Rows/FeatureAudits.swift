@@ -25,7 +25,7 @@ struct FeatureAudits {
 
     mutating func take(
         _ delta: ShardDelta, _ rows: RowsAfterEntry, _ changed: [UInt32: TermsChange],
-        _ holds: [HoldChange], _ words: EntryWords, _ terms: TermsAudit
+        _ holds: [HoldChange], _ words: EntryFacts, _ terms: TermsAudit
     ) -> [Violation] {
         [
             queues.take(delta, rows.events, changed, holds, words, terms),

@@ -12,55 +12,55 @@ package struct KnownFault: Sendable {
     /// A suffix of the violations' texts, for faults that share a rule and prefixes.
     package var ending: String
     /// The promise is kept from this level on. Nil if the fault isn't fixed.
-    package var mendedAt: FeatureLevel?
+    package var fixedAt: FeatureLevel?
 
     init(
         _ rule: Violation.Rule, _ what: String, at places: [String] = [], ending: String = "",
-        mendedAt level: FeatureLevel? = nil
+        fixedAt level: FeatureLevel? = nil
     ) {
         self.rule = rule
         self.what = what
         self.places = places
         self.ending = ending
-        mendedAt = level
+        fixedAt = level
     }
 
     package static let all: [KnownFault] = [
         KnownFault(
-            .feedStays, "Changes go with their orders.", at: ["purgeEvent"], mendedAt: .wholeLives),
+            .feedStays, "Changes go with their orders.", at: ["purgeEvent"], fixedAt: .wholeLives),
         KnownFault(
             .pricedSeats,
             "The log takes chosen seats without prices. Leaders propose none."),
         KnownFault(
             .keysRemembered, "A seller's hold is another one once it has other seats.",
-            at: ["amendHold"], mendedAt: .wholeLives),
+            at: ["amendHold"], fixedAt: .wholeLives),
         KnownFault(
             .onceIsEnough, "A seat that was added can't be given back twice.", at: ["amendHold"],
-            mendedAt: .wholeLives),
+            fixedAt: .wholeLives),
         KnownFault(
             .closedToAll, "A waiting room admits people to a sale that is closed.",
-            mendedAt: .wholeLives),
+            fixedAt: .wholeLives),
         KnownFault(
             .trueRefusal, "Presales and exchanges need a turn.", at: ["hold"],
-            ending: "needs no turn", mendedAt: .wholeLives),
+            ending: "needs no turn", fixedAt: .wholeLives),
         KnownFault(
             .trueRefusal, "Seats that go back count against the limit of a new hold.", at: ["hold"],
-            ending: "seats", mendedAt: .wholeLives),
+            ending: "seats", fixedAt: .wholeLives),
         KnownFault(
             .trueRefusal, "Seats that go back count against the limit of late money.",
-            at: ["observePayment"], mendedAt: .wholeLives),
+            at: ["observePayment"], fixedAt: .wholeLives),
         KnownFault(
             .trueRefusal, "Seats that go back count against the limit of a hold that grows.",
-            at: ["amendHold"], mendedAt: .wholeLives),
+            at: ["amendHold"], fixedAt: .wholeLives),
         KnownFault(
-            .asAsked, "What differs in its bytes alone is not stored.", mendedAt: .wholeLives),
+            .asAsked, "What differs in its bytes alone is not stored.", fixedAt: .wholeLives),
         KnownFault(
-            .lastWordEnds, "An exchange paid by invoice stays pending.", mendedAt: .wholeLives),
+            .lastWordEnds, "An exchange paid by invoice stays pending.", fixedAt: .wholeLives),
     ]
 
     /// Whether entries of this level break the promise.
     package func isPresent(at level: FeatureLevel) -> Bool {
-        mendedAt.map { level < $0 } ?? true
+        fixedAt.map { level < $0 } ?? true
     }
 
     /// Whether this fault causes the violation.

@@ -8,14 +8,14 @@ package struct SaleAudit {
     private var openPayments: [PaymentID: Bool] = [:]
     /// A payment report is refused if it reuses an earlier refund's id for a new refund.
     private var refunds: Set<RefundID> = []
-    private let tellsKnownFaults: Bool
+    private let reportsKnownFaults: Bool
 
     /// - Parameters:
     ///   - inventory: an empty inventory. Its system shard sells nothing.
-    ///   - tellsKnownFaults: whether to report violations that a `KnownFault` explains.
-    package init(_ inventory: Inventory, tellsKnownFaults: Bool = false) {
+    ///   - reportsKnownFaults: whether to report violations that a `KnownFault` explains.
+    package init(_ inventory: Inventory, reportsKnownFaults: Bool = false) {
         shards = inventory.shards.dropLast().map { ShardAudit($0) }
-        self.tellsKnownFaults = tellsKnownFaults
+        self.reportsKnownFaults = reportsKnownFaults
     }
 
     /// Judges an entry.
@@ -29,10 +29,10 @@ package struct SaleAudit {
         _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory,
         by level: FeatureLevel = .current
     ) -> [Violation] {
-        var words = EntryWords()
-        words.wishing = WishWords(commands, inventory)
+        var words = EntryFacts()
+        words.wishing = WishFacts(commands, inventory)
         words.hasFeed = level >= .checkouts
-        words.keepsWhatIsTold = level >= .wholeLives
+        words.retainsFeedReferences = level >= .wholeLives
         words.keepsHolders = level >= .wholeLives
         words.keepsTurns = level >= .wholeLives
         for command in commands {
@@ -75,7 +75,7 @@ package struct SaleAudit {
             }
         }
         violations += checkPayments(words, deltas)
-        return tellsKnownFaults
+        return reportsKnownFaults
             ? violations
             : violations.filter { violation in
                 !KnownFault.all.contains { $0.explains(violation, at: level) }
@@ -84,7 +84,7 @@ package struct SaleAudit {
 
     /// A payment ends with its final report, even if that report is refused.
     private mutating func checkPayments(
-        _ words: EntryWords, _ deltas: [ShardDelta]
+        _ words: EntryFacts, _ deltas: [ShardDelta]
     ) -> [Violation] {
         for row in deltas.lazy.flatMap(\.changes.payments) {
             openPayments[row.id] = row.status.isOpen ? row.provider == PaymentRow.external : nil

@@ -53,7 +53,7 @@ package struct ShardAudit {
 
     /// Judges the changes of one entry.
     /// - Returns: the rules that it breaks.
-    mutating func take(_ delta: ShardDelta, _ words: EntryWords) -> [Violation] {
+    mutating func take(_ delta: ShardDelta, _ words: EntryFacts) -> [Violation] {
         violations = []
         let changes = delta.changes
         noteEventChanges(changes, at: delta.clock)
@@ -105,7 +105,9 @@ package struct ShardAudit {
 
     /// Whether the provider or the seller has reported on a payment for the hold, or the seller's
     /// report is overdue.
-    private func hasWord(_ words: EntryWords, onHold number: UInt64, at clock: WallTime) -> Bool {
+    private func hasPaymentReport(_ words: EntryFacts, onHold number: UInt64, at clock: WallTime)
+        -> Bool
+    {
         guard let order = holds[number]?.orderNumber else { return false }
         return paymentsOfOrder[order, default: []].contains { number in
             payments[number].map { row in
@@ -115,7 +117,7 @@ package struct ShardAudit {
     }
 
     private mutating func step(
-        _ change: SeatChange, at clock: WallTime, _ words: EntryWords
+        _ change: SeatChange, at clock: WallTime, _ words: EntryFacts
     ) {
         let (event, seat) = (change.eventNumber, Int(change.seat.rawValue))
         guard let found = seats[event]?[seat] else {
@@ -134,7 +136,7 @@ package struct ShardAudit {
         }
         if before.state == .paymentPending {
             expect(
-                hasWord(words, onHold: before.holdNumber, at: clock), .lockHolds,
+                hasPaymentReport(words, onHold: before.holdNumber, at: clock), .lockHolds,
                 "\(change) without the provider's word")
         }
         expect(
@@ -143,9 +145,9 @@ package struct ShardAudit {
         seats[event]?[seat] = after
     }
 
-    private mutating func note(_ row: HoldRow, at clock: WallTime, _ words: EntryWords) {
+    private mutating func note(_ row: HoldRow, at clock: WallTime, _ words: EntryFacts) {
         checkTerms(of: row)
-        let isPaymentKnown = hasWord(words, onHold: row.number, at: clock)
+        let isPaymentKnown = hasPaymentReport(words, onHold: row.number, at: clock)
         if let before = holds[row.number] {
             // A late payment may still book a hold that expired in the same entry.
             let isOver = before.status == .held && before.expiresAt <= clock
@@ -291,8 +293,8 @@ package struct ShardAudit {
 
     /// If the entry has a provider's report, a late payment may give a user more seats than the
     /// event allows.
-    private mutating func checkSale(_ new: HoldRow, at clock: WallTime, _ words: EntryWords) {
-        let (isPaidFor, isAtTill) = (words.speaksOfPayments, words.atTills.contains(new.id))
+    private mutating func checkSale(_ new: HoldRow, at clock: WallTime, _ words: EntryFacts) {
+        let (isPaidFor, isAtTill) = (words.hasPaymentReports, words.atTills.contains(new.id))
         guard let event = events[new.eventNumber]?.content else { return }
         let change = changedEvents[new.eventNumber]
         // One entry may contain both the hold and a later change by the organizer.

@@ -72,20 +72,20 @@ struct TermsAudit {
     func lent(by payments: [UInt64]) -> Int64 { payments.reduce(0) { $0 + (lent[$1] ?? 0) } }
 
     /// Checks a new hold against its request.
-    func check(_ hold: HoldRow, _ words: EntryWords) -> [Violation] {
+    func check(_ hold: HoldRow, _ words: EntryFacts) -> [Violation] {
         var violations: [Violation] = []
-        let wishes = words.wishes[hold.id]
+        let options = words.options[hold.id]
         func expect(_ holds: Bool, _ what: String) {
             if !holds { violations.append(Violation(.termsOfSale, "\(hold): \(what)")) }
         }
-        allotments.check(hold, holds[hold.number]?.allotment ?? 0, wishes?.allotment, expect)
-        if words.keepsHolders, wishes?.exchange?.changesHands == false {
+        allotments.check(hold, holds[hold.number]?.allotment ?? 0, options?.allotment, expect)
+        if words.keepsHolders, options?.exchange?.changesHands == false {
             let order = holds[hold.number]?.exchangedOrder ?? 0
             expect(
                 [holders[order], formerHolders[order]].contains(hold.user),
                 "it takes seats of \(holders[order] as Any)")
         }
-        if let pick = wishes?.pick {
+        if let pick = options?.pick {
             let chosen = hold.firstSeats.map(\.rawValue).sorted()
             expect(chosen.count == pick.quantity, "it was to have \(pick.quantity) seats")
             let areNeighbours =

@@ -81,7 +81,7 @@ struct QueueAudit {
 
     /// Whether the hold is new or has gained seats, and needed a turn for that.
     private static func needsTurn(
-        _ row: HoldRow, after former: HoldRow?, _ words: EntryWords, _ terms: TermsAudit
+        _ row: HoldRow, after former: HoldRow?, _ words: EntryFacts, _ terms: TermsAudit
     ) -> Bool {
         let added = row.seats.filter { former?.seats.contains($0) != true }
         let isGrown = words.keepsTurns && row.status == .held && !added.isEmpty
@@ -94,7 +94,7 @@ struct QueueAudit {
     /// - Parameter events: the events after the entry.
     mutating func take(
         _ delta: ShardDelta, _ events: [UInt32: EventRow], _ changed: [UInt32: TermsChange],
-        _ holds: [HoldChange], _ words: EntryWords, _ terms: TermsAudit
+        _ holds: [HoldChange], _ words: EntryFacts, _ terms: TermsAudit
     ) -> [Violation] {
         let (changes, clock) = (delta.changes, delta.clock)
         defer { for row in changes.orders { orders[row.number] = row } }

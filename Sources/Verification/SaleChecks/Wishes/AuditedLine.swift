@@ -10,7 +10,7 @@ struct AuditedLine {
         var seats: [SeatImage]
         var holds: [UInt64: HoldRow]
         var changedHolds: [HoldChange]
-        var words: EntryWords
+        var words: EntryFacts
 
         var clock: WallTime { delta.clock }
         var rows: WishRows { delta.changes.features.wishes }
@@ -173,7 +173,7 @@ struct AuditedLine {
         guard let other = wishes[..<place].lastIndex(where: { $0.user == wishes[place].user })
         else { return }
         // A late payment may bring an offer back.
-        let hold = entry.words.speaksOfPayments ? nil : offered[other].flatMap { entry.holds[$0] }
+        let hold = entry.words.hasPaymentReports ? nil : offered[other].flatMap { entry.holds[$0] }
         let (wish, former) = (wishes[place], wishes[other])
         expect(
             !former.waits(at: entry.clock) && hold?.isLive(at: entry.clock) != true, .oneWishAUser,

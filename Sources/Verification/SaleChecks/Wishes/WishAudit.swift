@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 
 /// What an entry's commands say about wishes.
-struct WishWords {
+struct WishFacts {
     var made: [MakeWish] = []
     var withdrawn: Set<WishID> = []
     /// The layouts of the events for which the entry sets up wishes.
@@ -39,7 +39,7 @@ struct WishAudit {
 
     /// Checks the changes of one entry.
     mutating func take(
-        _ delta: ShardDelta, _ rows: RowsAfterEntry, _ holds: [HoldChange], _ words: EntryWords
+        _ delta: ShardDelta, _ rows: RowsAfterEntry, _ holds: [HoldChange], _ words: EntryFacts
     ) -> [Violation] {
         let changes = delta.changes
         let offers = holds.filter { words.isOffer($0) }.map(\.row)

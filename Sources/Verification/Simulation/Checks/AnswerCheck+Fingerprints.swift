@@ -115,7 +115,7 @@ extension Refusal {
             hash.combine(UInt64(seat.rawValue))
             return hash.value
         case .notOnSale, .saleClosed, .eventInvalid, .limitExceeded, .ttlOutOfRange,
-            .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .wishRefused,
+            .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .optionRefused,
             .fareInvalid, .refundTooHigh,
             .feature:
             // Refusals are rare enough to hash as text.
@@ -159,7 +159,7 @@ extension WriteOperation {
                         hold: HoldID(shard: hold.event.shard, bits: hold.holdBits),
                         user: hold.user, key: hold.key, seats: hold.seats.map(NodeSale.index),
                         ttlSeconds: hold.ttlSeconds, ticketBits: hold.ticket?.bits,
-                        wishes: hold.wishes?.command)))
+                        options: hold.options?.command)))
         case .amendHold(let amendment):
             .shard(
                 amendment.hold.shard,
@@ -217,18 +217,19 @@ extension Command {
     /// Matches `WriteOperation.command`. The log has annotations only if all members could read
     /// them at that moment.
     var withoutAnnotations: Command {
-        guard case .shard(let shard, .hold(var hold)) = self, hold.wishes?.annotations != nil else {
+        guard case .shard(let shard, .hold(var hold)) = self, hold.options?.annotations != nil
+        else {
             return self
         }
-        hold.wishes?.annotations = nil
+        hold.options?.annotations = nil
         return .shard(shard, .hold(hold))
     }
 }
 
-extension NewWishes {
+extension NewHoldOptions {
     /// Assumes a venue with one section.
-    fileprivate var command: HoldWishes {
-        HoldWishes(
+    fileprivate var command: HoldOptions {
+        HoldOptions(
             pick: pick, allotment: allotment,
             exchange: exchange.map {
                 SeatExchange(

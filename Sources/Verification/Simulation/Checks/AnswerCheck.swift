@@ -106,7 +106,7 @@ package struct AnswerCheck {
         let body = bodies[view.id] ?? hold
         bodies[view.id] = body
         let hasOthers =
-            hold.wishes == nil
+            hold.options == nil
             && !view.seats.allSatisfy { hold.seats.map(NodeSale.index).contains($0) }
         if body.seats != hold.seats || body.ttlSeconds != hold.ttlSeconds || hasOthers {
             violations.append(
@@ -290,7 +290,7 @@ package struct AnswerCheck {
             default: count
             }
         }
-        let wished = hold.wishes?.pick.map { Int($0.quantity) } ?? hold.seats.count
+        let wished = hold.options?.pick.map { Int($0.quantity) } ?? hold.seats.count
         return seats + wished > max
     }
 

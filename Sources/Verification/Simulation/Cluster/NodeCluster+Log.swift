@@ -80,7 +80,7 @@ extension NodeCluster {
     }
 
     /// From now on, the node's writes are synced automatically.
-    package mutating func syncByItself(_ id: NodeID) {
+    package mutating func syncAutomatically(_ id: NodeID) {
         machines[slot(id)].logSyncing = .delayed
         beginSync(slot(id))
     }

@@ -78,7 +78,7 @@ package struct Scenario: Sendable {
         }
         if [18, 20, 23].contains(seed % 32) { addWishes() }
         timings.reportsDisconnections = seed % 8 == 7 || seed % 32 == 24
-        if seed % 4 == 0 { keepToTheRules() }
+        if seed % 4 == 0 { restrictToCheckableRules() }
     }
 
     /// Uses small steps, so that a ballot needs many of them.
@@ -93,14 +93,14 @@ package struct Scenario: Sendable {
 
     /// Restricts the run so that its answers can be judged by the linearizability checker, which
     /// knows nothing about archives, forgotten keys and seats that are off sale.
-    private mutating func keepToTheRules() {
+    private mutating func restrictToCheckableRules() {
         limits.replayWindowSeconds = ExpireDue.replayWindowSecondsDefault
         limits.retirement = nil
         clientLoad.blocksSeats = false
     }
 
     /// Whether the linearizability checker can judge this run.
-    package var isByTheRules: Bool {
+    package var isCheckable: Bool {
         limits.replayWindowSeconds == ExpireDue.replayWindowSecondsDefault
             && limits.retirement == nil && !clientLoad.blocksSeats
             // A log whose clock is an hour ahead has forgotten what ended a moment ago.

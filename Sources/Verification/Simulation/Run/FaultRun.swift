@@ -225,7 +225,7 @@ struct FaultRun {
         if isDiskStalled {
             machine.logSyncing = .manual
         } else if machine.logSyncing == .manual {
-            cluster.syncByItself(id)
+            cluster.syncAutomatically(id)
         }
         guard isPaused != machine.isPaused, machine.isUp else { return }
         if isPaused { cluster.pause(id) } else { cluster.resume(id) }

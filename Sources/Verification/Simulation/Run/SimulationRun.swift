@@ -219,7 +219,7 @@ package struct SimulationRun {
         }
         let node = NodeID(UInt16(random.next(in: 1...scenario.nodes)))
         tell(of: payment, to: node)
-        tellOfOthers(to: node)
+        sendOtherNotices(to: node)
         repeatNotice(at: node)
     }
 
@@ -236,7 +236,7 @@ package struct SimulationRun {
 
     /// Sends the provider's other notices: about a refund that it made, about part of a refund that
     /// it didn't make, and about something that isn't ours.
-    private mutating func tellOfOthers(to node: NodeID) {
+    private mutating func sendOtherNotices(to node: NodeID) {
         notices += 1
         var subject = ProviderNotice.Subject.unmatched
         if let refund = cluster.safety.sale.inventory.dueRefunds().first {
@@ -352,7 +352,7 @@ package struct SimulationRun {
 
     /// Holds, ballots and searches must end, and past events must be retired, without any requests.
     private mutating func awaitEnds() {
-        let patience = scenario.clientLoad.hasWishes ? EntryDraw.beaconPatience : .zero
+        let patience = scenario.clientLoad.hasWishes ? EntryDraw.beaconTimeout : .zero
         let end = cluster.time + UInt64((Self.convergenceMax + patience).rawValue) * 1_000_000
         // A node that is down may return on a version without archiving. An event that was created
         // while the clock was an hour ahead becomes old an hour later.

@@ -46,7 +46,7 @@ struct BoxOffice: Participant {
             submit(.giveOrder(GiveOrder(order: order.id, user: "w\(lastBits % 5)")), &cluster)
         case (11, _, let order?):
             submit(.cancelOrder(order.id, refundBits: bits), &cluster)
-        default: hold(sale, wishes(), &cluster)
+        default: hold(sale, options(), &cluster)
         }
     }
 
@@ -55,39 +55,39 @@ struct BoxOffice: Participant {
         return (first..<first + random.next(in: 1...3)).map(NodeSale.seat)
     }
 
-    private mutating func wishes() -> NewWishes {
-        var wishes = NewWishes()
-        wishes.pick = SeatPick(
+    private mutating func options() -> NewHoldOptions {
+        var options = NewHoldOptions()
+        options.pick = SeatPick(
             quantity: UInt32(random.next(in: 1...4)), isTogether: random.next(below: 4) > 0)
-        if wishes.pick?.quantity == 4 { wishes.annotations = Annotations(reference: "for four") }
+        if options.pick?.quantity == 4 { options.annotations = Annotations(reference: "for four") }
         if random.next(below: 3) == 0 {
-            wishes.allotment = AllotmentKey(
+            options.allotment = AllotmentKey(
                 name: Self.allotments.pick(&random),
                 code: random.next(below: 3) == 0 ? nil : Self.code)
         }
-        return wishes
+        return options
     }
 
     /// Exchanges some of an order's seats for dearer, cheaper or more seats. Occasionally the new
     /// seats are for another user, which this seller isn't allowed to request.
     private mutating func exchange(_ order: OrderView, _ cluster: inout NodeCluster) {
-        var wishes = wishes()
+        var options = options()
         let seats = order.seats.prefix(random.next(in: 1...3))
-        wishes.exchange = (order.id, seats.map { NodeSale.seat(Int($0.rawValue)) })
+        options.exchange = (order.id, seats.map { NodeSale.seat(Int($0.rawValue)) })
         hold(
-            NodeSale(order.event.content.event.event), wishes, &cluster,
+            NodeSale(order.event.content.event.event), options, &cluster,
             by: random.next(below: 8) == 0 ? nil : order.user)
     }
 
     private mutating func hold(
-        _ sale: NodeSale, _ wishes: NewWishes, _ cluster: inout NodeCluster,
+        _ sale: NodeSale, _ options: NewHoldOptions, _ cluster: inout NodeCluster,
         by user: String? = nil
     ) {
         submit(
             .hold(
                 NewHold(
                     event: sale.event, user: user ?? "w\(lastBits % 5)", key: "w\(lastBits)",
-                    seats: [], ttlSeconds: 1, wishes: wishes, holdBits: bits)), &cluster)
+                    seats: [], ttlSeconds: 1, options: options, holdBits: bits)), &cluster)
     }
 
     private mutating func pay(_ hold: HoldView, _ cluster: inout NodeCluster) {

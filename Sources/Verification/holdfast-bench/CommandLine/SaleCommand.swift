@@ -50,9 +50,9 @@ enum SaleCommand {
     static func run(
         _ options: SaleOptions, key: AdminKey, name: String, loop: EventLoop, progress: Progress
     ) throws(BenchError) -> SaleReport {
-        let ground = try SaleGround(
+        let ground = try SaleFixture(
             options, key: key, name: name, loop: loop, progress: progress)
-        return try ground.sell(at: ground.nodes, to: OpenDoor(options, run: name))
+        return try ground.sell(at: ground.nodes, to: DirectVisitorSource(options, run: name))
     }
 
     static func parse(

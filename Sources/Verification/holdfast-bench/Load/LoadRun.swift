@@ -68,7 +68,7 @@ final class LoadRun {
         begin()
         while isBusy, !drainIsLate {
             loop.turn(waitingAtMost: Milliseconds(schedule == nil ? 100 : 1))
-            askWhatIsDue(at: SystemClock.monotonicNow())
+            sendDueRequests(at: SystemClock.monotonicNow())
             progress.tick { "\(grouped($0.perSecond(figures.good))) \(workload.goal) a second" }
             for report in reports { hand(report) }
             reports = []
@@ -164,7 +164,7 @@ final class LoadRun {
     private func stopMeasuring() {
         guard case .measuring = phase else { return }
         let now = SystemClock.monotonicNow()
-        askWhatIsDue(at: now)
+        sendDueRequests(at: now)
         // If the load ran out of requests, all this has been done already.
         guard case .measuring = phase else { return }
         phase = .draining
@@ -183,7 +183,7 @@ final class LoadRun {
 
     /// Sends the due requests on free connections. The rest wait for a connection, and that wait
     /// counts as latency.
-    private func askWhatIsDue(at now: MonotonicTime) {
+    private func sendDueRequests(at now: MonotonicTime) {
         guard isAsking, schedule != nil else { return }
         while !idle.isEmpty, let dueAt = schedule?.next(at: now), let number = idle.popLast() {
             clients[number].waited = Nanoseconds(from: dueAt, to: now)
@@ -233,7 +233,7 @@ final class LoadRun {
         guard isAsking, !clients[number].caller.isCalling else { return }
         if schedule == nil { return ask(number, dueAt: now) }
         idle.append(number)
-        askWhatIsDue(at: now)
+        sendDueRequests(at: now)
     }
 }
 

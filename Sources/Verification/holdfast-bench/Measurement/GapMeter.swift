@@ -14,20 +14,20 @@ struct GapMeter: Sendable {
     }
 
     private var phase = Phase.idle
-    private var askersWaiting = 0
+    private var pendingWriteCount = 0
     private(set) var longest = Nanoseconds.zero
 
     /// Records the start of a write that depends only on the cluster.
     mutating func ask(at now: MonotonicTime) {
-        askersWaiting += 1
+        pendingWriteCount += 1
         if case .idle = phase { phase = .waiting(since: now) }
     }
 
     /// Records any answer to such a write.
     mutating func answer(at now: MonotonicTime) {
-        invariant(askersWaiting > 0, "an answer without a question")
-        askersWaiting -= 1
-        guard askersWaiting == 0, case .waiting = phase else { return }
+        invariant(pendingWriteCount > 0, "an answer without a question")
+        pendingWriteCount -= 1
+        guard pendingWriteCount == 0, case .waiting = phase else { return }
         end(at: now)
         phase = .idle
     }

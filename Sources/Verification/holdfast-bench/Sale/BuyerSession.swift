@@ -184,7 +184,7 @@ struct BuyerSession: Sendable {
             state = .cancelling(order)
             return .call(.cancelOrder(order.orderID))
         case .problem(402, "payment_declined")
-        where method == .declined || plan.declinesAnything:
+        where method == .declined || plan.mayDeclineAnyCard:
             return pay(.visa, attempt: attempt + 1)
         case .problem(409, "idempotency_in_progress"), .problem(409, "payment_pending"):
             return .pause(Self.pollInterval)

@@ -24,7 +24,7 @@ final class SaleRun {
     private let progress: Progress
     private let progressFile: ProgressFile?
     private let till: Till?
-    private let door: any SaleDoor
+    private let door: any VisitorSource
     private let mapReader: Caller
     private var buyers: [Buyer] = []
     private var phase = Phase.selling
@@ -43,7 +43,7 @@ final class SaleRun {
 
     init(
         loop: EventLoop, nodes: ClusterNodes, options: SaleOptions, writer: SaleWriter,
-        progress: Progress, progressFile: ProgressFile?, till: Till?, door: any SaleDoor
+        progress: Progress, progressFile: ProgressFile?, till: Till?, door: any VisitorSource
     ) {
         self.loop = loop
         self.nodes = nodes
@@ -73,7 +73,7 @@ final class SaleRun {
             loop.turn(waitingAtMost: Milliseconds(100))
             progress.tick { line(&$0) }
             progressFile?.show(perMille: figures.seatsBooked * 1_000 / options.stadium.seatCount)
-            if phase == .selling { lookForForgottenSeats() }
+            if phase == .selling { reconcileWithSeatMap() }
         }
         end()
         for buyer in buyers { buyer.stop() }
@@ -186,7 +186,7 @@ final class SaleRun {
 
     /// If no buyer has seats pending but some seats are unaccounted for, reads the map. An answer
     /// may have been lost for good, or a hold may have lapsed unseen.
-    private func lookForForgottenSeats() {
+    private func reconcileWithSeatMap() {
         guard pool.count == 0, !buyers.contains(where: \.isInSession), !mapReader.isCalling,
             loop.now >= nextSweepAt
         else { return }

@@ -63,7 +63,7 @@ struct SessionPlan: Hashable, Sendable {
     /// How long the buyer thinks after getting a hold.
     var think: Milliseconds
     /// Whether any card may be declined. A provider that fails during a payment reports a decline.
-    var declinesAnything = false
+    var mayDeclineAnyCard = false
     /// In a shop, the method that replaces an immediate card payment.
     var shopMethod: PaymentMethod?
 
@@ -75,7 +75,7 @@ struct SessionPlan: Hashable, Sendable {
     ]
     static var seatsMax: Int { 4 }
     /// One buyer in this many uses a stale seat map, and requests seats that may be taken.
-    private static var blindOneIn: UInt64 { 12 }
+    private static var staleMapOneIn: UInt64 { 12 }
 
     /// Draws a session. Returns nil if no seat is believed to be free.
     static func draw(
@@ -84,13 +84,13 @@ struct SessionPlan: Hashable, Sendable {
     ) -> SessionPlan? {
         guard var first = pool.any(&random) else { return nil }
         let size = random.next(in: 1...seatsMax)
-        let isBlind = random.next(below: blindOneIn) == 0
+        let isBlind = random.next(below: staleMapOneIn) == 0
         if isBlind { first = SeatNumber(random.next(in: 0...(stadium.seatCount - 1))) }
         let seats = stadium.neighbours(of: first, size: size) { isBlind || pool.contains($0) }
         var plan = SessionPlan(
             number: number, seats: seats, intent: .draw(&random),
             think: Milliseconds(Int64(random.next(in: 0...Int(thinkMax.rawValue)))))
-        plan.declinesAnything = shop
+        plan.mayDeclineAnyCard = shop
         if shop, plan.intent == .buy {
             plan.shopMethod = shopMethods[random.next(in: 0...(shopMethods.count - 1))]
         }

@@ -9,7 +9,7 @@ final class CrowdRun {
     private var options: CrowdOptions
     private let progress: Progress
     private let key: AdminKey
-    private let ground: SaleGround
+    private let ground: SaleFixture
     private let edges: ClusterNodes
     private let crowd: Crowd
     private let path: String
@@ -24,7 +24,7 @@ final class CrowdRun {
         self.key = key
         saleBeginsAt =
             SystemClock.wallNow() + .seconds(Int64(options.joinSeconds)) + CrowdOptions.lull
-        ground = try SaleGround(
+        ground = try SaleFixture(
             options.sale, key: key, name: name, onSaleAt: saleBeginsAt, loop: loop,
             progress: progress)
         edges = options.edges.isEmpty ? ground.nodes : ClusterNodes(options.edges)
@@ -54,7 +54,7 @@ final class CrowdRun {
         let sale = try ground.sell(at: edges, to: line)
         jumpers.end()
         let end = try readQueue(.leader)
-        let untold = tellTheOthers(line)
+        let untold = awaitSoldOutNotices(line)
         progress.show("\(grouped(options.stay)) people read their places again")
         let served = measure(places(options.stay, serving: end.serving), count: options.stay)
         var findings = sale.findings
@@ -162,7 +162,7 @@ final class CrowdRun {
 
     /// Once everything is sold, waits for the people still in line to learn of it.
     /// - Returns: how many of them never did.
-    private func tellTheOthers(_ line: WaitingLine) -> Int {
+    private func awaitSoldOutNotices(_ line: WaitingLine) -> Int {
         let deadline = SystemClock.monotonicNow() + options.lookInterval + .seconds(20)
         while line.waitingCount > 0, loop.now < deadline {
             loop.turn(waitingAtMost: Milliseconds(10))

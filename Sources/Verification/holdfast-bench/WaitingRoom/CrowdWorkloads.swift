@@ -13,13 +13,13 @@ final class CrowdJoinWorkload: Workload {
     private var asking: [Person]
 
     /// One in this many requests repeats an earlier one.
-    private static var againOneIn: Int { 100 }
+    private static var repeatOneIn: Int { 100 }
 
     /// How many requests a crowd makes.
-    static func requests(of count: Int) -> Int { count + (count - 1) / (againOneIn - 1) }
+    static func requests(of count: Int) -> Int { count + (count - 1) / (repeatOneIn - 1) }
 
     /// How many people have asked.
-    var people: Int { asked - asked / Self.againOneIn }
+    var people: Int { asked - asked / Self.repeatOneIn }
 
     /// - Parameter end: people who haven't asked by this time don't join.
     init(_ crowd: Crowd, path: String, until end: MonotonicTime, connections: Int) {
@@ -33,8 +33,8 @@ final class CrowdJoinWorkload: Workload {
         guard asked < Self.requests(of: crowd.count), SystemClock.monotonicNow() < end else {
             return nil
         }
-        let earlier = asked / Self.againOneIn
-        let isAgain = asked % Self.againOneIn == Self.againOneIn - 1
+        let earlier = asked / Self.repeatOneIn
+        let isAgain = asked % Self.repeatOneIn == Self.repeatOneIn - 1
         let person = Person(isAgain ? earlier : asked - earlier)
         asked += 1
         asking[connection] = person

@@ -4,7 +4,7 @@ import SystemIO
 
 /// The people at the front of a crowd's line, who stay until their turn. Most of them poll the
 /// waiting room, and the others follow its stream. All of them connect through an edge.
-final class WaitingLine: SaleDoor {
+final class WaitingLine: VisitorSource {
     /// The state of one person.
     private enum Stage {
         /// → buying, gone
@@ -31,12 +31,12 @@ final class WaitingLine: SaleDoor {
     private var nextRound: [Int] = []
     private var lookedInRound = 0
     private var roundBeganAt = MonotonicTime.zero
-    private var lookers: [Looker] = []
-    private var idleLookers: [Looker] = []
+    private var lookers: [Poller] = []
+    private var idleLookers: [Poller] = []
 
     private let streams: EventStreams
     /// The numbers of the people who follow the stream.
-    private let hearers: [Int]
+    private let listenerNumbers: [Int]
     private var scans: [QueueScan]
 
     private(set) var looks = 0
@@ -62,8 +62,8 @@ final class WaitingLine: SaleDoor {
         waitingCount = options.stay
         stages = Array(repeating: .waiting, count: options.stay)
         // Spread the listeners evenly over the line.
-        hearers = (0..<options.listeners).map { $0 * options.stay / options.listeners + 1 }
-        let hearing = Set(hearers)
+        listenerNumbers = (0..<options.listeners).map { $0 * options.stay / options.listeners + 1 }
+        let hearing = Set(listenerNumbers)
         // People poll in random order, not in the order of their numbers.
         var random = PRNG(seed: options.sale.seed)
         round = (1...options.stay).filter { !hearing.contains($0) }
@@ -78,7 +78,7 @@ final class WaitingLine: SaleDoor {
 
     /// Opens the streams and starts polling.
     func begin() {
-        for follower in hearers.indices { listen(follower) }
+        for follower in listenerNumbers.indices { listen(follower) }
         lookers = (0..<Self.lookersMax).map { _ in makeLooker() }
         idleLookers = lookers
         roundBeganAt = SystemClock.monotonicNow()
@@ -115,21 +115,21 @@ final class WaitingLine: SaleDoor {
 
     /// Polls for one person after another. Real browsers would use more connections, but send the
     /// same requests.
-    private final class Looker {
+    private final class Poller {
         let caller: Caller
         var number = 0
         init(_ caller: Caller) { self.caller = caller }
     }
 
-    private func makeLooker() -> Looker {
-        let looker = Looker(Caller(loop: loop, nodes: edges))
+    private func makeLooker() -> Poller {
+        let looker = Poller(Caller(loop: loop, nodes: edges))
         looker.caller.handler = { [unowned self, unowned looker] status, body in
             hear(status, [UInt8](copying: body), looker)
         }
         return looker
     }
 
-    private func hear(_ status: UInt16, _ body: [UInt8], _ looker: Looker) {
+    private func hear(_ status: UInt16, _ body: [UInt8], _ looker: Poller) {
         looks += 1
         lookLatency.record(
             Nanoseconds(from: looker.caller.startedAt, to: SystemClock.monotonicNow()))
@@ -165,7 +165,7 @@ final class WaitingLine: SaleDoor {
     // MARK: following the stream
 
     private func listen(_ follower: Int) {
-        guard isWaiting(hearers[follower]) else { return }
+        guard isWaiting(listenerNumbers[follower]) else { return }
         scans[follower] = QueueScan()
         do throws(SystemError) {
             try streams.open(
@@ -182,8 +182,8 @@ final class WaitingLine: SaleDoor {
 
     private func hear(_ follower: Int, _ bytes: Span<UInt8>) {
         guard let news = scans[follower].read(bytes) else { return }
-        tell(hearers[follower], news)
-        if !isWaiting(hearers[follower]) { streams.close(follower) }
+        tell(listenerNumbers[follower], news)
+        if !isWaiting(listenerNumbers[follower]) { streams.close(follower) }
     }
 
     // MARK: updates

@@ -70,7 +70,7 @@ struct MetaTable {
             """)
         for column in columns { insert.bind(text: column.value) }
         insert.bind(text: Hex.encode(0 as UInt64))
-        insert.bind(text: Hex.encode(FileChecksum.ofNothing))
+        insert.bind(text: Hex.encode(FileChecksum.ofEmptyShard))
         try insert.run()
     }
 

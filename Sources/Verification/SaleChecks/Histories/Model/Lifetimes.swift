@@ -3,7 +3,7 @@ struct Lifetimes {
     private let lookahead: Lookahead
     private var made: [Int64]
     /// An answer proves that the hold existed by this time.
-    private var sureBy: [Int64]
+    private var createdBy: [Int64]
     /// An answer proves that the hold had ended for good by this time.
     private var endedBy: [Int64]
     private var onSeat: [[Int32]]
@@ -11,7 +11,7 @@ struct Lifetimes {
     init(_ problem: Problem) {
         lookahead = Lookahead(problem)
         made = Array(repeating: Step.never, count: problem.holds.count)
-        sureBy = made
+        createdBy = made
         endedBy = made
         onSeat = Array(repeating: [], count: problem.seats.count)
         for (hold, facts) in problem.holds.enumerated() {
@@ -21,9 +21,9 @@ struct Lifetimes {
             guard let hold = step.hold.map(Int.init) else { continue }
             if case .accept = step.effect { made[hold] = min(made[hold], step.call) }
             guard let claim = step.claim, claim != .absent else { continue }
-            sureBy[hold] = min(sureBy[hold], step.returned)
+            createdBy[hold] = min(createdBy[hold], step.returned)
             // A late payment may bring back a hold that has ended.
-            if claim.saysItEnded, lookahead.firstPayment[hold] == .max {
+            if claim.impliesHoldEnded, lookahead.firstPayment[hold] == .max {
                 endedBy[hold] = min(endedBy[hold], step.returned)
             }
         }
@@ -40,13 +40,13 @@ struct Lifetimes {
             return true
         }
         let foundFree = lookahead.nextFreeReturn(
-            of: observed.seat, calledAfter: sureBy[Int(hold)])
+            of: observed.seat, calledAfter: createdBy[Int(hold)])
         return min(endedBy[Int(hold)], foundFree) >= step.call
     }
 }
 
 extension Claim {
-    fileprivate var saysItEnded: Bool {
+    fileprivate var impliesHoldEnded: Bool {
         let ended: StatusSet = [.released, .expired]
         switch self {
         case .seen(let observed): return observed.statuses.isSubset(of: ended)

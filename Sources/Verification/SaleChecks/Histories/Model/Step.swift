@@ -19,7 +19,7 @@ struct Step: Hashable {
     var isAnswered: Bool { returned != Step.never }
 
     /// Whether the effect coincides with the answer. A commit's payment begins earlier.
-    var actsAsItAnswers: Bool {
+    var takesEffectAtAnswer: Bool {
         guard isAnswered, let effect else { return false }
         if case .pay = effect { return false }
         return true

@@ -183,7 +183,7 @@ struct Translation {
         }
         step.claim = claim.map { .payment($0, payment: payment, kept: kept) }
         if case .refused(.said(.notFound), _) = outcome { step.claim = .absent }
-        if outcome.ending == .unknown || claim?.canFollowItsOwnAttempt == true {
+        if outcome.ending == .unknown || claim?.mayHaveBegunPayment == true {
             step.effect = .pay(payment: payment)
         }
     }
@@ -367,7 +367,7 @@ extension PaymentClaim {
     }
 
     /// Whether a commit with this answer may have begun the payment itself.
-    fileprivate var canFollowItsOwnAttempt: Bool {
+    fileprivate var mayHaveBegunPayment: Bool {
         switch self {
         case .booked, .underWay, .declined, .released, .expired: true
         case .otherUnderWay: false

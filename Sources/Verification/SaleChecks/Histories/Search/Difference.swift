@@ -46,8 +46,8 @@ extension Difference {
             let timeless = difference.timeless
             if groups[timeless] == nil { order.append(timeless) }
             let group = groups[timeless, default: []]
-            guard !group.contains(where: { $0.isNowhereLater(than: difference) }) else { continue }
-            groups[timeless] = group.filter { !difference.isNowhereLater(than: $0) } + [difference]
+            guard !group.contains(where: { $0.isNoLater(than: difference) }) else { continue }
+            groups[timeless] = group.filter { !difference.isNoLater(than: $0) } + [difference]
         }
         return order.flatMap { groups[$0] ?? [] }
     }
@@ -62,7 +62,7 @@ extension Difference {
     }
 
     /// Compares two differences that are equal except for their times.
-    private func isNowhereLater(than other: Difference) -> Bool {
+    private func isNoLater(than other: Difference) -> Bool {
         zip(holds, other.holds).allSatisfy { $0.state.since <= $1.state.since }
             && freeSince.allSatisfy { entry in
                 // A seat without an entry was already free.

@@ -14,7 +14,7 @@ struct Lookahead {
     /// The earliest call of a commit, by hold.
     let firstPayment: [Int64]
     /// The earliest call of anything that can end the hold or drop seats, by hold.
-    private let firstEnder: [Int64]
+    private let earliestEndingCall: [Int64]
     /// No answer mentions the hold after this time.
     let lastReturn: [Int64]
     /// For each seat, the operations that found it free at some moment, in call order.
@@ -29,7 +29,7 @@ struct Lookahead {
     init(_ problem: Problem) {
         var isUnanswered = Array(repeating: true, count: problem.holds.count)
         var firstPayment = Array(repeating: Int64.max, count: problem.holds.count)
-        var firstEnder = firstPayment
+        var earliestEndingCall = firstPayment
         var lastReturn = Array(repeating: Int64.min, count: problem.holds.count)
         var isMapped = Array(repeating: false, count: problem.seats.count)
         for step in problem.steps {
@@ -44,17 +44,17 @@ struct Lookahead {
             case .pay:
                 isUnanswered[hold] = false
                 firstPayment[hold] = min(firstPayment[hold], step.call)
-                firstEnder[hold] = min(firstEnder[hold], step.call)
+                earliestEndingCall[hold] = min(earliestEndingCall[hold], step.call)
             case .release, .amend, .cancel:
                 isUnanswered[hold] = false
-                firstEnder[hold] = min(firstEnder[hold], step.call)
+                earliestEndingCall[hold] = min(earliestEndingCall[hold], step.call)
             }
         }
         for (hold, facts) in problem.holds.enumerated()
         where facts.bodies.count != 1 || facts.lapsesFrom != nil { isUnanswered[hold] = false }
         self.isUnanswered = isUnanswered
         self.firstPayment = firstPayment
-        self.firstEnder = firstEnder
+        self.earliestEndingCall = earliestEndingCall
         self.lastReturn = lastReturn
         self.isMapped = isMapped
         (duplicates, firstDuplicate) = Lookahead.duplicates(problem, isUnanswered)
@@ -126,6 +126,6 @@ struct Lookahead {
 
     /// Before this time the hold keeps all of its seats.
     func earliestEnd(of hold: Int32, _ state: HoldState, _ facts: HoldFacts) -> Int64 {
-        min(firstEnder[Int(hold)], facts.lapseTime(of: state))
+        min(earliestEndingCall[Int(hold)], facts.lapseTime(of: state))
     }
 }

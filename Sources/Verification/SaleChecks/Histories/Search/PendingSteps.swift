@@ -27,7 +27,9 @@ struct PendingSteps {
     /// Adds a called step that may take effect.
     mutating func openEffect(_ number: Int, _ problem: Problem) {
         let step = problem.steps[number]
-        guard let hold = step.hold, let effect = step.effect, !step.actsAsItAnswers else { return }
+        guard let hold = step.hold, let effect = step.effect, !step.takesEffectAtAnswer else {
+            return
+        }
         effects[Int(hold)].append(Int32(number))
         if case .accept = effect {
             for seat in problem.seats(of: step) { takers[Int(seat)].append(Int32(number)) }

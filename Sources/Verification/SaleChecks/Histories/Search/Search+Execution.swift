@@ -7,7 +7,7 @@ extension Search {
         let before = sale.holds[Int(hold)]
         guard carryOut(event) else { return false }
         guard mode == .directed, !before.status.isLive else { return true }
-        return spoiledAnswers(by: hold).isEmpty && !isInTheWay(hold)
+        return spoiledAnswers(by: hold).isEmpty && !conflictsWithLaterRead(hold)
     }
 
     /// Applies the event if possible, and linearizes the answers that are true before or after it.
@@ -97,7 +97,7 @@ extension Search {
     }
 
     /// Whether an operation that isn't called yet will find one of the hold's seats free too early.
-    private func isInTheWay(_ hold: Int32) -> Bool {
+    private func conflictsWithLaterRead(_ hold: Int32) -> Bool {
         guard sale.holds[Int(hold)].status.isLive else { return false }
         let end = earliestEnd(of: hold)
         return problem.holds[Int(hold)].seats(of: sale.holds[Int(hold)]).contains { seat in

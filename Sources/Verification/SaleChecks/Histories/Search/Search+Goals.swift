@@ -128,7 +128,7 @@ extension Search {
             let next = state.after(effect, of: problem.holds[Int(hold)], askedAt: step.call)
         else { return false }
         // The provider decides the outcome of a payment that can begin now.
-        return !step.actsAsItAnswers || next.fulfils(claim)
+        return !step.takesEffectAtAnswer || next.fulfils(claim)
     }
 
     private func satisfies(seat: Int32, _ number: Int32) -> Bool {

@@ -47,7 +47,7 @@ extension Search {
         switch event {
         case .answer(let number):
             let step = problem.steps[Int(number)]
-            guard step.actsAsItAnswers, let effect = step.effect, let claim = step.claim,
+            guard step.takesEffectAtAnswer, let effect = step.effect, let claim = step.claim,
                 let next = state.after(effect, of: facts, askedAt: step.call),
                 next.fulfils(claim)
             else { return obstacle(to: event) }

@@ -167,7 +167,7 @@ final class Search {
         subproblems.dissolveJoined()
         missing = Subproblems.none
         outcomes = Difference.undominated(outcomes)
-        if mode == .directed { keepTheLikeliest() }
+        if mode == .directed { keepLikeliestOutcomes() }
         let shared = outcomes.reduce(outcomes[0]) { $0.shared(by: [$1]) }
         sale.install(shared)
         sale.keep()
@@ -178,7 +178,7 @@ final class Search {
     /// Drops the less likely outcomes. If outcomes differ only in lost requests whose holds have
     /// ended, the repeats rank after all others. Otherwise, an outcome is likelier the fewer lost
     /// requests it needs and the more answers it explains.
-    private func keepTheLikeliest() {
+    private func keepLikeliestOutcomes() {
         var turns: [Difference: Int] = [:]
         let ranked = outcomes.enumerated().map { offset, outcome in
             var present = outcome

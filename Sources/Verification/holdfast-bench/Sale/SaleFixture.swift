@@ -2,7 +2,7 @@ import Primitives
 import SystemIO
 
 /// A dedicated stadium and event, to sell and to audit.
-struct SaleGround {
+struct SaleFixture {
     let loop: EventLoop
     let nodes: ClusterNodes
     let writer: SaleWriter
@@ -46,7 +46,7 @@ struct SaleGround {
     /// Sells every seat to the visitors that the door admits, then audits each promise.
     /// - Parameter front: the addresses that buyers call.
     func sell(
-        at front: ClusterNodes, to door: any SaleDoor
+        at front: ClusterNodes, to door: any VisitorSource
     ) throws(BenchError) -> SaleReport {
         let deadline = SystemClock.monotonicNow() + options.limit
         var progressFile: ProgressFile?

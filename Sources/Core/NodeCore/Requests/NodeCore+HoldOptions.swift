@@ -1,8 +1,8 @@
 package import Inventory
 import Primitives
 
-/// The wishes in a request for a hold besides named seats, still in the client's words.
-package struct NewWishes: Sendable {
+/// The options in a request for a hold besides named seats, still in the client's words.
+package struct NewHoldOptions: Sendable {
     /// Its sections have not been looked up yet.
     package var pick: SeatPick?
     package var sections: [String] = []
@@ -17,36 +17,36 @@ package struct NewWishes: Sendable {
 }
 
 extension NodeCore {
-    /// Looks up everything that a hold's wishes name.
+    /// Looks up everything that a hold's options name.
     func resolve(
-        _ wishes: NewWishes, of hold: NewHold, in layout: Layout
-    ) throws(Unresolved) -> HoldWishes {
-        var resolved = HoldWishes(pick: wishes.pick, allotment: wishes.allotment)
-        resolved.annotations = readable(wishes.annotations)
+        _ options: NewHoldOptions, of hold: NewHold, in layout: Layout
+    ) throws(Unresolved) -> HoldOptions {
+        var resolved = HoldOptions(pick: options.pick, allotment: options.allotment)
+        resolved.annotations = readable(options.annotations)
         // The rules need to know which prices are the seller's own, because the others depend on
         // ticket types.
         let hasTypes =
             hold.amounts != nil && inventory.event(hold.event)?.content.ticketTypes.isEmpty == false
         if members.featureLevel >= .wholeLives {
             resolved.fares = try fares(
-                wishes.tickets, hasTypes ? hold.amounts ?? [:] : [:], in: layout)
+                options.tickets, hasTypes ? hold.amounts ?? [:] : [:], in: layout)
         }
-        for (position, name) in wishes.sections.enumerated() {
+        for (position, name) in options.sections.enumerated() {
             guard let section = layout.section(lookingLike: name) else {
-                throw Unresolved(.wishRefused(.unknownSection(position)))
+                throw Unresolved(.optionRefused(.unknownSection(position)))
             }
             resolved.pick?.sections.append(UInt32(section))
         }
-        guard let exchange = wishes.exchange else { return resolved }
+        guard let exchange = options.exchange else { return resolved }
         let former = isOurs(exchange.order) ? inventory.order(exchange.order)?.event.content : nil
         let isMove = former.map { $0.event.event != hold.event } ?? false
         guard isMove || isOurs(exchange.order) && exchange.order.shard == hold.event.shard else {
-            throw Unresolved(.wishRefused(.orderNotExchangeable))
+            throw Unresolved(.optionRefused(.orderNotExchangeable))
         }
         switch seats(exchange.seats, in: former?.layout ?? layout) {
         case .success(let seats) where isMove:
             let wanted = SeatExchange(
-                order: exchange.order, seats: seats, changesHands: wishes.mayChangeHands)
+                order: exchange.order, seats: seats, changesHands: options.mayChangeHands)
             do throws(Refusal) {
                 (resolved.move, resolved.inherited) = try inventory.moveSource(
                     wanted, to: hold.event, for: (hold.user, hold.key))
@@ -57,7 +57,7 @@ extension NodeCore {
             // Older members don't check this, and could not read it.
             resolved.exchange = SeatExchange(
                 order: exchange.order, seats: seats,
-                changesHands: wishes.mayChangeHands && members.featureLevel >= .wholeLives)
+                changesHands: options.mayChangeHands && members.featureLevel >= .wholeLives)
         case .failure(let unknown):
             throw Unresolved(answer: .unknownSeats(unknown.positions, .exchanged))
         }

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 
 /// Facts from an entry's commands that no row shows.
-struct EntryWords {
+struct EntryFacts {
     /// The provider's reports on payments.
     var observed: [ObservePayment] = []
     /// Payments whose result their seller has reported.
@@ -12,11 +12,11 @@ struct EntryWords {
     /// Whether the feed reports changes to orders.
     var hasFeed = false
     /// Whether the feed must outlive purged data.
-    var keepsWhatIsTold = false
+    var retainsFeedReferences = false
     /// The holds that commands ask for.
     var asked: Set<HoldID> = []
     /// Each hold's requested options.
-    var wishes: [HoldID: HoldWishes] = [:]
+    var options: [HoldID: HoldOptions] = [:]
     /// Whether only an organizer exchanges one user's seats for another's.
     var keepsHolders = false
     /// Holds that sellers request or add seats to.
@@ -25,12 +25,12 @@ struct EntryWords {
     var atTills: Set<HoldID> = []
     /// Whether seats that are added to a hold need a turn, and a presale's don't.
     var keepsTurns = false
-    var wishing = WishWords()
+    var wishing = WishFacts()
 
     /// Whether the hold is new, although no command asked for it.
     func isOffer(_ hold: HoldChange) -> Bool { hold.former == nil && !asked.contains(hold.row.id) }
 
-    var speaksOfPayments: Bool { !observed.isEmpty || !settled.isEmpty }
+    var hasPaymentReports: Bool { !observed.isEmpty || !settled.isEmpty }
 
     func speak(of payment: PaymentID) -> Bool {
         observed.contains { $0.payment == payment } || settled.contains(payment)

@@ -3,7 +3,7 @@ import SystemIO
 
 /// Runs work on separate threads if it could delay a heartbeat, because the loop that needs the
 /// results may be the node's.
-final class SideThreads<Result: Sendable> {
+final class BackgroundWorkers<Result: Sendable> {
     typealias Work = @Sendable () -> Result
 
     /// Further work waits.

@@ -5,7 +5,7 @@ import Primitives
 import Telemetry
 
 /// Logs why the nodes' requests have failed: each reason once a minute, with a count.
-final class Complaints {
+final class ThrottledErrorLog {
     private let logger: Logger
     private var throttle = LogThrottle(intervalMax: .seconds(60))
 

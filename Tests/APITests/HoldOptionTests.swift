@@ -19,22 +19,22 @@ private func hold(_ more: String, as key: String = Client.seller) throws -> NewH
 // MARK: what a hold may ask for
 
 @Test func holdMayAskForAPick() throws {
-    let plain = try #require(try hold(#""pick":{"quantity":2}"#)?.wishes)
+    let plain = try #require(try hold(#""pick":{"quantity":2}"#)?.options)
     #expect(plain.pick == SeatPick(quantity: 2))
     let fussy = try #require(
         try hold(
             #""pick":{"quantity":3,"sections":["PIT"],"price_max":6000,"together":false,"#
-                + #""accessible":true},"allotment":" fans","code":"F4N""#)?.wishes)
+                + #""accessible":true},"allotment":" fans","code":"F4N""#)?.options)
     #expect(
         fussy.pick
             == SeatPick(quantity: 3, priceMax: 6_000, isTogether: false, isAccessible: true))
-    let party = try hold(#""pick":{"quantity":4,"accessible":1}"#)?.wishes
+    let party = try hold(#""pick":{"quantity":4,"accessible":1}"#)?.options
     #expect(party?.pick == SeatPick(quantity: 4, accessibleCount: 1))
-    #expect(try hold(#""pick":{"quantity":2,"accessible":0}"#)?.wishes?.pick == plain.pick)
+    #expect(try hold(#""pick":{"quantity":2,"accessible":0}"#)?.options?.pick == plain.pick)
     #expect(fussy.sections == ["PIT"])
     #expect(fussy.allotment == AllotmentKey(name: "fans", code: "F4N"))
-    #expect(try hold(#""seat_ids":["P-A-1"]"#)?.wishes == nil, "usual holds stay small")
-    let costly = try hold(#""pick":{"price_max":null,"quantity":2,"price_max":9}"#)?.wishes
+    #expect(try hold(#""seat_ids":["P-A-1"]"#)?.options == nil, "usual holds stay small")
+    let costly = try hold(#""pick":{"price_max":null,"quantity":2,"price_max":9}"#)?.options
     #expect(costly?.pick?.priceMax == 9, "null is as good as nothing")
 }
 
@@ -62,16 +62,16 @@ func invalidHoldOptionsAreRefused(_ more: String, _ status: Int, _ field: String
 
 @Test func shopsKeepFieldsOfTheirOwn() throws {
     let own = #""seat_ids":["P-A-1"],"preference":"aisle","references":[1]"#
-    #expect(try hold(own)?.wishes == nil)
+    #expect(try hold(own)?.options == nil)
     #expect(
-        try hold(own + #","reference":"Order 17""#)?.wishes?.annotations?.reference == "Order 17")
+        try hold(own + #","reference":"Order 17""#)?.options?.annotations?.reference == "Order 17")
 }
 
 @Test func onlySellersExchange() throws {
     let exchange =
         #""seat_ids":["P-A-1"],"exchange":{"order_id":"\#(Sample.orderText)","seat_ids":["P-A-2"]}"#
-    let wishes = try #require(try hold(exchange)?.wishes)
-    #expect(wishes.exchange?.seats == ["P-A-2"])
+    let options = try #require(try hold(exchange)?.options)
+    #expect(options.exchange?.seats == ["P-A-2"])
     var client = Client()
     client.key = Client.buyer
     let body = #"{"client_reservation_id":"k","user_id":"u",\#(exchange)}"#
@@ -83,12 +83,12 @@ func invalidHoldOptionsAreRefused(_ more: String, _ status: Int, _ field: String
     let exchange =
         #""seat_ids":["P-A-1"],"exchange":{"order_id":"\#(Sample.orderText)","seat_ids":["P-A-2"]}"#
     for (key, isTaken) in [(Client.seller, false), (Client.organizer, true), (Client.admin, true)] {
-        #expect(try hold(exchange, as: key)?.wishes?.mayChangeHands == isTaken, "\(key)")
+        #expect(try hold(exchange, as: key)?.options?.mayChangeHands == isTaken, "\(key)")
     }
     var client = Client()
     client.key = Client.seller
     let refused = try client.response(
-        "POST", holds, to: .outcome(.refused(.wishRefused(.seatsOfAnother))))
+        "POST", holds, to: .outcome(.refused(.optionRefused(.seatsOfAnother))))
     #expect(refused.status == 403 && refused.code == "forbidden")
     #expect(refused.blamed == ["exchange.order_id"])
 }

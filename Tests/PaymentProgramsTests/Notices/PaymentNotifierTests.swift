@@ -9,7 +9,7 @@ import Testing
 @testable import PaymentPrograms
 
 /// Which node gets a webhook and when, until one accepts it.
-struct WebhookSenderTests {
+struct PaymentNotifierTests {
     private let loop: EventLoop
     private let clock = ManualClock()
     private let nodes: [StubServer]
@@ -154,7 +154,7 @@ struct WebhookSenderTests {
 
     @Test(arguments: [
         ("http://127.0.0.1:8101/payments/webhooks/simulated", true), ("http://[::1]:80", true),
-        ("http://127.0.0.1:8101?x=1", true), ("https://127.0.0.1:8101/", false),
+        ("http://127.0.0.1:8101?x=1", true), ("https://127.0.0.1:8101/", true),
         ("http://127.0.0.1/", true), ("http://127.0.0.1:99999/", false), ("127.0.0.1:80", false),
         ("http://:80/", false), ("http://127.0.0.1:80/a b", false), ("", false),
     ])

@@ -5,7 +5,7 @@ import SystemIO
 /// The backups that a node is serving. The limit is two, because each uses disk and network
 /// bandwidth. A slow reader uses hardly any, but could block other backups for hours, so it keeps
 /// its slot only while no other client wants it.
-struct GivenBackups {
+struct ActiveBackups {
     private struct Backup {
         let id: RequestID
         let pipe: BytePipe

@@ -5,15 +5,16 @@ import Simulation
 import Testing
 
 /// Holds with options: picks, exchanges and annotations.
-@Suite struct WishTests {
+@Suite struct HoldOptionTests {
     private static func hold(
-        _ sale: NodeSale, key: String, _ fill: (inout NewWishes) -> Void
+        _ sale: NodeSale, key: String, _ fill: (inout NewHoldOptions) -> Void
     ) -> WriteOperation {
-        var wishes = NewWishes()
-        fill(&wishes)
+        var options = NewHoldOptions()
+        fill(&options)
         return .hold(
             NewHold(
-                event: sale.event, user: "u", key: key, seats: [], ttlSeconds: nil, wishes: wishes,
+                event: sale.event, user: "u", key: key, seats: [], ttlSeconds: nil,
+                options: options,
                 holdBits: NodeSale.bits(Int(key.utf8.reduce(7) { $0 * 31 + UInt32($1) }))))
     }
 
@@ -58,8 +59,8 @@ import Testing
         let sale = cluster.openSale()
         var hold = NewHold(
             event: sale.event, user: "u", key: "k", seats: [], ttlSeconds: nil, amounts: [:],
-            wishes: NewWishes(), holdBits: 1)
-        hold.wishes?.pick = SeatPick(quantity: 2)
+            options: NewHoldOptions(), holdBits: 1)
+        hold.options?.pick = SeatPick(quantity: 2)
         #expect(cluster.answer(to: .hold(hold))?.hold?.amount == 5_000)
         #expect(cluster.answer(to: .hold(hold)).word == "held again")
     }
@@ -69,10 +70,10 @@ import Testing
         checkout.commit()
         var hold = NewHold(
             event: checkout.sale.event, user: "v", key: "x", seats: ["B-1"], ttlSeconds: nil,
-            wishes: NewWishes(), holdBits: 9)
-        hold.wishes?.exchange = (checkout.sale.orderID(2), ["A-1"])
+            options: NewHoldOptions(), holdBits: 9)
+        hold.options?.exchange = (checkout.sale.orderID(2), ["A-1"])
         #expect(checkout.cluster.answer(to: .hold(hold)).word == "wish seatsOfAnother")
-        hold.wishes?.mayChangeHands = true
+        hold.options?.mayChangeHands = true
         #expect(checkout.cluster.answer(to: .hold(hold)).word == "held")
         #expect(checkout.cluster.safety.violations == [])
     }
@@ -83,9 +84,9 @@ import Testing
         checkout.commit()
         var hold = NewHold(
             event: checkout.sale.event, user: "v", key: "x", seats: ["B-1"], ttlSeconds: nil,
-            wishes: NewWishes(), holdBits: 9)
-        hold.wishes?.exchange = (checkout.sale.orderID(2), ["A-1"])
-        hold.wishes?.mayChangeHands = true
+            options: NewHoldOptions(), holdBits: 9)
+        hold.options?.exchange = (checkout.sale.orderID(2), ["A-1"])
+        hold.options?.mayChangeHands = true
         #expect(checkout.cluster.answer(to: .hold(hold)).word == "held")
     }
 
@@ -97,13 +98,13 @@ import Testing
             var cluster = NodeCluster(nodes: 3) { $0.featureLevel = level }
             var hold = NewHold(
                 event: cluster.openSale().event, user: "u", key: "k", seats: ["A-1"],
-                ttlSeconds: nil, wishes: NewWishes(), holdBits: 1)
-            hold.wishes?.annotations = Annotations(reference: "Order 17")
+                ttlSeconds: nil, options: NewHoldOptions(), holdBits: 1)
+            hold.options?.annotations = Annotations(reference: "Order 17")
             let answer = cluster.answer(to: .hold(hold))
             #expect(
                 answer.word == "held" && answer?.hold?.terms?.annotations.reference == reference)
             #expect(cluster.answer(to: .hold(hold)).word == "held again")
-            hold.wishes = nil
+            hold.options = nil
             let word = reference == nil ? "held again" : "key reused"
             #expect(cluster.answer(to: .hold(hold)).word == word)
         }

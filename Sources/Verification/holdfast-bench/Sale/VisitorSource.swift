@@ -6,7 +6,7 @@ struct Visitor: Hashable, Sendable {
 }
 
 /// Supplies a sale's visitors, one at a time.
-protocol SaleDoor: AnyObject {
+protocol VisitorSource: AnyObject {
     /// Everybody who may have orders.
     var users: [String] { get }
 
@@ -18,7 +18,7 @@ protocol SaleDoor: AnyObject {
 }
 
 /// No waiting room. A few people share all sessions, so that a person has several orders.
-final class OpenDoor: SaleDoor {
+final class DirectVisitorSource: VisitorSource {
     let users: [String]
     private var visits = 0
 

@@ -23,7 +23,7 @@ extension AllotmentKey: FieldValue {
 }
 
 /// Optional requests that few holds make.
-package struct HoldWishes: Hashable, Sendable {
+package struct HoldOptions: Hashable, Sendable {
     package var pick: SeatPick?
     package var allotment: AllotmentKey?
     package var exchange: SeatExchange?
@@ -42,16 +42,16 @@ package struct HoldWishes: Hashable, Sendable {
         self.exchange = exchange
     }
 
-    /// The kind of a hold with these wishes.
+    /// The kind of a hold with these options.
     package var kind: CommandKind {
         if annotations != nil || move != nil || !fares.isEmpty || pick?.accessibleCount != nil {
             return .detailedHold
         }
-        return exchange?.changesHands == true ? .handoverHold : .wishedHold
+        return exchange?.changesHands == true ? .handoverHold : .holdWithOptions
     }
 
     static func areIn(_ kind: CommandKind) -> Bool {
-        kind == .wishedHold || kind == .handoverHold || kind == .detailedHold
+        kind == .holdWithOptions || kind == .handoverHold || kind == .detailedHold
     }
 
     /// Two requests are equal if their digests are. A short hash is enough, because only the buyer
@@ -94,8 +94,8 @@ package struct HoldWishes: Hashable, Sendable {
     }
 }
 
-/// Why a hold's wishes can't be met, whatever seats are free.
-package enum WishFault: Hashable, Sendable {
+/// Why a hold's options can't be met, whatever seats are free.
+package enum HoldOptionFault: Hashable, Sendable {
     /// The position in the request's list of a section that the layout doesn't have.
     case unknownSection(Int)
     case unknownAllotment
@@ -128,58 +128,58 @@ extension HoldSeats {
         amounts = list
     }
 
-    /// The parts of a hold with wishes, in the order of their bits.
-    private struct WishedParts: OptionSet {
+    /// The parts of a hold with options, in the order of their bits.
+    private struct OptionalParts: OptionSet {
         let rawValue: UInt8
-        static let amounts = WishedParts(rawValue: 1)
-        static let ticket = WishedParts(rawValue: 2)
-        static let pick = WishedParts(rawValue: 4)
-        static let allotment = WishedParts(rawValue: 8)
-        static let exchange = WishedParts(rawValue: 16)
-        static let all = WishedParts(rawValue: 31)
+        static let amounts = OptionalParts(rawValue: 1)
+        static let ticket = OptionalParts(rawValue: 2)
+        static let pick = OptionalParts(rawValue: 4)
+        static let allotment = OptionalParts(rawValue: 8)
+        static let exchange = OptionalParts(rawValue: 16)
+        static let all = OptionalParts(rawValue: 31)
     }
 
-    private var parts: WishedParts {
-        var parts: WishedParts = []
+    private var parts: OptionalParts {
+        var parts: OptionalParts = []
         if amounts != nil { parts.insert(.amounts) }
         if ticketBits != nil { parts.insert(.ticket) }
-        if wishes?.pick != nil { parts.insert(.pick) }
-        if wishes?.allotment != nil { parts.insert(.allotment) }
-        if wishes?.exchange != nil { parts.insert(.exchange) }
+        if options?.pick != nil { parts.insert(.pick) }
+        if options?.allotment != nil { parts.insert(.allotment) }
+        if options?.exchange != nil { parts.insert(.exchange) }
         return parts
     }
 
-    mutating func visitWishes<Visitor: FieldVisitor>(
+    mutating func visitOptions<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         var bits = parts.rawValue
         try visitor.field("", &bits)
-        let parts = WishedParts(rawValue: bits)
+        let parts = OptionalParts(rawValue: bits)
         try visitor.require(parts.isSubset(of: .all))
-        var wishes = self.wishes ?? HoldWishes()
+        var options = self.options ?? HoldOptions()
         if parts.contains(.amounts) { try visitAmounts(&visitor) }
         if parts.contains(.ticket) { try visitor.present("", &ticketBits) }
-        if parts.contains(.pick) { try visitor.present("", &wishes.pick) }
-        if parts.contains(.allotment) { try visitor.present("", &wishes.allotment) }
-        if parts.contains(.exchange) { try visitor.present("", &wishes.exchange) }
-        var changesHands = wishes.exchange?.changesHands ?? false
+        if parts.contains(.pick) { try visitor.present("", &options.pick) }
+        if parts.contains(.allotment) { try visitor.present("", &options.allotment) }
+        if parts.contains(.exchange) { try visitor.present("", &options.exchange) }
+        var changesHands = options.exchange?.changesHands ?? false
         if kind == .detailedHold {
             try visitor.field("", &changesHands)
-            try visitor.field("", &wishes.move)
-            try visitor.field("", &wishes.inherited)
-            try visitor.field("fares", &wishes.fares)
-            try visitor.field("", &wishes.annotations)
+            try visitor.field("", &options.move)
+            try visitor.field("", &options.inherited)
+            try visitor.field("fares", &options.fares)
+            try visitor.field("", &options.annotations)
             try visitor.require(
-                wishes.move == nil ? wishes.inherited == nil : wishes.exchange == nil)
-            if var pick = wishes.pick {
+                options.move == nil ? options.inherited == nil : options.exchange == nil)
+            if var pick = options.pick {
                 try visitor.field("accessible_count", &pick.accessibleCount)
-                wishes.pick = pick
+                options.pick = pick
             }
         } else {
             changesHands = kind == .handoverHold
         }
-        try visitor.require(wishes.exchange != nil || !changesHands)
-        wishes.exchange?.changesHands = changesHands
-        self.wishes = wishes
+        try visitor.require(options.exchange != nil || !changesHands)
+        options.exchange?.changesHands = changesHands
+        self.options = options
     }
 }

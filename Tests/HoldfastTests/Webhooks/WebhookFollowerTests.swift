@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPConnections
 import HTTPProtocol
 import Primitives
@@ -5,10 +6,10 @@ import SystemIO
 import TestSupport
 import Testing
 
-@testable import holdfast
+@testable import Followers
 
 /// `holdfast webhooks` with one server that plays both the node and the receiver.
-struct WebhookSenderTests {
+struct WebhookFollowerTests {
     private let shell: Shell
     private let accepted = StubServer.Answer.json(.ok, "{}")
     private let gone = StubServer.Answer.json(.gone, #"{"code":"changes_gone"}"#)
@@ -20,7 +21,7 @@ struct WebhookSenderTests {
         return .json(.ok, #"{"data":[\#(changes.joined(separator: ","))],"next":"\#(next)"}"#)
     }
 
-    /// Runs until the sender gives up.
+    /// Runs until the follower gives up.
     /// - Parameter answers: to the requests of this run, in order.
     private func run(
         _ answers: [StubServer.Answer], _ options: [String] = []
@@ -39,9 +40,12 @@ struct WebhookSenderTests {
             var pauses: [Int64] = []
             do {
                 let syntax = WebhookCommand.command.verbs[0].syntax
-                let sender = try WebhookSender(try CommandWords(words, syntax))
-                sender.pause = { pauses.append($0.rawValue) }
-                try sender.run()
+                let follower = try WebhookFollower(try ParsedArguments(words, syntax))
+                follower.shorten = { pause in
+                    pauses.append(pause.rawValue)
+                    return .zero
+                }
+                try follower.run()
             } catch {
                 return ("\(error)", pauses)
             }
@@ -53,7 +57,7 @@ struct WebhookSenderTests {
         shell.node.requests.map { $0.json?["type"]?.text ?? String($0.path.prefix { $0 != "&" }) }
     }
 
-    @Test func senderRepeatsAChangeUntilItIsAccepted() throws {
+    @Test func followerRepeatsAChangeUntilItIsAccepted() throws {
         let failures: [StubServer.Answer] = [
             .hangUp, .redirect("/other"), .limited(30), .json(.badRequest, ""),
         ]
@@ -71,19 +75,19 @@ struct WebhookSenderTests {
         #expect(posts.allSatisfy { $0.text("authorization") == nil })
     }
 
-    @Test func senderResumesWithTheChangeThatWasNotAccepted() throws {
+    @Test func followerResumesWithTheChangeThatWasNotAccepted() throws {
         #expect(try run([page("a", "b", next: "n"), accepted, gone]).failure.contains("410"))
         _ = try run([page("b", next: "n"), accepted], ["--from", "latest"])
         #expect(story.suffix(3) == ["/changes?after=a", "new.b", "/changes?after=n"])
     }
 
-    @Test func senderNeverSkipsChangesThatAreGone() throws {
+    @Test func followerNeverSkipsChangesThatAreGone() throws {
         _ = try run([page(next: "m"), page(next: "n")], ["--from", "latest"])
         #expect(try run([gone]).failure.contains("can't continue from the cursor"))
         #expect(story == ["latest", "m", "n", "n"].map { "/changes?after=\($0)" })
     }
 
-    @Test func senderNoticesThatTheVeryFirstChangeIsGone() throws {
+    @Test func followerNoticesThatTheVeryFirstChangeIsGone() throws {
         _ = try run([page("a", "b", next: "n"), gone])
         #expect(try run([page("b", next: "n")]).failure.contains("can't continue from the cursor"))
         _ = try run([page("a", next: "n"), accepted])
@@ -91,7 +95,7 @@ struct WebhookSenderTests {
             story == ["/changes", "new.a", "/changes", "/changes", "new.a", "/changes?after=n"])
     }
 
-    @Test func senderTriesTheNextNodeButStopsForAWrongKey() throws {
+    @Test func followerTriesTheNextNodeButStopsForAWrongKey() throws {
         let refusal = #"{"code":"unauthenticated","detail":"No."}"#
         let ending = try run(
             [.hangUp, .json(.ok, "<html>"), .json(.unauthorized, refusal)],
@@ -100,7 +104,7 @@ struct WebhookSenderTests {
         #expect(ending.failure.contains("a seller's key"))
     }
 
-    @Test func senderRefusesACursorFileThatIsDamagedOrInUse() throws {
+    @Test func followerRefusesACursorFileThatIsDamagedOrInUse() throws {
         let other = try WebhookCursorFile(shell.directory.file("cursor"), else: .oldest)
         #expect(try run([]).failure.contains("already uses"))
         try other.save(.after("a"))

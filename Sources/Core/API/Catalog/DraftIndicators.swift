@@ -2,7 +2,7 @@ import HTTPProtocol
 
 /// The ignored fields of a new event that ask for a draft, such as `"published": false`. Without
 /// them the event would be published, and seats that were sold can't be taken back.
-struct DraftSigns {
+struct DraftIndicators {
     /// A field that asks for `"status": "paused"`.
     private(set) var pausing: IgnoredField?
     /// A field that asks for `"listed": false`.
@@ -21,7 +21,7 @@ struct DraftSigns {
         "draft", "paused", "ended", "cancelled", "canceled", "closed", "inactive", "off",
         "unpublished", "hidden", "unlisted", "private",
     ]
-    private static let aboutSale: Set = [
+    private static let saleKeywords: Set = [
         "draft", "paused", "cancelled", "onsale", "active", "status", "state",
     ]
 
@@ -30,7 +30,7 @@ struct DraftSigns {
         // Only our own fields may be misspelt, because `stage` and `craft` are a shop's.
         let name = similarName(to: sent, among: ["status", "listed"]).map { "\($0)" } ?? sent
         guard try Self.asksForDraft(field, named: name) else { return }
-        if Self.aboutSale.contains(name) { pausing = field } else { hiding = field }
+        if Self.saleKeywords.contains(name) { pausing = field } else { hiding = field }
     }
 
     private static func asksForDraft(

@@ -21,7 +21,7 @@ package struct CommandSyntax {
 }
 
 /// A command's parsed arguments, by name.
-package struct CommandWords {
+package struct ParsedArguments {
     package let words: [String]
     private let values: [String: [String]]
     private let flags: Set<String>
@@ -89,7 +89,7 @@ package struct CommandWords {
 
 extension String {
     /// The URL without trailing slashes, so that a path can be appended.
-    package var withoutLastSlashes: String {
+    package var withoutTrailingSlashes: String {
         var text = self
         while text.hasSuffix("/") { text.removeLast() }
         return text
