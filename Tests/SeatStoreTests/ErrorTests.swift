@@ -147,9 +147,9 @@ import Testing
         let connection = try Connection(path: directory.file("a"), mode: .create)
         let seats = numbers.map { SeatIndex($0) }
         let echo = try connection.prepare("SELECT ?1, json(?1)")
-        echo.bind(seats)
+        seats.bind(to: echo)
         #expect(try echo.step())
-        #expect(try echo.seats() == seats)
+        #expect(try [SeatIndex](from: echo) == seats)
         #expect(echo.text() == "[\(numbers.map { "\($0)" }.joined(separator: ","))]")
     }
 
@@ -160,6 +160,6 @@ import Testing
         let echo = try connection.prepare("SELECT ? AS seats")
         echo.bind(text: text)
         #expect(try echo.step())
-        #expect(throws: StoreError.self) { try echo.seats() }
+        #expect(throws: StoreError.self) { try [SeatIndex](from: echo) }
     }
 }

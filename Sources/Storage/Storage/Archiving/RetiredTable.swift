@@ -2,8 +2,11 @@ import Inventory
 
 /// The highest numbers of deleted rows. A node that starts sees only the remaining rows, and must
 /// not reuse a number.
-struct RetiredTable {
-    static let schema = """
+enum RetiredTable: TableGroup {
+    static let schema = retired.schema
+
+    private static let retired = Table(
+        """
         CREATE TABLE retired (
             -- The highest numbers of archived and purged rows: one row, once there are any.
             retired_no INTEGER PRIMARY KEY CHECK (retired_no = 1),
@@ -13,34 +16,21 @@ struct RetiredTable {
             payment_no INTEGER NOT NULL,
             refund_no  INTEGER NOT NULL
         ) STRICT;
-        """
-
-    private let upsert: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        upsert = try connection.prepare(
-            "INSERT OR REPLACE INTO retired VALUES (1, ?, ?, ?, ?, ?)")
+        """,
+        blank: RetiredNumbers()
+    ) { row, column throws(StoreError) in
+        try column("event_no", &row.event)
+        try column("hold_no", &row.hold)
+        try column("order_no", &row.order)
+        try column("payment_no", &row.payment)
+        try column("refund_no", &row.refund)
     }
 
-    func saveRetiredNumbers(_ numbers: RetiredNumbers) throws(StoreError) {
-        upsert.bind(numbers.event)
-        upsert.bind(numbers.hold)
-        upsert.bind(numbers.order)
-        upsert.bind(numbers.payment)
-        upsert.bind(numbers.refund)
-        try upsert.run()
+    static func forget(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        if let numbers = changes.retired { try transaction.save(numbers, in: retired) }
     }
 
-    static func load(_ connection: Connection) throws(StoreError) -> RetiredNumbers {
-        let row = try connection.prepare(
-            "SELECT event_no, hold_no, order_no, payment_no, refund_no FROM retired")
-        var numbers = RetiredNumbers()
-        guard try row.step() else { return numbers }
-        numbers.event = try row.number()
-        numbers.hold = try row.number()
-        numbers.order = try row.number()
-        numbers.payment = try row.number()
-        numbers.refund = try row.number()
-        return numbers
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        image.retired = try retired.load(connection).first ?? RetiredNumbers()
     }
 }

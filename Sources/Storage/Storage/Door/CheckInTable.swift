@@ -1,9 +1,13 @@
 import Inventory
 import Primitives
 
-/// Who was admitted, until the event is archived. Added in format 14.
-struct CheckInTable {
-    static let schema = """
+/// Check-ins at the door, until the event is archived.
+enum CheckInTable: TableGroup {
+    static let format = 14
+    static let schema = checkIns.schema
+
+    private static let checkIns = Table(
+        """
         CREATE TABLE check_ins (
             event_no       INTEGER NOT NULL,
             seat_no        INTEGER NOT NULL,
@@ -16,64 +20,48 @@ struct CheckInTable {
             is_duplicate   INTEGER NOT NULL, -- 1 if the ticket was in use
             PRIMARY KEY (event_no, seat_no, check_in_no)
         ) STRICT, WITHOUT ROWID;
-
-        """
-
-    private let insert: Statement
-    private let deleteSeat: Statement
-    private let deleteEvent: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        insert = try connection.prepare("INSERT INTO check_ins VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")
-        deleteSeat = try connection.prepare(
-            "DELETE FROM check_ins WHERE event_no = ? AND seat_no = ?")
-        deleteEvent = try connection.prepare("DELETE FROM check_ins WHERE event_no = ?")
+        """,
+        onConflict: .fail,
+        blank: (
+            ticket: CheckInRow(eventNumber: 0, seat: SeatIndex(0), orderNumber: 0), number: 0,
+            checkIn: CheckIn(at: .zero, gate: nil, scanID: nil)
+        )
+    ) { row, column throws(StoreError) in
+        try column("event_no", &row.ticket.eventNumber, .key)
+        try column("seat_no", &row.ticket.seat.rawValue, .key)
+        try column("check_in_no", &row.number, .key)
+        try column("order_no", &row.ticket.orderNumber)
+        try column("admitted_at_ms", &row.checkIn.at)
+        try column("gate", &row.checkIn.gate)
+        try column("scan_id", &row.checkIn.scanID)
+        try column("left_at_ms", &row.checkIn.leftAt)
+        try column("is_duplicate", &row.checkIn.isDuplicate)
     }
 
-    func saveCheckIns(_ rows: [CheckInRow]) throws(StoreError) {
-        for row in rows {
-            deleteSeat.bind(row.eventNumber)
-            deleteSeat.bind(row.seat.rawValue)
-            try deleteSeat.run()
+    static func isNeeded(for changes: RowChanges) -> Bool { !changes.features.checkIns.isEmpty }
+
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for row in changes.features.checkIns {
+            try transaction.delete(from: checkIns, row.eventNumber, row.seat.rawValue)
             for (number, checkIn) in row.checkIns.enumerated() {
-                insert.bind(row.eventNumber)
-                insert.bind(row.seat.rawValue)
-                insert.bind(Int64(number))
-                insert.bind(row.orderNumber)
-                insert.bind(checkIn.at)
-                insert.bind(optionalText: checkIn.gate)
-                insert.bind(optionalText: checkIn.scanID)
-                insert.bind(checkIn.leftAt)
-                insert.bind(Int64(checkIn.isDuplicate ? 1 : 0))
-                try insert.run()
+                try transaction.save((row, number, checkIn), in: checkIns)
             }
         }
     }
 
-    func archive(_ event: EventRow) throws(StoreError) {
-        guard event.archivedAt != nil else { return }
-        deleteEvent.bind(event.number)
-        try deleteEvent.run()
+    static func archive(_ event: UInt32, _ transaction: WriteTransaction) throws(StoreError) {
+        try transaction.delete(from: checkIns, event)
     }
 
-    static func load(_ connection: Connection) throws(StoreError) -> [CheckInRow] {
-        let rows = try connection.prepare(
-            "SELECT * FROM check_ins ORDER BY event_no, seat_no, check_in_no")
-        var seats: [CheckInRow] = []
-        while try rows.step() {
-            let (event, seat): (UInt32, UInt32) = (try rows.number(), try rows.number())
-            rows.skip()
-            let row = CheckInRow(
-                eventNumber: event, seat: SeatIndex(seat), orderNumber: try rows.number())
-            if seats.last?.eventNumber != event || seats.last?.seat != row.seat {
-                seats.append(row)
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        var tickets: [CheckInRow] = []
+        try checkIns.forEach(connection) { row, _ in
+            let last = tickets.last.map { ($0.eventNumber, $0.seat) }
+            if last?.0 != row.ticket.eventNumber || last?.1 != row.ticket.seat {
+                tickets.append(row.ticket)
             }
-            var checkIn = CheckIn(
-                at: rows.time(), gate: rows.optionalText(), scanID: rows.optionalText())
-            checkIn.leftAt = rows.optionalTime()
-            checkIn.isDuplicate = rows.int64() != 0
-            seats[seats.count - 1].checkIns.append(checkIn)
+            tickets[tickets.count - 1].checkIns.append(row.checkIn)
         }
-        return seats
+        image.features.checkIns = tickets
     }
 }

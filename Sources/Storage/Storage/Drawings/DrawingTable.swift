@@ -1,8 +1,12 @@
 import Inventory
 
-/// The venues' drawings, in the system shard. Added in format 14.
-struct DrawingTable {
-    static let schema = """
+/// The venues' drawings, in the system shard.
+enum DrawingTable: TableGroup {
+    static let format = 14
+    static let schema = parts.schema
+
+    private static let parts = Table(
+        """
         CREATE TABLE drawing_parts (
             venue_id TEXT NOT NULL,
             hash     BLOB NOT NULL,    -- of the whole drawing
@@ -11,46 +15,28 @@ struct DrawingTable {
             bytes    BLOB NOT NULL,    -- a piece of the drawing's JSON
             PRIMARY KEY (venue_id, hash, part)
         ) STRICT;
-
-        """
-
-    private let insert: Statement
-    private let delete: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        insert = try connection.prepare(
-            "INSERT INTO drawing_parts VALUES (?, ?, ?, ?, coalesce(?, x''))")
-        delete = try connection.prepare("DELETE FROM drawing_parts WHERE venue_id = ? AND hash = ?")
+        """,
+        onConflict: .fail, blank: DrawingPart.blank
+    ) { row, column throws(StoreError) in
+        try column("venue_id", &row.venue, .key)
+        try column("hash", &row.hash, .key)
+        try column("part", &row.number, .key)
+        try column("parts", &row.count)
+        try column("bytes", &row.bytes)
     }
 
-    func saveDrawings(_ changes: [DrawingChange]) throws(StoreError) {
-        for change in changes {
+    static func isNeeded(for changes: RowChanges) -> Bool { !changes.features.drawings.isEmpty }
+
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for change in changes.features.drawings {
             switch change {
-            case .add(let part):
-                insert.bind(part.venue)
-                insert.bind(part.hash)
-                insert.bind(part.number)
-                insert.bind(part.count)
-                insert.bind(blob: part.bytes)
-                try insert.run()
-            case .remove(let venue, let hash):
-                delete.bind(venue)
-                delete.bind(hash)
-                try delete.run()
+            case .add(let part): try transaction.save(part, in: parts)
+            case .remove(let venue, let hash): try transaction.delete(from: parts, venue, hash)
             }
         }
     }
 
-    static func load(_ connection: Connection) throws(StoreError) -> [DrawingPart] {
-        let rows = try connection.prepare(
-            "SELECT * FROM drawing_parts ORDER BY venue_id, hash, part")
-        var parts: [DrawingPart] = []
-        while try rows.step() {
-            parts.append(
-                DrawingPart(
-                    venue: try rows.id(), hash: try rows.hash(), number: try rows.number(),
-                    count: try rows.number(), bytes: rows.blob()))
-        }
-        return parts
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        image.features.drawings = try parts.load(connection)
     }
 }

@@ -1,9 +1,13 @@
 import Inventory
 import Primitives
 
-/// Who changed what in each event. Added in format 13.
-struct EventLogTable {
-    static let schema = """
+/// A record of who changed what in each event.
+enum EventLogTable: TableGroup {
+    static let format = 13
+    static let schema = log.schema
+
+    private static let log = Table(
+        """
         CREATE TABLE event_log (
             event_no INTEGER NOT NULL,
             entry_no INTEGER NOT NULL,
@@ -16,56 +20,35 @@ struct EventLogTable {
             subject  TEXT,          -- the id of a user, of another order or of a refund
             PRIMARY KEY (event_no, entry_no)
         ) STRICT;
-
-        """
-
-    private let insert: Statement
-    private let delete: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        insert = try connection.prepare(
-            "INSERT INTO event_log VALUES (?, ?, ?, ?, ?, coalesce(?, x''), ?, ?, ?)")
-        delete = try connection.prepare(
-            "DELETE FROM event_log WHERE event_no = ? AND entry_no <= ?")
+        """,
+        onConflict: .fail,
+        blank: EventLogRow(eventNumber: 0, at: .zero, owner: nil, action: .eventCreated)
+    ) { row, column throws(StoreError) in
+        var (action, order) = (row.action.rawValue, row.order?.text)
+        try column("event_no", &row.eventNumber, .key)
+        try column("entry_no", &row.number, .key)
+        try column("at_ms", &row.at)
+        try column("owner", &row.owner)
+        try column("type", &action)
+        let known = LoggedAction(rawValue: action)
+        try column.require(known != nil, "unknown word")
+        try column("command", &row.command)
+        try column("order_id", &order)
+        try column("seats", &row.seats)
+        try column("subject", &row.subject)
+        (row.action, row.order) = (known ?? row.action, order.flatMap { OrderID($0) })
     }
 
-    func saveEventLogs(_ changes: EventLogChanges) throws(StoreError) {
-        for row in changes.rows {
-            insert.bind(row.eventNumber)
-            insert.bind(row.number)
-            insert.bind(row.at)
-            insert.bind(optionalText: row.owner)
-            insert.bind(text: row.action.rawValue)
-            insert.bind(blob: row.command)
-            insert.bind(optionalText: row.order?.text)
-            insert.bind(row.seats)
-            insert.bind(optionalText: row.subject)
-            try insert.run()
-        }
-        for (event, last) in changes.forgotten {
-            delete.bind(event)
-            delete.bind(last)
-            try delete.run()
+    static func isNeeded(for changes: RowChanges) -> Bool { changes.features.eventLogs.count > 0 }
+
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for row in changes.features.eventLogs.rows { try transaction.save(row, in: log) }
+        for (event, last) in changes.features.eventLogs.forgotten {
+            try transaction.delete(from: log, event, through: last)
         }
     }
 
-    static func load(_ connection: Connection) throws(StoreError) -> [EventLogRow] {
-        let rows = try connection.prepare("SELECT * FROM event_log ORDER BY event_no, entry_no")
-        var log: [EventLogRow] = []
-        while try rows.step() {
-            let (event, number): (UInt32, UInt64) = (try rows.number(), try rows.number())
-            let (time, owner) = (rows.time(), rows.optionalText())
-            guard let action = LoggedAction(rawValue: rows.text()) else {
-                throw rows.damaged("unknown word")
-            }
-            var row = EventLogRow(eventNumber: event, at: time, owner: owner, action: action)
-            row.number = number
-            row.command = rows.blob()
-            row.order = rows.optionalText().flatMap { OrderID($0) }
-            row.seats = try rows.seats()
-            row.subject = rows.optionalText()
-            log.append(row)
-        }
-        return log
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        image.features.eventLogs = try log.load(connection)
     }
 }

@@ -15,8 +15,8 @@ extension ShardStore {
         try read { image, check throws(StoreError) in
             guard !shard.isSystem else { return image }
             for table in GrowingTable.allCases {
-                try EventShardTables.load(
-                    table, KeyRange(), into: &image, connection, format: format)
+                let whole = Piece(table: table, range: KeyRange(), connection: connection)
+                try tables.load(whole, into: &image)
             }
             try check?.check(image)
             try check?.finish()
@@ -82,13 +82,8 @@ extension ShardStore {
         var image = ShardImage(
             shard: shard, appliedIndex: progress.appliedIndex, clock: progress.clock,
             digest: progress.digest, checksum: progress.checksum)
-        var check: BookedSeatsCheck?
-        if shard.isSystem {
-            try SystemShardTables.load(into: &image, connection, format: format)
-        } else {
-            try EventShardTables.load(into: &image, connection, format: format)
-            check = try BookedSeatsCheck(of: image, connection)
-        }
+        try tables.load(into: &image, connection)
+        var check = shard.isSystem ? nil : try BookedSeatsCheck(of: image, connection)
         let strays = check?.strays ?? []
         let value = try body(&image, &check)
         connection.rollBack()
@@ -122,7 +117,7 @@ extension ShardStore {
         of table: GrowingTable, _ range: KeyRange, _ image: ShardImage
     ) throws(StoreError) -> ShardImage {
         var piece = image
-        try EventShardTables.load(table, range, into: &piece, connection, format: format)
+        try tables.load(Piece(table: table, range: range, connection: connection), into: &piece)
         return piece
     }
 }

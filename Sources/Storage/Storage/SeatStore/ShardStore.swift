@@ -14,25 +14,13 @@ package final class ShardStore {
 
     let mode: StoreMode
     let connection: Connection
-    private let meta: MetaTable
-    private var tables: Tables
+    private let statements: PreparedStatements
+    private(set) var tables: ShardTables
     private let formats: FileFormat
     /// The file's.
     package private(set) var format: Int
     private let begin: Statement
     private let commit: Statement
-
-    private enum Tables {
-        case events(EventShardTables)
-        case system(SystemShardTables)
-
-        init(of shard: ShardID, _ connection: Connection, format: Int) throws(StoreError) {
-            self =
-                shard.isSystem
-                ? .system(try SystemShardTables(connection, format: format))
-                : .events(try EventShardTables(connection, format: format))
-        }
-    }
 
     /// Opens the shard's file, in a directory that exists. Throws `wrongFile` when the file is
     /// another node's or shard's.
@@ -49,8 +37,8 @@ package final class ShardStore {
         self.connection = connection
         appliedIndex = progress.appliedIndex
         clock = progress.clock
-        meta = try MetaTable(connection)
-        tables = try Tables(of: shard, connection, format: format)
+        statements = PreparedStatements(connection)
+        tables = ShardTables(of: shard, format: format)
         self.formats = formats
         self.format = format
         begin = try connection.prepare("BEGIN IMMEDIATE")
@@ -82,14 +70,12 @@ package final class ShardStore {
         guard let first = deltas.first, let last = deltas.last else { return }
         try makeRoom(for: deltas)
         let transaction = WriteTransaction(
-            shard: shard, indexes: first.appliedIndex...last.appliedIndex, betweenRows: betweenRows)
+            statements: statements, shard: shard, indexes: first.appliedIndex...last.appliedIndex,
+            betweenRows: betweenRows)
         do throws(StoreError) {
             try begin.run()
-            switch tables {
-            case .events(let tables): try tables.saveDeltas(deltas, transaction)
-            case .system(let tables): try tables.saveDeltas(deltas)
-            }
-            try meta.savePosition(last, after: appliedIndex, transaction)
+            try tables.saveDeltas(deltas, transaction)
+            try MetaTable.savePosition(last, after: appliedIndex, transaction)
             try commit.run()
         } catch {
             connection.rollBack()
@@ -104,7 +90,7 @@ package final class ShardStore {
         let needed = formats.number(for: deltas, from: format)
         guard needed > format else { return }
         try formats.convert(connection, of: shard, from: format, to: needed)
-        tables = try Tables(of: shard, connection, format: needed)
+        tables = ShardTables(of: shard, format: needed)
         format = needed
     }
 
@@ -165,36 +151,6 @@ package final class ShardStore {
         case .checkpointedByAnother:
             return CheckpointReport(
                 outcome: .checkpointedByAnother, walFrames: nil, framesLeft: nil)
-        }
-    }
-}
-
-/// The write under way, as far as the tables know of it: what its errors report.
-struct WriteTransaction {
-    let shard: ShardID
-    let indexes: ClosedRange<LogIndex>
-    /// Called every few rows.
-    let betweenRows: () -> Void
-
-    func disagreement(_ fact: Disagreement.Fact, event: EventID? = nil) -> StoreError {
-        .disagreement(Disagreement(fact: fact, shard: shard, event: event, indexes: indexes))
-    }
-
-    /// Deletes the table's row with this number. A missing row is a disagreement.
-    func delete(_ number: UInt64, from table: String, _ delete: Statement) throws(StoreError) {
-        delete.bind(number)
-        guard try delete.run() == 1 else {
-            throw disagreement(.missingRow(table: table, number: number))
-        }
-    }
-
-    /// A row that the schema forbids is a disagreement; other errors stay as they are.
-    func classified(_ error: StoreError) -> StoreError {
-        switch error {
-        case .sqlite(let failure) where failure.kind == .constraint:
-            disagreement(.constraint(failure))
-        case .sqlite, .wrongFile, .damaged, .disagreement, .interrupted:
-            error
         }
     }
 }

@@ -2,42 +2,41 @@ import Inventory
 import Primitives
 
 /// The time zones of the venues that have one.
-struct VenueZoneTable {
-    static let schema = """
+enum VenueZoneTable: TableGroup {
+    static let format = 13
+    static let schema = zones.schema
+
+    private static let zones = Table(
+        """
         CREATE TABLE venue_zones (
             venue_id  TEXT PRIMARY KEY NOT NULL,
             time_zone TEXT NOT NULL -- a name from the IANA database
         ) STRICT;
-        """
-
-    private let put: Statement
-    private let delete: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        put = try connection.prepare("INSERT OR REPLACE INTO venue_zones VALUES (?, ?)")
-        delete = try connection.prepare("DELETE FROM venue_zones WHERE venue_id = ?")
+        """,
+        order: "", blank: (venue: VenueID.blank, zone: "")
+    ) { row, column throws(StoreError) in
+        try column("venue_id", &row.venue, .key)
+        try column("time_zone", &row.zone)
     }
 
-    func saveZone(_ row: VenueRow) throws(StoreError) {
-        guard let zone = row.content.timeZone else {
-            delete.bind(row.content.venue)
-            try delete.run()
-            return
-        }
-        put.bind(row.content.venue)
-        put.bind(text: zone)
-        try put.run()
+    static func isNeeded(for changes: RowChanges) -> Bool {
+        changes.venues.contains { $0.content.timeZone != nil }
     }
 
-    static func load(into venues: inout [VenueRow], _ connection: Connection) throws(StoreError) {
-        let rows = try connection.prepare("SELECT * FROM venue_zones")
-        var zones: [VenueID: String] = [:]
-        while try rows.step() {
-            let venue: VenueID = try rows.id()
-            zones[venue] = rows.text()
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for row in changes.venues {
+            if let zone = row.content.timeZone {
+                try transaction.save((row.content.venue, zone), in: zones)
+            } else {
+                try transaction.delete(from: zones, row.content.venue)
+            }
         }
-        for place in venues.indices {
-            venues[place].content.timeZone = zones[venues[place].content.venue]
+    }
+
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        let byVenue = Dictionary(try zones.load(connection)) { $1 }
+        for place in image.venues.indices {
+            image.venues[place].content.timeZone = byVenue[image.venues[place].content.venue]
         }
     }
 }

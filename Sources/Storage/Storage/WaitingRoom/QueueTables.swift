@@ -1,12 +1,17 @@
 import Inventory
 import Primitives
 
-/// The waiting room tables, added in format 10. A million people may join in a minute, so
-/// consecutive places share a row. No place is written twice, because its state follows from its
-/// number. Tickets and user digests are stored big-endian, whereas `ByteWriter` writes
-/// little-endian.
-struct QueueTables {
-    static let schema = """
+/// The waiting room's tables. A million people may join in a minute, so consecutive places share a
+/// row. No place is written twice, because its state follows from its number. Tickets and user
+/// digests are stored big-endian, whereas `ByteWriter` writes little-endian.
+enum QueueTables: TableGroup {
+    static let format = 10
+    static let schema = queues.schema + blocks.schema + admissions.schema
+    private static let placesPerRow = 64
+    private static let placeBytes = 32
+
+    private static let queues = Table(
+        """
         CREATE TABLE queues (
             event_no        INTEGER PRIMARY KEY REFERENCES events,
             state           TEXT NOT NULL,
@@ -20,14 +25,42 @@ struct QueueTables {
             credit          INTEGER NOT NULL, -- thousandths of an admission that the rate has left
             credit_at_ms    INTEGER NOT NULL
         ) STRICT;
+        """,
+        blank: QueueRow(
+            eventNumber: 0, state: .off, ratePerSecond: 0, activeMax: 0, sessionSeconds: 0,
+            secret: nil, lobbyCount: 0, drawnAt: nil, serving: 0, credit: 0, creditAt: .zero)
+    ) { row, column throws(StoreError) in
+        try column("event_no", &row.eventNumber, .key)
+        try column("state", &row.state)
+        try column("rate_per_second", &row.ratePerSecond)
+        try column("active_max", &row.activeMax)
+        try column("session_seconds", &row.sessionSeconds)
+        try column("secret", &row.secret)
+        try column("lobby_count", &row.lobbyCount)
+        try column("drawn_at_ms", &row.drawnAt)
+        try column("serving", &row.serving)
+        try column("credit", &row.credit)
+        try column("credit_at_ms", &row.creditAt)
+    }
 
+    private static let blocks = Table(
+        """
         CREATE TABLE queue_places (
             -- Places by arrival, up to \(placesPerRow) neighbours a row, each with 32 bytes: the
             -- ticket's own bits, then the first half of a SHA-256 that stands for the user.
             first_place_key INTEGER PRIMARY KEY, -- event_no << 32 | place_no, from 0
             places          BLOB NOT NULL
         ) STRICT;
+        """,
+        onConflict: .fail, blank: (first: 0 as UInt64, bytes: [UInt8]())
+    ) { row, column throws(StoreError) in
+        try column("first_place_key", &row.first, .key)
+        try column("places", &row.bytes)
+        try column.require(row.bytes.count % placeBytes == 0, "places of \(row.bytes.count) bytes")
+    }
 
+    private static let admissions = Table(
+        """
         CREATE TABLE admissions (
             -- Who was admitted together and has not had his time.
             event_no INTEGER NOT NULL,
@@ -37,7 +70,20 @@ struct QueueTables {
             ordered  TEXT NOT NULL,    -- JSON list: numbers of those who have their order
             PRIMARY KEY (event_no, last_no)
         ) STRICT, WITHOUT ROWID;
+        """,
+        selectsByName: true,
+        blank: AdmissionRow(eventNumber: 0, first: 0, last: 0, until: .zero, ordered: [])
+    ) { row, column throws(StoreError) in
+        var ordered = row.ordered.map { Int64($0) }
+        try column("event_no", &row.eventNumber, .key)
+        try column("first_no", &row.first)
+        try column("last_no", &row.last, .key)
+        try column("until_ms", &row.until)
+        try column("ordered", &ordered)
+        row.ordered = ordered.map { UInt32(clamping: $0) }
+    }
 
+    static let views = """
         CREATE VIEW queue_status AS
             -- Waiting rooms with the names of their events, and how many have joined.
             SELECT e.event_id, e.name AS event, q.state, q.serving,
@@ -49,71 +95,21 @@ struct QueueTables {
             FROM queues q JOIN events e ON e.event_no = q.event_no;
         """
 
-    private static let placesPerRow = 64
-    private static let placeBytes = 32
+    static func isNeeded(for changes: RowChanges) -> Bool { changes.features.queues.count > 0 }
 
-    private let setQueue: Statement
-    private let addPlaces: Statement
-    private let admit: Statement
-    private let endAdmissions: Statement
-    private let deletions: [Statement]
-
-    init(_ connection: Connection) throws(StoreError) {
-        setQueue = try connection.prepare(
-            "INSERT OR REPLACE INTO queues VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
-        addPlaces = try connection.prepare("INSERT INTO queue_places VALUES (?, ?)")
-        admit = try connection.prepare("INSERT OR REPLACE INTO admissions VALUES (?, ?, ?, ?, ?)")
-        endAdmissions = try connection.prepare(
-            "DELETE FROM admissions WHERE event_no = ? AND last_no <= ?")
-        deletions = [
-            try connection.prepare("DELETE FROM queues WHERE event_no = ?"),
-            try connection.prepare("DELETE FROM admissions WHERE event_no = ?"),
-            try connection.prepare(
-                """
-                DELETE FROM queue_places
-                WHERE first_place_key BETWEEN ?1 << 32 AND (?1 << 32) + 4294967295
-                """),
-        ]
-    }
-
-    func saveQueues(
-        _ changes: QueueChanges, _ transaction: WriteTransaction
-    ) throws(StoreError) {
-        for row in changes.rows { try saveQueue(row) }
-        try savePlaces(changes.places, transaction)
-        for row in changes.admissions {
-            admit.bind(row.eventNumber)
-            admit.bind(row.last)
-            admit.bind(row.first)
-            admit.bind(row.until)
-            admit.bind(row.ordered.map { Int64($0) })
-            try admit.run()
-        }
-        for ended in changes.endedAdmissions {
-            endAdmissions.bind(ended.eventNumber)
-            endAdmissions.bind(ended.last)
-            try endAdmissions.run()
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for row in changes.features.queues.rows { try transaction.save(row, in: queues) }
+        try savePlaces(changes.features.queues.places, transaction)
+        for row in changes.features.queues.admissions { try transaction.save(row, in: admissions) }
+        for (event, last) in changes.features.queues.endedAdmissions {
+            try transaction.delete(from: admissions, event, through: last)
         }
     }
 
-    private func saveQueue(_ row: QueueRow) throws(StoreError) {
-        setQueue.bind(row.eventNumber)
-        setQueue.bind(row.state)
-        setQueue.bind(row.ratePerSecond)
-        setQueue.bind(row.activeMax)
-        setQueue.bind(row.sessionSeconds)
-        setQueue.bind(row.secret)
-        setQueue.bind(row.lobbyCount)
-        setQueue.bind(row.drawnAt)
-        setQueue.bind(row.serving)
-        setQueue.bind(row.credit)
-        setQueue.bind(row.creditAt)
-        try setQueue.run()
-    }
-
-    private func savePlaces(
+    private static func savePlaces(
         _ places: [QueuePlaceRow], _ transaction: WriteTransaction
     ) throws(StoreError) {
+        guard !places.isEmpty else { return }
         // Group the places by event. Different events' places may be interleaved, but each event's
         // places are in ascending order.
         let order = places.indices.sorted { (places[$0].key, $0) < (places[$1].key, $1) }
@@ -128,64 +124,28 @@ struct QueueTables {
                 writer.bytes.count == Self.placesPerRow * Self.placeBytes
                 || position + 1 == order.count || places[order[position + 1]].key != row.key + 1
             guard isLast else { continue }
-            addPlaces.bind(first)
-            addPlaces.bind(blob: writer.bytes)
-            try addPlaces.run()
+            try transaction.save((first, writer.bytes), in: blocks)
             transaction.betweenRows()
             writer = ByteWriter(capacity: Self.placesPerRow * Self.placeBytes)
         }
     }
 
-    /// Deletes an archived event's rows. Call this after saving the batch's other changes.
-    func archive(_ event: EventRow) throws(StoreError) {
-        guard event.archivedAt != nil else { return }
-        for deletion in deletions {
-            deletion.bind(event.number)
-            try deletion.run()
-        }
-    }
-
-    // MARK: loading
-
-    static func load(_ connection: Connection) throws(StoreError) -> QueueImage {
-        var image = QueueImage()
-        let rows = try connection.prepare("SELECT * FROM queues ORDER BY event_no")
-        while try rows.step() {
-            image.rows.append(
-                QueueRow(
-                    eventNumber: try rows.number(), state: try rows.status(),
-                    ratePerSecond: try rows.number(), activeMax: try rows.number(),
-                    sessionSeconds: try rows.number(), secret: try rows.optionalDigest(),
-                    lobbyCount: try rows.number(), drawnAt: rows.optionalTime(),
-                    serving: try rows.number(), credit: try rows.number(), creditAt: rows.time()))
-        }
-        image.places = try loadPlaces(connection)
-        let admissions = try connection.prepare(
+    static func archive(_ event: UInt32, _ transaction: WriteTransaction) throws(StoreError) {
+        try transaction.delete(from: queues, event)
+        try transaction.delete(from: admissions, event)
+        try transaction.run(
             """
-            SELECT event_no, first_no, last_no, until_ms, ordered FROM admissions
-            ORDER BY event_no, last_no
-            """)
-        while try admissions.step() {
-            image.admissions.append(
-                AdmissionRow(
-                    eventNumber: try admissions.number(), first: try admissions.number(),
-                    last: try admissions.number(), until: admissions.time(),
-                    ordered: try admissions.amounts().map { UInt32(clamping: $0) }))
-        }
-        return image
+            DELETE FROM queue_places
+            WHERE first_place_key BETWEEN ?1 << 32 AND (?1 << 32) + 4294967295
+            """, event)
     }
 
-    private static func loadPlaces(_ connection: Connection) throws(StoreError) -> [QueuePlaceRow] {
-        let rows = try connection.prepare("SELECT * FROM queue_places ORDER BY first_place_key")
-        var places: [QueuePlaceRow] = []
-        while try rows.step() {
-            var key: UInt64 = try rows.number()
-            var reader = ByteReader(rows.blob())
-            guard reader.remaining % placeBytes == 0 else {
-                throw rows.damaged("places of \(reader.remaining) bytes")
-            }
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        image.features.queues.rows = try queues.load(connection)
+        try blocks.forEach(connection) { row, _ in
+            var (key, reader) = (row.first, ByteReader(row.bytes))
             while let ticketBits = try? reader.u128(), let user = try? reader.u128() {
-                places.append(
+                image.features.queues.places.append(
                     QueuePlaceRow(
                         eventNumber: UInt32(truncatingIfNeeded: key >> 32),
                         place: UInt32(truncatingIfNeeded: key), ticketBits: ticketBits.byteSwapped,
@@ -193,7 +153,7 @@ struct QueueTables {
                 key += 1
             }
         }
-        return places
+        image.features.queues.admissions = try admissions.load(connection)
     }
 }
 
@@ -201,7 +161,7 @@ extension QueuePlaceRow {
     fileprivate var key: UInt64 { UInt64(eventNumber) << 32 | UInt64(place) }
 }
 
-extension QueueState: StatusWord {
+extension QueueState: StatusWord, ColumnValue {
     package var word: StaticString {
         switch self {
         case .off: "off"

@@ -1,94 +1,82 @@
 import Inventory
 
-/// Waiting lists and ballots, until their event is archived. Added in format 15.
-struct WishTables {
-    static let schema = """
+/// Waiting lists and ballots, until their event is archived.
+enum WishTables: TableGroup {
+    static let format = 15
+    static let schema = lists.schema + wishes.schema + halls.schema
+
+    private static let lists = table(
+        """
         CREATE TABLE wish_lists (
             event_no INTEGER NOT NULL,
             place    INTEGER NOT NULL, -- always 0
             fields   TEXT NOT NULL,    -- JSON; times are in ms
             PRIMARY KEY (event_no, place)
         ) STRICT, WITHOUT ROWID;
+        """)
 
+    private static let wishes = table(
+        """
         CREATE TABLE wishes (
             event_no INTEGER NOT NULL,
             place    INTEGER NOT NULL, -- in order of arrival
             fields   TEXT NOT NULL,    -- JSON; times are in ms
             PRIMARY KEY (event_no, place)
         ) STRICT, WITHOUT ROWID;
+        """)
 
+    private static let halls = table(
+        """
         CREATE TABLE ballot_halls (
             event_no INTEGER NOT NULL,
             place    INTEGER NOT NULL, -- always 0
             fields   TEXT NOT NULL,    -- JSON; times are in ms
             PRIMARY KEY (event_no, place)
         ) STRICT, WITHOUT ROWID;
+        """)
 
-        """
+    private typealias Row = (event: UInt32, place: UInt32, fields: TextBytes)
 
-    private let lists: Table
-    private let wishes: Table
-    private let halls: Table
-
-    init(_ connection: Connection) throws(StoreError) {
-        lists = try Table("wish_lists", connection)
-        wishes = try Table("wishes", connection)
-        halls = try Table("ballot_halls", connection)
-    }
-
-    func saveWishes(_ changes: WishRows) throws(StoreError) {
-        try lists.save(changes.lists)
-        try wishes.save(changes.wishes)
-        try halls.save(changes.halls)
-    }
-
-    func archive(_ event: EventRow) throws(StoreError) {
-        guard event.archivedAt != nil else { return }
-        for table in [lists, wishes, halls] {
-            table.delete.bind(event.number)
-            try table.delete.run()
+    private static func table(_ schema: String) -> Table<Row> {
+        Table(schema, blank: (0, 0, TextBytes([]))) { row, column throws(StoreError) in
+            try column("event_no", &row.event, .key)
+            try column("place", &row.place, .key)
+            try column("fields", &row.fields)
         }
     }
 
-    static func load(_ connection: Connection) throws(StoreError) -> WishRows {
-        var rows = WishRows()
-        rows.lists = try Table.load("wish_lists", connection)
-        rows.wishes = try Table.load("wishes", connection)
-        rows.halls = try Table.load("ballot_halls", connection)
-        return rows
-    }
+    static func isNeeded(for changes: RowChanges) -> Bool { changes.features.wishes.count > 0 }
 
-    private struct Table {
-        let put: Statement
-        let delete: Statement
-
-        init(_ name: String, _ connection: Connection) throws(StoreError) {
-            put = try connection.prepare("INSERT OR REPLACE INTO \(name) VALUES (?, ?, ?)")
-            delete = try connection.prepare("DELETE FROM \(name) WHERE event_no = ?")
-        }
-
-        func save(_ rows: [some WishesRecord]) throws(StoreError) {
-            for row in rows {
-                put.bind(row.eventNumber)
-                put.bind(row.place)
-                FieldObject.text(of: row).withUnsafeBytes { put.bind(text: $0) }
-                try put.run()
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        func save(_ records: [some WishesRecord], in table: Table<Row>) throws(StoreError) {
+            for record in records {
+                let fields = TextBytes(FieldObject.text(of: record))
+                try transaction.save((record.eventNumber, record.place, fields), in: table)
             }
         }
+        try save(changes.features.wishes.lists, in: lists)
+        try save(changes.features.wishes.wishes, in: wishes)
+        try save(changes.features.wishes.halls, in: halls)
+    }
 
-        static func load<Row: WishesRecord>(
-            _ name: String, _ connection: Connection
-        ) throws(StoreError) -> [Row] {
-            let found = try connection.prepare("SELECT * FROM \(name) ORDER BY event_no, place")
-            var rows: [Row] = []
-            while try found.step() {
-                let key: (UInt32, UInt32) = (try found.number(), try found.number())
-                guard let row: Row = FieldObject.record(in: found.withText { Array($0) }),
-                    (row.eventNumber, row.place) == key
-                else { throw found.damaged("row \(key) in \(name)") }
-                rows.append(row)
+    static func archive(_ event: UInt32, _ transaction: WriteTransaction) throws(StoreError) {
+        for table in [lists, wishes, halls] { try transaction.delete(from: table, event) }
+    }
+
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        func records<Record: WishesRecord>(in table: Table<Row>) throws(StoreError) -> [Record] {
+            var records: [Record] = []
+            try table.forEach(connection) { row, found throws(StoreError) in
+                let key = (row.event, row.place)
+                guard let record: Record = FieldObject.record(in: row.fields.bytes),
+                    (record.eventNumber, record.place) == key
+                else { throw found.damaged("row \(key) in \(table.sql.name)") }
+                records.append(record)
             }
-            return rows
+            return records
         }
+        image.features.wishes.lists = try records(in: lists)
+        image.features.wishes.wishes = try records(in: wishes)
+        image.features.wishes.halls = try records(in: halls)
     }
 }

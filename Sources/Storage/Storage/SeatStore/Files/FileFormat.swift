@@ -24,40 +24,21 @@ package struct FileFormat: Sendable {
         }
     }
 
-    /// The first released format, which `EventShardTables` and `SystemShardTables` define.
+    /// The first released format, which every file begins with.
     package static let released = 8
-    /// What this program knows.
-    package static let present = FileFormat(steps: [
-        Step(
-            events: CheckoutTables.schema, system: "", isNeeded: CheckoutTables.areNeeded(for:)),
-        Step(events: FeatureTables.schema(since: 10), system: "") {
-            FeatureTables.areNeeded(since: 10, for: $0.features)
-        },
-        Step(events: EventChangeTables.schema, system: "") { changes in
-            changes.events.contains { $0.terms != nil }
-        },
-        Step(events: FeatureTables.schema(since: 12) + TermsTables.schema, system: "") {
-            FeatureTables.areNeeded(since: 12, for: $0.features) || TermsTables.areNeeded(for: $0)
-        },
-        Step(
-            events: ForgottenEventsTable.schema + AddedFieldsTable.schema
-                + FeatureTables.schema(since: 13),
-            system: AgreementTable.schema + FormerHistoryTable.schema + KeyTable.schema
-                + VenueZoneTable.schema
-        ) { changes in
-            changes.level != nil || !changes.formerHistories.isEmpty
-                || changes.events.contains(where: \.isForgotten)
-                || AddedFieldsTable.isNeeded(for: changes)
-                || changes.venues.contains { $0.content.timeZone != nil }
-                || FeatureTables.areNeeded(since: 13, for: changes.features)
-        },
-        Step(events: FeatureTables.schema(since: 14), system: DrawingTable.schema) {
-            FeatureTables.areNeeded(since: 14, for: $0.features)
-        },
-        Step(events: FeatureTables.schema(since: 15), system: "") {
-            FeatureTables.areNeeded(since: 15, for: $0.features)
-        },
-    ])
+    /// The formats that this program knows. They follow from the lists in `ShardTables`.
+    package static let present: FileFormat = {
+        let all = ShardTables.ofEvents + ShardTables.ofSystem
+        let last = all.reduce(released) { max($0, $1.format) }
+        return FileFormat(
+            steps: (released + 1...last).map { format in
+                let added = all.filter { $0.format == format }
+                return Step(
+                    events: ShardTables.schema(of: ShardTables.ofEvents, addedIn: format),
+                    system: ShardTables.schema(of: ShardTables.ofSystem, addedIn: format)
+                ) { changes in added.contains { $0.isNeeded(for: changes) } }
+            })
+    }()
 
     /// To format 9, to format 10, …
     package let steps: [Step]
@@ -70,8 +51,8 @@ package struct FileFormat: Sendable {
 
     /// The statements that make an empty file one of format `number`.
     func definitions(of shard: ShardID, in number: Int) -> [String] {
-        let released = shard.isSystem ? SystemShardTables.schema : EventShardTables.schema
-        return [MetaTable.schema] + released
+        let groups = shard.isSystem ? ShardTables.ofSystem : ShardTables.ofEvents
+        return [MetaTable.schema, ShardTables.schema(of: groups, addedIn: Self.released)]
             + statements(of: shard, from: Self.released, to: number)
     }
 

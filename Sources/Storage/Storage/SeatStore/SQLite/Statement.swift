@@ -85,11 +85,6 @@ final class Statement {
         check(sqlite3_bind_int64(handle, nextParameter(), value))
     }
 
-    func bind(_ value: Int64?) {
-        guard let value else { return bindNull() }
-        bind(value)
-    }
-
     func bindNull() { check(sqlite3_bind_null(handle, nextParameter())) }
 
     /// Binds a constant of the program, which needs no copy.
@@ -164,21 +159,21 @@ final class Statement {
 
     // MARK: Reading the current row, in order
 
-    func isNull() -> Bool {
-        sqlite3_column_type(handle, readCount) == SQLITE_NULL
+    /// Moves past the next column if it is NULL, and returns whether it was.
+    func skipNull() -> Bool {
+        guard sqlite3_column_type(handle, readCount) == SQLITE_NULL else { return false }
+        skip()
+        return true
     }
+
+    /// Goes back to the current row's first column.
+    func rewind() { readCount = 0 }
 
     func skip() { readCount += 1 }
 
     func int64() -> Int64 {
         defer { readCount += 1 }
         return sqlite3_column_int64(handle, readCount)
-    }
-
-    func optionalInt64() -> Int64? {
-        guard isNull() else { return int64() }
-        skip()
-        return nil
     }
 
     func text() -> String { withText { String(decoding: $0, as: UTF8.self) } }

@@ -1,29 +1,31 @@
 import Inventory
 
-/// What all members have agreed to be able to do, in the system shard.
-struct AgreementTable {
-    static let schema = """
+/// The feature level that all members have agreed on, in the system shard.
+enum AgreementTable: TableGroup {
+    static let format = 13
+    static let schema = agreement.schema
+
+    private static let agreement = Table(
+        """
         CREATE TABLE agreement (
             -- The highest feature level of an entry so far: one row, once there is one. Whoever
             -- can't do as much can't be a member again.
             agreement_no  INTEGER PRIMARY KEY CHECK (agreement_no = 1),
             feature_level INTEGER NOT NULL
         ) STRICT;
-        """
-
-    private let upsert: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        upsert = try connection.prepare("INSERT OR REPLACE INTO agreement VALUES (1, ?)")
+        """,
+        blank: FeatureLevel(rawValue: 0)
+    ) { row, column throws(StoreError) in
+        try column("feature_level", &row.rawValue)
     }
 
-    func saveLevel(_ level: FeatureLevel) throws(StoreError) {
-        upsert.bind(UInt32(level.rawValue))
-        try upsert.run()
+    static func isNeeded(for changes: RowChanges) -> Bool { changes.level != nil }
+
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        if let level = changes.level { try transaction.save(level, in: agreement) }
     }
 
-    static func load(_ connection: Connection) throws(StoreError) -> FeatureLevel? {
-        let row = try connection.prepare("SELECT feature_level FROM agreement")
-        return try row.step() ? FeatureLevel(rawValue: try row.number()) : nil
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        image.level = try agreement.load(connection).first
     }
 }

@@ -63,16 +63,16 @@ func joinSeatChains(
 }
 
 /// A row's place in the batch.
-struct RowPlace {
+private struct RowPlace {
     var number: UInt64
     var delta: Int
     var row: Int
 }
 
-/// The place of the last row with each number, by rising number.
+/// The batch's last row with each number, sorted by number.
 func lastRows<Row>(
     _ deltas: [ShardDelta], _ rows: (RowChanges) -> [Row], number: (Row) -> UInt64
-) -> [RowPlace] {
+) -> [Row] {
     var places: [RowPlace] = []
     for (delta, changes) in deltas.lazy.map(\.changes).enumerated() {
         for (position, row) in rows(changes).enumerated() {
@@ -86,7 +86,7 @@ func lastRows<Row>(
         if last.last?.number == place.number { last.removeLast() }
         last.append(place)
     }
-    return last
+    return last.map { rows(deltas[$0.delta].changes)[$0.row] }
 }
 
 extension Array {

@@ -2,8 +2,11 @@ import Inventory
 import Primitives
 
 /// Events with their prices.
-struct EventTable {
-    static let schema = """
+enum EventTable: TableGroup {
+    static let schema = events.schema + prices.schema
+
+    static let events = Table(
+        """
         CREATE TABLE events (
             event_no           INTEGER PRIMARY KEY,
             event_id           TEXT NOT NULL UNIQUE,
@@ -23,7 +26,38 @@ struct EventTable {
             revision           INTEGER NOT NULL, -- rises with every change of its seats
             archived_at_ms     INTEGER -- since then it has no rows in seats
         ) STRICT;
+        """,
+        onConflict: .fail,
+        blank: EventRow(number: 0, content: .blank, seatCount: 0, createdAt: .zero, revision: .zero)
+    ) { row, column throws(StoreError) in
+        try column("event_no", &row.number, .key)
+        if case .reading(let statement) = column, row.isForgotten {
+            // The column has a placeholder, and the id is in `forgotten_events`.
+            statement.skip()
+        } else {
+            try column("event_id", &row.content.event)
+        }
+        try column("owner", &row.content.owner)
+        try column("body_hash", &row.content.bodyHash)
+        try column("name", &row.content.name)
+        try column("venue_id", &row.content.venue)
+        try column("starts_at_ms", &row.content.startsAt)
+        try column("on_sale_at_ms", &row.content.onSaleAt)
+        try column("currency", &row.content.currency)
+        try column("hold_ttl_min_s", &row.content.ttl.minSeconds)
+        try column("hold_ttl_default_s", &row.content.ttl.defaultSeconds)
+        try column("hold_ttl_max_s", &row.content.ttl.maxSeconds)
+        try column("max_seats_per_user", &row.content.maxSeatsPerUser)
+        try column("seat_count", &row.seatCount)
+        // Allocating the seats of a damaged count could exhaust memory.
+        try column.require(row.seatCount <= Layout.seatCountMax, "\(row.seatCount) seats")
+        try column("created_at_ms", &row.createdAt)
+        try column("revision", &row.revision.rawValue)
+        try column("archived_at_ms", &row.archivedAt)
+    }
 
+    private static let prices = Table(
+        """
         CREATE TABLE event_prices (
             event_no INTEGER NOT NULL REFERENCES events,
             position INTEGER NOT NULL, -- as the organizer listed them
@@ -31,7 +65,14 @@ struct EventTable {
             amount   INTEGER NOT NULL, -- minor units of the event's currency
             PRIMARY KEY (event_no, position)
         ) STRICT, WITHOUT ROWID;
-        """
+        """,
+        onConflict: .fail, blank: (event: 0 as UInt32, position: 0, price: SectionPrice.blank)
+    ) { row, column throws(StoreError) in
+        try column("event_no", &row.event, .key)
+        try column("position", &row.position, .position)
+        try column("section", &row.price.section)
+        try column("amount", &row.price.amount)
+    }
 
     static let views = """
         CREATE VIEW event_status AS
@@ -48,156 +89,92 @@ struct EventTable {
             FROM events;
         """
 
-    private let update: Statement
-    private let insert: Statement
-    private let insertPrice: Statement
-    private let archive: Statement
-    private let deleteSeats: Statement
-    private let deleteBookedSeats: Statement
-    private let freeID: Statement
-    private let delete: Statement
-    private let deletePrices: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        update = try connection.prepare(
-            "UPDATE events SET revision = ? WHERE event_no = ? AND event_id = ?")
-        insert = try connection.prepare(
-            "INSERT INTO events VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
-        insertPrice = try connection.prepare("INSERT INTO event_prices VALUES (?, ?, ?, ?)")
-        archive = try connection.prepare(
-            """
-            UPDATE events SET archived_at_ms = ? WHERE event_no = ? AND archived_at_ms IS NULL
-            """)
-        deleteSeats = try connection.prepare(
-            "DELETE FROM seat_blocks WHERE \(SeatTable.areOf("?1"))")
-        deleteBookedSeats = try connection.prepare("DELETE FROM booked_seats WHERE event_no = ?")
-        freeID = try connection.prepare(
-            "UPDATE events SET event_id = 'purged ' || event_no WHERE event_no = ?")
-        delete = try connection.prepare("DELETE FROM events WHERE event_no = ?")
-        deletePrices = try connection.prepare("DELETE FROM event_prices WHERE event_no = ?")
-    }
-
-    /// If the event is archived, deletes its seats and their `booked_seats`; orders keep their own
-    /// lists. To be called after the batch's other changes, which may be of these seats.
-    func archive(_ row: EventRow) throws(StoreError) {
-        guard let archivedAt = row.archivedAt else { return }
-        archive.bind(archivedAt)
-        archive.bind(row.number)
-        guard try archive.run() == 1 else { return }
-        deleteBookedSeats.bind(row.number)
-        try deleteBookedSeats.run()
-        deleteSeats.bind(row.number)
-        try deleteSeats.run()
-    }
-
-    /// Writes the last rows of a batch's events, by rising number. An event that the batch forgets
-    /// or purges may be created again in it, with the same id and another number: so the old row's
+    /// Writes the last rows of a batch's events, sorted by number. An event that the batch forgets
+    /// or purges may be created again in it, with the same id and another number. So the old row's
     /// id is changed first.
-    func saveEvents(_ rows: [EventRow], purged: Set<UInt32>) throws(StoreError) {
-        for number in purged.subtracting(rows.map(\.number)) { try freeID(of: number) }
+    static func saveEvents(
+        _ rows: [EventRow], purged: Set<UInt32>, _ transaction: WriteTransaction
+    ) throws(StoreError) {
+        let freeID = "UPDATE events SET event_id = 'purged ' || event_no WHERE event_no = ?"
+        for number in purged.subtracting(rows.map(\.number)) { try transaction.run(freeID, number) }
         for row in rows {
-            try saveEvent(row)
-            if row.isForgotten || purged.contains(row.number) { try freeID(of: row.number) }
+            try updateOrInsert(row, transaction)
+            if row.isForgotten || purged.contains(row.number) {
+                try transaction.run(freeID, row.number)
+            }
         }
     }
 
-    private func freeID(of number: UInt32) throws(StoreError) {
-        freeID.bind(number)
-        try freeID.run()
+    /// Only the revision of a stored event changes here. `archiveSeats` sets `archived_at_ms`.
+    private static func updateOrInsert(
+        _ row: EventRow, _ transaction: WriteTransaction
+    ) throws(StoreError) {
+        let updated = try transaction.run(
+            "UPDATE events SET revision = ? WHERE event_no = ? AND event_id = ?",
+            row.revision.rawValue, row.number, row.content.event)
+        guard updated == 0 else { return }
+        var live = row
+        live.archivedAt = nil
+        try transaction.save(live, in: events)
+        try insertPrices(of: row, transaction)
     }
 
-    func forget(_ number: UInt32, _ transaction: WriteTransaction) throws(StoreError) {
-        deletePrices.bind(number)
-        try deletePrices.run()
-        try transaction.delete(UInt64(number), from: "events", delete)
+    /// Writes the columns that an organizer can change, and replaces the prices.
+    static func saveContent(of row: EventRow, _ transaction: WriteTransaction) throws(StoreError) {
+        let (content, ttl) = (row.content, row.content.ttl)
+        try transaction.run(
+            """
+            UPDATE events SET name = ?, starts_at_ms = ?, on_sale_at_ms = ?, hold_ttl_min_s = ?,
+                hold_ttl_default_s = ?, hold_ttl_max_s = ?, max_seats_per_user = ?
+            WHERE event_no = ?
+            """, content.name, content.startsAt, content.onSaleAt, ttl.minSeconds,
+            ttl.defaultSeconds, ttl.maxSeconds, content.maxSeatsPerUser, row.number)
+        try transaction.delete(from: prices, row.number)
+        try insertPrices(of: row, transaction)
     }
 
-    /// Until an event is archived only its revision changes. A new event's prices are written, too.
-    private func saveEvent(_ row: EventRow) throws(StoreError) {
-        update.bind(row.revision.rawValue)
-        update.bind(row.number)
-        update.bind(row.content.event)
-        guard try update.run() == 0 else { return }
-        try insertEvent(row)
+    private static func insertPrices(
+        of row: EventRow, _ transaction: WriteTransaction
+    ) throws(StoreError) {
         for (position, price) in row.content.prices.enumerated() {
-            insertPrice.bind(row.number)
-            insertPrice.bind(Int64(position))
-            insertPrice.bind(text: price.section)
-            insertPrice.bind(price.amount)
-            try insertPrice.run()
+            try transaction.save((row.number, position, price), in: prices)
         }
     }
 
-    private func insertEvent(_ row: EventRow) throws(StoreError) {
-        let content = row.content
-        insert.bind(row.number)
-        insert.bind(content.event)
-        insert.bind(text: content.owner)
-        insert.bind(content.bodyHash)
-        insert.bind(text: content.name)
-        insert.bind(content.venue)
-        insert.bind(content.startsAt)
-        insert.bind(content.onSaleAt)
-        insert.bind(text: content.currency)
-        insert.bind(content.ttl.minSeconds)
-        insert.bind(content.ttl.defaultSeconds)
-        insert.bind(content.ttl.maxSeconds)
-        insert.bind(content.maxSeatsPerUser)
-        insert.bind(row.seatCount)
-        insert.bind(row.createdAt)
-        insert.bind(row.revision.rawValue)
-        insert.bindNull()
-        try insert.run()
+    /// Marks the event as archived, and deletes its seats and `booked_seats`. Orders keep their own
+    /// lists. Call this after the batch's other changes, which may affect these seats.
+    static func archiveSeats(of row: EventRow, _ transaction: WriteTransaction) throws(StoreError) {
+        let updated = try transaction.run(
+            "UPDATE events SET archived_at_ms = ? WHERE event_no = ? AND archived_at_ms IS NULL",
+            row.archivedAt, row.number)
+        guard updated == 1 else { return }
+        try transaction.delete(from: OrderTable.bookedSeats, row.number)
+        try transaction.run("DELETE FROM seat_blocks WHERE \(SeatTable.areOf("?1"))", row.number)
     }
 
-    /// All events by rising number.
-    /// - Parameter forgotten: the ids of those whose rows have another.
-    static func load(
+    static func forget(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for number in changes.forgottenEvents {
+            try transaction.delete(from: prices, number)
+            try transaction.purge(UInt64(number), from: events)
+        }
+    }
+
+    /// All events, sorted by number.
+    /// - Parameter forgotten: the ids of forgotten events, by number.
+    static func loadEvents(
         _ connection: Connection, forgotten: [UInt32: EventID]
     ) throws(StoreError) -> [EventRow] {
-        let prices = try loadPrices(connection)
-        let rows = try connection.prepare("SELECT * FROM events ORDER BY event_no")
-        var events: [EventRow] = []
-        while try rows.step() {
-            let number: UInt32 = try rows.number()
-            let id: EventID
-            if let former = forgotten[number] {
-                rows.skip()
-                id = former
-            } else {
-                id = try rows.id()
-            }
-            let content = CreateEvent(
-                event: id, owner: rows.text(), bodyHash: try rows.hash(),
-                name: rows.text(), venue: try rows.id(), startsAt: rows.time(),
-                onSaleAt: rows.optionalTime(), currency: rows.text(), prices: prices[number] ?? [],
-                ttl: HoldTTL(
-                    minSeconds: try rows.number(), defaultSeconds: try rows.number(),
-                    maxSeconds: try rows.number()),
-                maxSeatsPerUser: try rows.optionalNumber())
-            let seatCount: UInt32 = try rows.number()
-            // Whoever made room for more than there can be would run out of memory.
-            guard seatCount <= Layout.seatCountMax else { throw rows.damaged("\(seatCount) seats") }
-            events.append(
-                EventRow(
-                    number: number, content: content, seatCount: seatCount,
-                    createdAt: rows.time(), revision: Revision(try rows.number()),
-                    archivedAt: rows.optionalTime(), isForgotten: forgotten[number] != nil))
+        var lists: [UInt32: [SectionPrice]] = [:]
+        try prices.forEach(connection) { row, _ in lists[row.event, default: []].append(row.price) }
+        let found = try events.select(connection)
+        var rows: [EventRow] = []
+        while try found.step() {
+            var (row, number) = (events.blank, try UInt32(from: found))
+            if let id = forgotten[number] { (row.content.event, row.isForgotten) = (id, true) }
+            row.content.prices = lists[number] ?? []
+            try events.read(found, into: &row)
+            rows.append(row)
         }
-        return events
-    }
-
-    private static func loadPrices(
-        _ connection: Connection
-    ) throws(StoreError) -> [UInt32: [SectionPrice]] {
-        let rows = try connection.prepare(
-            "SELECT event_no, section, amount FROM event_prices ORDER BY event_no, position")
-        var prices: [UInt32: [SectionPrice]] = [:]
-        while try rows.step() {
-            let number: UInt32 = try rows.number()
-            prices[number, default: []].append(
-                SectionPrice(section: rows.text(), amount: rows.int64()))
-        }
-        return prices
+        return rows
     }
 }

@@ -1,37 +1,32 @@
 import Inventory
 import Primitives
 
-/// With which backups the cluster began, in the system shard.
-struct FormerHistoryTable {
-    static let schema = """
+/// The backups that the cluster was restored from, in the system shard.
+enum FormerHistoryTable: TableGroup {
+    static let format = 13
+    static let schema = histories.schema
+
+    private static let histories = Table(
+        """
         CREATE TABLE former_histories (
             -- The cluster began with a backup, perhaps of a cluster that had begun with another.
             history        INTEGER NOT NULL,   -- names it, as cursors and tags do
             last_log_index INTEGER PRIMARY KEY -- up to this entry it is this cluster's, too
         ) STRICT;
-        """
-
-    private let insert: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        insert = try connection.prepare("INSERT OR REPLACE INTO former_histories VALUES (?, ?)")
+        """,
+        selectsByName: true, blank: FormerHistory(HistoryID(0), lastIndex: .zero)
+    ) { row, column throws(StoreError) in
+        try column("history", &row.id.rawValue)
+        try column("last_log_index", &row.lastIndex.rawValue, .key)
     }
 
-    func saveFormerHistory(_ row: FormerHistory) throws(StoreError) {
-        insert.bind(row.id.rawValue)
-        insert.bind(row.lastIndex.rawValue)
-        try insert.run()
+    static func isNeeded(for changes: RowChanges) -> Bool { !changes.formerHistories.isEmpty }
+
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for row in changes.formerHistories { try transaction.save(row, in: histories) }
     }
 
-    static func load(_ connection: Connection) throws(StoreError) -> [FormerHistory] {
-        let rows = try connection.prepare(
-            "SELECT history, last_log_index FROM former_histories ORDER BY last_log_index")
-        var histories: [FormerHistory] = []
-        while try rows.step() {
-            histories.append(
-                FormerHistory(
-                    HistoryID(try rows.number()), lastIndex: LogIndex(try rows.number())))
-        }
-        return histories
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        image.formerHistories = try histories.load(connection)
     }
 }

@@ -1,16 +1,25 @@
 import Inventory
 import Primitives
 
-/// Holds. This is the busiest table, so it has no index of ids: memory finds holds by them.
-struct HoldTable {
-    static let schema = """
+/// Holds. This is the busiest table, so it has no index of ids. Holds are looked up in memory.
+enum HoldTable: TableGroup {
+    static let schema = blocks.schema
+
+    private static let blocks = Table(
+        """
         CREATE TABLE hold_blocks (
             -- Holds, \(HoldBlock.holdCount) consecutive numbers a row; the view `holds` has them
             -- one by one.
             first_hold_no INTEGER PRIMARY KEY,
             holds         TEXT NOT NULL CHECK (json_valid(holds))
         ) STRICT;
-        """
+        """,
+        selectsByName: true, blank: (first: 0 as UInt64, block: HoldBlock())
+    ) { row, column throws(StoreError) in
+        try column("first_hold_no", &row.first, .key)
+        try column.require(row.first == HoldBlock.firstNumber(with: row.first), "\(row.first)")
+        try column("holds", &row.block)
+    }
 
     /// A query takes a second for each 100,000 holds in the file.
     static let views = """
@@ -52,23 +61,12 @@ struct HoldTable {
         return "json_extract(\(block).holds, \(path))"
     }
 
-    private let newest: Statement
-    private let find: Statement
-    private let put: Statement
-    private let delete: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        newest = try connection.prepare(
-            "SELECT first_hold_no FROM hold_blocks ORDER BY first_hold_no DESC LIMIT 1")
-        find = try connection.prepare("SELECT holds FROM hold_blocks WHERE first_hold_no = ?")
-        put = try connection.prepare("REPLACE INTO hold_blocks VALUES (?, ?)")
-        delete = try connection.prepare("DELETE FROM hold_blocks WHERE first_hold_no = ?")
-    }
-
-    /// Writes rows by rising number. A new one must come after all that the table has.
-    func saveHolds(_ rows: [HoldRow], _ transaction: WriteTransaction) throws(StoreError) {
+    /// Writes rows that are sorted by number. A new hold must come after all stored holds.
+    static func saveHolds(_ rows: [HoldRow], _ transaction: WriteTransaction) throws(StoreError) {
         guard !rows.isEmpty else { return }
-        let newestBlock = try newestBlock()
+        let newest = try transaction.statements.prepared(
+            "SELECT first_hold_no FROM hold_blocks ORDER BY first_hold_no DESC LIMIT 1")
+        let newestBlock = try newest.firstRow(UInt64.init(from:)) ?? 0
         try change(rows, number: \.number, transaction) { block, row throws(StoreError) in
             switch block.put(row) {
             case .sameHold: break
@@ -79,8 +77,10 @@ struct HoldTable {
         }
     }
 
-    /// Deletes the holds with these rising numbers.
-    func forget(_ numbers: [UInt64], _ transaction: WriteTransaction) throws(StoreError) {
+    /// Deletes the holds with these numbers, which must be sorted.
+    static func forgetHolds(
+        _ numbers: [UInt64], _ transaction: WriteTransaction
+    ) throws(StoreError) {
         try change(numbers, number: \.self, transaction) { block, number throws(StoreError) in
             guard block.forget(number) else {
                 throw transaction.disagreement(.missingRow(table: "holds", number: number))
@@ -89,67 +89,46 @@ struct HoldTable {
     }
 
     /// Reads and writes each block once, however many of its holds change.
-    private func change<Change>(
+    private static func change<Change>(
         _ changes: [Change], number: (Change) -> UInt64, _ transaction: WriteTransaction,
         _ apply: (inout HoldBlock, Change) throws(StoreError) -> Void
     ) throws(StoreError) {
+        guard !changes.isEmpty else { return }
+        let find = try transaction.statements.prepared(
+            "SELECT holds FROM hold_blocks WHERE first_hold_no = ?")
         try changes.forEachRun(of: { HoldBlock.firstNumber(with: number($0)) }) {
             first, changes throws(StoreError) in
-            var block = try block(from: first) ?? HoldBlock()
+            var block = try find.firstValue(for: first) ?? HoldBlock()
             for change in changes { try apply(&block, change) }
-            try saveHoldBlock(block, from: first)
+            if block.isEmpty {
+                try transaction.delete(from: blocks, first)
+            } else {
+                try transaction.save((first, block), in: blocks)
+            }
             transaction.betweenRows()
         }
     }
 
-    private func saveHoldBlock(_ block: HoldBlock, from first: UInt64) throws(StoreError) {
-        if block.isEmpty {
-            delete.bind(first)
-            try delete.run()
-        } else {
-            put.bind(first)
-            block.text.withUnsafeBytes { put.bind(text: $0) }
-            try put.run()
+    static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
+        guard piece.table == .holds else { return }
+        try blocks.forEach(piece.connection, in: piece.range) { row, found throws(StoreError) in
+            for (place, line) in row.block.lines.enumerated() where line != HoldBlock.nothing {
+                let number = row.first + UInt64(place)
+                guard let hold = HoldRow(json: line, number: number) else {
+                    throw found.damaged("hold number \(number) can't be read")
+                }
+                image.holds.append(hold)
+            }
         }
     }
+}
 
-    /// Nil when the table has none of its holds.
-    private func block(from first: UInt64) throws(StoreError) -> HoldBlock? {
-        find.bind(first)
-        return try find.firstRow(Self.block)
-    }
-
-    private static func block(_ row: Statement) throws(StoreError) -> HoldBlock {
+extension HoldBlock: ColumnValue {
+    func bind(to statement: Statement) { TextBytes(text).bind(to: statement) }
+    init(from row: Statement) throws(StoreError) {
         guard let block = row.withText({ HoldBlock(text: $0) }) else {
             throw row.damaged("no lines of holds")
         }
-        return block
-    }
-
-    /// The first number of the last row.
-    private func newestBlock() throws(StoreError) -> UInt64 {
-        try newest.firstRow { row throws(StoreError) in try row.number() } ?? 0
-    }
-
-    /// All holds by rising number.
-    static func load(_ range: KeyRange, _ connection: Connection) throws(StoreError) -> [HoldRow] {
-        let rows = try connection.rows(
-            "first_hold_no, holds", of: "hold_blocks", by: "first_hold_no", in: range)
-        var holds: [HoldRow] = []
-        while try rows.step() {
-            let first: UInt64 = try rows.number()
-            guard first == HoldBlock.firstNumber(with: first) else {
-                throw rows.damaged("\(first)")
-            }
-            let lines = try block(rows).lines
-            for (place, line) in lines.enumerated() where line != HoldBlock.nothing {
-                let number = first + UInt64(place)
-                guard let hold = HoldRow(json: line, number: number) else {
-                    throw rows.damaged("hold number \(number) can't be read")
-                }
-                holds.append(hold)
-            }
-        }
-        return holds
+        self = block
     }
 }

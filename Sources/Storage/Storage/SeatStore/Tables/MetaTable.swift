@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 
 /// One row that says whose file this is, and which log entry its rows have reached.
-struct MetaTable {
+enum MetaTable {
     /// `PRAGMA application_id`, by which file(1) and this program recognise the file: "hfst".
     static let applicationID = 0x6866_7374
 
@@ -33,28 +33,17 @@ struct MetaTable {
         var checksum: UInt64
     }
 
-    private let advance: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        advance = try connection.prepare(
+    /// Records the batch's last delta. Throws unless the row is as this process left it.
+    static func savePosition(
+        _ delta: ShardDelta, after previous: LogIndex, _ transaction: WriteTransaction
+    ) throws(StoreError) {
+        let updated = try transaction.run(
             """
             UPDATE meta SET applied_index = ?, clock_ms = ?, digest = ?, seal = ?
             WHERE applied_index = ?
-            """)
-    }
-
-    /// Records the batch's last delta. Throws unless the row is as this process left it.
-    func savePosition(
-        _ delta: ShardDelta, after previous: LogIndex, _ transaction: WriteTransaction
-    )
-        throws(StoreError)
-    {
-        advance.bind(delta.appliedIndex.rawValue)
-        advance.bind(delta.clock)
-        advance.bind(text: Hex.encode(delta.digest))
-        advance.bind(text: Hex.encode(delta.checksum))
-        advance.bind(previous.rawValue)
-        guard try advance.run() == 1 else { throw transaction.disagreement(.otherWriter) }
+            """, delta.appliedIndex.rawValue, delta.clock, Hex.encode(delta.digest),
+            Hex.encode(delta.checksum), previous.rawValue)
+        guard updated == 1 else { throw transaction.disagreement(.otherWriter) }
     }
 
     /// The one row of a new file.
@@ -111,11 +100,11 @@ struct MetaTable {
         guard let cluster = Base32.decodeUInt128(row.text().utf8) else {
             throw row.damaged("no cluster")
         }
-        let (group, node) = (GroupID(try row.number()), NodeID(try row.number()))
+        let (group, node) = (GroupID(try row.read()), NodeID(try row.read()))
         guard let incarnation = UInt64(row.text(), radix: 16) else {
             throw row.damaged("no incarnation")
         }
-        let shardCount: Int = try row.number()
+        let shardCount: Int = try row.read()
         guard 1...64 ~= shardCount else { throw row.damaged("\(shardCount) shards") }
         return StoreIdentity(
             cluster: ClusterID(cluster), group: group, node: node, incarnation: incarnation,
@@ -125,8 +114,8 @@ struct MetaTable {
     static func progress(_ connection: Connection) throws(StoreError) -> Progress {
         let row = try connection.prepare("SELECT applied_index, clock_ms, digest, seal FROM meta")
         guard try row.step() else { throw connection.damaged("meta has no row") }
-        let appliedIndex = LogIndex(try row.number())
-        let clock = row.time()
+        let appliedIndex = LogIndex(try row.read())
+        let clock = WallTime(from: row)
         guard let digest = UInt64(row.text(), radix: 16) else { throw row.damaged("no digest") }
         guard let checksum = UInt64(row.text(), radix: 16) else { throw row.damaged("no seal") }
         return Progress(

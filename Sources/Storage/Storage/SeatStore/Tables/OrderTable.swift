@@ -1,10 +1,13 @@
 import Inventory
 import Primitives
 
-/// Orders, and `booked_seats`: the seats that confirmed orders own. This table guards against an
+/// Orders, and `booked_seats`: the seats that confirmed orders own. That table guards against an
 /// oversell independently of the seats' rows, because it is written from the orders' own lists.
-struct OrderTable {
-    static let schema = """
+enum OrderTable: TableGroup {
+    static let schema = orders.schema + bookedSeats.schema
+
+    static let orders = Table(
+        """
         CREATE TABLE orders (
             order_no        INTEGER PRIMARY KEY,
             order_id        TEXT NOT NULL UNIQUE,
@@ -19,7 +22,28 @@ struct OrderTable {
             confirmed_at_ms INTEGER,
             cancelled_at_ms INTEGER
         ) STRICT;
+        """,
+        onConflict: .update,
+        blank: OrderRow(
+            number: 0, id: .blank, holdNumber: 0, hold: .blank, eventNumber: 0, user: "", seats: [],
+            status: .pending, amount: 0, createdAt: .zero, confirmedAt: nil, cancelledAt: nil)
+    ) { row, column throws(StoreError) in
+        try column("order_no", &row.number, .key)
+        try column("order_id", &row.id, .identity)
+        try column("hold_no", &row.holdNumber)
+        try column("hold_id", &row.hold)
+        try column("event_no", &row.eventNumber)
+        try column("user_id", &row.user)
+        try column("seats", &row.seats, .updated)
+        try column("status", &row.status, .updated)
+        try column("amount", &row.amount, .updated)
+        try column("created_at_ms", &row.createdAt)
+        try column("confirmed_at_ms", &row.confirmedAt, .updated)
+        try column("cancelled_at_ms", &row.cancelledAt, .updated)
+    }
 
+    static let bookedSeats = Table(
+        """
         CREATE TABLE booked_seats (
             -- The seats of confirmed orders. The primary key is the promise: no seat twice.
             event_no INTEGER NOT NULL REFERENCES events,
@@ -27,7 +51,14 @@ struct OrderTable {
             order_no INTEGER NOT NULL REFERENCES orders,
             PRIMARY KEY (event_no, seat_no)
         ) STRICT, WITHOUT ROWID;
-        """
+        """,
+        onConflict: .ignore, selectsByName: true,
+        blank: BookedSeat(address: SeatAddress(eventNumber: 0, seat: SeatIndex(0)), orderNumber: 0)
+    ) { row, column throws(StoreError) in
+        try column("event_no", &row.address.eventNumber, .key)
+        try column("seat_no", &row.address.seat.rawValue, .key)
+        try column("order_no", &row.orderNumber)
+    }
 
     static let views = """
         CREATE VIEW order_status AS
@@ -39,162 +70,93 @@ struct OrderTable {
             FROM orders o JOIN events e ON e.event_no = o.event_no;
         """
 
-    private let find: Statement
-    private let upsert: Statement
-    private let book: Statement
-    private let owner: Statement
-    private let unbook: Statement
-    private let delete: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        find = try connection.prepare(
+    /// Writes the last rows of a batch's orders. A seat may pass from one order to another in the
+    /// batch, so all seats are released before any is taken.
+    static func saveOrders(_ rows: [OrderRow], _ transaction: WriteTransaction) throws(StoreError) {
+        guard !rows.isEmpty else { return }
+        let find = try transaction.statements.prepared(
             """
             SELECT e.archived_at_ms, o.status, o.seats
             FROM orders o JOIN events e ON e.event_no = o.event_no WHERE o.order_no = ?
             """)
-        upsert = try connection.prepare(
-            """
-            INSERT INTO orders VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-            ON CONFLICT (order_no) DO UPDATE SET
-                seats = excluded.seats, status = excluded.status, amount = excluded.amount,
-                confirmed_at_ms = excluded.confirmed_at_ms,
-                cancelled_at_ms = excluded.cancelled_at_ms
-            WHERE order_id = excluded.order_id
-            """)
-        book = try connection.prepare(
-            "INSERT INTO booked_seats VALUES (?, ?, ?) ON CONFLICT DO NOTHING")
-        owner = try connection.prepare(
-            """
-            SELECT b.order_no, e.event_id
-            FROM booked_seats b JOIN events e ON e.event_no = b.event_no
-            WHERE b.event_no = ? AND b.seat_no = ?
-            """)
-        unbook = try connection.prepare(
+        let release = try transaction.statements.prepared(
             "DELETE FROM booked_seats WHERE event_no = ? AND seat_no = ? AND order_no = ?")
-        delete = try connection.prepare("DELETE FROM orders WHERE order_no = ?")
-    }
-
-    /// Writes the last rows of a batch's orders. A seat may pass from one order to another in the
-    /// batch, so all seats are given back before any is taken.
-    func saveOrders(_ rows: [OrderRow], _ transaction: WriteTransaction) throws(StoreError) {
         var gains: [(row: OrderRow, seats: [SeatIndex])] = []
         for row in rows {
-            // An archived event's orders own no seats, whatever becomes of them.
-            guard let before = try bookedSeats(of: row.number) else { continue }
+            // An archived event's orders own no seats, whatever happens to them.
+            guard let before = try storedSeats(of: row.number, find) else { continue }
             let after = row.status == .confirmed ? row.seats : []
             guard before != after else { continue }
-            for seat in before { try release(seat, of: row, transaction) }
+            for seat in before {
+                if try release.run(with: row.eventNumber, seat.rawValue, row.number) == 1 {
+                    continue
+                }
+                let address = SeatAddress(eventNumber: row.eventNumber, seat: seat)
+                throw transaction.disagreement(.notBooked(address, order: row.id))
+            }
             gains.append((row, after))
         }
         for gain in gains {
             for seat in gain.seats { try take(seat, for: gain.row, transaction) }
         }
-        for row in rows { try saveOrder(row, transaction) }
+        for row in rows { try transaction.upsert(row, number: row.number, in: orders) }
     }
 
-    private func saveOrder(_ row: OrderRow, _ transaction: WriteTransaction) throws(StoreError) {
-        upsert.bind(row.number)
-        upsert.bind(row.id)
-        upsert.bind(row.holdNumber)
-        upsert.bind(row.hold)
-        upsert.bind(row.eventNumber)
-        upsert.bind(text: row.user)
-        upsert.bind(row.seats)
-        upsert.bind(row.status)
-        upsert.bind(row.amount)
-        upsert.bind(row.createdAt)
-        upsert.bind(row.confirmedAt)
-        upsert.bind(row.cancelledAt)
-        guard try upsert.run() == 1 else {
-            throw transaction.disagreement(.otherRow(table: "orders", number: row.number))
-        }
-    }
-
-    func forget(_ number: UInt64, _ transaction: WriteTransaction) throws(StoreError) {
-        try transaction.delete(number, from: "orders", delete)
-    }
-
-    /// The seats that the order owns by the rows; nil when its event is archived there.
-    private func bookedSeats(of number: UInt64) throws(StoreError) -> [SeatIndex]? {
-        find.bind(number)
+    /// The seats that the order owns according to the file. Nil if its event is archived there.
+    private static func storedSeats(
+        of number: UInt64, _ find: Statement
+    ) throws(StoreError) -> [SeatIndex]? {
+        number.bind(to: find)
         let found: [SeatIndex]?? = try find.firstRow { row throws(StoreError) in
-            guard row.optionalTime() == nil else { return nil }
-            let status: OrderStatus = try row.status()
-            return status == .confirmed ? try row.seats() : []
+            guard row.skipNull() else { return nil }
+            return try OrderStatus(from: row) == .confirmed ? try [SeatIndex](from: row) : []
         }
         return found ?? []
     }
 
-    private func take(_ seat: SeatIndex, for row: OrderRow, _ transaction: WriteTransaction)
-        throws(StoreError)
-    {
-        book.bind(row.eventNumber)
-        book.bind(seat.rawValue)
-        book.bind(row.number)
-        guard try book.run() == 0 else { return }
-        owner.bind(row.eventNumber)
-        owner.bind(seat.rawValue)
+    private static func take(
+        _ seat: SeatIndex, for row: OrderRow, _ transaction: WriteTransaction
+    ) throws(StoreError) {
+        let address = SeatAddress(eventNumber: row.eventNumber, seat: seat)
+        let booked = BookedSeat(address: address, orderNumber: row.number)
+        if try transaction.save(booked, in: bookedSeats) { return }
+        let owner = try transaction.statements.connection.prepare(
+            """
+            SELECT b.order_no, e.event_id
+            FROM booked_seats b JOIN events e ON e.event_no = b.event_no
+            WHERE b.event_no = ? AND b.seat_no = ?
+            """)
+        row.eventNumber.bind(to: owner)
+        seat.rawValue.bind(to: owner)
         let isOwned = try owner.step()
         invariant(isOwned, "\(seat) of event \(row.eventNumber) is taken, but has no order")
-        defer { owner.reset() }
-        let address = SeatAddress(eventNumber: row.eventNumber, seat: seat)
-        let order: UInt64 = try owner.number()
-        let event: EventID = try owner.id()
         throw transaction.disagreement(
-            .oversold(address, order: row.id, owner: order), event: event)
+            .oversold(address, order: row.id, owner: try owner.read()),
+            event: try EventID(from: owner))
     }
 
-    private func release(_ seat: SeatIndex, of row: OrderRow, _ transaction: WriteTransaction)
-        throws(StoreError)
-    {
-        unbook.bind(row.eventNumber)
-        unbook.bind(seat.rawValue)
-        unbook.bind(row.number)
-        guard try unbook.run() == 1 else {
-            let address = SeatAddress(eventNumber: row.eventNumber, seat: seat)
-            throw transaction.disagreement(.notBooked(address, order: row.id))
-        }
+    static func forget(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for number in changes.forgottenOrders { try transaction.purge(number, from: orders) }
     }
 
-    /// All orders by rising number.
-    static func load(_ range: KeyRange, _ connection: Connection) throws(StoreError) -> [OrderRow] {
-        let rows = try connection.rows(of: "orders", by: "order_no", in: range)
-        var orders: [OrderRow] = []
-        while try rows.step() {
-            orders.append(
-                OrderRow(
-                    number: try rows.number(), id: try rows.id(), holdNumber: try rows.number(),
-                    hold: try rows.id(), eventNumber: try rows.number(), user: rows.text(),
-                    seats: try rows.seats(), status: try rows.status(), amount: rows.int64(),
-                    createdAt: rows.time(), confirmedAt: rows.optionalTime(),
-                    cancelledAt: rows.optionalTime()))
-        }
-        return orders
+    static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
+        if piece.table == .orders { image.orders = try orders.load(piece) }
     }
 
-    /// Past events own none.
+    /// Archived and purged events have no booked seats.
     static func deleteBookedSeats(
         of events: Set<UInt32>, _ connection: Connection
     ) throws(StoreError) {
-        let delete = try connection.prepare("DELETE FROM booked_seats WHERE event_no = ?")
-        for event in events {
-            delete.bind(event)
-            try delete.run()
-        }
+        let delete = try connection.prepare(bookedSeats.sql.deletes[0].text)
+        for event in events { try delete.run(with: event) }
     }
 
-    /// All seats of `booked_seats` by event and seat.
+    /// All of `booked_seats`, sorted by event and seat.
     static func loadBooked(_ connection: Connection) throws(StoreError) -> [BookedSeat] {
-        let rows = try connection.prepare(
-            "SELECT event_no, seat_no, order_no FROM booked_seats ORDER BY event_no, seat_no")
         var booked: [BookedSeat] = []
         let count = try connection.value("SELECT count(*) FROM booked_seats")
         booked.reserveCapacity(count.flatMap { Int($0) } ?? 0)
-        while try rows.step() {
-            let address = SeatAddress(
-                eventNumber: try rows.number(), seat: SeatIndex(try rows.number()))
-            booked.append(BookedSeat(address: address, orderNumber: try rows.number()))
-        }
+        try bookedSeats.forEach(connection) { seat, _ in booked.append(seat) }
         return booked
     }
 }

@@ -1,9 +1,12 @@
 import Inventory
 import Primitives
 
-/// Payments: an order has any number of them.
-struct PaymentTable {
-    static let schema = """
+/// Payments. An order can have any number of them.
+enum PaymentTable: TableGroup {
+    static let schema = payments.schema
+
+    static let payments = Table(
+        """
         CREATE TABLE payments (
             payment_no      INTEGER PRIMARY KEY,
             payment_id      TEXT NOT NULL UNIQUE,
@@ -18,7 +21,26 @@ struct PaymentTable {
             settled_at_ms   INTEGER,
             reference       TEXT NOT NULL     -- the provider's own id, '' while unknown
         ) STRICT;
-        """
+        """,
+        onConflict: .update,
+        blank: PaymentRow(
+            number: 0, id: .blank, orderNumber: 0, key: "", token: "", provider: "",
+            status: .pending, amount: 0, createdAt: .zero, deadline: .zero, settledAt: nil,
+            reference: "")
+    ) { row, column throws(StoreError) in
+        try column("payment_no", &row.number, .key)
+        try column("payment_id", &row.id, .identity)
+        try column("order_no", &row.orderNumber)
+        try column("idempotency_key", &row.key)
+        try column("payment_token", &row.token, .updated)
+        try column("provider", &row.provider)
+        try column("status", &row.status, .updated)
+        try column("amount", &row.amount)
+        try column("created_at_ms", &row.createdAt)
+        try column("deadline_ms", &row.deadline, .updated)
+        try column("settled_at_ms", &row.settledAt, .updated)
+        try column("reference", &row.reference, .updated)
+    }
 
     static let views = """
         CREATE VIEW payment_status AS
@@ -31,57 +53,17 @@ struct PaymentTable {
                 JOIN events e ON e.event_no = o.event_no;
         """
 
-    private let upsert: Statement
-    private let delete: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        upsert = try connection.prepare(
-            """
-            INSERT INTO payments VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-            ON CONFLICT (payment_no) DO UPDATE SET
-                payment_token = excluded.payment_token, status = excluded.status,
-                deadline_ms = excluded.deadline_ms, settled_at_ms = excluded.settled_at_ms,
-                reference = excluded.reference
-            WHERE payment_id = excluded.payment_id
-            """)
-        delete = try connection.prepare("DELETE FROM payments WHERE payment_no = ?")
-    }
-
-    func forget(_ number: UInt64, _ transaction: WriteTransaction) throws(StoreError) {
-        try transaction.delete(number, from: "payments", delete)
-    }
-
-    func savePayment(_ row: PaymentRow, _ transaction: WriteTransaction) throws(StoreError) {
-        upsert.bind(row.number)
-        upsert.bind(row.id)
-        upsert.bind(row.orderNumber)
-        upsert.bind(text: row.key)
-        upsert.bind(text: row.token)
-        upsert.bind(text: row.provider)
-        upsert.bind(row.status)
-        upsert.bind(row.amount)
-        upsert.bind(row.createdAt)
-        upsert.bind(row.deadline)
-        upsert.bind(row.settledAt)
-        upsert.bind(text: row.reference)
-        guard try upsert.run() == 1 else {
-            throw transaction.disagreement(.otherRow(table: "payments", number: row.number))
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for row in changes.payments {
+            try transaction.upsert(row, number: row.number, in: payments)
         }
     }
 
-    /// All payments by rising number.
-    static func load(_ range: KeyRange, _ connection: Connection) throws(StoreError) -> [PaymentRow]
-    {
-        let rows = try connection.rows(of: "payments", by: "payment_no", in: range)
-        var payments: [PaymentRow] = []
-        while try rows.step() {
-            payments.append(
-                PaymentRow(
-                    number: try rows.number(), id: try rows.id(), orderNumber: try rows.number(),
-                    key: rows.text(), token: rows.text(), provider: rows.text(),
-                    status: try rows.status(), amount: rows.int64(), createdAt: rows.time(),
-                    deadline: rows.time(), settledAt: rows.optionalTime(), reference: rows.text()))
-        }
-        return payments
+    static func forget(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for number in changes.forgottenPayments { try transaction.purge(number, from: payments) }
+    }
+
+    static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
+        if piece.table == .payments { image.payments = try payments.load(piece) }
     }
 }

@@ -2,8 +2,11 @@ import Inventory
 import Primitives
 
 /// Refunds: money that goes back to buyers.
-struct RefundTable {
-    static let schema = """
+enum RefundTable: TableGroup {
+    static let schema = refunds.schema
+
+    static let refunds = Table(
+        """
         CREATE TABLE refunds (
             refund_no     INTEGER PRIMARY KEY,
             refund_id     TEXT NOT NULL UNIQUE,
@@ -15,7 +18,22 @@ struct RefundTable {
             settled_at_ms INTEGER,
             reference     TEXT NOT NULL     -- the provider's own id, '' while unknown
         ) STRICT;
-        """
+        """,
+        onConflict: .update,
+        blank: RefundRow(
+            number: 0, id: .blank, paymentNumber: 0, amount: 0, status: .due, reason: "",
+            createdAt: .zero, settledAt: nil, reference: "")
+    ) { row, column throws(StoreError) in
+        try column("refund_no", &row.number, .key)
+        try column("refund_id", &row.id, .identity)
+        try column("payment_no", &row.paymentNumber)
+        try column("amount", &row.amount)
+        try column("status", &row.status, .updated)
+        try column("reason", &row.reason)
+        try column("created_at_ms", &row.createdAt)
+        try column("settled_at_ms", &row.settledAt, .updated)
+        try column("reference", &row.reference, .updated)
+    }
 
     static let views = """
         CREATE VIEW refund_status AS
@@ -27,53 +45,15 @@ struct RefundTable {
                 JOIN orders o ON o.order_no = p.order_no;
         """
 
-    private let upsert: Statement
-    private let delete: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        upsert = try connection.prepare(
-            """
-            INSERT INTO refunds VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)
-            ON CONFLICT (refund_no) DO UPDATE SET
-                status = excluded.status, settled_at_ms = excluded.settled_at_ms,
-                reference = excluded.reference
-            WHERE refund_id = excluded.refund_id
-            """)
-        delete = try connection.prepare("DELETE FROM refunds WHERE refund_no = ?")
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for row in changes.refunds { try transaction.upsert(row, number: row.number, in: refunds) }
     }
 
-    func forget(_ number: UInt64, _ transaction: WriteTransaction) throws(StoreError) {
-        try transaction.delete(number, from: "refunds", delete)
+    static func forget(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for number in changes.forgottenRefunds { try transaction.purge(number, from: refunds) }
     }
 
-    func saveRefund(_ row: RefundRow, _ transaction: WriteTransaction) throws(StoreError) {
-        upsert.bind(row.number)
-        upsert.bind(row.id)
-        upsert.bind(row.paymentNumber)
-        upsert.bind(row.amount)
-        upsert.bind(row.status)
-        upsert.bind(text: row.reason)
-        upsert.bind(row.createdAt)
-        upsert.bind(row.settledAt)
-        upsert.bind(text: row.reference)
-        guard try upsert.run() == 1 else {
-            throw transaction.disagreement(.otherRow(table: "refunds", number: row.number))
-        }
-    }
-
-    /// All refunds by rising number.
-    static func load(_ range: KeyRange, _ connection: Connection) throws(StoreError) -> [RefundRow]
-    {
-        let rows = try connection.rows(of: "refunds", by: "refund_no", in: range)
-        var refunds: [RefundRow] = []
-        while try rows.step() {
-            refunds.append(
-                RefundRow(
-                    number: try rows.number(), id: try rows.id(),
-                    paymentNumber: try rows.number(), amount: rows.int64(),
-                    status: try rows.status(), reason: rows.text(), createdAt: rows.time(),
-                    settledAt: rows.optionalTime(), reference: rows.text()))
-        }
-        return refunds
+    static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
+        if piece.table == .refunds { image.refunds = try refunds.load(piece) }
     }
 }

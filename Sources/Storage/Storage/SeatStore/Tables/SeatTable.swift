@@ -1,10 +1,13 @@
 import Inventory
 import Primitives
 
-/// Seats that were ever held or blocked, and their neighbours, changed by compare-and-set only. Any
-/// other seat of an event is available at version 0, and takes no room.
-struct SeatTable {
-    static let schema = """
+/// Seats that were ever held or blocked, and their neighbours. They change only by compare-and-set.
+/// Any other seat of an event is available at version 0, and takes no space.
+enum SeatTable: TableGroup {
+    static let schema = blocks.schema
+
+    private static let blocks = Table(
+        """
         CREATE TABLE seat_blocks (
             -- Seats, \(SeatBlock.seatCount) neighbours a row, once one of them was held or blocked.
             -- The view `seats` has them one by one.
@@ -12,7 +15,14 @@ struct SeatTable {
             images         BLOB NOT NULL
                 CHECK (length(images) = \(SeatBlock.seatCount * SeatBlock.imageSize))
         ) STRICT;
-        """
+        """,
+        selectsByName: true, blank: (key: 0 as UInt64, block: SeatBlock.untouched)
+    ) { row, column throws(StoreError) in
+        try column("first_seat_key", &row.key, .key)
+        let first = SeatAddress(key: row.key)
+        try column.require(first.placeInBlock == 0, "\(first)")
+        try column("images", &row.block)
+    }
 
     static let views = """
         CREATE VIEW seats AS
@@ -77,63 +87,44 @@ struct SeatTable {
         "first_seat_key BETWEEN \(event) << 32 AND (\(event) << 32) + 4294967295"
     }
 
-    private let find: Statement
-    private let put: Statement
-    private let findEvent: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        find = try connection.prepare("SELECT images FROM seat_blocks WHERE first_seat_key = ?")
-        put = try connection.prepare("REPLACE INTO seat_blocks VALUES (?, ?)")
-        findEvent = try connection.prepare("SELECT event_id FROM events WHERE event_no = ?")
-    }
-
-    /// Compares each seat's row with the image before its step, and writes the one after. Throws
-    /// what it found if they differ.
-    func saveSeats(_ steps: [SeatStep], _ transaction: WriteTransaction) throws(StoreError) {
+    /// Compares each stored seat with the image before its step, and writes the image after it.
+    /// Throws a disagreement if they differ.
+    static func saveSeats(_ steps: [SeatStep], _ transaction: WriteTransaction) throws(StoreError) {
+        guard !steps.isEmpty else { return }
+        let find = try transaction.statements.prepared(
+            "SELECT images FROM seat_blocks WHERE first_seat_key = ?")
         try steps.forEachRun(of: \.address.blockKey) { key, steps throws(StoreError) in
-            var block = try block(key) ?? .untouched
+            var block = try find.firstValue(for: key) ?? SeatBlock.untouched
             for step in steps {
                 guard let found = block.image(at: step.address.placeInBlock) else {
                     throw transaction.disagreement(
                         .otherRow(table: "seat_blocks", number: key),
-                        event: try eventID(step.address.eventNumber))
+                        event: try eventID(of: step.address, transaction))
                 }
                 guard found == step.before else {
                     throw transaction.disagreement(
                         .seat(step.address, expected: step.before, found: found),
-                        event: try eventID(step.address.eventNumber))
+                        event: try eventID(of: step.address, transaction))
                 }
                 block.put(step.after, at: step.address.placeInBlock)
             }
-            put.bind(key)
-            put.bind(blob: block.bytes)
-            try put.run()
+            try transaction.save((key, block), in: blocks)
             transaction.betweenRows()
         }
     }
 
-    /// Nil when none of its seats was ever held or blocked.
-    private func block(_ key: UInt64) throws(StoreError) -> SeatBlock? {
-        find.bind(key)
-        return try find.firstRow(Self.block)
+    /// The id of a seat's event, for an error. Nil if the event has no row.
+    private static func eventID(
+        of seat: SeatAddress, _ transaction: WriteTransaction
+    ) throws(StoreError) -> EventID? {
+        try transaction.statements.prepared("SELECT event_id FROM events WHERE event_no = ?")
+            .firstValue(for: seat.eventNumber)
     }
 
-    private static func block(_ row: Statement) throws(StoreError) -> SeatBlock {
-        let bytes = row.blob()
-        guard let block = SeatBlock(bytes) else { throw row.damaged("\(bytes.count) bytes") }
-        return block
-    }
-
-    /// An event's id, for an error; nil when no row has the number.
-    private func eventID(_ number: UInt32) throws(StoreError) -> EventID? {
-        findEvent.bind(number)
-        return try findEvent.firstRow { row throws(StoreError) in try row.id() }
-    }
-
-    /// Every event's seats, with those that have no row. An archived event has no seats.
-    static func load(
-        of events: [EventRow], in range: KeyRange, _ connection: Connection
-    ) throws(StoreError) -> [(eventNumber: UInt32, images: [SeatImage])] {
+    /// Loads all seats of the events, including those without a row. An archived event has none.
+    static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
+        guard piece.table == .seats else { return }
+        let (events, range) = (image.events, piece.range)
         let start = events.partitionIndex { $0.number >= range.first }
         var seats = events[start...].prefix { $0.number <= range.last }.map { event in
             let count = event.archivedAt == nil ? Int(event.seatCount) : 0
@@ -144,29 +135,34 @@ struct SeatTable {
         let keys = KeyRange(
             first: range.first == .min ? .min : range.first << 32,
             last: range.last == .max ? .max : range.last << 32 | 0xFFFF_FFFF)
-        let rows = try connection.rows(
-            "first_seat_key, images", of: "seat_blocks", by: "first_seat_key", in: keys)
         var event = 0
-        while try rows.step() {
-            let first = SeatAddress(key: try rows.number())
-            guard first.placeInBlock == 0 else { throw rows.damaged("\(first)") }
-            let block = try block(rows)
+        try blocks.forEach(piece.connection, in: keys) { row, found throws(StoreError) in
+            let first = SeatAddress(key: row.key)
             while event < seats.count, seats[event].eventNumber < first.eventNumber { event += 1 }
             let isKnown = event < seats.count && seats[event].eventNumber == first.eventNumber
             for place in 0..<SeatBlock.seatCount {
                 let seat = Int(first.seat.rawValue) + place
-                guard let image = block.image(at: place) else {
-                    throw rows.damaged("seat \(seat) of event number \(first.eventNumber)")
+                guard let image = row.block.image(at: place) else {
+                    throw found.damaged("seat \(seat) of event number \(first.eventNumber)")
                 }
                 guard image != .initial else { continue }
                 guard isKnown, seat < seats[event].images.count else {
-                    throw connection.damaged(
+                    throw piece.connection.damaged(
                         "seat \(seat) of event number \(first.eventNumber) belongs to no event")
                 }
                 seats[event].images[seat] = image
             }
         }
-        return seats
+        image.seats = seats
+    }
+}
+
+extension SeatBlock: ColumnValue {
+    func bind(to statement: Statement) { statement.bind(blob: bytes) }
+    init(from row: Statement) throws(StoreError) {
+        let bytes = row.blob()
+        guard let block = SeatBlock(bytes) else { throw row.damaged("\(bytes.count) bytes") }
+        self = block
     }
 }
 

@@ -58,7 +58,7 @@ extension HoldStatus: StatusWord {
     }
 }
 
-extension OrderStatus: StatusWord {
+extension OrderStatus: StatusWord, ColumnValue {
     package var word: StaticString {
         switch self {
         case .pending: "pending"
@@ -69,7 +69,7 @@ extension OrderStatus: StatusWord {
     }
 }
 
-extension PaymentStatus: StatusWord {
+extension PaymentStatus: StatusWord, ColumnValue {
     package var word: StaticString {
         switch self {
         case .pending: "pending"
@@ -81,7 +81,7 @@ extension PaymentStatus: StatusWord {
     }
 }
 
-extension RefundStatus: StatusWord {
+extension RefundStatus: StatusWord, ColumnValue {
     package var word: StaticString {
         switch self {
         case .due: "due"
@@ -90,7 +90,7 @@ extension RefundStatus: StatusWord {
     }
 }
 
-extension DeadlineRule: StatusWord {
+extension DeadlineRule: StatusWord, ColumnValue {
     package var word: StaticString {
         switch self {
         case .cancel: "cancel"
@@ -102,7 +102,7 @@ extension DeadlineRule: StatusWord {
     }
 }
 
-extension FeedKind: StatusWord {
+extension FeedKind: StatusWord, ColumnValue {
     package var word: StaticString {
         switch self {
         case .orderConfirmed: "order.confirmed"
@@ -126,7 +126,7 @@ extension FeedKind: StatusWord {
     }
 }
 
-extension EventStatus: StatusWord {
+extension EventStatus: StatusWord, ColumnValue {
     package var word: StaticString {
         switch self {
         case .onSale: "on_sale"

@@ -1,24 +1,17 @@
 import Inventory
 import Primitives
 
-/// The rows of a table whose keys are in a range.
+/// A range of keys. By default, it has all keys.
 struct KeyRange {
     var first = Int64.min
     var last = Int64.max
 }
 
-extension Connection {
-    /// - Parameter order: what the rows are sorted by after the key.
-    func rows(
-        _ columns: String = "*", of table: String, by key: String, _ order: String = "",
-        in range: KeyRange
-    ) throws(StoreError) -> Statement {
-        let rows = try prepare(
-            "SELECT \(columns) FROM \(table) WHERE \(key) BETWEEN ? AND ? ORDER BY \(key)\(order)")
-        rows.bind(range.first)
-        rows.bind(range.last)
-        return rows
-    }
+/// A part of a growing table that is loaded at once.
+struct Piece {
+    let table: GrowingTable
+    let range: KeyRange
+    let connection: Connection
 }
 
 extension GrowingTable {
@@ -46,8 +39,8 @@ extension GrowingTable {
     var firstFormat: Int {
         switch self {
         case .seats, .holds, .orders, .payments, .refunds: FileFormat.released
-        case .holdPrices, .feed: FileFormat.released + 1
-        case .holdTerms: FileFormat.released + 4
+        case .holdPrices, .feed: CheckoutTables.format
+        case .holdTerms: TermsTables.format
         }
     }
 

@@ -1,18 +1,31 @@
-import HTTPProtocol
 import Inventory
 import Primitives
 
-/// What format 12 adds besides allotments: seats that were exchanged, orders that were handed over.
-/// A venue with aisles, accessible seats or places to stand needs it, too.
-struct TermsTables {
-    static let schema = """
+/// Exchanged seats, and orders that were handed over. A venue with aisles, accessible seats or
+/// standing places needs this format, too.
+enum TermsTables: TableGroup {
+    static let format = 12
+    static let schema = holdTerms.schema + orderTerms.schema
+
+    private static let holdTerms = Table(
+        """
         CREATE TABLE hold_terms (
             hold_no         INTEGER PRIMARY KEY,
             allotment_no    INTEGER NOT NULL, -- that it named; 0 for none
             exchanged_order INTEGER NOT NULL, -- order_no of the seats that go back; 0 for none
             exchanged_seats TEXT NOT NULL     -- JSON list of seat_no
         ) STRICT;
+        """,
+        blank: HoldTermsRow(holdNumber: 0, allotment: 0, exchangedOrder: 0, exchangedSeats: [])
+    ) { row, column throws(StoreError) in
+        try column("hold_no", &row.holdNumber, .key)
+        try column("allotment_no", &row.allotment)
+        try column("exchanged_order", &row.exchangedOrder)
+        try column("exchanged_seats", &row.exchangedSeats)
+    }
 
+    private static let orderTerms = Table(
+        """
         CREATE TABLE order_terms (
             order_no           INTEGER PRIMARY KEY REFERENCES orders,
             holder             TEXT,             -- whose it is, if no longer its buyer's
@@ -21,109 +34,48 @@ struct TermsTables {
             refunded_elsewhere INTEGER NOT NULL, -- given back for it by other orders' payments
             lent               INTEGER NOT NULL  -- what its own payments have for other orders
         ) STRICT;
-        """
+        """,
+        blank: OrderTable.orders.blank
+    ) { row, column throws(StoreError) in
+        var terms = row.terms ?? OrderTerms()
+        var payments = terms.credits.map { Int64($0.paymentNumber) }
+        var amounts = terms.credits.map(\.amount)
+        try column("order_no", &row.number, .key)
+        try column("holder", &terms.holder)
+        try column("credit_payments", &payments)
+        try column("credit_amounts", &amounts)
+        let areSound = payments.count == amounts.count && payments.allSatisfy { $0 > 0 }
+        try column.require(areSound, "credits of order \(row.number)")
+        try column("refunded_elsewhere", &terms.refundedElsewhere)
+        try column("lent", &terms.lent)
+        terms.credits = zip(payments, amounts).map {
+            OrderCredit(paymentNumber: UInt64($0), amount: $1)
+        }
+        row.terms = terms
+    }
 
-    static func areNeeded(for changes: RowChanges) -> Bool {
+    static func isNeeded(for changes: RowChanges) -> Bool {
         changes.terms.count > 0 || changes.orders.contains { $0.terms != nil }
             || changes.venueParts.contains { $0.part == 0 && LayoutCodec.hasMarks($0.bytes) }
     }
 
-    private let setHold: Statement
-    private let setOrder: Statement
-    private let forgetHold: Statement
-    private let forgetOrder: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        setHold = try connection.prepare("INSERT OR REPLACE INTO hold_terms VALUES (?, ?, ?, ?)")
-        setOrder = try connection.prepare(
-            "INSERT OR REPLACE INTO order_terms VALUES (?, ?, ?, ?, ?, ?)")
-        forgetHold = try connection.prepare("DELETE FROM hold_terms WHERE hold_no = ?")
-        forgetOrder = try connection.prepare("DELETE FROM order_terms WHERE order_no = ?")
-    }
-
-    /// Writes what belongs to rows that are written already.
-    func saveTerms(_ changes: RowChanges) throws(StoreError) {
-        for row in changes.terms.holds {
-            setHold.bind(row.holdNumber)
-            setHold.bind(UInt32(row.allotment))
-            setHold.bind(row.exchangedOrder)
-            setHold.bind(row.exchangedSeats)
-            try setHold.run()
-        }
-        for row in changes.orders {
-            guard let terms = row.terms else { continue }
-            setOrder.bind(row.number)
-            setOrder.bind(optionalText: terms.holder)
-            setOrder.bind(terms.credits.map { Int64($0.paymentNumber) })
-            setOrder.bind(terms.credits.map(\.amount))
-            setOrder.bind(terms.refundedElsewhere)
-            setOrder.bind(terms.lent)
-            try setOrder.run()
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for row in changes.terms.holds { try transaction.save(row, in: holdTerms) }
+        for row in changes.orders where row.terms != nil {
+            try transaction.save(row, in: orderTerms)
         }
     }
 
-    /// Forgets what belongs to rows that are about to be deleted.
-    func forget(_ changes: RowChanges) throws(StoreError) {
-        for (numbers, statement) in [
-            (changes.terms.forgottenHolds, forgetHold), (changes.forgottenOrders, forgetOrder),
-        ] {
-            for number in numbers {
-                statement.bind(number)
-                try statement.run()
-            }
+    static func forget(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for key in changes.terms.forgottenHolds { try transaction.delete(from: holdTerms, key) }
+        for key in changes.forgottenOrders { try transaction.delete(from: orderTerms, key) }
+    }
+
+    static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
+        switch piece.table {
+        case .orders: try orderTerms.load(piece, into: &image.orders, by: \.number, called: "order")
+        case .holdTerms: image.terms.holds = try holdTerms.load(piece)
+        case .seats, .holds, .payments, .refunds, .holdPrices, .feed: break
         }
-    }
-
-    // MARK: loading
-
-    static func loadHolds(
-        _ range: KeyRange, _ connection: Connection
-    ) throws(StoreError) -> [HoldTermsRow] {
-        let rows = try connection.rows(of: "hold_terms", by: "hold_no", in: range)
-        var holds: [HoldTermsRow] = []
-        while try rows.step() {
-            holds.append(
-                HoldTermsRow(
-                    holdNumber: try rows.number(), allotment: try rows.number(),
-                    exchangedOrder: try rows.number(), exchangedSeats: try rows.seats()))
-        }
-        return holds
-    }
-
-    static func loadOrders(
-        _ range: KeyRange, into orders: inout [OrderRow], _ connection: Connection
-    ) throws(StoreError) {
-        let rows = try connection.rows(of: "order_terms", by: "order_no", in: range)
-        while try rows.step() {
-            let number: UInt64 = try rows.number()
-            let place = orders.partitionIndex { $0.number >= number }
-            guard place < orders.count, orders[place].number == number else {
-                throw rows.damaged("no order \(number)")
-            }
-            var terms = OrderTerms()
-            terms.holder = rows.optionalText()
-            let (payments, amounts) = (try rows.amounts(), try rows.amounts())
-            guard payments.count == amounts.count, payments.allSatisfy({ $0 > 0 }) else {
-                throw rows.damaged("credits of order \(number)")
-            }
-            terms.credits = zip(payments, amounts).map {
-                OrderCredit(paymentNumber: UInt64($0), amount: $1)
-            }
-            terms.refundedElsewhere = rows.int64()
-            terms.lent = rows.int64()
-            orders[place].terms = terms
-        }
-    }
-}
-
-extension Statement {
-    func bind(optionalText text: String?) {
-        if let text { bind(text: text) } else { bindNull() }
-    }
-
-    func optionalText() -> String? {
-        guard isNull() else { return text() }
-        skip()
-        return nil
     }
 }

@@ -3,8 +3,11 @@ import Primitives
 
 /// Published venues, and the parts of layouts, in the system shard. Released files call a published
 /// venue sealed.
-struct VenueTable {
-    static let schema = """
+enum VenueTable: TableGroup {
+    static let schema = venues.schema + parts.schema
+
+    private static let venues = Table(
+        """
         CREATE TABLE venues (
             -- A venue is here once it is sealed.
             venue_id      TEXT PRIMARY KEY NOT NULL,
@@ -16,7 +19,21 @@ struct VenueTable {
             created_at_ms INTEGER NOT NULL,
             sealed_index  INTEGER NOT NULL  -- the log entry that sealed it
         ) STRICT;
+        """,
+        blank: VenueRow(content: .blank, createdAt: .zero)
+    ) { row, column throws(StoreError) in
+        try column("venue_id", &row.content.venue, .key)
+        try column("owner", &row.content.owner)
+        try column("name", &row.content.name)
+        try column("part_count", &row.content.partCount)
+        try column("layout_hash", &row.content.layoutHash)
+        try column("body_hash", &row.content.bodyHash)
+        try column("created_at_ms", &row.createdAt)
+        try column("sealed_index", &row.publishedIndex.rawValue)
+    }
 
+    private static let parts = Table(
+        """
         CREATE TABLE venue_parts (
             venue_id       TEXT NOT NULL,    -- sealed or not yet
             part           INTEGER NOT NULL, -- from 0
@@ -25,74 +42,25 @@ struct VenueTable {
             received_at_ms INTEGER NOT NULL, -- of the import's first part
             UNIQUE (venue_id, part)
         ) STRICT;
-        """
-
-    private let upsertVenue: Statement
-    private let upsertPart: Statement
-    private let deleteParts: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        upsertVenue = try connection.prepare(
-            "INSERT OR REPLACE INTO venues VALUES (?, ?, ?, ?, ?, ?, ?, ?)")
-        upsertPart = try connection.prepare(
-            "INSERT OR REPLACE INTO venue_parts VALUES (?, ?, ?, ?, ?)")
-        deleteParts = try connection.prepare("DELETE FROM venue_parts WHERE venue_id = ?")
+        """,
+        blank: ImportVenuePart.blank
+    ) { row, column throws(StoreError) in
+        try column("venue_id", &row.venue, .key)
+        try column("part", &row.part, .key)
+        try column("part_count", &row.count)
+        try column("bytes", &row.bytes)
+        try column("received_at_ms", &row.receivedAt)
     }
 
-    func saveVenue(_ row: VenueRow) throws(StoreError) {
-        upsertVenue.bind(row.content.venue)
-        upsertVenue.bind(text: row.content.owner)
-        upsertVenue.bind(text: row.content.name)
-        upsertVenue.bind(row.content.partCount)
-        upsertVenue.bind(row.content.layoutHash)
-        upsertVenue.bind(row.content.bodyHash)
-        upsertVenue.bind(row.createdAt)
-        upsertVenue.bind(row.publishedIndex.rawValue)
-        try upsertVenue.run()
+    /// Deletions come first, because a delta may abandon an import and begin it again.
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for venue in changes.forgottenVenueParts { try transaction.delete(from: parts, venue) }
+        for row in changes.venueParts { try transaction.save(row, in: parts) }
+        for row in changes.venues { try transaction.save(row, in: venues) }
     }
 
-    func saveVenuePart(_ part: ImportVenuePart) throws(StoreError) {
-        upsertPart.bind(part.venue)
-        upsertPart.bind(part.part)
-        upsertPart.bind(part.count)
-        upsertPart.bind(blob: part.bytes)
-        upsertPart.bind(part.receivedAt)
-        try upsertPart.run()
-    }
-
-    /// Deletes the parts of an abandoned import.
-    func forgetParts(of venue: VenueID) throws(StoreError) {
-        deleteParts.bind(venue)
-        try deleteParts.run()
-    }
-
-    /// All published venues by id.
-    static func load(_ connection: Connection) throws(StoreError) -> [VenueRow] {
-        let rows = try connection.prepare("SELECT * FROM venues ORDER BY venue_id")
-        var venues: [VenueRow] = []
-        while try rows.step() {
-            let content = PublishVenue(
-                venue: try rows.id(), owner: rows.text(), name: rows.text(),
-                partCount: try rows.number(), layoutHash: try rows.hash(),
-                bodyHash: try rows.hash())
-            venues.append(
-                VenueRow(
-                    content: content, createdAt: rows.time(),
-                    publishedIndex: LogIndex(try rows.number())))
-        }
-        return venues
-    }
-
-    /// All parts by venue and position.
-    static func loadParts(_ connection: Connection) throws(StoreError) -> [ImportVenuePart] {
-        let rows = try connection.prepare("SELECT * FROM venue_parts ORDER BY venue_id, part")
-        var parts: [ImportVenuePart] = []
-        while try rows.step() {
-            parts.append(
-                ImportVenuePart(
-                    venue: try rows.id(), part: try rows.number(), count: try rows.number(),
-                    bytes: rows.blob(), receivedAt: rows.time()))
-        }
-        return parts
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        image.venues = try venues.load(connection)
+        image.venueParts = try parts.load(connection)
     }
 }

@@ -1,16 +1,26 @@
 import Inventory
 import Primitives
 
-/// Webhooks that match no payment, in the system shard. Of duplicates one is kept.
-struct WebhookTable {
-    static let schema = """
+/// Webhooks that match no payment, in the system shard. Duplicates are stored once.
+enum WebhookTable: TableGroup {
+    static let schema = webhooks.schema
+
+    private static let webhooks = Table(
+        """
         CREATE TABLE webhooks (
             provider       TEXT NOT NULL,
             body_hash      BLOB NOT NULL UNIQUE CHECK (length(body_hash) = 16),
             body           BLOB NOT NULL, -- as it came
             received_at_ms INTEGER NOT NULL
         ) STRICT;
-        """
+        """,
+        order: "rowid", blank: WebhookRow(content: .blank, receivedAt: .zero)
+    ) { row, column throws(StoreError) in
+        try column("provider", &row.content.provider)
+        try column("body_hash", &row.content.bodyHash, .key)
+        try column("body", &row.content.body)
+        try column("received_at_ms", &row.receivedAt)
+    }
 
     static let views = """
         CREATE VIEW webhook_status AS
@@ -20,36 +30,13 @@ struct WebhookTable {
             FROM webhooks;
         """
 
-    private let upsert: Statement
-    private let delete: Statement
-
-    init(_ connection: Connection) throws(StoreError) {
-        upsert = try connection.prepare("INSERT OR REPLACE INTO webhooks VALUES (?, ?, ?, ?)")
-        delete = try connection.prepare("DELETE FROM webhooks WHERE body_hash = ?")
+    /// Deletions come first, because a delta may delete a webhook and add it again.
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        for hash in changes.forgottenWebhooks { try transaction.delete(from: webhooks, hash) }
+        for row in changes.webhooks { try transaction.save(row, in: webhooks) }
     }
 
-    func saveWebhook(_ row: WebhookRow) throws(StoreError) {
-        upsert.bind(text: row.content.provider)
-        upsert.bind(row.content.bodyHash)
-        upsert.bind(blob: row.content.body)
-        upsert.bind(row.receivedAt)
-        try upsert.run()
-    }
-
-    func forget(_ bodyHash: UInt128) throws(StoreError) {
-        delete.bind(bodyHash)
-        try delete.run()
-    }
-
-    /// All webhooks, in the order in which they were written last.
-    static func load(_ connection: Connection) throws(StoreError) -> [WebhookRow] {
-        let rows = try connection.prepare("SELECT * FROM webhooks ORDER BY rowid")
-        var webhooks: [WebhookRow] = []
-        while try rows.step() {
-            let content = KeepWebhook(
-                provider: rows.text(), bodyHash: try rows.hash(), body: rows.blob())
-            webhooks.append(WebhookRow(content: content, receivedAt: rows.time()))
-        }
-        return webhooks
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        image.webhooks = try webhooks.load(connection)
     }
 }

@@ -1,0 +1,71 @@
+import Primitives
+
+/// A table: its `CREATE` statement, and the field of `Row` that each column holds. The statements
+/// that insert, select and delete its rows follow from that list, and so do binding and loading.
+final class Table<Row: Sendable>: Sendable {
+    /// Passes each field to `Columns`, in the order in which the `SELECT` returns them. When a
+    /// row is loaded, this replaces the fields' values.
+    typealias ColumnList = @Sendable (inout Row, Columns) throws(StoreError) -> Void
+
+    /// Files store this text, so it never changes once it is released (see `FileFormat`).
+    let schema: String
+    let sql: TableSQL
+    /// The value of a row before its columns are read.
+    let blank: Row
+    let columns: ColumnList
+
+    /// - Parameters:
+    ///   - order: how loaded rows are sorted. Nil sorts them by their key.
+    ///   - selectsByName: whether the `SELECT` names its columns. Reports of damage quote it.
+    init(
+        _ schema: String, onConflict conflict: TableSQL.Conflict = .replace, order: String? = nil,
+        selectsByName: Bool = false, blank: Row, columns: @escaping ColumnList
+    ) {
+        var row = blank
+        let names = Columns.Names()
+        try? columns(&row, .naming(names))
+        (self.schema, self.blank, self.columns) = (schema, blank, columns)
+        sql = TableSQL(schema, names.all, conflict, order: order, selectsByName: selectsByName)
+    }
+}
+
+/// Does the same thing with each column in a table's list. This is a concrete type and not a
+/// protocol, so that a list is compiled once for all three uses.
+enum Columns {
+    case naming(Names)
+    case binding(Statement)
+    /// Only reading throws.
+    case reading(Statement)
+
+    final class Names {
+        var all: [(name: String, role: Role)] = []
+    }
+
+    enum Role {
+        case plain
+        /// A part of the key. A table without a key has at most one row.
+        case key
+        /// A part of the key that only keeps the rows in order, and isn't loaded.
+        case position
+        /// Must be equal in the stored row for `Conflict.update` to change that row.
+        case identity
+        /// Is overwritten by `Conflict.update`.
+        case updated
+    }
+
+    @inline(never)
+    func callAsFunction<Value: ColumnValue>(
+        _ name: StaticString, _ value: inout Value, _ role: Role = .plain
+    ) throws(StoreError) {
+        switch self {
+        case .naming(let names): names.all.append(("\(name)", role))
+        case .binding(let statement): value.bind(to: statement)
+        case .reading(let statement): if role != .position { value = try statement.read() }
+        }
+    }
+
+    /// Rejects the value that was just read unless it is sound. Values that are written always are.
+    func require(_ isSound: Bool, _ reason: @autoclosure () -> String) throws(StoreError) {
+        if case .reading(let statement) = self, !isSound { throw statement.damaged(reason()) }
+    }
+}
