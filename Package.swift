@@ -101,7 +101,7 @@ let tests: [Target] = [
     test("HoldfastPayments", "holdfast-payments TestSupport"),
     test("HoldfastClient", "HoldfastClient"),
     test("SaleChecks", "RandomSales SystemIO"),
-    test("Simulation", "Simulation holdfast-sim"),
+    test("Simulation", "Simulation"),
     test("ProviderStandIns", "StripeDescription", without: ["stripe.json", "additions.json"]),
     test("HoldfastStandIn", "holdfast-stand-in TestSupport"),
     test("HoldfastBench", "holdfast-bench HTTPConnections"),
@@ -112,7 +112,7 @@ let tests: [Target] = [
     test("Crash", "Inspection Simulation"),
     test("Fuzzing", "Fuzzing"),
     test("CallCosts", "Fuzzing"),
-    test("Integration", "holdfast holdfast-payments holdfast-stand-in", without: ["Releases"]),
+    test("Integration", "NodeDirectory", without: ["Releases"]),
     test("Tidy"),
 ]
 

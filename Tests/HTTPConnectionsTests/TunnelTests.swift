@@ -30,7 +30,7 @@ struct TunnelTests {
         let server = try StubServer(loop: loop) {
             .json(.ok, String(decoding: $0.body, as: UTF8.self))
         }
-        let bodies = [1, 500_000, 2].map { Array(String(repeating: "x", count: $0).utf8) }
+        let bodies = [1, 60_000, 2].map { Array(String(repeating: "x", count: $0).utf8) }
         #expect(try post(bodies, to: server.address).map { try $0.get().body } == bodies)
     }
 

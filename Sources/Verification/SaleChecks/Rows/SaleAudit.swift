@@ -42,7 +42,7 @@ package struct SaleAudit {
             case .shard(_, .expireDue(let step)): words.window = step.replayWindow
             case .shard(_, .hold(let hold)):
                 words.asked.insert(hold.hold)
-                words.wishes[hold.hold] = hold.wishes
+                words.options[hold.hold] = hold.options
                 if hold.isBySeller { words.atTills.insert(hold.hold) }
                 if hold.isBySeller, hold.ticketBits == nil { words.bySellers.insert(hold.hold) }
             case .shard(_, .amendHold(let amendment)) where amendment.isBySeller:
