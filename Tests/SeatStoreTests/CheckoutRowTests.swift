@@ -3,8 +3,8 @@ import Primitives
 import Storage
 import Testing
 
-/// Rows of format 9: what sellers take themselves, parts of orders, the feed.
-@Suite struct RowsOfSellersSales {
+/// Rows of format 9: sellers' own payments, partly cancelled orders, and the feed.
+@Suite struct CheckoutRowTests {
     private static let prices = HoldPricesRow(
         holdNumber: 1, seats: [SeatIndex(0), SeatIndex(1)], amounts: [0, 1_000_000_000_000])
 
@@ -43,7 +43,7 @@ import Testing
         ])
     }
 
-    @Test func areReadAsTheyWereWritten() throws {
+    @Test func sellerSalesAndFeedRoundTrip() throws {
         let directory = try TemporaryDirectory()
         try write(try openShard(directory))
         let image = try openShard(directory, mode: .existing).load()
@@ -56,7 +56,7 @@ import Testing
         #expect(image.feed.first == Self.change(1, 0, .orderConfirmed))
     }
 
-    @Test func areForgottenByWholeEntries() throws {
+    @Test func feedIsForgottenByWholeEntries() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try write(store)

@@ -4,8 +4,8 @@ import Primitives
 import Storage
 import Testing
 
-@Suite struct ACheckpoint {
-    @Test func makesDurableWhatWasCommittedBefore() throws {
+@Suite struct CheckpointTests {
+    @Test func checkpointMakesCommittedWritesDurable() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([delta(1) { $0.events = [event(1, seats: 100)] }])
@@ -21,7 +21,7 @@ import Testing
         #expect(store.durableIndex == LogIndex(2))
     }
 
-    @Test func ofNothingNewIsComplete() throws {
+    @Test func checkpointWithoutNewWritesIsComplete() throws {
         let directory = try TemporaryDirectory()
         do { try openShard(directory).write([delta(4)]) }
         let store = try openShard(directory, mode: .existing)
@@ -30,16 +30,16 @@ import Testing
         #expect(try store.checkpoint().outcome == .complete)
     }
 
-    @Test func isHeldUpByAReaderWhileWritesGoOn() throws {
+    @Test func readerDelaysCheckpointButNotWrites() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([delta(1) { $0.events = [event(1, seats: 1_000)] }])
         #expect(try store.checkpoint().outcome == .complete)
         try store.write([delta(2)])
 
-        let person = try Person(directory.file("shard.sqlite"))
-        person.run("BEGIN")
-        #expect(try person.rows("SELECT applied_index FROM meta") == ["2"])
+        let shell = try SQLShell(directory.file("shard.sqlite"))
+        shell.run("BEGIN")
+        #expect(try shell.rows("SELECT applied_index FROM meta") == ["2"])
         try store.write([delta(3) { $0.events = [event(2, seats: 1_000)] }])
         let held = try store.checkpoint()
         #expect(held.outcome == .heldByReader)
@@ -47,20 +47,20 @@ import Testing
         #expect(held.walFrames.map { $0 > (held.framesLeft ?? 0) } == true)
         #expect(store.durableIndex == LogIndex(1))
         try store.write([delta(4)])
-        // The reader still sees its own moment.
-        #expect(try person.rows("SELECT applied_index FROM meta") == ["2"])
+        // The reader still sees its own snapshot.
+        #expect(try shell.rows("SELECT applied_index FROM meta") == ["2"])
 
-        person.run("COMMIT")
-        #expect(try person.rows("SELECT applied_index FROM meta") == ["4"])
+        shell.run("COMMIT")
+        #expect(try shell.rows("SELECT applied_index FROM meta") == ["4"])
         #expect(try store.checkpoint().outcome == .complete)
         #expect(store.durableIndex == LogIndex(4))
     }
 
-    @Test func doesNothingDuringAnotherProcesssCheckpoint() throws {
+    @Test func checkpointYieldsToAnotherProcess() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([delta(1) { $0.events = [event(1, seats: 1_000)] }])
-        let reader = try Person(directory.file("shard.sqlite"))
+        let reader = try SQLShell(directory.file("shard.sqlite"))
         reader.run("BEGIN")
         #expect(try reader.rows("SELECT count(*) FROM events") == ["1"])
         try store.write([delta(2)])
@@ -70,9 +70,9 @@ import Testing
         let isDone = DispatchSemaphore(value: 0)
         Thread.detachNewThread {
             defer { isDone.signal() }
-            guard let other = try? Person(path) else { return }
+            guard let other = try? SQLShell(path) else { return }
             other.run("PRAGMA busy_timeout = 60000")
-            // "1": it met a checkpoint of the store, and did nothing.
+            // "1" means that it ran into the store's checkpoint and did nothing.
             while (try? other.rows("PRAGMA wal_checkpoint(FULL)").first?.first) == "1" {}
         }
         var report = try store.checkpoint()
@@ -88,7 +88,7 @@ import Testing
         #expect(store.durableIndex == LogIndex(2))
     }
 
-    @Test func leavesAWALThatTheNextWriteReuses() throws {
+    @Test func walIsReusedAfterCheckpoint() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([
@@ -106,7 +106,7 @@ import Testing
         #expect(try directory.size("shard.sqlite-wal") == before)
     }
 
-    @Test func isNeverDoneByAWriteItself() throws {
+    @Test func writesNeverCheckpointAutomatically() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         for index in UInt64(1)...12 {

@@ -5,8 +5,9 @@ import Storage
 import Testing
 
 /// A file takes a later format when it needs it, or stays as it was.
-@Suite struct AFileOfAnEarlierFormat {
-    /// Formats after this program's, made up for these tests: needed for what was forgotten.
+@Suite struct ConversionTests {
+    /// Formats after this program's, made up for these tests. A delta that forgets a hold needs
+    /// them.
     private static let steps = [
         "CREATE TABLE notes (event TEXT NOT NULL)",
         "ALTER TABLE notes ADD COLUMN note TEXT NOT NULL DEFAULT 'none'",
@@ -45,11 +46,11 @@ import Testing
     }
 
     private static func format(_ directory: TemporaryDirectory) throws -> [String] {
-        try Person(directory.file("shard.sqlite")).rows("PRAGMA user_version")
+        try SQLShell(directory.file("shard.sqlite")).rows("PRAGMA user_version")
     }
 
-    /// So the released program can still open it.
-    @Test func keepsItAsLongAsItCan() throws {
+    /// This lets the previous release still open it.
+    @Test func fileKeepsItsFormatUntilRowsNeedMore() throws {
         let directory = try Self.directory()
         try Self.open(directory, .existing, Self.later).write([
             delta(2) { $0.events = [event(1, seats: 4, revision: 2)] }
@@ -57,7 +58,7 @@ import Testing
         #expect(try Self.format(directory) == ["8"])
     }
 
-    @Test func takesTheFormatThatItsRowsNeed() throws {
+    @Test func fileIsConvertedWhenRowsNeedIt() throws {
         let directory = try Self.directory()
         try Self.open(directory, .existing, Self.later).write([Self.last])
         for _ in 1...2 {
@@ -65,13 +66,13 @@ import Testing
             #expect(store.appliedIndex.rawValue == 2)
             #expect(try store.load().events.map(\.number) == [1])
         }
-        let person = try Person(directory.file("shard.sqlite"))
-        #expect(try person.rows("PRAGMA user_version") == ["\(Self.later.number)"])
-        #expect(try person.rows("SELECT format_version FROM meta") == ["\(Self.later.number)"])
-        #expect(try person.rows("SELECT note FROM notes") == ["Cup final 1"])
+        let shell = try SQLShell(directory.file("shard.sqlite"))
+        #expect(try shell.rows("PRAGMA user_version") == ["\(Self.later.number)"])
+        #expect(try shell.rows("SELECT format_version FROM meta") == ["\(Self.later.number)"])
+        #expect(try shell.rows("SELECT note FROM notes") == ["Cup final 1"])
     }
 
-    @Test func isNotOpenedOrChangedByAnEarlierProgram() throws {
+    @Test func olderProgramRejectsAConvertedFile() throws {
         let directory = try Self.directory()
         try Self.open(directory, .existing, Self.later).write([Self.last])
         let before = try Self.bytes(directory)
@@ -81,9 +82,9 @@ import Testing
         #expect(try Self.bytes(directory) == before)
     }
 
-    /// The last step fails, as on a full disk: the file keeps its format, and its rows are tried
-    /// again.
-    @Test func staysWholeWhenItsConversionFails() throws {
+    /// The last step fails, as it would on a full disk. The file keeps its format, and the write is
+    /// retried.
+    @Test func failedConversionLeavesTheFileIntact() throws {
         let directory = try Self.directory()
         let broken = FileFormat.Step(events: "INSERT INTO nowhere VALUES (1)", system: "") { _ in
             true
@@ -97,7 +98,7 @@ import Testing
         #expect(try Self.format(directory) == ["\(Self.later.number)"])
     }
 
-    @Test func isReadWithoutAChange() throws {
+    @Test func readingDoesNotConvertAFile() throws {
         let directory = try Self.directory()
         let before = try Self.bytes(directory)
         let store = try Self.open(directory, .readOnly, Self.later)

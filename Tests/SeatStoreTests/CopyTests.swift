@@ -3,8 +3,8 @@ import Primitives
 import Storage
 import Testing
 
-@Suite struct ACopy {
-    @Test func hasTheRowsOfTheMomentWhenItBegan() throws {
+@Suite struct CopyTests {
+    @Test func copyIgnoresLaterWrites() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         var model = SaleModel(seed: 7)
@@ -16,15 +16,15 @@ import Testing
         #expect(copy.appliedIndex == expected.appliedIndex)
         for _ in 0..<40 { try store.write([model.nextDelta()]) }
         try copy.writeCopy(to: directory.file("copy.sqlite")) {
-            // Writes go on while the copy is made.
+            // Writes continue while the copy is made.
             _ = try? store.write([model.nextDelta()])
             return .goOn
         }
         #expect(
-            try Person(directory.file("copy.sqlite"))
+            try SQLShell(directory.file("copy.sqlite"))
                 .rows("SELECT page_count * page_size FROM pragma_page_count, pragma_page_size")
                 == ["\(copy.bytes)"])
-        // First as a tool looks at it, then as a node opens it.
+        // Open it first as a tool would, then as a node would.
         for mode in [StoreMode.readOnly, .existing] {
             let copied = try ShardStore(
                 path: directory.file("copy.sqlite"), shard: sampleShard, identity: identity(),
@@ -35,7 +35,7 @@ import Testing
         #expect(try store.load().differences(from: model.image) == [])
     }
 
-    @Test func endsWhenItIsToldTo() throws {
+    @Test func copyCanBeInterrupted() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([
@@ -50,8 +50,8 @@ import Testing
         }
     }
 
-    /// It is a reader: SQLite keeps the WAL until it ends.
-    @Test func delaysTheDurableIndexAndNothingElse() throws {
+    /// A copy is a reader, so SQLite keeps the WAL until the copy ends.
+    @Test func copyDelaysOnlyTheDurableIndex() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([delta(1) { $0.events = [event(1, seats: 1_000)] }])
@@ -65,7 +65,7 @@ import Testing
         #expect(store.durableIndex == LogIndex(2))
     }
 
-    @Test func isAdoptedByAnotherNode() throws {
+    @Test func anotherNodeCanAdoptACopy() throws {
         let directory = try TemporaryDirectory()
         let own = identity(node: 2, shardCount: 1)
         let store = try SeatStore(directory: directory.path, identity: own, mode: .create)

@@ -3,10 +3,10 @@ import Primitives
 import Storage
 import Testing
 
-@Suite struct AfterACrash {
+@Suite struct StoreCrashTests {
     /// Copies the files after random writes and checkpoints, as a killed process leaves them.
     @Test(arguments: UInt64(1)...6)
-    func everyFinishedWriteIsThereAndNothingElse(_ seed: UInt64) throws {
+    func processCrashKeepsExactlyTheFinishedWrites(_ seed: UInt64) throws {
         let directory = try TemporaryDirectory()
         var model = SaleModel(seed: seed)
         var random = PRNG(seed: seed)
@@ -19,7 +19,7 @@ import Testing
             let reopened = try openShard(copy, mode: .existing)
             #expect(reopened.durableIndex == .zero)
             #expect(try reopened.load().differences(from: model.image) == [], "seed \(seed)")
-            // It goes on from there.
+            // The store continues from there.
             var onwards = model
             try reopened.write([onwards.nextDelta()])
             #expect(try reopened.checkpoint().outcome == .complete)
@@ -27,10 +27,10 @@ import Testing
         }
     }
 
-    /// Cuts the WAL anywhere, as a power cut may with `synchronous = NORMAL`: what is left is the
+    /// Cuts the WAL anywhere, as a power cut may with `synchronous = NORMAL`. The file then has the
     /// state after one of the writes, no earlier than the durable index.
     @Test(arguments: UInt64(1)...6)
-    func ofTheMachineAPrefixOfTheWritesIsLeft(_ seed: UInt64) throws {
+    func machineCrashKeepsAPrefixOfTheWrites(_ seed: UInt64) throws {
         let directory = try TemporaryDirectory()
         var model = SaleModel(seed: seed)
         var random = PRNG(seed: seed)
@@ -58,7 +58,7 @@ import Testing
         #expect(seen.count > 1, "every cut gave the same state")
     }
 
-    @Test func aWriteThatFailedLeavesNoTrace() throws {
+    @Test func failedWriteLeavesNoTrace() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([delta(1) { $0.events = [event(1, seats: 5)] }])

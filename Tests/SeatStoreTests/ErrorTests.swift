@@ -5,8 +5,8 @@ import Testing
 
 @testable import Storage
 
-@Suite struct SQLiteErrors {
-    @Test func areClassifiedByWhatTheyMeanForTheNode() {
+@Suite struct SQLiteErrorTests {
+    @Test func resultCodesMapToErrorKinds() {
         let kinds: [(Int32, SQLiteError.Kind)] = [
             (SQLITE_FULL, .diskFull), (SQLITE_IOERR, .inputOutput), (SQLITE_CANTOPEN, .inputOutput),
             (SQLITE_CORRUPT, .corruption), (SQLITE_NOTADB, .corruption), (SQLITE_BUSY, .busy),
@@ -17,7 +17,7 @@ import Testing
         for (code, kind) in kinds { #expect(SQLiteError.Kind(extendedCode: code) == kind) }
     }
 
-    @Test func carryCodesMessageFileAndStatement() throws {
+    @Test func sqliteErrorHasCodesMessageFileAndStatement() throws {
         let directory = try TemporaryDirectory()
         let connection = try Connection(path: directory.file("a"), mode: .create)
         try connection.execute("CREATE TABLE t (a INTEGER NOT NULL)")
@@ -51,7 +51,7 @@ import Testing
                 "a bug in this program or a defect in the file; keep a copy of the file"
             ),
         ])
-    func sayWhatToDo(_ code: Int32, _ words: String) {
+    func sqliteErrorSaysWhatToDo(_ code: Int32, _ words: String) {
         let error = SQLiteError(
             file: "/shards/00.sqlite", extendedCode: code, message: "no", sql: "SELECT 1")
         #expect(
@@ -69,7 +69,7 @@ import Testing
         #expect(error.description == "/shards/00.sqlite: \(key) is 3, expected 1: \(advice)")
     }
 
-    @Test func aFullDiskIsNamedAndTheStatementRunsAgainAfterwards() throws {
+    @Test func statementCanRunAgainAfterAFullDisk() throws {
         let directory = try TemporaryDirectory()
         let connection = try Connection(path: directory.file("a"), mode: .create)
         try connection.execute("CREATE TABLE t (a BLOB); PRAGMA max_page_count = 8")
@@ -84,16 +84,16 @@ import Testing
         let directory = try TemporaryDirectory()
         let connection = try Connection(path: directory.file("a"), mode: .create)
         try connection.execute("CREATE TABLE t (a)")
-        let person = try Person(directory.file("a"))
-        person.run("BEGIN IMMEDIATE")
+        let shell = try SQLShell(directory.file("a"))
+        shell.run("BEGIN IMMEDIATE")
         #expect(
             kind { () throws(StoreError) in try connection.execute("INSERT INTO t VALUES (1)") }
                 == .busy)
-        person.run("COMMIT")
+        shell.run("COMMIT")
         try connection.execute("INSERT INTO t VALUES (1)")
     }
 
-    @Test func aFileThatIsNoDatabaseIsCorruption() throws {
+    @Test func fileThatIsNotADatabaseIsCorruption() throws {
         let directory = try TemporaryDirectory()
         try Data(repeating: 0x55, count: 8_192).write(
             to: URL(fileURLWithPath: directory.file("shard.sqlite")))
@@ -101,7 +101,7 @@ import Testing
         #expect(error == .corruption)
     }
 
-    /// It is damage: a member of a cluster then takes a snapshot of the others.
+    /// A missing file is damage, so a member of a cluster then fetches a snapshot from the others.
     @Test(arguments: [StoreMode.existing, .readOnly])
     func aMissingFileIsNeverAnEmptyShard(_ mode: StoreMode) throws {
         let directory = try TemporaryDirectory()
@@ -117,9 +117,9 @@ import Testing
     }
 }
 
-@Suite struct Statements {
-    @Test func refuseToRunWithAMissingParameter() async throws {
-        // Made here, because the process that ends would not remove it.
+@Suite struct StatementTests {
+    @Test func statementWithAMissingParameterTraps() async throws {
+        // The directory is created here, because the crashing process wouldn't remove it.
         let directory = try TemporaryDirectory()
         await #expect(processExitsWith: .failure) { [path = directory.file("a") as String] in
             let connection = try Connection(path: path, mode: .create)
@@ -129,7 +129,7 @@ import Testing
         }
     }
 
-    @Test func keepEmptyTextsAndBlobsApartFromNull() throws {
+    @Test func emptyTextAndBlobAreNotNull() throws {
         let directory = try TemporaryDirectory()
         let connection = try Connection(path: directory.file("a"), mode: .create)
         let statement = try connection.prepare("SELECT typeof(?), typeof(?), typeof(?)")
@@ -142,7 +142,7 @@ import Testing
     }
 
     @Test(arguments: [[], [0], [7], [4_294_967_295], [12, 3, 1_000_000, 10, 99]] as [[UInt32]])
-    func writeSeatListsAsJSONAndReadThemBack(_ numbers: [UInt32]) throws {
+    func seatListsRoundTripAsJSON(_ numbers: [UInt32]) throws {
         let directory = try TemporaryDirectory()
         let connection = try Connection(path: directory.file("a"), mode: .create)
         let seats = numbers.map { SeatIndex($0) }
@@ -154,7 +154,7 @@ import Testing
     }
 
     @Test(arguments: ["", "[", "[1", "1]", "[,]", "[1,]", "[1,,2]", "[-1]", "[4294967296]", "[a]"])
-    func refuseWhatIsNoSeatList(_ text: String) throws {
+    func malformedSeatListIsRejected(_ text: String) throws {
         let directory = try TemporaryDirectory()
         let connection = try Connection(path: directory.file("a"), mode: .create)
         let echo = try connection.prepare("SELECT ? AS seats")

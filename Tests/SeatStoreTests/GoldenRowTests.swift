@@ -4,17 +4,17 @@ import Primitives
 import Storage
 import Testing
 
-/// The files in `Golden` have what released programs store. Directories and backups of theirs
-/// exist, so no part of a release may ever change. Those of `unreleased` may, until there is a
-/// release.
+/// The files in `Golden` show what released programs store. Data directories and backups from those
+/// releases exist, so a released part must never change. Parts named `unreleased` may change until
+/// they are released.
 private func goldenText(_ name: String, path: String = #filePath) throws -> String {
     let file = URL(filePath: path).deletingLastPathComponent().appending(path: "Golden/\(name)")
     return try String(contentsOf: file, encoding: .utf8)
 }
 
-@Suite struct WhatReleasesStore {
+@Suite struct GoldenRowTests {
     /// A part has the rows' name, their hash, and then the rows as they are in the file.
-    @Test func hasTheSameHashesAndColumns() throws {
+    @Test func rowsMatchReleasedHashesAndColumns() throws {
         let lines = try goldenText("rows.txt").trimmingCharacters(in: .newlines)
         let parts = lines.split(separator: "\n\n").map { part in
             part.split(separator: "\n", maxSplits: 1).map(String.init)
@@ -27,9 +27,9 @@ private func goldenText(_ name: String, path: String = #filePath) throws -> Stri
         #expect(Set(golden.keys) == Set(RowSample.all.map(\.name)))
     }
 
-    /// Every start compares a file's schema with what the program would make.
+    /// Every start compares a file's schema with the schema that the program would create.
     @Test(arguments: ["events": sampleShard, "system": .system])
-    func hasTheSameSchema(name: String, shard: ShardID) throws {
+    func schemaMatchesReleasedSchema(name: String, shard: ShardID) throws {
         #expect(try releasedSchema(of: shard) == goldenText("\(name).sql"))
     }
 }

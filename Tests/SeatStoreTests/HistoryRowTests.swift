@@ -3,8 +3,8 @@ import Primitives
 import Storage
 import Testing
 
-/// Rows of format 13: forgotten events, what orders had before, histories before the present one.
-@Suite struct RowsOfThePast {
+/// Rows of format 13: forgotten events, orders' past seats and holders, and former histories.
+@Suite struct HistoryRowTests {
     private func order(_ moments: [PastMoment]) -> OrderRow {
         var row = OrderRow(
             number: 1, id: OrderID(shard: sampleShard, bits: 1), holdNumber: 1,
@@ -16,7 +16,7 @@ import Testing
         return row
     }
 
-    @Test func areReadAsTheyWereWritten() throws {
+    @Test func orderHistoryAndForgottenEventsRoundTrip() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         let moments = [
@@ -52,12 +52,12 @@ import Testing
         ])
         let image = try openShard(directory, mode: .existing).load()
         #expect(image.events == [next] && image.orders.isEmpty)
-        let person = try Person(directory.file("shard.sqlite"))
-        #expect(try person.rows("SELECT * FROM added_fields") == [])
-        #expect(try person.rows("SELECT * FROM forgotten_events") == [])
+        let shell = try SQLShell(directory.file("shard.sqlite"))
+        #expect(try shell.rows("SELECT * FROM added_fields") == [])
+        #expect(try shell.rows("SELECT * FROM forgotten_events") == [])
     }
 
-    @Test func sayWithWhatAClusterBegan() throws {
+    @Test func formerHistoriesRoundTrip() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory, shard: .system)
         let histories = [

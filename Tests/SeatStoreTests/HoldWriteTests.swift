@@ -9,8 +9,8 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
     return store
 }
 
-@Suite struct HoldRows {
-    @Test func areWrittenHoweverShortTheHold() throws {
+@Suite struct HoldWriteTests {
+    @Test func holdReleasedInTheSameBatchIsStored() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         var released = hold(1, seats: [1], status: .released)
@@ -30,7 +30,7 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
         #expect(image.seats[0].images[1] == SeatImage(.available, 2))
     }
 
-    @Test func keepEveryField() throws {
+    @Test func everyHoldFieldRoundTrips() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         var rich = hold(2, seats: [5, 1, 9], status: .booked)
@@ -51,7 +51,7 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
         #expect(try store.load().holds == [rich, emptied])
     }
 
-    @Test func goWhenTheHoldIsForgotten() throws {
+    @Test func forgottenHoldIsDeleted() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([delta(2) { $0.holds = [hold(1, seats: [1]), hold(2, seats: [2])] }])
@@ -64,7 +64,7 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
         #expect(try store.load().holds.map(\.number) == [2])
     }
 
-    @Test func thatDoNotExistCannotBeForgotten() throws {
+    @Test func forgettingAMissingHoldIsADisagreement() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let fact = disagreement { () throws(StoreError) in
@@ -73,7 +73,7 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
         #expect(fact == .missingRow(table: "holds", number: 4))
     }
 
-    @Test func keepTheirID() throws {
+    @Test func changingAHoldsIDIsADisagreement() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([delta(2) { $0.holds = [hold(1, seats: [1])] }])
@@ -85,9 +85,9 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
         #expect(fact == .otherRow(table: "holds", number: 1))
     }
 
-    /// Whether the hold with a later number is in the same row of the table or in another.
+    /// The hold with the later number is either in the same block or in another one.
     @Test(arguments: [2, 17] as [UInt64])
-    func thatAreGoneDoNotComeBack(later: UInt64) throws {
+    func rewritingAForgottenHoldIsADisagreement(later: UInt64) throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([delta(2) { $0.holds = [hold(1, seats: [1]), hold(later, seats: [2])] }])
@@ -98,14 +98,14 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
         #expect(fact == .otherRow(table: "holds", number: 1))
     }
 
-    @Test func shareARowOfTheTableWithTheirNeighbours() throws {
+    @Test func consecutiveHoldsShareABlock() throws {
         let directory = try TemporaryDirectory()
         var store = try prepared(directory)
-        let person = try Person(directory.file("shard.sqlite"))
+        let shell = try SQLShell(directory.file("shard.sqlite"))
         try store.write([delta(2) { $0.holds = (1...16).map { hold($0, seats: [1]) } }])
-        #expect(try person.rows("SELECT first_hold_no FROM hold_blocks") == ["0", "16"])
+        #expect(try shell.rows("SELECT first_hold_no FROM hold_blocks") == ["0", "16"])
         try store.write([delta(3) { $0.forgottenHolds = (1...16).reversed() }])
-        #expect(try person.rows("SELECT first_hold_no FROM hold_blocks") == [])
+        #expect(try shell.rows("SELECT first_hold_no FROM hold_blocks") == [])
         store = try openShard(directory, mode: .existing)
         try store.write([delta(4) { $0.holds = [hold(17, seats: [1]), hold(18, seats: [2])] }])
         try store.write([
@@ -119,7 +119,7 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
 
     /// The buffer for their text is large enough for any hold.
     @Test(arguments: [[], [.max, 0, .max]] as [[UInt32]])
-    func keepExtremeValues(seats: [UInt32]) throws {
+    func holdWithExtremeValuesRoundTrips(seats: [UInt32]) throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         var extreme = hold(.max >> 1, event: .max, seats: [UInt32](repeating: .max, count: 10))
@@ -141,8 +141,8 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
     }
 }
 
-@Suite struct AShardsProgress {
-    @Test func isStampedOnAnIdleShardToo() throws {
+@Suite struct ShardProgressTests {
+    @Test func emptyDeltaAdvancesProgress() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let stamp = delta(9)
@@ -154,7 +154,7 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
         #expect(store.appliedIndex == stamp.appliedIndex)
     }
 
-    @Test func survivesAReopening() throws {
+    @Test func progressSurvivesReopening() throws {
         let directory = try TemporaryDirectory()
         do { try prepared(directory).write([delta(7)]) }
         let store = try openShard(directory, mode: .existing)
@@ -164,22 +164,22 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
         #expect(try store.load().appliedIndex == LogIndex(8))
     }
 
-    @Test func mustNotBeChangedByAnotherProcess() throws {
+    @Test func progressChangedByAnotherProcessIsADisagreement() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
-        try Person(directory.file("shard.sqlite")).run("UPDATE meta SET applied_index = 2")
+        try SQLShell(directory.file("shard.sqlite")).run("UPDATE meta SET applied_index = 2")
         let fact = disagreement { () throws(StoreError) in try store.write([delta(3)]) }
         #expect(fact == .otherWriter)
     }
 
-    @Test func staysWithoutDeltas() throws {
+    @Test func emptyBatchKeepsProgress() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([])
         #expect(store.appliedIndex == LogIndex(1))
     }
 
-    @Test func mustRise() async {
+    @Test func progressThatGoesBackwardsTraps() async {
         await #expect(processExitsWith: .failure) {
             try prepared(try TemporaryDirectory()).write([delta(1)])
         }
@@ -188,7 +188,7 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
         }
     }
 
-    @Test func isThatOfTheShardAlone() async {
+    @Test func rowsOfAnotherShardTrap() async {
         await #expect(processExitsWith: .failure) {
             try prepared(try TemporaryDirectory()).write([delta(2, shard: ShardID(4))])
         }

@@ -4,16 +4,16 @@ import Primitives
 @testable import Storage
 import Testing
 
-@Suite struct TheSQLiteLibrary {
-    @Test func mustKnowStrictTables() throws {
+@Suite struct SQLiteVersionTests {
+    @Test func sqliteWithoutStrictTablesIsRejected() throws {
         #expect(SQLiteVersion(number: 3_037_000).fault == nil)
         let words = "SQLite 3.37.0 or later is required, but libsqlite3 is 3.36.2"
         #expect(SQLiteVersion(number: 3_036_002).fault == words)
     }
 }
 
-@Suite struct AShardsFile {
-    @Test func opensAgainForItsOwner() throws {
+@Suite struct ShardIdentityTests {
+    @Test func ownerCanReopenItsShardFile() throws {
         let directory = try TemporaryDirectory()
         _ = try openShard(directory)
         #expect(try openShard(directory, mode: .existing).appliedIndex == .zero)
@@ -26,7 +26,7 @@ import Testing
             ("node_id", identity(node: 3)), ("incarnation", identity(incarnation: 78)),
             ("shard_count", identity(shardCount: 9)),
         ] as [(String, StoreIdentity)])
-    func isRefusedToAnybodyElse(_ key: String, _ other: StoreIdentity) throws {
+    func shardFileOfAnotherOwnerIsRejected(_ key: String, _ other: StoreIdentity) throws {
         let directory = try TemporaryDirectory()
         let path = directory.file("shard.sqlite")
         _ = try openShard(directory)
@@ -40,7 +40,7 @@ import Testing
         }
     }
 
-    @Test func isRefusedAsAnotherShard() throws {
+    @Test func fileOfAnotherShardIsRejected() throws {
         let directory = try TemporaryDirectory()
         _ = try openShard(directory)
         let error = wrongFile { () throws(StoreError) in
@@ -59,12 +59,12 @@ import Testing
         ("user_version", "\(FileFormat.present.number + 1)", "\(FileFormat.present.number)"),
         ("application_id", "7", "1751544692"),
     ])
-    func ofANewerOrAnotherProgramIsRefused(
+    func fileOfNewerVersionOrOtherProgramIsRejected(
         _ key: String, _ found: String, _ expected: String
     ) throws {
         let directory = try TemporaryDirectory()
         _ = try openShard(directory)
-        try Person(directory.file("shard.sqlite")).run("PRAGMA \(key) = \(found)")
+        try SQLShell(directory.file("shard.sqlite")).run("PRAGMA \(key) = \(found)")
         let error = wrongFile { () throws(StoreError) in
             _ = try openShard(directory, mode: .existing)
         }
@@ -73,8 +73,8 @@ import Testing
         #expect(error?.expected == expected)
     }
 
-    /// As an interrupted `init` leaves it, or a power cut.
-    @Test func withoutContentsIsDamagedAndCanBeMadeAgain() throws {
+    /// An interrupted `init` or a power cut leaves such a file.
+    @Test func emptyFileIsDamagedButCanBeRecreated() throws {
         let directory = try TemporaryDirectory()
         #expect(
             FileManager.default.createFile(atPath: directory.file("shard.sqlite"), contents: nil))
@@ -89,14 +89,14 @@ import Testing
         #expect(try openShard(directory, mode: .create).appliedIndex == .zero)
     }
 
-    /// As a flipped bit would leave it.
-    @Test func whoseSchemaHasChangedIsDamaged() throws {
+    /// A flipped bit would have this effect.
+    @Test func changedSchemaIsDamage() throws {
         let directory = try TemporaryDirectory()
         _ = try openShard(directory)
-        let person = try Person(directory.file("shard.sqlite"))
-        person.run("CREATE INDEX mine ON orders (user_id)")
+        let shell = try SQLShell(directory.file("shard.sqlite"))
+        shell.run("CREATE INDEX mine ON orders (user_id)")
         _ = try openShard(directory, mode: .existing)
-        person.run(
+        shell.run(
             """
             PRAGMA writable_schema = ON;
             UPDATE sqlite_schema SET sql = replace(sql, 'confirmed', 'confirmee')
@@ -115,7 +115,7 @@ import Testing
 
     /// SQLite would open it, and refuse to write or to read, but not call it damaged.
     @Test(arguments: [18, 47])
-    func whoseHeaderNamesAnotherFormatIsDamaged(byte: Int) throws {
+    func unknownFormatInSQLiteHeaderIsDamage(byte: Int) throws {
         let directory = try TemporaryDirectory()
         _ = try openShard(directory)
         let file = URL(filePath: directory.file("shard.sqlite"))
@@ -128,10 +128,10 @@ import Testing
         #expect(error?.isDamage == true, "\(String(describing: error))")
     }
 
-    @Test func withoutItsMetaRowIsDamaged() throws {
+    @Test func missingMetaRowIsDamage() throws {
         let directory = try TemporaryDirectory()
         _ = try openShard(directory)
-        try Person(directory.file("shard.sqlite")).run("DELETE FROM meta")
+        try SQLShell(directory.file("shard.sqlite")).run("DELETE FROM meta")
         guard
             case .damaged = thrown({ () throws(StoreError) in
                 _ = try openShard(directory, mode: .existing)

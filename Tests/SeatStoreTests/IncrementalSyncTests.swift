@@ -4,8 +4,8 @@ import Testing
 
 @testable import Storage
 
-@Suite struct AnIncrementallySyncedFile {
-    @Test func isSyncedEachTimeSoMuchWasWritten() {
+@Suite struct IncrementalSyncTests {
+    @Test func fileIsSyncedAfterEachChunk() {
         let file = CountingFile()
         let synced = IncrementallySyncedFile(file.sqlite, with: CountingFile.methods)
         withExtendedLifetime(synced) {
@@ -20,7 +20,7 @@ import Testing
         }
     }
 
-    @Test func passesErrorsOn() {
+    @Test func writeAndSyncErrorsReachSQLite() {
         let file = CountingFile()
         let synced = IncrementallySyncedFile(file.sqlite, with: CountingFile.methods)
         withExtendedLifetime(synced) {
@@ -36,7 +36,7 @@ import Testing
 
     /// An exhausted quota is a full disk.
     @Test(arguments: [(EDQUOT, SQLITE_FULL), (EIO, SQLITE_IOERR | 3 << 8)])
-    func tellsAFullDiskFromAFailedOne(_ number: Int32, _ code: Int32) {
+    func exhaustedQuotaIsReportedAsFullDisk(_ number: Int32, _ code: Int32) {
         let file = CountingFile()
         let synced = IncrementallySyncedFile(file.sqlite, with: CountingFile.methods)
         withExtendedLifetime(synced) {
@@ -47,9 +47,9 @@ import Testing
     }
 }
 
-/// An open file of SQLite's kind, which counts bytes instead of writing them.
+/// An open SQLite file that counts bytes instead of writing them.
 private final class CountingFile {
-    /// SQLite's part of an open file stands first, what belongs to its VFS follows.
+    /// SQLite's part of an open file comes first, followed by the VFS's part.
     private struct Contents {
         var file = sqlite3_file(pMethods: nil)
         var writtenBytes = 0

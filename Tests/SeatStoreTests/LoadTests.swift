@@ -3,9 +3,9 @@ import Primitives
 import Storage
 import Testing
 
-@Suite struct ALoadedImage {
+@Suite struct LoadTests {
     @Test(arguments: UInt64(1)...24)
-    func equalsTheModelAfterARandomSale(_ seed: UInt64) throws {
+    func loadedImageMatchesModelAfterRandomSale(_ seed: UInt64) throws {
         let directory = try TemporaryDirectory()
         var model = SaleModel(seed: seed)
         var random = PRNG(seed: seed &+ 1_000)
@@ -20,12 +20,12 @@ import Testing
             #expect(try store.load().differences(from: model.image) == [], "seed \(seed)")
         }
         #expect(model.image.holds.count + model.image.orders.count > 0, "seed \(seed) did nothing")
-        let person = try Person(directory.file("shard.sqlite"))
-        #expect(try person.rows("PRAGMA integrity_check") == ["ok"])
-        #expect(try person.rows("PRAGMA foreign_key_check") == [])
+        let shell = try SQLShell(directory.file("shard.sqlite"))
+        #expect(try shell.rows("PRAGMA integrity_check") == ["ok"])
+        #expect(try shell.rows("PRAGMA foreign_key_check") == [])
     }
 
-    @Test func isTheSameHoweverTheDeltasAreBatched() throws {
+    @Test func batchingDoesNotChangeTheLoadedImage() throws {
         let one = try TemporaryDirectory()
         let many = try TemporaryDirectory()
         var model = SaleModel(seed: 99)
@@ -39,8 +39,8 @@ import Testing
     }
 }
 
-@Suite struct LoadingAnEditedFile {
-    /// Somebody edits the file of a sale.
+@Suite struct EditedFileTests {
+    /// Each case edits the file of a sale by hand.
     @Test(arguments: [
         ("DELETE FROM seat_blocks", "but not booked"),
         (edit(seat: 10, to: "a00000100000000"), "seat 10 of event number 1 belongs to no event"),
@@ -66,7 +66,7 @@ import Testing
         ("UPDATE meta SET digest = 'x'", "digest"),
         ("UPDATE meta SET applied_index = -1", "out of range"),
     ])
-    func refuses(_ edit: String, _ reason: String) throws {
+    func loadingAnEditedFileReportsDamage(_ edit: String, _ reason: String) throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([
@@ -83,8 +83,8 @@ import Testing
             }
         ])
         _ = try store.load()
-        let person = try Person(directory.file("shard.sqlite"))
-        #expect(person.run(edit) == 0)
+        let shell = try SQLShell(directory.file("shard.sqlite"))
+        #expect(shell.run(edit) == 0)
         let error = thrown { () throws(StoreError) in _ = try store.load() }
         let inPieces = thrown { () throws(StoreError) in _ = try store.findDamage(rowsMax: 1) }
         #expect("\(inPieces as Any)" == "\(error as Any)")

@@ -11,15 +11,15 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
 }
 
 private func booked(_ directory: TemporaryDirectory) throws -> [String] {
-    try Person(directory.file("shard.sqlite")).rows("SELECT * FROM booked_seats")
+    try SQLShell(directory.file("shard.sqlite")).rows("SELECT * FROM booked_seats")
 }
 
 private func address(_ seat: UInt32) -> SeatAddress {
     SeatAddress(eventNumber: 1, seat: SeatIndex(seat))
 }
 
-@Suite struct BookedSeats {
-    @Test func areWrittenFromTheConfirmedOrderAlone() throws {
+@Suite struct BookedSeatTests {
+    @Test func onlyConfirmedOrdersBookSeats() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([
@@ -32,7 +32,7 @@ private func address(_ seat: UInt32) -> SeatAddress {
         #expect(try booked(directory) == ["1|2|1", "1|3|1"])
     }
 
-    @Test func stayWhenAConfirmedOrdersRowIsWrittenAgain() throws {
+    @Test func rewritingAConfirmedOrderKeepsItsSeats() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let confirmed = order(1, hold: 1, seats: [2], status: .confirmed)
@@ -41,7 +41,7 @@ private func address(_ seat: UInt32) -> SeatAddress {
         #expect(try booked(directory) == ["1|2|1"])
     }
 
-    @Test func goWithACancellationAndMayBeSoldAgain() throws {
+    @Test func cancelledSeatsCanBeSoldAgain() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([
@@ -52,7 +52,7 @@ private func address(_ seat: UInt32) -> SeatAddress {
         #expect(try booked(directory) == ["1|3|2"])
     }
 
-    @Test func failedOrdersOwnNothing() throws {
+    @Test func failedOrdersOwnNoSeats() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([
@@ -66,7 +66,7 @@ private func address(_ seat: UInt32) -> SeatAddress {
         #expect(try booked(directory) == [])
     }
 
-    @Test func haveOneOwner() throws {
+    @Test func bookingASeatTwiceIsAnOversell() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([
@@ -88,7 +88,7 @@ private func address(_ seat: UInt32) -> SeatAddress {
         #expect(store.appliedIndex == LogIndex(2))
     }
 
-    @Test func passToAnotherOrderWithinABatchWhateverTheOrderOfItsRows() throws {
+    @Test func seatCanPassToAnotherOrderWithinABatch() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([
@@ -106,7 +106,7 @@ private func address(_ seat: UInt32) -> SeatAddress {
         #expect(try booked(directory) == ["1|2|3", "1|3|1"])
     }
 
-    @Test func haveOneOwnerAmongTheOrdersOfOneBatch() throws {
+    @Test func bookingASeatTwiceInOneBatchIsAnOversell() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let second = order(2, hold: 2, seats: [2], status: .confirmed)
@@ -119,12 +119,12 @@ private func address(_ seat: UInt32) -> SeatAddress {
         #expect(fact == .oversold(address(2), order: second.id, owner: 1))
     }
 
-    @Test func canOnlyBeGivenBackByTheirOwner() throws {
+    @Test func onlyItsOwnerCanReleaseABookedSeat() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let first = order(1, hold: 1, seats: [2], status: .confirmed)
         try store.write([delta(2) { $0.orders = [first] }])
-        try Person(directory.file("shard.sqlite")).run("DELETE FROM booked_seats")
+        try SQLShell(directory.file("shard.sqlite")).run("DELETE FROM booked_seats")
         let fact = disagreement { () throws(StoreError) in
             try store.write([
                 delta(3) { $0.orders = [order(1, hold: 1, seats: [2], status: .cancelled)] }
@@ -134,7 +134,7 @@ private func address(_ seat: UInt32) -> SeatAddress {
     }
 }
 
-@Suite struct OrdersAndPayments {
+@Suite struct OrderAndPaymentTests {
     @Test func aHoldHasOneOrder() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
@@ -155,7 +155,7 @@ private func address(_ seat: UInt32) -> SeatAddress {
         #expect(error.message.contains("orders.hold_no"))
     }
 
-    @Test func aNumberKeepsItsID() throws {
+    @Test func changingTheIDOfAStoredRowIsADisagreement() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([
@@ -189,7 +189,7 @@ private func address(_ seat: UInt32) -> SeatAddress {
             ])
     }
 
-    @Test func theLastRowOfAPaymentOrRefundCounts() throws {
+    @Test func lastVersionOfAPaymentOrRefundIsStored() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         var ended = payment(1, order: 1, status: .succeeded)

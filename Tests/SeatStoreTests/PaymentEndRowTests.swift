@@ -3,8 +3,8 @@ import Primitives
 import Storage
 import Testing
 
-/// Rows of format 13 that have more than the columns of their tables: how payments ended.
-@Suite struct RowsWithAddedFields {
+/// Format 13 stores how a payment ended, which has no column in `payments`.
+@Suite struct PaymentEndRowTests {
     private static func payment(
         _ number: UInt64, _ cause: DeclineCause, _ disputes: [Dispute.Status] = []
     ) -> PaymentRow {
@@ -16,7 +16,7 @@ import Testing
         return row
     }
 
-    @Test func areReadAsTheyWereWritten() throws {
+    @Test func declineCausesAndDisputesRoundTrip() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         let causes = DeclineCause.allCases.enumerated().map {
@@ -46,7 +46,7 @@ import Testing
             }
         ])
         #expect(try store.load().payments.isEmpty)
-        let person = try Person(directory.file("shard.sqlite"))
-        #expect(try person.rows("SELECT * FROM added_fields") == [])
+        let shell = try SQLShell(directory.file("shard.sqlite"))
+        #expect(try shell.rows("SELECT * FROM added_fields") == [])
     }
 }

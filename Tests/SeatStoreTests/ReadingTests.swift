@@ -4,8 +4,8 @@ import Primitives
 import Storage
 import Testing
 
-/// A tool opens a stopped node's file: it sees all that was written, and changes nothing.
-@Suite struct OpeningAFileReadOnly {
+/// A tool that opens a stopped node's file sees everything that was written, and changes nothing.
+@Suite struct ReadOnlyTests {
     /// A file with rows in the database and later ones in the WAL, as a killed process leaves them.
     private func afterACrash() throws -> (directory: TemporaryDirectory, expected: ShardImage) {
         let live = try TemporaryDirectory()
@@ -27,7 +27,7 @@ import Testing
             })
     }
 
-    @Test func seesWhatTheWALHolds() throws {
+    @Test func readOnlyStoreSeesRowsInTheWAL() throws {
         let (directory, expected) = try afterACrash()
         let before = try contents(of: directory)
         #expect(before.count == 2)
@@ -39,8 +39,8 @@ import Testing
         #expect(try contents(of: directory) == before)
     }
 
-    /// A process that ends in order leaves no WAL.
-    @Test func needsNoWAL() throws {
+    /// A process that shuts down cleanly leaves no WAL.
+    @Test func readOnlyStoreOpensWithoutAWAL() throws {
         let directory = try TemporaryDirectory()
         do { try openShard(directory).write([delta(7) { $0.events = [event(1, seats: 30)] }]) }
         let before = try contents(of: directory)
@@ -49,7 +49,7 @@ import Testing
         #expect(try contents(of: directory) == before)
     }
 
-    @Test func refusesToWrite() throws {
+    @Test func readOnlyStoreRejectsWrites() throws {
         let (directory, expected) = try afterACrash()
         let before = try contents(of: directory)
         do {
@@ -64,22 +64,22 @@ import Testing
         #expect(try contents(of: directory) == before)
     }
 
-    @Test func makesNoFile() throws {
+    @Test func readOnlyStoreCreatesNoFile() throws {
         let directory = try TemporaryDirectory()
         #expect(throws: StoreError.self) { try openShard(directory, mode: .readOnly) }
         #expect(try contents(of: directory).isEmpty)
     }
 
-    @Test func saysWhoseItIs() throws {
+    @Test func identityCanBeReadFromAShardFile() throws {
         let (directory, _) = try afterACrash()
         #expect(try StoreIdentity(statedBy: directory.file("shard.sqlite")) == identity())
     }
 
-    /// A damaged page of an index: every row is right.
-    @Test func findsAnIndexThatIsNotOfItsTable() throws {
+    /// A page of an index is damaged, although every row is right.
+    @Test func integrityCheckFindsADamagedIndex() throws {
         let directory = try TemporaryDirectory()
         do { try openShard(directory).write([delta(7) { $0.events = [event(1, seats: 30)] }]) }
-        try Person(directory.file("shard.sqlite")).run(
+        try SQLShell(directory.file("shard.sqlite")).run(
             """
             PRAGMA writable_schema = ON;
             UPDATE sqlite_schema SET rootpage = (

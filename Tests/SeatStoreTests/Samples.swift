@@ -13,7 +13,7 @@ func identity(
         incarnation: incarnation, shardCount: shardCount)
 }
 
-/// The shard's file in the directory, made when it is not there.
+/// The shard's file in the directory, which is created if it is missing.
 func openShard(
     _ directory: TemporaryDirectory, shard: ShardID = sampleShard, mode: StoreMode = .create
 ) throws(StoreError) -> ShardStore {
@@ -99,12 +99,12 @@ func change(
     SeatChange(eventNumber: event, seat: SeatIndex(seat), before: before, after: after)
 }
 
-/// All seats of an event that has sold nothing are blocked: rows by the thousand.
+/// Blocks all seats of an event that has sold nothing, which makes thousands of changes.
 func blockAll(_ seats: UInt32, event: UInt32 = 1) -> [SeatChange] {
     (0..<seats).map { change($0, event: event, .initial, SeatImage(.blocked, 1)) }
 }
 
-/// What a call threw, or nil.
+/// The error that a call threw, or nil.
 func thrown(_ body: () throws(StoreError) -> Void) -> StoreError? {
     do throws(StoreError) {
         try body()

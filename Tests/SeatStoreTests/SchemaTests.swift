@@ -5,7 +5,7 @@ import Storage
 import Testing
 
 /// A confirmed order on seats 0 and 1 of a small event, and a hold on seat 2.
-private func sale(_ directory: TemporaryDirectory) throws -> Person {
+private func sale(_ directory: TemporaryDirectory) throws -> SQLShell {
     let store = try openShard(directory)
     try store.write([
         delta(1) { $0.events = [event(1, seats: 5)] },
@@ -28,10 +28,10 @@ private func sale(_ directory: TemporaryDirectory) throws -> Person {
             $0.refunds = [refund(1, payment: 1)]
         },
     ])
-    return try Person(directory.file("shard.sqlite"))
+    return try SQLShell(directory.file("shard.sqlite"))
 }
 
-@Suite struct TheSchema {
+@Suite struct SchemaTests {
     @Test(arguments: [
         "INSERT INTO booked_seats VALUES (1, 0, 2)",
         "INSERT INTO booked_seats VALUES (1, 0, 1)",
@@ -54,35 +54,35 @@ private func sale(_ directory: TemporaryDirectory) throws -> Person {
         "INSERT INTO meta SELECT 2, format_version, cluster_id, group_no, node_id, incarnation, "
             + "shard, shard_count, applied_index, clock_ms, digest, seal FROM meta",
     ])
-    func refuses(_ sql: String) throws {
+    func schemaRejectsInvalidEdit(_ sql: String) throws {
         let directory = try TemporaryDirectory()
         let code = try sale(directory).run(sql)
         #expect(code & 0xFF == SQLITE_CONSTRAINT, "\(sql) gave \(code)")
     }
 
-    @Test func keepsEveryReference() throws {
+    @Test func storedRowsSatisfyForeignKeys() throws {
         let directory = try TemporaryDirectory()
-        let person = try sale(directory)
-        #expect(try person.rows("PRAGMA foreign_key_check") == [])
-        person.run("UPDATE payments SET order_no = 7")
-        #expect(try person.rows("PRAGMA foreign_key_check").count == 1)
+        let shell = try sale(directory)
+        #expect(try shell.rows("PRAGMA foreign_key_check") == [])
+        shell.run("UPDATE payments SET order_no = 7")
+        #expect(try shell.rows("PRAGMA foreign_key_check").count == 1)
     }
 
-    @Test func explainsItselfInTheShell() throws {
+    @Test func storedSchemaKeepsItsComments() throws {
         let directory = try TemporaryDirectory()
-        let person = try sale(directory)
-        let schema = try person.rows("SELECT sql FROM sqlite_schema").joined(separator: "\n")
+        let shell = try sale(directory)
+        let schema = try shell.rows("SELECT sql FROM sqlite_schema").joined(separator: "\n")
         #expect(schema.contains("-- The seats of confirmed orders"))
         #expect(schema.contains("-- position in the venue's layout order, from 0"))
     }
 }
 
-@Suite struct APersonWithTheShell {
+@Suite struct ViewTests {
     private let holdID = HoldID(shard: sampleShard, bits: 1 << 64 | 5).text
     private let orderID = OrderID(shard: sampleShard, bits: 1).text
     private let eventID = EventID(shard: sampleShard, bits: 1).text
 
-    @Test func seesWhoHoldsASeat() throws {
+    @Test func seatStatusViewShowsTheHolder() throws {
         let directory = try TemporaryDirectory()
         let rows = try sale(directory).rows(
             """
@@ -96,8 +96,8 @@ private func sale(_ directory: TemporaryDirectory) throws -> Person {
             ])
     }
 
-    /// Some on either side of a row's end, and numbers of more than one digit.
-    @Test func seesSeatsOneByOne() throws {
+    /// Covers seats on both sides of a block's end, and numbers with several digits.
+    @Test func seatsViewListsSingleSeats() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([
@@ -118,20 +118,20 @@ private func sale(_ directory: TemporaryDirectory) throws -> Person {
                 ]
             }
         ])
-        let person = try Person(directory.file("shard.sqlite"))
+        let shell = try SQLShell(directory.file("shard.sqlite"))
         #expect(
-            try person.rows("SELECT event_no, seat_no, status, version, hold_no FROM seats")
+            try shell.rows("SELECT event_no, seat_no, status, version, hold_no FROM seats")
                 == [
                     "1|63|held|1|70000", "1|64|held|131|70000", "1|199|blocked|1|",
                     "2|63|blocked|1|",
                 ])
         #expect(
-            try person.rows("SELECT available, held, booked, blocked FROM event_status")
+            try shell.rows("SELECT available, held, booked, blocked FROM event_status")
                 == ["197|2|0|1", "63|0|0|1"])
     }
 
-    /// Some on either side of a row's end, and one that is forgotten.
-    @Test func seesHoldsOneByOne() throws {
+    /// Covers holds on both sides of a block's end, and a forgotten hold.
+    @Test func holdsViewListsSingleHolds() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         var short = hold(16, seats: [7, 3])
@@ -144,50 +144,50 @@ private func sale(_ directory: TemporaryDirectory) throws -> Person {
             },
             delta(2) { $0.forgottenHolds = [14] },
         ])
-        let person = try Person(directory.file("shard.sqlite"))
+        let shell = try SQLShell(directory.file("shard.sqlite"))
         #expect(
-            try person.rows("SELECT hold_no, user_id, seats, status, requested_ttl_s FROM holds")
+            try shell.rows("SELECT hold_no, user_id, seats, status, requested_ttl_s FROM holds")
                 == ["15|user-15|[2]|booked|", "16|O\"Neil|[7,3]|held|90"])
     }
 
-    @Test func readsWordsListsAndTimes() throws {
+    @Test func statusViewsShowReadableValues() throws {
         let directory = try TemporaryDirectory()
-        let person = try sale(directory)
+        let shell = try sale(directory)
         #expect(
-            try person.rows(
+            try shell.rows(
                 "SELECT hold_id, seats, status, created_at, ended_at, order_id FROM hold_status"
             )
             .first == "\(holdID)|[0,1]|booked|2026-11-22T10:30:00.123Z||\(orderID)")
         #expect(
-            try person.rows("SELECT order_id, hold_id, status, confirmed_at FROM order_status")
+            try shell.rows("SELECT order_id, hold_id, status, confirmed_at FROM order_status")
                 == ["\(orderID)|\(holdID)|confirmed|2026-11-22T10:30:02.000Z"])
         #expect(
-            try person.rows("SELECT order_id, status, reference, settled_at FROM payment_status")
+            try shell.rows("SELECT order_id, status, reference, settled_at FROM payment_status")
                 == ["\(orderID)|succeeded|ch_1|2026-11-22T10:30:02.500Z"])
         #expect(
-            try person.rows("SELECT order_id, status, reason FROM refund_status")
+            try shell.rows("SELECT order_id, status, reason FROM refund_status")
                 == ["\(orderID)|due|order_cancelled"])
     }
 
-    @Test func countsAnEventsSeatsAndPrices() throws {
+    @Test func eventStatusViewCountsSeats() throws {
         let directory = try TemporaryDirectory()
-        let person = try sale(directory)
+        let shell = try sale(directory)
         #expect(
-            try person.rows("SELECT name, available, held, booked, blocked FROM event_status")
+            try shell.rows("SELECT name, available, held, booked, blocked FROM event_status")
                 == ["Cup final 1|2|1|2|0"])
         #expect(
-            try person.rows("SELECT section, amount FROM event_prices")
+            try shell.rows("SELECT section, amount FROM event_prices")
                 == ["north|4500", "*|2500"])
     }
 
-    @Test func unfoldsASeatListWithSQLitesOwnFunctions() throws {
+    @Test func seatListsWorkWithJSONEach() throws {
         let directory = try TemporaryDirectory()
         let rows = try sale(directory).rows(
             "SELECT value FROM orders, json_each(orders.seats) ORDER BY value")
         #expect(rows == ["0", "1"])
     }
 
-    @Test func readsWhoseFileItIsAndHowFarItHasCome() throws {
+    @Test func metaTableShowsOwnerAndProgress() throws {
         let directory = try TemporaryDirectory()
         let rows = try sale(directory).rows(
             "SELECT node_id, incarnation, shard, shard_count, applied_index, clock_ms FROM meta")

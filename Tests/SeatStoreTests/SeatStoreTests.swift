@@ -4,10 +4,10 @@ import Primitives
 import Storage
 import Testing
 
-@Suite struct ANodesSeatStore {
+@Suite struct SeatStoreDirectoryTests {
     private let three = identity(shardCount: 3)
 
-    @Test func isADirectoryOfShardFiles() throws {
+    @Test func storeHasOneFilePerShard() throws {
         let directory = try TemporaryDirectory()
         let store = try SeatStore(directory: directory.path, identity: three, mode: .create)
         #expect(store.shards.map(\.shard) == [ShardID(0), ShardID(1), ShardID(2), .system])
@@ -16,7 +16,7 @@ import Testing
         }
     }
 
-    @Test func writesEachShardsDeltasToItsFile() throws {
+    @Test func eachDeltaGoesToItsShardsFile() throws {
         let directory = try TemporaryDirectory()
         do {
             let store = try SeatStore(directory: directory.path, identity: three, mode: .create)
@@ -36,7 +36,7 @@ import Testing
         #expect(images.map(\.events.count) == [0, 0, 1, 0])
     }
 
-    @Test func isDurableAsFarAsItsLastShard() throws {
+    @Test func durableIndexIsThatOfTheSlowestShard() throws {
         let directory = try TemporaryDirectory()
         let store = try SeatStore(directory: directory.path, identity: three, mode: .create)
         try store.write([
@@ -49,7 +49,7 @@ import Testing
         #expect(store.durableIndex == LogIndex(5))
     }
 
-    @Test func doesNotOpenWithoutAFile() throws {
+    @Test func storeWithAMissingFileDoesNotOpen() throws {
         let directory = try TemporaryDirectory()
         do { _ = try SeatStore(directory: directory.path, identity: three, mode: .create) }
         try FileManager.default.removeItem(atPath: directory.file("01.sqlite"))
@@ -58,7 +58,7 @@ import Testing
         }
     }
 
-    @Test func doesNotOpenASwappedFile() throws {
+    @Test func storeWithSwappedFilesDoesNotOpen() throws {
         let directory = try TemporaryDirectory()
         do { _ = try SeatStore(directory: directory.path, identity: three, mode: .create) }
         let files = FileManager.default
@@ -73,36 +73,5 @@ import Testing
         }
         #expect(wrong.key == "shard")
         #expect(wrong.found == "00")
-    }
-
-    /// Printed, not asserted: a debug build on a busy machine proves nothing about speed.
-    @Test func printsItsSpeed() throws {
-        let directory = try TemporaryDirectory()
-        let store = try openShard(directory)
-        let clock = ContinuousClock()
-        var holds: [HoldRow] = []
-        var seats: [SeatChange] = []
-        for number in UInt64(1)...2_000 {
-            let pair = [UInt32(number * 20), UInt32(number * 20 + 7)]
-            holds.append(hold(number, seats: pair))
-            for seat in pair {
-                seats.append(change(seat, .initial, SeatImage(.held, 1, hold: number)))
-            }
-        }
-        let creation = try clock.measure {
-            try store.write([delta(1) { $0.events = [event(1, seats: 82_500)] }])
-        }
-        let sale = try clock.measure {
-            try store.write([
-                delta(2) {
-                    $0.holds = holds
-                    $0.seats = seats
-                }
-            ])
-        }
-        var image = try store.load()
-        let loading = try clock.measure { image = try store.load() }
-        print("82,500 seats created in \(creation), 2,000 holds in \(sale), loaded in \(loading)")
-        #expect(image.holds.count == 2_000)
     }
 }

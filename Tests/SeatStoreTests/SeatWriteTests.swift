@@ -22,8 +22,8 @@ private func prepared(_ directory: TemporaryDirectory) throws -> ShardStore {
 
 private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
 
-@Suite struct ASeatsCompareAndSet {
-    @Test func movesAChainInOneStep() throws {
+@Suite struct SeatCompareAndSetTests {
+    @Test func chainOfSeatChangesStoresTheLastImage() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         #expect(try store.load().seats[0].images[4] == SeatImage(.held, 3, hold: 7))
@@ -34,7 +34,7 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
         SeatImage(.held, 4, hold: 7),
         SeatImage(.held, 3, hold: 8), SeatImage(.held, 3),
     ])
-    func noticesADifferenceInEachField(_ imagined: SeatImage) throws {
+    func anyDifferenceInASeatIsADisagreement(_ imagined: SeatImage) throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let after = SeatImage(.available, imagined.version + 1)
@@ -63,12 +63,12 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
         #expect(image.appliedIndex == LogIndex(1))
         #expect(image.events[0].revision == Revision(1))
         #expect(image.seats[0].images[0] == .initial)
-        // The store itself is still in order.
+        // The store itself still works.
         try store.write([delta(2) { $0.seats = [change(0, .initial, SeatImage(.blocked, 1))] }])
         #expect(try store.load().seats[0].images[0] == SeatImage(.blocked, 1))
     }
 
-    @Test func noticesAFreedSeatThatTheRowsStillClaim() throws {
+    @Test func freeingASeatThatIsNotHeldIsADisagreement() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let fact = disagreement { () throws(StoreError) in
@@ -83,7 +83,7 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
     }
 
     @Test(arguments: [0, 15, 16, 39])
-    func noticesARowThatShouldNotBeThereYet(_ place: Int) throws {
+    func unexpectedStoredSeatIsADisagreement(_ place: Int) throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         let seat = SeatIndex(UInt32(place))
@@ -103,7 +103,7 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
         #expect(try store.load().seats[0].images.count { $0 != .initial } == 1)
     }
 
-    @Test func saysWhatAnOperatorNeeds() throws {
+    @Test func seatDisagreementHasAReadableMessage() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let error = thrown { () throws(StoreError) in
@@ -120,8 +120,8 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
     }
 }
 
-@Suite struct AChainOfChanges {
-    @Test func mayRunThroughSeveralDeltas() throws {
+@Suite struct SeatChainTests {
+    @Test func seatChainCanSpanSeveralDeltas() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         try store.write([
@@ -141,7 +141,7 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
     @Test(arguments: [
         SeatImage(.held, 4), SeatImage(.available, 5), SeatImage(.available, 4, hold: 1),
     ])
-    func withAGapIsADisagreementEvenWhenTheRowsAgree(_ jump: SeatImage) throws {
+    func gapInASeatChainIsADisagreement(_ jump: SeatImage) throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let fact = disagreement { () throws(StoreError) in
@@ -164,7 +164,7 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
     }
 
     @Test(arguments: [UInt32(3), 5])
-    func risesByOneVersionAChange(_ version: UInt32) throws {
+    func seatVersionMustRiseByOne(_ version: UInt32) throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         let fact = disagreement { () throws(StoreError) in
@@ -180,8 +180,8 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
     }
 }
 
-@Suite struct ANewEvent {
-    @Test func bringsAStadiumOfSeatsAndTakesHoldsInTheSameBatch() throws {
+@Suite struct NewEventTests {
+    @Test func newStadiumEventTakesHoldsInTheSameBatch() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([
@@ -199,14 +199,14 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
         #expect(image.seats[0].images[82_499] == SeatImage(.held, 1, hold: 1))
     }
 
-    @Test func mayHaveNoSeats() throws {
+    @Test func eventMayHaveNoSeats() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([delta(1) { $0.events = [event(1, seats: 0)] }])
         #expect(try store.load().seats.map(\.images) == [[]])
     }
 
-    @Test func cannotTakeAnothersNumber() throws {
+    @Test func eventCannotReuseAnotherEventsNumber() throws {
         let directory = try TemporaryDirectory()
         let store = try prepared(directory)
         var other = event(1, seats: 10)

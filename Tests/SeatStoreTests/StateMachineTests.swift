@@ -101,7 +101,7 @@ private struct Sale {
         }
     }
 
-    /// A few orders at a time, once no payment is open and no refund is due.
+    /// Retires a few orders at a time, once no payment is open and no refund is due.
     private mutating func retire(_ event: CreateEvent) {
         for payment in inventory.openPayments() { observe(payment.id, .cancelled) }
         for refund in inventory.dueRefunds() {
@@ -175,7 +175,7 @@ private struct Sale {
                         reference: "ch_\(drawn)", refund: refund))))
     }
 
-    /// What has changed since the last call; with `.stamp`, for idle shards too.
+    /// The changes since the last call. With `.stamp`, idle shards get a delta too.
     mutating func takeDeltas(idle: IdleShard, after store: SeatStore) -> [ShardDelta] {
         var deltas: [ShardDelta] = []
         for shard in Self.shards
@@ -186,9 +186,9 @@ private struct Sale {
     }
 }
 
-@Suite struct TheStateMachinesRows {
+@Suite struct StateMachineTests {
     @Test(arguments: UInt64(1)...10)
-    func restoreItAsItWas(_ seed: UInt64) throws {
+    func storedRowsRestoreTheStateMachine(_ seed: UInt64) throws {
         let directory = try TemporaryDirectory()
         let identity = identity(shardCount: Sale.shardCount)
         var sale = Sale(seed: seed)
@@ -222,8 +222,8 @@ private struct Sale {
         }
         #expect(hasBooked && hasRefunded && sale.purgedCount > 0)
         for shard in store.shards {
-            let person = try Person(directory.file("\(shard.shard.name).sqlite"))
-            #expect(try person.rows("PRAGMA foreign_key_check") == [])
+            let shell = try SQLShell(directory.file("\(shard.shard.name).sqlite"))
+            #expect(try shell.rows("PRAGMA foreign_key_check") == [])
         }
     }
 }

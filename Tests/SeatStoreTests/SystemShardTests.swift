@@ -23,8 +23,8 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
         receivedAt: WallTime(time))
 }
 
-@Suite struct TheSystemShard {
-    @Test func loadsWhatWasWritten() throws {
+@Suite struct SystemShardTests {
+    @Test func venuesAndWebhooksRoundTrip() throws {
         let directory = try TemporaryDirectory()
         do {
             try openShard(directory, shard: .system).write([
@@ -43,7 +43,7 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
         #expect(image.shard == .system)
     }
 
-    @Test func keepsTheLastOfEachPartAndADuplicateWebhookOnce() throws {
+    @Test func repeatedPartOrWebhookReplacesTheEarlierOne() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory, shard: .system)
         try store.write([
@@ -57,7 +57,7 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
         #expect(image.webhooks == [webhook(7, "a", at: 5), webhook(8, "b")])
     }
 
-    @Test func forgetsAbandonedImportsAndOldWebhooks() throws {
+    @Test func abandonedImportsAndOldWebhooksAreDeleted() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory, shard: .system)
         try store.write([
@@ -75,7 +75,7 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
         #expect(image.webhooks == [webhook(8, "b")])
     }
 
-    @Test func keepsWhatADeltaDeletesAndBringsAgain() throws {
+    @Test func rowDeletedAndAddedInOneDeltaIsKept() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory, shard: .system)
         try store.write([
@@ -97,33 +97,33 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
         #expect(image.webhooks == [webhook(7, "a", at: 9)])
     }
 
-    /// Until then the program of the last release still opens the file.
-    @Test func hasAPlaceForWhatWasAgreedOnOnceThereIsSomething() throws {
+    /// Until then, the previous release can still open the file.
+    @Test func firstFeatureLevelConvertsTheFile() throws {
         let directory = try TemporaryDirectory()
-        let person = { try Person(directory.file("shard.sqlite")).rows("PRAGMA user_version") }
+        let shell = { try SQLShell(directory.file("shard.sqlite")).rows("PRAGMA user_version") }
         let store = try openShard(directory, shard: .system)
         try store.write([delta(1, shard: .system) { $0.webhooks = [webhook(7, "a")] }])
         #expect(try store.load().level == nil)
-        #expect(try person() == ["\(FileFormat.released)"])
+        #expect(try shell() == ["\(FileFormat.released)"])
         for (index, level) in [FeatureLevel.wholeLives, FeatureLevel(rawValue: 99)].enumerated() {
             try store.write([delta(UInt64(index + 2), shard: .system) { $0.level = level }])
             #expect(try openShard(directory, shard: .system).load().level == level)
         }
-        #expect(try person() == ["\(FileFormat.released + 5)"])
+        #expect(try shell() == ["\(FileFormat.released + 5)"])
     }
 
-    @Test func showsWebhooksAsText() throws {
+    @Test func webhookViewShowsBodiesAsText() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory, shard: .system)
         try store.write([
             delta(1, shard: .system) { $0.webhooks = [webhook(7, "{}", at: 1_500)] }
         ])
-        let rows = try Person(directory.file("shard.sqlite"))
+        let rows = try SQLShell(directory.file("shard.sqlite"))
             .rows("SELECT provider, received_at, body FROM webhook_status")
         #expect(rows == ["stripe|1970-01-01T00:00:01.500Z|{}"])
     }
 
-    @Test func hasNoSeats() async {
+    @Test func writingAnEventToTheSystemShardTraps() async {
         await #expect(processExitsWith: .failure) {
             try openShard(try TemporaryDirectory(), shard: .system).write([
                 delta(1, shard: .system) { $0.events = [event(1, seats: 1)] }

@@ -1,6 +1,6 @@
 import Foundation
 
-/// A directory of one test's own, removed with the value.
+/// A directory for one test. It is removed when this object is freed.
 final class TemporaryDirectory {
     let path: String
 
@@ -16,8 +16,8 @@ final class TemporaryDirectory {
 
     func file(_ name: String) -> String { "\(path)/\(name)" }
 
-    /// The database and its WAL as a crash would leave them; the shared memory does not survive.
-    /// `walBytes` cuts the copied WAL short.
+    /// Copies the database and its WAL as a crash would leave them; the shared memory does not
+    /// survive. `walBytes` cuts the copied WAL short.
     func copyAsAfterCrash(_ name: String, to other: TemporaryDirectory, walBytes: Int? = nil) throws
     {
         let data = try Data(contentsOf: URL(fileURLWithPath: file(name)))

@@ -4,9 +4,9 @@ import Storage
 import Testing
 
 /// Rows of format 12: exchanged seats, and orders that were handed over.
-@Suite struct RowsOfTerms {
+@Suite struct TermsRowTests {
     /// Old programs can't read the names of such seats.
-    @Test func areNeededForAVenueWithAisles() throws {
+    @Test func venueWithAislesNeedsFormat12() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory, shard: .system)
         func part(_ marks: [SeatMarks]) -> ImportVenuePart {

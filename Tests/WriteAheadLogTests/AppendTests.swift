@@ -16,7 +16,7 @@ struct AppendTests {
         #expect(restored.tail.isEmpty && restored.terms.runs.isEmpty)
     }
 
-    @Test func whatWasSyncedIsThereAfterARestart() throws {
+    @Test func syncedWritesSurviveARestart() throws {
         var log = try Fixture.newLog()
         log.append(Fixture.write(1, term: 3, vote: 2))
         log.append(Fixture.write(2, Fixture.entries(1...3, term: 3)))
@@ -32,7 +32,7 @@ struct AppendTests {
         #expect(restored.terms.runs.map(\.first) == [LogIndex(1), LogIndex(4)])
     }
 
-    @Test func oneSyncTakesAllThatWasAppended() throws {
+    @Test func oneSyncCoversAllAppendedWrites() throws {
         var log = try Fixture.newLog(options: WALOptions(preallocatedBytes: 0))
         for id in UInt64(1)...50 { log.append(Fixture.write(id, [Fixture.entry(id)])) }
         let before = log.disk.operations
@@ -60,7 +60,7 @@ struct AppendTests {
         }
     }
 
-    @Test func truncationsAndRewritesComeBackInTheirOrder() throws {
+    @Test func truncationsAndRewritesAreRecoveredInOrder() throws {
         var log = try Fixture.newLog()
         log.append(Fixture.write(1, term: 1, Fixture.entries(1...10)))
         log.append(
@@ -100,7 +100,7 @@ struct AppendTests {
         #expect(try reopened.allEntries() == entries)
     }
 
-    @Test func anEntryLargerThanASegmentHasOneOfItsOwn() throws {
+    @Test func oversizedEntryGetsItsOwnSegment() throws {
         var log = try Fixture.newLog()
         let entries = [
             Fixture.entry(1), Fixture.entry(2, bytes: Entry.dataBytesMax), Fixture.entry(3),
@@ -126,7 +126,7 @@ struct AppendTests {
         #expect(throws: WALError.compacted(.zero)) { try log.read(from: .zero, bytesMax: 500) }
     }
 
-    @Test func theTailHoldsTheNewestEntriesAndAllNotKnownToBeCommitted() throws {
+    @Test func tailHasNewestAndUncommittedEntries() throws {
         var log = try Fixture.newLog()
         let entries = Fixture.entries(1...40, bytes: 100)
         try log.commit(Fixture.write(1, entries))
@@ -139,7 +139,7 @@ struct AppendTests {
         #expect(try Fixture.open(log.disk).restored.tail == entries)
     }
 
-    @Test func theLogGoesOnAfterARestart() throws {
+    @Test func logAcceptsAppendsAfterARestart() throws {
         var log = try Fixture.newLog()
         for round in UInt64(0)..<20 {
             try log.commit(

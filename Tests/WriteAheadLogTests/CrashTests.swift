@@ -5,10 +5,10 @@ import Testing
 import Wire
 @testable import Storage
 
-/// Power fails at every operation of a workload; what comes back must be what was reported
-/// durable, and of the rest a beginning.
+/// The power fails at every operation of a workload. The log must recover everything that was
+/// reported durable, and a prefix of the rest.
 struct CrashTests {
-    /// Runs `steps` and answers when the disk has lost its power, or the steps are over.
+    /// Runs `steps` and returns when the disk has lost its power, or the steps are over.
     private func run(_ workload: inout LogWorkload, steps: Int) throws {
         do {
             for _ in 0..<steps { try workload.step() }
@@ -59,7 +59,7 @@ struct CrashTests {
     }
 
     @Test(arguments: 0..<80)
-    func theLogGoesOnThroughCrashAfterCrash(seed: UInt64) throws {
+    func logSurvivesRepeatedCrashes(seed: UInt64) throws {
         var random = PRNG(seed: seed)
         var workload = LogWorkload(seed: seed, log: try LogFixture.newLog())
         for round in 0..<8 {
@@ -121,9 +121,9 @@ struct CrashTests {
         }
     }
 
-    /// A killed process leaves in the page cache what it had not synced. What a start shows to Raft
-    /// must be on the medium, because Raft takes it for durable.
-    @Test func whatAStartShowsSurvivesThePowerLossAfterIt() throws {
+    /// A killed process leaves its unsynced writes in the page cache. Everything that a start shows
+    /// to Raft must be on the disk, because Raft treats it as durable.
+    @Test func recoveredEntriesSurviveALaterPowerLoss() throws {
         for seed in UInt64(0)..<20 {
             var log = try LogFixture.newLog()
             log.losePower(after: 2)

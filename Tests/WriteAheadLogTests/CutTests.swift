@@ -16,8 +16,8 @@ struct CutTests {
         return log
     }
 
-    /// The floor is the first entry that the shards have not made durable: neither it nor any later
-    /// one may go.
+    /// The floor is the first entry that the shards have not made durable. Neither it nor any later
+    /// entry may be cut.
     @Test func noEntryAtOrAboveTheFloorIsCut() throws {
         for floor in UInt64(1)...80 {
             var log = try longLog()
@@ -52,7 +52,7 @@ struct CutTests {
         #expect(try log.read(from: log.base.index.next, bytesMax: 0).count == 1)
     }
 
-    @Test func whatMayGoStaysWhileThereIsRoom() throws {
+    @Test func optionalEntriesAreCutOnlyAboveTheSizeLimit() throws {
         var log = try longLog()
         let bytes = log.bytes
         try log.cut(shouldGo: .zero, mayGo: LogIndex(70), bytesMax: bytes)
@@ -95,7 +95,7 @@ struct CutTests {
         }
     }
 
-    @Test func anInterruptedCutOfSuchSegmentsIsFinishedAtTheNextStart() throws {
+    @Test func startFinishesInterruptedCutOfTruncatedSegments() throws {
         for operation in 1...12 {
             for seed in UInt64(0)..<10 {
                 var log = try Fixture.newLog()
@@ -119,7 +119,7 @@ struct CutTests {
         }
     }
 
-    @Test func aRemovedSegmentBecomesTheSpareAndItsBytesNeverPass() throws {
+    @Test func oldRecordsInARecycledSegmentAreIgnored() throws {
         var log = try Fixture.newLog()
         while try log.prepareSpare() != .ready {}
         // The second segment is full size; it will be recycled.
@@ -145,7 +145,7 @@ struct CutTests {
         #expect(restored.last.index == LogIndex(next - 1))
     }
 
-    @Test func theLogGoesOnWithoutASpareThatWasDropped() throws {
+    @Test func logWorksAfterItsSpareIsDropped() throws {
         var log = try Fixture.newLog()
         #expect(log.spareBytesMissing == Fixture.options.segmentBytes)
         while try log.prepareSpare() != .ready {}
@@ -187,7 +187,7 @@ struct CutTests {
         #expect(try Fixture.open(log.disk).restored.last.index == LogIndex(60))
     }
 
-    @Test func preallocationThatFindsNoRoomDoesNoHarm() throws {
+    @Test func preallocationOnAFullDiskIsHarmless() throws {
         var log = try Fixture.newLog(options: Fixture.options(preallocatedBytes: 1_500))
         log.disk.faults.capacityBytes = 1_000
         for id in UInt64(1)...5 { try log.commit(Fixture.write(id, [Fixture.entry(id)])) }

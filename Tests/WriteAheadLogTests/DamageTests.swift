@@ -6,8 +6,8 @@ import Wire
 
 @testable import Storage
 
-/// A torn tail is dropped; with damage to what was synced no log opens (protocol-aware recovery,
-/// FAST 2018).
+/// A torn tail is dropped, but a log with damage to synced records doesn't open (protocol-aware
+/// recovery, FAST 2018).
 struct DamageTests {
     typealias Fixture = LogFixture
 
@@ -21,7 +21,7 @@ struct DamageTests {
         return log
     }
 
-    @Test func everyFlippedBitOfWhatWasSyncedIsDamage() throws {
+    @Test func anyFlippedBitInSyncedRecordsIsDamage() throws {
         let log = try markedLog()
         let paths = try Fixture.segmentPaths(on: log.disk)
         #expect(paths.count > 1)
@@ -40,8 +40,8 @@ struct DamageTests {
         }
     }
 
-    /// A node that has applied what the damaged files hold does not need them.
-    @Test func oldFilesAreLeftOutOnceWhatTheyHoldIsDurableElsewhere() throws {
+    /// A node that has applied the entries in the damaged files doesn't need those files.
+    @Test func damagedOldFilesAreSkippedOnceShardsAreDurable() throws {
         var log = try Fixture.newLog()
         try log.commit(
             Fixture.write(1, term: 5, vote: 3, Fixture.entries(1...80, term: 4, bytes: 100)))
@@ -67,7 +67,7 @@ struct DamageTests {
         #expect(again.hardState == HardState(term: Term(5), vote: NodeID(3)))
     }
 
-    @Test func everyFlippedBitBehindTheLastMarkIsATornTail() throws {
+    @Test func anyFlippedBitAfterTheLastMarkIsATornTail() throws {
         var log = try markedLog()
         let before = log.bytes
         try log.commit(Fixture.write(4, Fixture.entries(25...27, term: 2)))
@@ -84,7 +84,7 @@ struct DamageTests {
         }
     }
 
-    /// NATS dropped acknowledged entries and then voted; this node does not start.
+    /// NATS dropped acknowledged entries and then voted. This node refuses to start instead.
     @Test func aTornTailIsDamageWhenItsEntriesAreKnownCommitted() throws {
         var log = try markedLog()
         try log.commit(Fixture.write(4, [Fixture.entry(25, term: 2)]))
@@ -102,7 +102,7 @@ struct DamageTests {
         }
     }
 
-    @Test func nothingOfADroppedTailComesBack() throws {
+    @Test func droppedTailNeverReappears() throws {
         var log = try Fixture.newLog()
         try log.commit(Fixture.write(1, term: 1, Fixture.entries(1...3)))
         let start = log.segments[0].end
@@ -114,7 +114,7 @@ struct DamageTests {
         var reopened = try Fixture.open(disk).log
         #expect(reopened.last.index == LogIndex(3))
         reopened.disk.crash(random: &random)
-        // The same entry again: what once followed it must not follow it now.
+        // Write the same entry again. The records that once followed it must not follow it now.
         reopened = try Fixture.open(reopened.disk).log
         try reopened.commit(Fixture.write(1, [Fixture.entry(4)]))
         #expect(try Fixture.open(reopened.disk).restored.last.index == LogIndex(4))
@@ -175,7 +175,7 @@ struct DamageTests {
         }
     }
 
-    @Test func filesThatAreNoSegmentsAreLeftAlone() throws {
+    @Test func unrelatedFilesAreLeftAlone() throws {
         var disk = try Fixture.disk()
         for name in ["notes.txt", "1.wal", "0000000000000000000x.wal"] {
             _ = try disk.open(Fixture.directory + "/" + name, mode: .create)
@@ -184,7 +184,8 @@ struct DamageTests {
         #expect(try log.disk.list(directory: Fixture.directory).count == 4)
     }
 
-    /// Sound records, at the right place of the right segment, but of another log.
+    /// The records are valid and at the right offset of the right segment, but belong to another
+    /// log.
     @Test func aRecordThatDoesNotFollowTheOneBeforeIsNotRead() throws {
         let histories = try [UInt64(1), 2].map { term in
             var log = try Fixture.newLog()

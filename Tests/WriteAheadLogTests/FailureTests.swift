@@ -6,8 +6,8 @@ import Wire
 
 @testable import Storage
 
-/// A failed write or sync ends the log (Rebello et al., ATC 2020): no retry, no second report. If
-/// there is only no room, the log waits.
+/// A failed write or sync stops the log (Rebello et al., ATC 2020), without a retry or a second
+/// report. If the disk is only full, the log waits.
 struct FailureTests {
     typealias Fixture = LogFixture
     private let inputOutputError: Int32 = 5
@@ -36,9 +36,9 @@ struct FailureTests {
         #expect(log.disk.operations == operations, "nothing is tried again")
     }
 
-    /// The kernel drops what it failed to write and reports the failure once: a later sync
-    /// succeeds, and the data is not durable.
-    @Test func whatAFailedSyncLostIsNotBelievedAfterARestart() throws {
+    /// The kernel drops what it failed to write and reports the failure once. A later sync
+    /// succeeds, although the data is not durable.
+    @Test func entriesLostInAFailedSyncAreGoneAfterARestart() throws {
         for seed in UInt64(0)..<20 {
             var log = try Fixture.newLog()
             try log.commit(Fixture.write(1, [Fixture.entry(1)]))
@@ -55,7 +55,7 @@ struct FailureTests {
     /// After a failed sync the next process still reads what was not written, and the kernel calls
     /// it clean. That process acknowledges what it reads, so it must be on the disk by then.
     @Test(arguments: [1, 5])
-    func whatAFailedSyncLeftReadableIsWrittenAgain(entriesBefore: UInt64) throws {
+    func entriesReadableAfterAFailedSyncAreRewritten(entriesBefore: UInt64) throws {
         for seed in UInt64(0)..<20 {
             var log = try Fixture.newLog()
             for index in 1...entriesBefore {
@@ -96,7 +96,7 @@ struct FailureTests {
     }
 
     /// A start writes nothing where an earlier process has synced and reported, until the copy is
-    /// whole.
+    /// complete.
     @Test func powerMayFailAtAnyMomentOfAStart() throws {
         for operation in 1...8 {
             for seed in UInt64(0)..<20 {
@@ -117,7 +117,7 @@ struct FailureTests {
         }
     }
 
-    /// From the moment at which the next file gets its name.
+    /// Covers failures from the moment when the next file gets its name.
     @Test func failuresDuringARolloverStopTheLogWithoutDamage() throws {
         for operation in 4...7 {
             var log = try Fixture.newLog()
@@ -132,7 +132,7 @@ struct FailureTests {
         }
     }
 
-    @Test func aDiskThatRefusesTheSpareMayTakeTheRecords() throws {
+    @Test func appendsSucceedWhenTheSpareDoesNotFit() throws {
         var log = try Fixture.newLog()
         #expect(try log.prepareSpare() == .more)
         log.fail(after: 1, errno: noSpace)
@@ -147,7 +147,7 @@ struct FailureTests {
     }
 
     /// The same bytes go to the same place once there is room.
-    @Test func aLogThatFindsNoRoomWaitsForIt() throws {
+    @Test func syncSucceedsOnceAFullDiskHasSpace() throws {
         var log = try Fixture.newLog()
         log.disk.faults.capacityBytes = 1_500
         var last: UInt64 = 0
@@ -165,12 +165,12 @@ struct FailureTests {
         try expectEntries(log, through: last + 1)
     }
 
-    /// The log goes on in the file that it has, and tries again.
+    /// The log continues in its current file, and retries later.
     @Test(arguments: [1, 2, 3, 4])
-    func aRefusedNextFileDelaysNothing(operation: Int) throws {
+    func failureToCreateTheNextSegmentDelaysNoWrite(operation: Int) throws {
         var log = try Fixture.newLog()
         try log.commit(Fixture.write(1, Fixture.entries(1...10, bytes: 100)))
-        // To make it, to write it, to sync it, to name it.
+        // The four operations create, write, sync and rename the file.
         log.fail(after: operation, errno: noSpace)
         try log.commit(Fixture.write(2, [Fixture.entry(11, bytes: 200)]))
         #expect(log.segmentCount == 1)

@@ -23,14 +23,15 @@ struct IdentityTests {
         expect(.wrongNode(NodeID(1)), opening: disk, as: other)
     }
 
-    /// A wiped node gets a new identity: it must not use an old log, nor an old node the new one.
+    /// A wiped node gets a new identity. It must not use an old log, and an old node must not use
+    /// the new log.
     @Test func theLogOfAnEarlierIncarnationIsRefused() throws {
         var later = Fixture.identity
         later.incarnation = Incarnation(78)
         expect(.wrongIncarnation(Incarnation(77)), opening: try Fixture.disk(), as: later)
     }
 
-    /// A lost log must not become an empty one: the node would vote again.
+    /// A lost log must not become an empty one, or the node would vote again.
     @Test func aMissingLogIsNotAnEmptyOne() throws {
         var disk = try Fixture.disk()
         try disk.remove(Fixture.path(ofSegment: 1))
@@ -73,7 +74,7 @@ struct IdentityTests {
                 "entry 9 is missing, and the log begins after it"
             ),
         ] as [(LogDamage, String)])
-    func damageIsASentence(_ damage: LogDamage, _ words: String) {
+    func logDamageHasAReadableMessage(_ damage: LogDamage, _ words: String) {
         #expect(
             WALError.damaged(SegmentNumber(7), offset: 520, damage).description
                 == "00000000000000000007.wal is damaged at byte 520: \(words)")
@@ -101,7 +102,7 @@ struct IdentityTests {
                 "the log begins after entry 5"
             ),
         ] as [(WALError, String)])
-    func errorsSayWhatToDo(_ error: WALError, _ words: String) {
+    func logErrorsSayWhatToDo(_ error: WALError, _ words: String) {
         #expect(error.description == words)
     }
 

@@ -47,7 +47,7 @@ struct InvariantTests {
         }
     }
 
-    @Test func theLegalOrderIsAccepted() throws {
+    @Test func writesInLegalOrderAreAccepted() throws {
         var log = try LogFixture.newLog()
         try log.commit(LogFixture.write(1, term: 4))
         try log.commit(LogFixture.write(2, term: 4, vote: 2, LogFixture.entries(1...3)))

@@ -1,15 +1,15 @@
 import Primitives
 import Raft
 
-/// What a log must hold, in plain arrays.
+/// A model of a log's expected contents, in plain arrays.
 struct LogModel: Hashable {
     var hardState = HardState.initial
-    /// All entries from index 1 on: a cut does not remove them here.
+    /// All entries from index 1 on. A cut doesn't remove them from the model.
     var entries: [Entry] = []
 
     var last: LogPosition { entries.last?.position ?? .zero }
 
-    /// The smallest steps of a write: after a crash any number of them may have been taken.
+    /// The smallest steps of a write. After a crash, any prefix of them may have taken effect.
     static func steps(of write: LogWrite) -> [LogWrite] {
         var steps: [LogWrite] = []
         if let state = write.hardState {

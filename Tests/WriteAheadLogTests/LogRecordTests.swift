@@ -32,14 +32,14 @@ struct LogRecordTests {
     }
 
     /// The head holds the number's low bits only; the checksum's seed holds all of it.
-    @Test func aRecordPassesInItsOwnSegmentOnly() {
+    @Test func recordIsValidOnlyInItsOwnSegment() {
         let bytes = record(in: SegmentNumber(5), of: LogFixture.entry(7))
         for other in [4, 6, 5 + 1 << 16, 5 + 1 << 40] as [UInt64] {
             #expect(decode(bytes, in: SegmentNumber(other)) == nil)
         }
     }
 
-    @Test func everyTruncationAndFlippedBitIsRefused() {
+    @Test func truncatedOrCorruptedRecordIsRejected() {
         let bytes = record(in: SegmentNumber(5), of: LogFixture.entry(7))
         for count in 0..<bytes.count {
             #expect(decode(Array(bytes[..<count]), in: SegmentNumber(5)) == nil)

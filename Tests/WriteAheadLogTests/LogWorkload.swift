@@ -8,9 +8,9 @@ import Storage
 struct LogWorkload {
     var random: PRNG
     var log: LogFixture.Log
-    /// What is certainly on disk.
+    /// The state that is certainly on disk.
     var durable: LogModel
-    /// Appended since, and perhaps on disk.
+    /// The writes that were appended since then, and may be on disk.
     var unreported: [LogWrite] = []
     var committed = LogIndex.zero
     /// The log may have been cut up to here.
@@ -23,7 +23,7 @@ struct LogWorkload {
         self.durable = durable
     }
 
-    /// What the log holds when everything appended is written.
+    /// The log's state once all appended writes are on disk.
     var newest: LogModel {
         unreported.reduce(into: durable) { $0.apply($1) }
     }

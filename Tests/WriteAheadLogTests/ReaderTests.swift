@@ -25,7 +25,7 @@ struct ReaderTests {
     }
 
     @Test(arguments: [nil, Fixture.identity])
-    func hasEveryEntry(_ identity: NodeIdentity?) throws {
+    func readerReturnsEveryEntry(_ identity: NodeIdentity?) throws {
         var log = try log()
         var reader = try reader(log.disk, identity)
         #expect(reader.damage == nil && reader.tornBytes == 0)
@@ -34,15 +34,15 @@ struct ReaderTests {
         #expect(try entries == log.allEntries())
     }
 
-    @Test func refusesTheLogOfAnother() throws {
+    @Test func readerRejectsAnotherNodesLog() throws {
         var other = Fixture.identity
         other.node = NodeID(9)
         let disk = try log().disk
         #expect(throws: WALError.wrongNode(NodeID(1))) { try reader(disk, other) }
     }
 
-    /// Whichever bit is wrong, the reader has what is before, and says where the damage is.
-    @Test func hasWhatIsBeforeTheDamage() throws {
+    /// Whichever bit is wrong, the reader has the entries before it, and says where the damage is.
+    @Test func readerReturnsEntriesBeforeDamage() throws {
         var log = try log()
         let expected = try log.allEntries()
         let paths = try Fixture.segmentPaths(on: log.disk)
@@ -62,7 +62,7 @@ struct ReaderTests {
         }
     }
 
-    @Test func hasWhatIsBeforeAMissingFile() throws {
+    @Test func readerReturnsEntriesBeforeAMissingFile() throws {
         var disk = try log().disk
         try disk.remove(Fixture.path(ofSegment: 2))
         var reader = try reader(disk)
@@ -71,8 +71,8 @@ struct ReaderTests {
         #expect(try reader.read(from: LogIndex(1), bytesMax: .max).last?.index == reader.last.index)
     }
 
-    /// A torn tail is no damage, and stays.
-    @Test func leavesATornTail() throws {
+    /// A torn tail is not damage, and the reader leaves it in place.
+    @Test func readerLeavesATornTailInPlace() throws {
         var log = try log()
         let before = log.last
         try log.commit(Fixture.write(3, [Fixture.entry(40, term: 2, bytes: 300)]))

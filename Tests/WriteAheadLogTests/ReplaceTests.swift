@@ -19,7 +19,7 @@ struct ReplaceTests {
         return log
     }
 
-    @Test func termAndVoteStayAndEntriesGo() throws {
+    @Test func snapshotReplacesEntriesButKeepsTermAndVote() throws {
         var log = try oldLog()
         let beginning = try #require(log.beginning(after: snapshot))
         try Fixture.Log.replace(
@@ -36,7 +36,8 @@ struct ReplaceTests {
                 == LogIndex(540))
     }
 
-    /// As when the node can't reach that term's leader, but a member that has its snapshot.
+    /// This happens when the node can't reach that term's leader, but can reach a member with its
+    /// snapshot.
     @Test func aSnapshotOfALaterTermBringsItsTerm() throws {
         var log = try oldLog()
         let later = LogPosition(term: Term(9), index: LogIndex(500))

@@ -2,11 +2,11 @@ import Primitives
 import Simulation
 import Testing
 
-/// The simulated disk does every harm that the log is tested against, and no other.
+/// The simulated disk causes every fault that the log is tested against, and no others.
 struct SimulatedDiskTests {
     private let sectorBytes = SimulatedDisk.sectorBytes
 
-    /// What crashes from many seeds leave of a file.
+    /// The contents that a file has after crashes with many different seeds.
     private func outcomes(of disk: SimulatedDisk, path: String) -> Set<[UInt8]?> {
         Set(
             (UInt64(0)..<200).map { seed in
@@ -26,7 +26,7 @@ struct SimulatedDiskTests {
         return (disk, file)
     }
 
-    @Test func whatWasSyncedSurvivesEveryCrash() throws {
+    @Test func syncedDataSurvivesEveryCrash() throws {
         let bytes = [UInt8](repeating: 7, count: 1_000)
         let (disk, _) = try diskWithFile(bytes)
         #expect(outcomes(of: disk, path: "a") == [bytes])
@@ -46,7 +46,7 @@ struct SimulatedDiskTests {
         }
     }
 
-    @Test func readsSeeWhatIsNotYetDurable() throws {
+    @Test func readsSeeUnsyncedWrites() throws {
         var (disk, file) = try diskWithFile([1, 2, 3])
         try disk.write(file, at: 2, [9, 9])
         #expect(try disk.read(file, at: 1, count: 10) == [2, 9, 9])
@@ -125,7 +125,7 @@ struct SimulatedDiskTests {
         #expect(try disk.list(directory: ".") == ["a"])
     }
 
-    @Test func oneSeedMakesOneCrash() throws {
+    @Test func sameSeedGivesSameCrash() throws {
         var (disk, file) = try diskWithFile([UInt8](repeating: 1, count: 9_000))
         try disk.write(file, at: 100, [UInt8](repeating: 2, count: 8_000))
         var first = disk

@@ -2,8 +2,8 @@
 #define HOLDFAST_CSQLITE_SHIM_H
 #include <sqlite3.h>
 
-// Swift can't call functions with variable arguments. Before the first connection: SQLite then
-// counts no allocations, for which it would take a lock that all connections share
+// Swift can't call variadic functions. Call this before the first connection. SQLite then stops
+// counting allocations, for which it would take a lock that all connections share
 // (sqlite.org/c3ref/c_config_covering_index_scan.html, SQLITE_CONFIG_MEMSTATUS).
 static inline int holdfast_sqlite3_count_no_memory(void) {
     return sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);

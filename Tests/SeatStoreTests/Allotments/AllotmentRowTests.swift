@@ -3,7 +3,7 @@ import Primitives
 import Storage
 import Testing
 
-@Suite struct RowsOfAllotments {
+@Suite struct AllotmentRowTests {
     private let fans = AllotmentRow(
         eventNumber: 1, number: 1, name: "fans", code: "F4N", opensAt: WallTime(7))
 
@@ -13,7 +13,7 @@ import Testing
         AllottedSeatRow(eventNumber: 1, seat: SeatIndex(number), allotment: allotment)
     }
 
-    @Test func areReadAsTheyWereWritten() throws {
+    @Test func allotmentsRoundTrip() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([delta(1) { $0.events = [event(1, seats: 4)] }])

@@ -42,11 +42,11 @@ private func handedOver(_ number: UInt64, to user: String) -> OrderRow {
 }
 
 private func booked(_ directory: TemporaryDirectory) throws -> [String] {
-    try Person(directory.file("shard.sqlite")).rows("SELECT * FROM booked_seats")
+    try SQLShell(directory.file("shard.sqlite")).rows("SELECT * FROM booked_seats")
 }
 
-/// What may still become of the orders of an archived event.
-@Suite struct AnArchivedEventsOrders {
+/// An archived event's orders can still change.
+@Suite struct ArchivedOrderTests {
     private static let changes: [(name: String, orders: [OrderRow])] = {
         var part = confirmed(1)
         part.seats.removeLast()
@@ -66,7 +66,7 @@ private func booked(_ directory: TemporaryDirectory) throws -> [String] {
 
     /// - Parameter batches: how many deltas before the last one share its transaction.
     @Test(arguments: changes.map(\.name), 0...2)
-    func ownNoSeats(_ name: String, batches: Int) throws {
+    func ordersOfArchivedEventOwnNoSeats(_ name: String, batches: Int) throws {
         let change = try #require(Self.changes.first { $0.name == name })
         let directory = try TemporaryDirectory()
         let store = try sold(directory, isArchived: batches == 0)
@@ -80,13 +80,14 @@ private func booked(_ directory: TemporaryDirectory) throws -> [String] {
     }
 }
 
-/// Released programs wrote the seats of such orders again, and the next start took it for damage.
-@Suite struct SeatsThatArchivedOrdersWereGivenBack {
+/// Released programs wrote the seats of such orders again, and the next start reported them as
+/// damage.
+@Suite struct StrayBookedSeatTests {
     private static let damage = "INSERT INTO booked_seats VALUES (1, 0, 1), (1, 1, 1)"
 
     private func damaged(_ directory: TemporaryDirectory, isPurged: Bool) throws {
         let store = try sold(directory)
-        try #require(Person(directory.file("shard.sqlite")).run(Self.damage) == 0)
+        try #require(SQLShell(directory.file("shard.sqlite")).run(Self.damage) == 0)
         guard isPurged else { return }
         var numbers = RetiredNumbers()
         numbers.event = 1
@@ -102,7 +103,7 @@ private func booked(_ directory: TemporaryDirectory) throws -> [String] {
     }
 
     @Test(arguments: [false, true])
-    func areNoDamageAndGoWithTheNextStart(isPurged: Bool) throws {
+    func straySeatsOfArchivedEventAreDeletedAtStart(isPurged: Bool) throws {
         let directory = try TemporaryDirectory()
         try damaged(directory, isPurged: isPurged)
         let path = URL(filePath: directory.file("shard.sqlite"))
@@ -118,13 +119,13 @@ private func booked(_ directory: TemporaryDirectory) throws -> [String] {
         }
     }
 
-    /// Of an event that is sold, or was never there, such a row tells of a lost one.
-    @Test func areDamageWhereSeatsAreStillSold() throws {
+    /// For a live or unknown event, such a row means that another row was lost.
+    @Test func straySeatsOfLiveOrUnknownEventAreDamage() throws {
         for edit in ["(1, 4, 1)", "(7, 0, 1)"] {
             let directory = try TemporaryDirectory()
             let store = try sold(directory, isArchived: false)
-            let person = try Person(directory.file("shard.sqlite"))
-            try #require(person.run("INSERT INTO booked_seats VALUES \(edit)") == 0)
+            let shell = try SQLShell(directory.file("shard.sqlite"))
+            try #require(shell.run("INSERT INTO booked_seats VALUES \(edit)") == 0)
             let error = thrown { () throws(StoreError) in _ = try store.load() }
             #expect(error?.isDamage == true, "\(edit)")
         }

@@ -35,11 +35,11 @@ private func counts(_ directory: TemporaryDirectory) throws -> [String] {
         "refunds",
     ]
     let counts = tables.map { "(SELECT count(*) FROM \($0))" }.joined(separator: ", ")
-    return try Person(directory.file("shard.sqlite")).rows("SELECT \(counts)")
+    return try SQLShell(directory.file("shard.sqlite")).rows("SELECT \(counts)")
 }
 
-@Suite struct AnArchivedEventsRows {
-    @Test func areThoseOfItsOrders() throws {
+@Suite struct ArchivingTests {
+    @Test func archivingDeletesSeatsButKeepsOrders() throws {
         let directory = try TemporaryDirectory()
         let store = try sold(directory)
         try store.write([delta(3) { $0.events = [archived(1, seats: 5)] }])
@@ -62,7 +62,7 @@ private func counts(_ directory: TemporaryDirectory) throws -> [String] {
     }
 
     /// The seats' last changes and the archive may come in one batch.
-    @Test func goAfterTheirLastChanges() throws {
+    @Test func archivingFollowsSeatChangesInTheSameBatch() throws {
         let directory = try TemporaryDirectory()
         let store = try sold(directory)
         try store.write([
@@ -78,7 +78,7 @@ private func counts(_ directory: TemporaryDirectory) throws -> [String] {
         #expect(try counts(directory) == ["1|2|0|0|1|1|1|0"])
     }
 
-    @Test func letAnOrderBeCancelled() throws {
+    @Test func orderOfArchivedEventCanBeCancelled() throws {
         let directory = try TemporaryDirectory()
         let store = try sold(directory)
         try store.write([delta(3) { $0.events = [archived(1, seats: 5)] }])
@@ -93,8 +93,8 @@ private func counts(_ directory: TemporaryDirectory) throws -> [String] {
     }
 }
 
-@Suite struct APurgedEventsRows {
-    @Test func areAllGone() throws {
+@Suite struct PurgingTests {
+    @Test func purgingDeletesAllRowsOfAnEvent() throws {
         let directory = try TemporaryDirectory()
         let store = try sold(directory)
         try store.write([
@@ -115,7 +115,7 @@ private func counts(_ directory: TemporaryDirectory) throws -> [String] {
 
     /// An event that is created with the idempotency key of a purged one has its id.
     @Test(arguments: [false, true])
-    func mayComeBackInTheSameBatch(isChanged: Bool) throws {
+    func purgedEventCanBeRecreatedInTheSameBatch(isChanged: Bool) throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         try store.write([delta(1) { $0.events = [event(1, seats: 5)] }])
@@ -131,7 +131,7 @@ private func counts(_ directory: TemporaryDirectory) throws -> [String] {
         #expect(try store.load().events == [back])
     }
 
-    @Test func mustBeThere() throws {
+    @Test func purgingAMissingRowIsADisagreement() throws {
         let directory = try TemporaryDirectory()
         let store = try sold(directory)
         let changes: [(String, (inout RowChanges) -> Void)] = [
@@ -147,11 +147,11 @@ private func counts(_ directory: TemporaryDirectory) throws -> [String] {
         }
     }
 
-    /// SQLite keeps the pages of deleted rows and fills them again: no VACUUM is needed.
-    @Test func leaveTheirRoomToOthers() throws {
+    /// SQLite keeps the pages of deleted rows and reuses them, so no VACUUM is needed.
+    @Test func spaceOfPurgedRowsIsReused() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
-        let person = try Person(directory.file("shard.sqlite"))
+        let shell = try SQLShell(directory.file("shard.sqlite"))
         var sizes: [Int] = []
         for round in 1...20 as ClosedRange<UInt32> {
             let index = UInt64(round) * 2
@@ -168,7 +168,7 @@ private func counts(_ directory: TemporaryDirectory) throws -> [String] {
                 }
             ])
             _ = try store.checkpoint()
-            sizes.append(Int(try person.rows("PRAGMA page_count")[0]) ?? 0)
+            sizes.append(Int(try shell.rows("PRAGMA page_count")[0]) ?? 0)
         }
         #expect(sizes[0] > 12)
         // Keys of later events are a byte longer.

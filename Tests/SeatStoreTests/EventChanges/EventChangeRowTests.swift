@@ -4,7 +4,7 @@ import Storage
 import Testing
 
 /// Rows of format 11: events that were changed.
-@Suite struct RowsOfChangedEvents {
+@Suite struct EventChangeRowTests {
     private static func changed(_ number: UInt32, revision: UInt64) -> EventRow {
         var row = event(number, seats: 4, revision: revision)
         row.content.name = "Moved \(revision)"
@@ -26,7 +26,7 @@ import Testing
         return row
     }
 
-    @Test func keepTheirEndAndTicketTypes() throws {
+    @Test func eventEndAndTicketTypesRoundTrip() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         var row = Self.changed(1, revision: 5)
@@ -46,7 +46,7 @@ import Testing
         #expect(try openShard(directory, mode: .existing).load().events == [])
     }
 
-    @Test func areReadAsTheyWereWritten() throws {
+    @Test func changedEventsRoundTrip() throws {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         let first = event(1, seats: 4)
@@ -54,7 +54,7 @@ import Testing
         #expect(store.format == 8)
         try store.write([delta(2) { $0.events = [Self.changed(2, revision: 5)] }])
         #expect(store.format == 11)
-        // Seats are sold: the terms stay.
+        // Selling seats leaves the terms unchanged.
         var sold = Self.changed(2, revision: 5)
         sold.revision = Revision(6)
         try store.write([delta(3) { $0.events = [sold] }])
@@ -62,9 +62,9 @@ import Testing
         let last = Self.changed(2, revision: 7)
         try store.write([delta(4) { $0.events = [last] }])
         #expect(try openShard(directory, mode: .existing).load().events == [first, last])
-        let person = try Person(directory.file("shard.sqlite"))
-        #expect(try person.rows("SELECT name FROM event_status") == ["Cup final 1", "Moved 7"])
+        let shell = try SQLShell(directory.file("shard.sqlite"))
+        #expect(try shell.rows("SELECT name FROM event_status") == ["Cup final 1", "Moved 7"])
         try store.write([delta(5) { $0.forgottenEvents = [2] }])
-        #expect(try person.rows("SELECT count(*) FROM former_prices") == ["0"])
+        #expect(try shell.rows("SELECT count(*) FROM former_prices") == ["0"])
     }
 }

@@ -3,7 +3,7 @@ import Primitives
 import Storage
 import Testing
 
-@Test func anEventsLogIsReadAsItWasWritten() throws {
+@Test func eventLogRoundTrips() throws {
     let directory = try TemporaryDirectory()
     let store = try openShard(directory)
     let rows = LoggedAction.allCases.enumerated().map { place, action in

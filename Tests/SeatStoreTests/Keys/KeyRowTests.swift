@@ -3,7 +3,7 @@ import Primitives
 import Storage
 import Testing
 
-@Test func keysAreReadAsTheyWereWritten() throws {
+@Test func apiKeysRoundTrip() throws {
     let directory = try TemporaryDirectory()
     let store = try openShard(directory, shard: .system)
     let keys = [nil, "globe", "rose"].enumerated().map { place, organization in

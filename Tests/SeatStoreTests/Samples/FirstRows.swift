@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-// Rows that `bb6ec39` has.
+// Rows that release `bb6ec39` stores.
 
 extension RowSample {
     static let first: [[RowSample]] = [

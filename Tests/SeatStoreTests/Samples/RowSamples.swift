@@ -2,10 +2,10 @@ import Inventory
 import Primitives
 
 /// Rows of every table, in every form that a row has: each optional field set and missing, lists
-/// full and empty. `GoldenRowTests` compares their hashes and what is in the files with what
-/// releases make of them.
+/// full and empty. `GoldenRowTests` compares their hashes and stored columns with those of the
+/// releases.
 struct RowSample: Sendable {
-    /// The first release that has this form, or `unreleased`; then what it is.
+    /// The first release that has this form, or `unreleased`, followed by a description.
     let name: String
     let delta: ShardDelta
 
@@ -20,7 +20,7 @@ struct RowSample: Sendable {
             checksum: 0, changes: changes)
     }
 
-    /// A row as given, then others in which something is different.
+    /// The given row, followed by its variants.
     static func forms<Row>(
         _ name: String, _ table: WritableKeyPath<RowChanges, [Row]>, _ row: Row,
         _ differences: KeyValuePairs<String, (inout Row) -> Void>
@@ -28,7 +28,7 @@ struct RowSample: Sendable {
         [RowSample(name) { $0[keyPath: table] = [row] }] + others(name, table, row, differences)
     }
 
-    /// Only the others.
+    /// Only the variants.
     static func others<Row>(
         _ name: String, _ table: WritableKeyPath<RowChanges, [Row]>, _ row: Row,
         _ differences: KeyValuePairs<String, (inout Row) -> Void>

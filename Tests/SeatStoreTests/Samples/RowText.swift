@@ -8,17 +8,17 @@ extension RowSample {
         let directory = try TemporaryDirectory()
         let store = try openShard(directory, shard: delta.shard)
         try store.write([delta])
-        let person = try Person(directory.file("shard.sqlite"))
-        let tables = try person.rows(
+        let shell = try SQLShell(directory.file("shard.sqlite"))
+        let tables = try shell.rows(
             """
             SELECT name FROM sqlite_schema
             WHERE type = 'table' AND name NOT IN ('meta', 'sqlite_stat1') ORDER BY name
             """)
         var lines = ["format \(store.format)", "hash \(Hex.encode(hash(of: try store.load())))"]
         for table in tables {
-            let columns = try person.rows(
+            let columns = try shell.rows(
                 "SELECT 'quote(' || name || ')' FROM pragma_table_info('\(table)')")
-            let rows = try person.rows(
+            let rows = try shell.rows(
                 "SELECT \(columns.joined(separator: " || ', ' || ")) FROM \(table)")
             lines += rows.map { "\(table): \($0)" }
         }
@@ -26,8 +26,8 @@ extension RowSample {
     }
 }
 
-/// What a shard says that the rows should have: the digest, or the checksum for rows that aren't in
-/// the digest.
+/// The hash that a shard computes from the rows: the digest, or the checksum for rows that aren't
+/// in the digest.
 private func hash(of image: ShardImage) -> UInt64 {
     do throws(InventoryRestoreError) {
         _ = try RestoredShard(image)

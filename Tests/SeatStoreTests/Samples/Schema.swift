@@ -2,8 +2,8 @@ import Inventory
 import Primitives
 import Storage
 
-/// What SQLite keeps of the statements that make an empty file: those of the first format, then
-/// those that each later one adds, up to the last one that a release has.
+/// The statements that SQLite stores for an empty file: those of the first format, then those that
+/// each later format adds, up to the last released one.
 func releasedSchema(of shard: ShardID) throws -> String {
     var known: Set<String> = []
     var text = ""
@@ -18,7 +18,7 @@ func releasedSchema(of shard: ShardID) throws -> String {
             path: directory.file("shard.sqlite"), shard: shard, identity: identity(),
             mode: .create, formats: needed
         ).write([delta(1, shard: shard)])
-        let statements = try Person(directory.file("shard.sqlite")).rows(
+        let statements = try SQLShell(directory.file("shard.sqlite")).rows(
             "SELECT sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY name")
         text += "-- Format \(format)\n"
         for statement in statements where !known.contains(statement) { text += "\(statement);\n" }

@@ -4,7 +4,7 @@ import Storage
 import Testing
 
 /// Rows of format 10: waiting rooms.
-@Suite struct RowsOfWaitingRooms {
+@Suite struct QueueRowTests {
     private static func queue(_ event: UInt32, serving: UInt32 = 0) -> QueueRow {
         QueueRow(
             eventNumber: event, state: .paused, ratePerSecond: 50, activeMax: 9,
@@ -27,7 +27,7 @@ import Testing
             eventNumber: 1, first: first, last: last, until: WallTime(9), ordered: ordered)
     }
 
-    /// A file of format 9, as a change in the feed makes it.
+    /// A file that a change in the feed has converted to format 9.
     private static func store(_ directory: TemporaryDirectory) throws -> ShardStore {
         let store = try openShard(directory)
         try store.write([
@@ -40,7 +40,7 @@ import Testing
         return store
     }
 
-    @Test func areReadAsTheyWereWritten() throws {
+    @Test func waitingRoomsRoundTrip() throws {
         let directory = try TemporaryDirectory()
         let store = try Self.store(directory)
         // Two events' places alternate, and reach beyond a row of the file.
@@ -63,9 +63,9 @@ import Testing
         #expect(image.retired.feed == LogIndex(1))
         #expect(image.features.queues.rows == [Self.queue(1, serving: 6), Self.queue(2)])
         #expect(image.features.queues.places.count == 201)
-        let person = try Person(directory.file("shard.sqlite"))
+        let shell = try SQLShell(directory.file("shard.sqlite"))
         #expect(
-            try person.rows("SELECT event, state, serving, joined, active_max FROM queue_status")
+            try shell.rows("SELECT event, state, serving, joined, active_max FROM queue_status")
                 == ["Cup final 1|paused|6|101|9", "Cup final 2|paused|0|100|9"])
         #expect(
             image.features.queues.places[99...102] == [
@@ -75,7 +75,7 @@ import Testing
             image.features.queues.admissions == [Self.admission(1, 5, 2, 3), Self.admission(6, 6)])
     }
 
-    @Test func goWhenTheyAreOver() throws {
+    @Test func endedAdmissionsAndArchivedQueuesAreDeleted() throws {
         let directory = try TemporaryDirectory()
         let store = try Self.store(directory)
         try store.write([
@@ -100,8 +100,8 @@ import Testing
     }
 }
 
-/// What the last format adds to them.
-@Test func turnsAndDrawsAreReadAsTheyWereWritten() throws {
+/// Format 13 adds these fields to a waiting room.
+@Test func turnsAndDrawsRoundTrip() throws {
     let directory = try TemporaryDirectory()
     let store = try openShard(directory)
     func row(_ event: UInt32, _ draw: EntryDraw?) -> QueueRow {

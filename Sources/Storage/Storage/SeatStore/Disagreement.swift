@@ -1,7 +1,7 @@
 package import Inventory
 package import Primitives
 
-/// A seat as the rows name it.
+/// A seat's key in the tables.
 package struct SeatAddress: Hashable, Sendable {
     package var eventNumber: UInt32
     package var seat: SeatIndex
@@ -14,7 +14,7 @@ package struct SeatAddress: Hashable, Sendable {
 /// The rows contradict the state machine. One of the two is wrong, so the node counts an oversell,
 /// logs this, ends, and is rebuilt from a peer.
 package struct Disagreement: Hashable, Sendable, CustomStringConvertible {
-    /// What was found, with the rows that it is about.
+    /// The contradiction, with the rows that it is about.
     package enum Fact: Hashable, Sendable {
         /// The row is not what the batch's first change of the seat started from.
         case seat(SeatAddress, expected: SeatImage, found: SeatImage)
@@ -30,16 +30,16 @@ package struct Disagreement: Hashable, Sendable, CustomStringConvertible {
         case otherRow(table: String, number: UInt64)
         /// A row that is to be deleted does not exist.
         case missingRow(table: String, number: UInt64)
-        /// `meta` is not as this process left it: another one writes this file.
+        /// `meta` is not as this process left it, so another process writes this file.
         case otherWriter
         /// A constraint of the schema forbids a row.
         case constraint(SQLiteError)
     }
-    /// What was found.
+    /// The contradiction.
     package var fact: Fact
     /// The shard whose rows they are.
     package var shard: ShardID
-    /// The id of the event that the fact is about, where the rows know one.
+    /// The id of the event that the fact is about, if the rows have one.
     package var event: EventID?
     /// The batch that was not written: the applied indices of its first and its last delta.
     package var indexes: ClosedRange<LogIndex>

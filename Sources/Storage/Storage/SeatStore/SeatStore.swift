@@ -3,13 +3,13 @@ package import Inventory
 package import Primitives
 import Synchronization
 
-/// A node's shard files in one directory: `system.sqlite`, `00.sqlite`, `01.sqlite`, …
-/// One thread at a time uses it.
+/// A node's shard files in one directory: `system.sqlite`, `00.sqlite`, `01.sqlite`, … Only one
+/// thread may use it at a time.
 package final class SeatStore {
     /// The inventory shards in order, then the system shard.
     package let shards: [ShardStore]
 
-    /// Opens, or with `.create` makes, all files. The directory must exist.
+    /// Opens all files. With `.create`, it also creates missing ones. The directory must exist.
     package init(
         directory: String, identity: StoreIdentity, mode: StoreMode
     ) throws(StoreError) {
@@ -52,7 +52,7 @@ package final class SeatStore {
         }
     }
 
-    /// Loads every shard's rows and gives them to `make`; returns what it makes, in the order of
+    /// Loads every shard's rows and gives them to `make`; returns the results in the order of
     /// `shards`. Loads as many shards at a time as there are processors. The largest come first, so
     /// that none of them is left alone at the end.
     private func loadAll<Made: Sendable>(
@@ -76,8 +76,8 @@ package final class SeatStore {
         return all
     }
 
-    /// Writes deltas of any shards in one transaction for each shard, in the given order. When it
-    /// throws, some shards may be written: their `appliedIndex` says which.
+    /// Writes deltas of any shards in the given order, in one transaction per shard. If it throws,
+    /// some shards may have been written. Their `appliedIndex` says which.
     /// - Parameter betweenRows: called every few rows.
     package func write(
         _ deltas: [ShardDelta], betweenRows: @escaping () -> Void = {}
@@ -89,15 +89,15 @@ package final class SeatStore {
         }
     }
 
-    /// Up to here the log may be cut: the smallest durable index of all shards.
+    /// The smallest durable index of all shards. The log may be cut up to here.
     package var durableIndex: LogIndex {
         shards.reduce(shards[0].durableIndex) { min($0, $1.durableIndex) }
     }
 }
 
 extension SeatStore {
-    /// Writes this node's identity into copied files: rows are the same on all nodes, but each file
-    /// names its node. Interrupted, it may be called again.
+    /// Writes this node's identity into copied files. Rows are the same on all nodes, but each file
+    /// names its node. If this is interrupted, it may be called again.
     package static func adopt(
         directory: String, by identity: StoreIdentity
     ) throws(StoreError) {

@@ -5,7 +5,7 @@ import Primitives
 package typealias ShardLoad = Result<RestoredShard, InventoryRestoreError>
 
 // Reading checks that values are in their ranges, and that `booked_seats` agrees with seats and
-// orders. The state machine checks the digest, and how else rows belong together.
+// orders. The state machine checks the digest, and all other relations between rows.
 extension ShardStore {
     /// A piece has a few megabytes.
     package static let rowsPerPiece = 4_096
@@ -71,12 +71,12 @@ extension ShardStore {
         }
     }
 
-    /// Gives `body` everything but the growing tables, in one transaction.
+    /// Passes `body` everything except the growing tables, in one transaction.
     private func read<Value>(
         _ body: (inout ShardImage, inout BookedSeatsCheck?) throws(StoreError) -> Value
     ) throws(StoreError) -> Value {
         try connection.execute("BEGIN")
-        // Nothing is written, so to roll back loses nothing.
+        // Nothing is written, so rolling back loses nothing.
         defer { connection.rollBack() }
         let progress = try MetaTable.progress(connection)
         var image = ShardImage(

@@ -2,13 +2,13 @@ package import Inventory
 package import Primitives
 
 /// One shard's SQLite file. It is written behind the state machine, and each write compares the
-/// rows with what the state machine started from. One thread at a time uses it.
+/// rows with what the state machine started from. Only one thread may use it at a time.
 package final class ShardStore {
     package let shard: ShardID
     /// The last log entry whose changes are in the rows; a crash of the machine may undo some.
     package private(set) var appliedIndex: LogIndex
-    /// The last log entry whose changes survive a crash of the machine: the log may be cut up to
-    /// here. Zero from the opening until a checkpoint is complete.
+    /// The last log entry whose changes survive a crash of the machine. The log may be cut up to
+    /// here. It is zero until the first checkpoint is complete.
     package private(set) var durableIndex = LogIndex.zero
     private var clock: WallTime
 
@@ -17,14 +17,14 @@ package final class ShardStore {
     private let statements: PreparedStatements
     private(set) var tables: ShardTables
     private let formats: FileFormat
-    /// The file's.
+    /// The file's format.
     package private(set) var format: Int
     private let begin: Statement
     private let commit: Statement
 
     /// Opens the shard's file, in a directory that exists. Throws `wrongFile` when the file is
     /// another node's or shard's.
-    /// - Parameter formats: those that it may have, or take.
+    /// - Parameter formats: the formats that the file may have or be converted to.
     package init(
         path: String, shard: ShardID, identity: StoreIdentity, mode: StoreMode,
         formats: FileFormat = .present
@@ -56,7 +56,7 @@ package final class ShardStore {
         try writeRows(deltas, betweenRows)
     }
 
-    /// Writes what was changed without an entry of the log, before a cluster begins with the rows.
+    /// Writes changes that have no log entry. This is used before a cluster starts from these rows.
     package func amend(_ delta: ShardDelta) throws(StoreError) {
         invariant(
             delta.appliedIndex == appliedIndex && delta.clock <= clock,
@@ -85,7 +85,7 @@ package final class ShardStore {
         clock = last.clock
     }
 
-    /// Converts the file if it has no place for some of the rows.
+    /// Converts the file if it lacks a table for some of the rows.
     private func makeRoom(for deltas: [ShardDelta]) throws(StoreError) {
         let needed = formats.number(for: deltas, from: format)
         guard needed > format else { return }
@@ -113,9 +113,9 @@ package final class ShardStore {
         }
     }
 
-    /// SQLite's own check: every page and index of the file and, in a store that is only read,
-    /// every row against the schema's constraints. Reads the whole file. Throws `damaged` with the
-    /// first faults.
+    /// Runs SQLite's own check of every page and index. In a read-only store, it also checks every
+    /// row against the schema's constraints. Reads the whole file. Throws `damaged` with the first
+    /// faults.
     package func checkIntegrity() throws(StoreError) {
         let rows = try connection.prepare("PRAGMA integrity_check(\(Self.faultsToldMax))")
         var faults: [String] = []
@@ -127,14 +127,14 @@ package final class ShardStore {
 
     private static let faultsToldMax = 3
 
-    /// A view of the rows as they are now, to be copied while this store goes on writing. As long
-    /// as it lives SQLite can't reuse the WAL, and the durable index does not rise.
+    /// A view of the rows as they are now, to be copied while this store keeps writing. As long as
+    /// it lives SQLite can't reuse the WAL, and the durable index does not rise.
     package func beginCopy() throws(StoreError) -> sending ShardCopy {
         try ShardCopy(of: connection.path, shard: shard)
     }
 
-    /// Moves the WAL's pages into the database as far as readers allow, waiting for nobody, and
-    /// raises `durableIndex` when all of them are there.
+    /// Moves the WAL's pages into the database as far as readers allow, without waiting, and raises
+    /// `durableIndex` when all of them are there.
     ///
     /// A PASSIVE checkpoint syncs the WAL before it copies, and syncs the database once every
     /// frame is copied (sqlite.org/c3ref/wal_checkpoint_v2.html, sqlite.org/wal.html §2.1). Then,
@@ -155,22 +155,22 @@ package final class ShardStore {
     }
 }
 
-/// How far a checkpoint came.
+/// The result of a checkpoint.
 package struct CheckpointReport: Hashable, Sendable {
-    /// Why it came no further, if it did not.
+    /// Whether the checkpoint finished, and if not, why.
     package enum Outcome: Sendable {
         /// Every frame is in the database and synced.
         case complete
-        /// Another connection reads an older state, so the WAL must stay. The next call goes on.
+        /// Another connection reads an older state, so the WAL must stay. The next call continues.
         case heldByReader
-        /// Another process is checkpointing this file. The next call goes on.
+        /// Another process is checkpointing this file. The next call continues.
         case checkpointedByAnother
     }
     /// Only `complete` raises the durable index.
     package var outcome: Outcome
-    /// Pages in the WAL; nil where the checkpoint did not run.
+    /// Pages in the WAL. Nil if the checkpoint didn't run.
     package var walFrames: Int?
-    /// Pages that the database still lacks; nil where the checkpoint did not run.
+    /// Pages that the database still lacks. Nil if the checkpoint didn't run.
     package var framesLeft: Int?
     /// Bytes in the WAL: its header, and a header for each page (sqlite.org/fileformat2.html §4.1).
     package var walBytes: Int? {

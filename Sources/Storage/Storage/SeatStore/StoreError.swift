@@ -7,7 +7,7 @@ package enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     case damaged(DamagedFile)
     /// The rows are not what the state machine has. Nothing of the batch was written.
     case disagreement(Disagreement)
-    /// A copy was told to end before it was whole.
+    /// A copy was stopped before it was complete.
     case interrupted
 
     /// Whether the file has lost what was written. False for a file that the disk can't read, and
@@ -31,7 +31,7 @@ package enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// How a file differs from the one that should be opened: the first difference.
+/// The first difference between a file and the one that was expected.
 package struct WrongFile: Hashable, Sendable, CustomStringConvertible {
     package var file: String
     /// A column of `meta`, or the pragma `application_id` or `user_version` (the format).

@@ -1,14 +1,14 @@
 package import Primitives
 
-/// Whose files these are. Every shard file repeats it, so that a file of another cluster, node or
-/// incarnation is noticed.
+/// The owner of a node's files. Every shard file repeats it, so that a file of another cluster,
+/// node or incarnation is noticed.
 package struct StoreIdentity: Hashable, Sendable {
     package var cluster: ClusterID
     package var group: GroupID
     package var node: NodeID
-    /// Of the node's data directory, as `holdfast init` drew it.
+    /// The random id that `holdfast init` gave the node's data directory.
     package var incarnation: UInt64
-    /// Inventory shards, 1…64, the system shard not counted; fixed at `init`.
+    /// The number of shards, 1…64, without the system shard. It is fixed at `init`.
     package var shardCount: Int
 
     package init(

@@ -2,10 +2,10 @@ package import Primitives
 package import Raft
 package import Wire
 
-/// Where a log's entries can be read.
+/// A source of log entries.
 package protocol EntrySource {
-    /// Entries from `index` on, in order, as many as fit `bytesMax`, but at least one; none when
-    /// the log ends before `index`.
+    /// Returns the entries from `index` on, in order: as many as fit in `bytesMax`, but at least
+    /// one. Returns none if the log ends before `index`.
     mutating func read(from index: LogIndex, bytesMax: Int) throws(WALError) -> [Entry]
 }
 
@@ -18,21 +18,21 @@ extension [Entry]: EntrySource {
     }
 }
 
-/// The log of a stopped node. It is read as the node's own recovery does, but nothing is written: a
-/// torn tail stays. Of a damaged log this has what is before the damage.
+/// The log of a stopped node. It is read as in the node's own recovery, but nothing is written, so
+/// a torn tail stays. If the log is damaged, the reader has the entries before the damage.
 package struct LogReader<D: Disk>: EntrySource {
-    /// Where the log stops being what was written, if it does.
+    /// The first damage in the log, if there is any.
     package let damage: WALError?
-    /// Bytes behind the last record, left by a write that a crash cut short. Nothing of them was
+    /// The bytes after the last record, left by a write that a crash cut short. None of them was
     /// acknowledged, and the node's next start drops them.
     package let tornBytes: Int
     private var log: WriteAheadLog<D>
     private let scan: LogScan
 
-    /// Reads all of the log once. Throws when no entry of it can be read.
+    /// Reads the whole log once. Throws if no entry can be read.
     /// - Parameters:
-    ///   - identity: whose log it must be; nil takes any node's.
-    ///   - old: the last of the files that are left out; nil reads all.
+    ///   - identity: the node that must own the log. Nil accepts any node.
+    ///   - old: the last of the files to skip. Nil reads all files.
     package init(
         disk: D, directory: String, identity: NodeIdentity?, after old: SegmentNumber? = nil
     ) throws(WALError) {
@@ -67,10 +67,11 @@ package struct LogReader<D: Disk>: EntrySource {
     /// The position before the oldest entry, and that of the last one.
     package var base: LogPosition { log.base }
     package var last: LogPosition { log.last }
-    /// Files that were read.
+    /// The number of files that were read.
     package var segmentCount: Int { log.segmentCount }
 
-    /// Throws if the log does not go on from an entry known to be committed, as a start does.
+    /// Throws if the log doesn't continue from an entry that is known to be committed. A start
+    /// makes the same check.
     package func requireReaching(_ committed: LogIndex) throws(WALError) {
         try scan.requireReaching(committed)
     }
@@ -81,7 +82,7 @@ package struct LogReader<D: Disk>: EntrySource {
         try log.read(from: index, bytesMax: bytesMax)
     }
 
-    /// Gives `body` the log's entries in order, as far as the log has them.
+    /// Passes the log's entries to `body` in order, as far as the log has them.
     package mutating func forEachEntry(
         in indexes: Range<LogIndex> = .zero..<LogIndex(.max), _ body: (Entry) -> Void
     ) throws(WALError) {

@@ -2,23 +2,23 @@ import Primitives
 import Raft
 import Wire
 
-/// What a record holds. Raw values are the encoding on disk.
+/// The kind of a record. Raw values are the encoding on disk.
 enum RecordKind: UInt8 {
     case entry = 1
     case hardState = 2
     case truncation = 3
-    /// Without a body. Its head states that what is before it was synced.
+    /// A record without a body. Its head states that everything before it was synced.
     case mark = 4
 }
 
-/// A sound record in a segment's bytes. On disk, little-endian, at an offset divisible by 8:
+/// A valid record in a segment's bytes. On disk, little-endian, at an offset divisible by 8:
 ///
 ///     checksum u32 | body bytes u32 | kind u8 | zero u8 | segment number u16 | synced u32 |
 ///     previous checksum u32 | body | zeros up to a multiple of 8
 ///
-/// The checksum covers everything after it and is seeded with the segment's number, so that bytes
-/// of a recycled segment never pass. `synced` is the offset up to which this segment was durable
-/// when the record was made: it tells damage from a torn tail.
+/// The checksum covers everything after it and is seeded with the segment's number, so that old
+/// bytes in a recycled segment never pass. `synced` is the offset up to which this segment was
+/// durable when the record was made. It distinguishes damage from a torn tail.
 struct LogRecord {
     static let headBytes = 20
     /// An entry's index, term and kind.
@@ -32,14 +32,14 @@ struct LogRecord {
     /// Where the next record would start.
     var end: Int
 
-    /// What a record with a body of so many bytes takes on disk.
+    /// The size on disk of a record whose body has this size.
     static func bytes(body: Int) -> Int { (headBytes + body + 7) & ~7 }
 
     static func entryBodyBytes(data: Int) -> Int { entryHeadBytes + data }
 
     static func entryBytes(data: Int) -> Int { bytes(body: entryBodyBytes(data: data)) }
 
-    /// Where the checksums of a segment's records start.
+    /// The seed for the checksums of a segment's records.
     static func seed(of number: SegmentNumber) -> UInt32 {
         withUnsafeBytes(of: number.rawValue.littleEndian) { CRC32C.checksum($0) }
     }
@@ -77,13 +77,13 @@ struct LogRecord {
         return crc.value == record.checksum ? record : nil
     }
 
-    /// Whether a record can start here: a quick look, which free space seldom passes. The head must
-    /// lie within the bytes.
+    /// Whether a record can start here. This is a quick test that free space seldom passes. The
+    /// head must lie within the bytes.
     static func mayStart(at offset: Int, of bytes: [UInt8]) -> Bool {
         bytes[offset + 9] == 0 && RecordKind(rawValue: bytes[offset + 8]) != nil
     }
 
-    /// A record by its head alone: its checksum is not verified.
+    /// Decodes only a record's head, without verifying its checksum.
     private static func head(
         of bytes: [UInt8], at offset: Int, in number: SegmentNumber
     ) throws(ByteReaderError) -> LogRecord? {
@@ -107,7 +107,7 @@ struct LogRecord {
     }
 }
 
-// Bodies. The checksum of their record is right, so nil means a defect of the program.
+// These functions decode bodies. The record's checksum is right, so nil means a bug.
 
 extension LogRecord {
     /// An entry without its data.

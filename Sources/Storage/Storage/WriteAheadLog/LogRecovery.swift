@@ -2,9 +2,9 @@ import Primitives
 import Raft
 import Wire
 
-/// The steps of a start, from segment files to a log that can be appended to.
+/// The steps that turn segment files into a log that can be appended to.
 struct LogRecovery<D: Disk> {
-    /// A segment's file, opened, and its sound header.
+    /// A segment's open file and its valid header.
     struct Found {
         var header: SegmentHeader
         var file: FileHandle
@@ -19,7 +19,7 @@ struct LogRecovery<D: Disk> {
 
         func isBlank(from end: Int) -> Bool { bytes[end...].allSatisfy { $0 == 0 } }
 
-        /// How many bytes follow, up to the last that is not zero.
+        /// The number of bytes after `end`, up to the last byte that is not zero.
         func bytesWritten(behind end: Int) -> Int {
             bytes[end...].lastIndex { $0 != 0 }.map { $0 + 1 - end } ?? 0
         }
@@ -27,7 +27,7 @@ struct LogRecovery<D: Disk> {
 
     var disk: D
     let directory: String
-    /// Whose log it must be; nil until the first header tells.
+    /// The node that must own the log. Nil until the first header is read.
     private(set) var identity: NodeIdentity?
 
     init(disk: D, directory: String, identity: NodeIdentity?) {
@@ -36,8 +36,8 @@ struct LogRecovery<D: Disk> {
         self.identity = identity
     }
 
-    /// Finds all segments after `old`, oldest first, without a gap. When it throws, `found` has
-    /// those before the one that the error is about.
+    /// Finds all segments after `old`, oldest first, without a gap. If it throws, `found` has the
+    /// segments before the faulty one.
     mutating func findSegments(
         after old: SegmentNumber? = nil, into found: inout [Found]
     ) throws(WALError) {
@@ -76,8 +76,9 @@ struct LogRecovery<D: Disk> {
             .compactMap { SegmentNumber(fileName: $0) }.sorted()
     }
 
-    /// Reads the segments. An interrupted cut may have removed what the oldest one rests on: then
-    /// the log begins with a later one. When it throws, the scan has what is before the damage.
+    /// Reads the segments. An interrupted cut may have removed the base of the oldest segment, and
+    /// then the log begins with a later one. If this throws, the scan has everything before the
+    /// damage.
     mutating func scan(
         _ found: [Found], into scan: inout LogScan
     ) throws(WALError) -> Newest {
@@ -108,27 +109,28 @@ struct LogRecovery<D: Disk> {
         return nil
     }
 
-    /// Makes durable what the newest segment holds, and lets no old record stand behind the end,
-    /// where it could follow a new one.
+    /// Makes the newest segment durable, and leaves no old record after its end, where it could
+    /// follow a new record.
     ///
-    /// To sync the file is not enough. After a failed sync the kernel still shows what it did not
-    /// write, calls it clean, and has nothing to do at the next sync (Rebello et al., ATC 2020). So
-    /// the last batch, which no record states to be synced, is written again. It becomes the
-    /// beginning of the next segment: written in place, it could be lost to a power failure
-    /// although an earlier process has synced and reported it.
+    /// Syncing the file is not enough. After a failed sync, the kernel still shows the data that it
+    /// didn't write, marks it as clean, and has nothing to do at the next sync (Rebello et al., ATC
+    /// 2020). So the last batch, which no record states to be synced, is written again. It becomes
+    /// the beginning of the next segment. If it were rewritten in place, a power failure could
+    /// destroy it even though an earlier process had synced and reported it.
     /// - Returns: the size of the newest segment's file.
     mutating func makeDurable(_ newest: Newest, of scan: inout LogScan) throws(WALError) -> Int {
         let end = scan.segments[scan.segments.count - 1].end
         let (oldest, syncedEnd) = (scan.segments[0].number, scan.syncedEnd)
         guard scan.isKnownSynced, newest.isBlank(from: end) else {
-            // Before any change, because this finds damage if `syncedEnd` is inside a record.
+            // This comes before any change, because it finds damage if `syncedEnd` is inside a
+            // record.
             scan = newest.before
             try scan.scan(newest.bytes, of: newest.header, file: newest.file, upTo: syncedEnd)
             try removeLeftovers(before: oldest)
             return try moveBatch(from: syncedEnd, upTo: end, of: newest, &scan)
         }
         try removeLeftovers(before: oldest)
-        // Marks hold nothing that was reported: they may be written in place.
+        // Marks hold nothing that was reported, so they may be written in place.
         let (start, marks) = (scan.closingMarks, newest.bytes[scan.closingMarks..<end])
         try onDisk { () throws(DiskError) in
             if !marks.isEmpty { try disk.write(newest.file, at: start, Array(marks)) }
@@ -161,7 +163,8 @@ struct LogRecovery<D: Disk> {
             write(record.kind, synced: SegmentHeader.bytes, newest.bytes[record.body])
             offset = record.end
         }
-        // True when it can be read: the file gets its name once all of this is synced.
+        // This mark is true whenever it can be read, because the file is named only after it is
+        // synced.
         write(.mark, synced: writer.count, [])
         let file = try WriteAheadLog.install(
             writer.bytes, as: header.number, in: directory, &disk)
@@ -169,7 +172,7 @@ struct LogRecovery<D: Disk> {
         return writer.count
     }
 
-    /// Removes a spare segment, and what an interrupted cut has left, oldest first.
+    /// Removes a spare segment and the leftovers of an interrupted cut, oldest first.
     private mutating func removeLeftovers(before oldest: SegmentNumber) throws(WALError) {
         try onDisk { () throws(DiskError) in
             for name in try disk.list(directory: directory) {

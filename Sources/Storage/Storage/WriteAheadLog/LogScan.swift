@@ -1,17 +1,17 @@
 import Primitives
 import Raft
 
-/// Reads segments, oldest first, and collects what they say.
+/// Reads segments, oldest first, and collects the log's state from them.
 struct LogScan {
     private(set) var metadata: LogMetadata
     private(set) var segments: [Segment] = []
-    /// Of the last record, or of the header before the first.
+    /// The checksum of the last record, or of the header if there is no record yet.
     private(set) var lastChecksum: UInt32 = 0
-    /// False once an entry at or below the base was truncated: then the log can't begin with the
-    /// first segment read. An interrupted cut of several segments leaves such a one.
+    /// False once an entry at or below the base was truncated. The log then can't begin with the
+    /// first segment that was read. An interrupted cut of several segments leaves such a segment.
     private(set) var baseIsLive = true
-    /// Up to here the newest segment is known to have been synced: by what its records state, and
-    /// at least its header.
+    /// The offset up to which the newest segment's records state that it was synced. It is at least
+    /// the end of the header.
     private(set) var syncedEnd = SegmentHeader.bytes
     /// Where the marks at the end of the newest segment begin; its end, if there are none.
     private(set) var closingMarks = SegmentHeader.bytes
@@ -24,7 +24,7 @@ struct LogScan {
         metadata = LogMetadata(base: header.base, hardState: header.hardState)
     }
 
-    /// Reads a segment that another follows: all of it was synced before the other began.
+    /// Reads a segment that isn't the newest. All of it was synced before the next one began.
     mutating func scan(
         _ bytes: [UInt8], of header: SegmentHeader, file: FileHandle, before next: SegmentHeader
     ) throws(WALError) {
@@ -57,8 +57,8 @@ struct LogScan {
         return offset
     }
 
-    /// Reads the newest segment up to its first unsound record. That is the log's end, with a torn
-    /// tail behind it. If a later record states that more was synced, it is damage.
+    /// Reads the newest segment up to its first invalid record. That is the log's end, with a torn
+    /// tail after it. If a later record states that more was synced, it is damage.
     mutating func scanNewest(
         _ bytes: [UInt8], of header: SegmentHeader, file: FileHandle
     ) throws(WALError) {
@@ -81,7 +81,7 @@ struct LogScan {
         }
     }
 
-    /// Whether a sound record behind `end` states that the segment was synced beyond `end`.
+    /// Whether a valid record after `end` states that the segment was synced beyond `end`.
     private static func states(
         _ bytes: [UInt8], syncedBeyond end: Int, in number: SegmentNumber, seed: UInt32
     ) -> Bool {

@@ -1,17 +1,17 @@
 import Primitives
 import Raft
 
-/// One file of the log, as memory knows it.
+/// The in-memory description of one of the log's files.
 struct Segment {
     let number: SegmentNumber
     var file: FileHandle
     let base: LogPosition
     /// The index of the first live entry here, that of `entries[0]`.
     private(set) var first: LogIndex
-    /// Where each live entry is. The others in this file are truncated.
+    /// The location of each live entry. All other entries in this file are truncated.
     private(set) var entries: [EntryPlace] = []
     /// Whether `base` is an entry of the log. A truncation at or below it, in this segment or a
-    /// later one, ends that for good: the log can't begin here then.
+    /// later one, makes this false for good. The log then can't begin here.
     private(set) var baseIsLive = true
     /// Where the next record goes.
     var end: Int = SegmentHeader.bytes
@@ -56,7 +56,7 @@ struct EntryPlace {
     }
 }
 
-/// A segment's place in the sequence of all segments of one log, from 1, never used twice.
+/// A segment's position among all segments of a log. Numbers start at 1 and are never reused.
 package struct SegmentNumber: Hashable, Comparable, Sendable {
     package let rawValue: UInt64
     package static let first = SegmentNumber(1)

@@ -3,7 +3,7 @@ import Raft
 import Wire
 
 /// The first sector of a segment. It is synced before the file gets its name, and never written
-/// again. It has all that a log needs to begin with this segment.
+/// again. It has everything that a log needs to begin with this segment.
 struct SegmentHeader: Hashable {
     /// A whole sector, so that no append rewrites it.
     static let bytes = 512
@@ -18,7 +18,7 @@ struct SegmentHeader: Hashable {
     var base: LogPosition
     var hardState: HardState
     /// Where the segment before this one ends, and the checksum of its last record. That segment is
-    /// whole and synced. Zero in the first one.
+    /// complete and synced. Both values are zero in the first segment.
     var previousEnd: Int
     var previousChecksum: UInt32
 
@@ -50,7 +50,7 @@ struct SegmentHeader: Hashable {
         return writer.bytes
     }
 
-    /// The header of the segment `number`. Throws for damage, for other formats and, where an
+    /// Decodes the header of the segment `number`. Throws for damage, for other formats and, if an
     /// identity is given, for another node's log.
     static func decode(
         _ bytes: [UInt8], of number: SegmentNumber, expecting identity: NodeIdentity?
@@ -77,7 +77,7 @@ struct SegmentHeader: Hashable {
         return header
     }
 
-    /// The format's version, which stands at the same place in every format; nil when the sector is
+    /// The format's version, which is at the same offset in every format. Nil if the sector is
     /// damaged.
     private static func soundVersion(of bytes: [UInt8]) -> UInt32? {
         var head = ByteReader(bytes)

@@ -2,9 +2,9 @@ package import Primitives
 import Raft
 import Wire
 
-/// A file that is made ready to become the next segment. It is filled with zeros ahead, because a
-/// sync costs several times as much when the file grows. One that is half ready is used as it is.
-/// What else it holds does no harm: no record of another segment passes the checksum.
+/// A file that is being prepared as the next segment. It is filled with zeros in advance, because a
+/// sync costs several times as much when the file grows. A partly filled file is used as it is. Its
+/// old contents are harmless, because no record of another segment passes the checksum.
 enum SpareSegment {
     static let fileName = "next.spare"
 
@@ -29,17 +29,18 @@ enum SpareSegment {
     }
 }
 
-/// How far the spare segment is.
+/// The progress of preparing the spare segment.
 package enum SpareProgress: Hashable, Sendable {
     /// Call again when idle.
     case more
     case ready
-    /// The disk refused, as when it is nearly full. The log itself goes on: call again later.
+    /// The disk refused, for example because it is nearly full. The log itself keeps working, so
+    /// call again later.
     case refused(DiskError)
 }
 
 extension WriteAheadLog {
-    /// One bounded step towards a spare segment: a write of zeros and a sync. To be called when
+    /// Takes one bounded step towards a spare segment: a write of zeros and a sync. Call this while
     /// nothing waits to be appended, until it returns `ready`.
     package mutating func prepareSpare() throws(WALError) -> SpareProgress {
         try requireRunning()
@@ -68,7 +69,7 @@ extension WriteAheadLog {
         }
     }
 
-    /// What the next calls of `prepareSpare` write in all.
+    /// The number of bytes that `prepareSpare` still has to write.
     package var spareBytesMissing: Int {
         options.segmentBytes - spare.bytes(of: options.segmentBytes)
     }
@@ -81,16 +82,16 @@ extension WriteAheadLog {
         try? disk.remove(path(SpareSegment.fileName))
     }
 
-    /// Goes on without a spare segment after a failure, whatever it was: no data is lost with a
-    /// file that is not a segment.
+    /// Continues without a spare segment after any failure. No data is lost, because the file is
+    /// not a segment yet.
     private mutating func giveUpSpare(_ error: DiskError) {
         spareRefusal = error
         dropSpare()
     }
 
-    /// Ends the current segment and begins the next. Everything before is synced first, so the next
-    /// segment's existence proves that this one is whole. If the disk refuses, this one grows by
-    /// `preallocatedBytes` before that is tried again.
+    /// Ends the current segment and begins the next. The current segment is synced first, so the
+    /// next segment's existence proves that it is complete. If the disk refuses, the current
+    /// segment grows by `preallocatedBytes` before the next attempt.
     mutating func rollOver() throws(WALError) {
         segmentEnd = segments[segments.count - 1].end + options.preallocatedBytes
         do {
@@ -133,7 +134,7 @@ extension WriteAheadLog {
         }
     }
 
-    /// Opens the file that is renamed once it is a segment. One that was left there is overwritten.
+    /// Opens the file that is renamed once it is a segment. A leftover file is overwritten.
     static func openSpare(
         in directory: String, _ disk: inout D
     ) throws(DiskError) -> FileHandle {
@@ -143,8 +144,8 @@ extension WriteAheadLog {
     }
 
     /// Writes a segment's beginning into the spare file, syncs it, and only then gives the file a
-    /// segment's name: whenever the power fails, no segment lacks its header. After `refused` there
-    /// is no such segment.
+    /// segment's name. So every segment has its header, whenever the power fails. If this throws
+    /// `refused`, the segment doesn't exist.
     static func install(
         _ bytes: [UInt8], as number: SegmentNumber, _ spare: FileHandle, in directory: String,
         _ disk: inout D

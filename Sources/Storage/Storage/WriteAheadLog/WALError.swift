@@ -5,12 +5,13 @@ import Wire
 /// Why the log can't be opened, written or read.
 package enum WALError: Error, Hashable, Sendable {
     /// The disk failed. After a failed write or sync nothing is known about what the file holds
-    /// (Rebello et al., ATC 2020): the process must end, and the next start reads the medium.
+    /// (Rebello et al., ATC 2020). The process must end, and the next start reads what is on the
+    /// disk.
     case disk(DiskError)
-    /// The disk has no room, or refused for another reason that may pass. Nothing is lost: make the
-    /// same call again.
+    /// The disk is full, or refused for another temporary reason. Nothing is lost, so repeat the
+    /// call.
     case refused(DiskError)
-    /// An earlier write or sync failed: the log takes no more calls.
+    /// An earlier write or sync failed, so the log accepts no more calls.
     case stopped(DiskError)
     /// The disk can't read a part of this segment.
     case unreadable(SegmentNumber, DiskError)
@@ -18,8 +19,8 @@ package enum WALError: Error, Hashable, Sendable {
     case missing
     /// `create` found a log.
     case exists
-    /// Something that was synced is lost. The node must not vote before it is repaired from a peer:
-    /// it may have forgotten its vote, or entries that it acknowledged.
+    /// Something that was synced is lost. The node must not vote before it is repaired from a peer,
+    /// because it may have forgotten its vote, or entries that it acknowledged.
     case damaged(SegmentNumber, offset: Int, LogDamage)
     /// A newer version wrote it.
     case unsupportedFormat(SegmentNumber, version: UInt32)
@@ -28,11 +29,11 @@ package enum WALError: Error, Hashable, Sendable {
     case wrongNode(NodeID)
     /// The log of another incarnation of this node.
     case wrongIncarnation(Incarnation)
-    /// Entries up to here are cut away: a peer that needs them needs a snapshot.
+    /// Entries up to here were cut away. A peer that lacks them needs a snapshot.
     case compacted(LogPosition)
 }
 
-/// What is wrong where the log is damaged.
+/// The kind of damage in a log.
 package enum LogDamage: Hashable, Sendable {
     /// The header, written and synced before its file got its name, can't be read.
     case header
@@ -40,9 +41,9 @@ package enum LogDamage: Hashable, Sendable {
     case record
     /// The segment before this one is missing.
     case previousSegmentMissing
-    /// The segment's records are sound, but the next segment follows others.
+    /// The segment's records are valid, but the next segment's header expects different ones.
     case wrongEnd
-    /// A sound record that can't follow those before it: a defect of the program.
+    /// A valid record can't follow the records before it. This is a bug in the program.
     case disorder
     /// The log ends before an entry that is known to be committed.
     case committedEntryMissing(LogIndex)

@@ -2,15 +2,15 @@ import Primitives
 
 /// The log's sizes, from the configuration.
 package struct WALOptions: Hashable, Sendable {
-    /// A segment ends before it would grow beyond this. A larger record has one of its own.
+    /// A segment ends before it would grow beyond this. A larger record gets a segment of its own.
     package var segmentBytes: Int
-    /// How much data of the newest entries a start keeps in memory. All that are not known to be
-    /// committed stay in any case.
+    /// How much data of the newest entries a start keeps in memory. Entries that aren't known to be
+    /// committed are always kept.
     package var tailBytesMax: Int
-    /// What one call of `prepareSpare` writes and syncs.
+    /// The number of bytes that one call of `prepareSpare` writes and syncs.
     package var zeroStepBytes: Int
-    /// A file that must grow gets so many zeros behind its records, so that the next syncs need not
-    /// make it grow. 0: it grows with each.
+    /// When a file must grow, it gets this many zeros after its records, so that the next syncs
+    /// don't make it grow. With 0, it grows at every sync.
     package var preallocatedBytes: Int
 
     /// A start reads a segment at once, and offsets in it have 32 bits.

@@ -3,13 +3,13 @@ package import Raft
 package import Wire
 
 extension WriteAheadLog {
-    /// Cuts the log's beginning: removes whole segments of entries that no shard and no snapshot
-    /// needs. `base` says how far it came. Term and vote are safe in the next segment's header. One
-    /// removed file becomes the spare segment if there is none. After `refused` the next call goes
-    /// on.
+    /// Cuts the log's beginning by removing whole segments that no shard and no snapshot needs.
+    /// `base` says how far the cut got. Term and vote are safe in the next segment's header. If
+    /// there is no spare segment, a removed file becomes the spare. After `refused`, the next call
+    /// continues the cut.
     /// - Parameters:
-    ///   - shouldGo: entries up to here go in any case.
-    ///   - mayGo: entries up to here go while the log has more than `bytesMax` bytes.
+    ///   - shouldGo: entries up to here are always removed.
+    ///   - mayGo: entries up to here are removed while the log has more than `bytesMax` bytes.
     package mutating func cut(
         shouldGo: LogIndex, mayGo: LogIndex, bytesMax: Int
     ) throws(WALError) {
@@ -58,7 +58,7 @@ extension WriteAheadLog {
 
 /// Where a log without entries begins.
 package struct LogBeginning: Hashable, Sendable {
-    /// The last entry of the snapshot that stands for everything before.
+    /// The last entry of the snapshot that replaces all earlier entries.
     package var base: LogPosition
     package var hardState: HardState
     /// Higher than that of every segment of the log that it replaces.
@@ -71,7 +71,7 @@ package struct LogBeginning: Hashable, Sendable {
 }
 
 extension WriteAheadLog {
-    /// Where this log goes on if a snapshot replaces all its entries; nil when it holds the
+    /// Where this log continues if a snapshot replaces all its entries. Nil if it holds the
     /// snapshot's last entry, and so needs no snapshot.
     package func beginning(after snapshot: LogPosition) -> LogBeginning? {
         guard metadata.terms.term(at: snapshot.index) != snapshot.term,

@@ -3,8 +3,9 @@ package import Raft
 package import Wire
 
 extension WriteAheadLog {
-    /// Makes the directory and an empty log in it, when a node is initialised. Afterwards a missing
-    /// log is a lost one. Interrupted, this leaves no log, and may be called again.
+    /// Makes the directory and an empty log in it, when a node is initialised. From then on, a
+    /// missing log counts as lost. If this is interrupted, it leaves no log and may be called
+    /// again.
     package static func create(
         disk: inout D, directory: String, identity: NodeIdentity
     ) throws(WALError) {
@@ -37,7 +38,7 @@ extension WriteAheadLog {
         }
     }
 
-    /// Removes the spare segment of a log that is not open: a start may need the room.
+    /// Removes the spare segment of a log that is not open, because a start may need the space.
     package static func removeSpare(in directory: String, _ disk: inout D) throws(WALError) {
         try onDisk { () throws(DiskError) in
             guard try disk.list(directory: directory).contains(SpareSegment.fileName) else {
@@ -47,13 +48,13 @@ extension WriteAheadLog {
         }
     }
 
-    /// Reads the log back, drops a torn tail, and makes durable what is left: a process that was
-    /// killed, or whose sync failed, may have left it in the page cache only. Damage and mismatches
-    /// are found before anything is changed. Whatever this throws, it may be called again.
+    /// Reads the log, drops a torn tail, and makes the rest durable. A process that was killed, or
+    /// whose sync failed, may have left it only in the page cache. Damage and mismatches are found
+    /// before anything is changed. You may call this again after any error.
     /// - Parameters:
-    ///   - disk: the log has it from then on.
+    ///   - disk: the log owns it from then on.
     ///   - committed: entries up to here are known to be committed, as the shards' files state.
-    ///   - old: files that are left out, and removed.
+    ///   - old: files that are skipped and removed.
     package static func open(
         disk: inout D, directory: String, identity: NodeIdentity, options: WALOptions,
         committed: LogIndex, without old: DispensableFiles? = nil
@@ -82,7 +83,8 @@ extension WriteAheadLog {
         }
     }
 
-    /// What Raft starts from: the newest entries, and all those not known to be committed.
+    /// The state that Raft starts from: the newest entries, and all those not known to be
+    /// committed.
     private mutating func restored(committed: LogIndex) throws(WALError) -> RestoredLog {
         var start = metadata.last.index.next
         var room = options.tailBytesMax
@@ -107,9 +109,9 @@ extension WriteAheadLog {
 /// The oldest files of a log, up to one that can't be read. The log does without them if their
 /// entries are applied, and durable in the shards' files.
 package struct DispensableFiles: Hashable, Sendable {
-    /// The one that can't be read.
+    /// The file that can't be read.
     package var last: SegmentNumber
-    /// Up to here the shards' files have the entries' changes for good.
+    /// The last entry whose changes are durable in the shards' files.
     package var durable: LogIndex
     package init(last: SegmentNumber, durable: LogIndex) {
         self.last = last

@@ -2,9 +2,10 @@ package import Primitives
 package import Raft
 
 extension WriteAheadLog {
-    /// Entries from `index` on, in order, as many as fit `bytesMax` with 40 bytes of overhead each,
-    /// but at least one; none when the log ends before `index`. Throws `compacted` when `index` was
-    /// cut away, and `damaged` when the medium does not hold what was written.
+    /// Returns the entries from `index` on, in order: as many as fit in `bytesMax` with 40 bytes of
+    /// overhead each, but at least one. Returns none if the log ends before `index`. Throws
+    /// `compacted` when `index` was cut away, and `damaged` when the disk does not hold what was
+    /// written.
     package mutating func read(
         from index: LogIndex, bytesMax: Int
     ) throws(WALError) -> [Entry] {

@@ -5,10 +5,9 @@ import Wire
 /// One Raft group's durable stream: term, vote, truncations and entries, in the order in which they
 /// were appended, in segment files. One thread owns it; calls block.
 ///
-/// After a failed write or sync every call throws `stopped`: nothing is retried, because the kernel
-/// may have dropped what it could not write (Rebello et al., ATC 2020). A write for which there is
-/// no room is another case: it throws `refused`, and the next `sync` writes the same bytes to the
-/// same place.
+/// After a failed write or sync every call throws `stopped`. Nothing is retried, because the kernel
+/// may have dropped what it could not write (Rebello et al., ATC 2020). A full disk is different.
+/// The write throws `refused`, and the next `sync` writes the same bytes to the same place.
 package struct WriteAheadLog<D: Disk> {
     package internal(set) var disk: D
     let directory: String
@@ -20,13 +19,14 @@ package struct WriteAheadLog<D: Disk> {
     var segments: [Segment]
     var spare = SpareSegment.none
 
-    /// Where the checksums of the current segment's records start.
+    /// The seed for the checksums of the current segment's records.
     var seed: UInt32
-    /// Of the newest record, or of the header before the first: the next record repeats it.
+    /// The checksum of the newest record, or of the header if there is none. The next record
+    /// repeats it.
     var lastChecksum: UInt32
-    /// Up to where the current segment is durable.
+    /// The offset up to which the current segment is durable.
     var synced: Int
-    /// Where the current segment's file ends. To sync records beyond that costs several times as
+    /// Where the current segment's file ends. Syncing records beyond that costs several times as
     /// much, because the file grows.
     var fileEnd: Int
     /// Records not yet written; they end at the current segment's `end`.
@@ -65,17 +65,17 @@ package struct WriteAheadLog<D: Disk> {
     package var last: LogPosition { metadata.last }
     /// The position before the oldest entry.
     package var base: LogPosition { metadata.base }
-    /// Bytes of all segments.
+    /// The total size of all segments.
     package var bytes: Int { segments.reduce(0) { $0 + $1.end } }
-    /// Files with records.
+    /// The number of files with records.
     package var segmentCount: Int { segments.count }
 
-    /// Bytes of each segment, oldest first.
+    /// The size of each segment, oldest first.
     package var segmentBytes: [(number: SegmentNumber, bytes: Int)] {
         segments.map { ($0.number, $0.end) }
     }
 
-    /// Takes a write for the next `sync`. Ids must rise.
+    /// Queues a write for the next `sync`. Ids must increase.
     package mutating func append(_ write: LogWrite) {
         invariant(
             write.id > lastWrite, "INV-20: write \(write.id) after \(lastWrite): ids must rise")
@@ -83,8 +83,8 @@ package struct WriteAheadLog<D: Disk> {
         pending.append(write)
     }
 
-    /// Writes all that was appended and makes it durable: one write and one sync, more only where a
-    /// segment ends. After `refused` call it again, until it returns.
+    /// Writes everything that was appended and makes it durable. That takes one write and one sync,
+    /// unless a segment ends. After `refused`, call it again until it succeeds.
     package mutating func sync() throws(WALError) -> DurabilityReport {
         try stoppingOnFailure { (log) throws(WALError) in
             if log.segments[log.segments.count - 1].end > WALOptions.segmentBytesMax {
@@ -98,9 +98,9 @@ package struct WriteAheadLog<D: Disk> {
         return DurabilityReport(syncedUpTo: lastWrite)
     }
 
-    /// Appends a record that states, durably, that everything before it is synced; does nothing if
-    /// the newest record does. To be called when idle: without it damage to the newest batch would
-    /// pass for a torn tail.
+    /// Appends and syncs a record that states that everything before it is synced, unless the
+    /// newest record already does. Call this when idle. Without the mark, damage to the newest
+    /// batch would look like a torn tail.
     package mutating func appendIdleMark() throws(WALError) {
         guard pending.isEmpty, !waitsForRoom, !isMarked || buffer.count > 0 else { return }
         try stoppingOnFailure { (log) throws(WALError) in
@@ -109,13 +109,13 @@ package struct WriteAheadLog<D: Disk> {
         }
     }
 
-    /// Closes the files. What is appended and not synced is lost.
+    /// Closes the files. Writes that were appended but not synced are lost.
     package consuming func close() {
         for segment in segments { disk.close(segment.file) }
         if let file = spare.file { disk.close(file) }
     }
 
-    /// Runs what writes to the disk, and stops the log for good when the disk fails.
+    /// Runs a step that writes to the disk, and stops the log for good if the disk fails.
     mutating func stoppingOnFailure<Result>(
         _ body: (inout Self) throws(WALError) -> Result
     ) throws(WALError) -> Result {
@@ -145,7 +145,7 @@ package struct WriteAheadLog<D: Disk> {
             try disk.write(current.file, at: current.end - buffer.count, buffer.bytes)
         } catch {
             guard error.isTransient else { throw .disk(error) }
-            // The spare segment's room goes to the records.
+            // Give up the spare segment to make space for the records.
             guard spare.file != nil else { throw .refused(error) }
             dropSpare()
             return try flush()
@@ -158,7 +158,7 @@ package struct WriteAheadLog<D: Disk> {
         synced = current.end
     }
 
-    /// Writes zeros behind the records, to be synced with them. If the disk refuses, the file grows
+    /// Writes zeros after the records, to be synced with them. If the disk refuses, the file grows
     /// with each batch until its records reach `fileEnd`, where this is tried again.
     private mutating func preallocate(behind current: Segment) {
         fileEnd = max(
@@ -225,8 +225,8 @@ package struct WriteAheadLog<D: Disk> {
 
 extension WriteAheadLog: Sendable where D: Sendable {}
 
-/// Term, vote, and the terms of all entries: what the log says without their data. The writer keeps
-/// it, recovery rebuilds it.
+/// The log without its entries' data: term, vote, and the terms of all entries. The writer
+/// maintains it, and recovery rebuilds it.
 struct LogMetadata: Hashable {
     var hardState: HardState
     var terms: LogTerms

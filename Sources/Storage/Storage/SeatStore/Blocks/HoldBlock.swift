@@ -8,7 +8,7 @@ import Primitives
 /// The text is a JSON array with a line for each hold, so that one can be changed without parsing
 /// the others: the hold's own array (`HoldRow+JSON.swift`), or `null` for one that is forgotten.
 struct HoldBlock {
-    /// More would make it dearer to change a single one: the others are written again with it.
+    /// More would make changing a single hold slower, because the others are rewritten with it.
     static let holdCount: UInt64 = 16
     /// The line of a hold that is forgotten, or never existed.
     static let nothing = Array("null".utf8)
@@ -19,7 +19,7 @@ struct HoldBlock {
 
     init() {}
 
-    /// Nil when this text is no block.
+    /// Nil if the text is not a block.
     init?(text: UnsafeBufferPointer<UInt8>) {
         lines.reserveCapacity(Int(Self.holdCount))
         var rest = text
@@ -57,9 +57,9 @@ struct HoldBlock {
     private static func place(of number: UInt64) -> Int { Int(number % holdCount) }
     static func firstNumber(with number: UInt64) -> UInt64 { number - number % holdCount }
 
-    /// What was at the place of a hold that is put into the block.
+    /// The previous content of the place where a hold is put.
     enum Found {
-        /// Nothing: the place is behind the last line.
+        /// The place is after the last line.
         case end
         case forgotten
         case sameHold

@@ -19,7 +19,7 @@ extension HoldRow {
         "ended_at_ms",  // null while it lives, and for booked holds
         "order_no",
         "requested_ttl_s",  // null: the event's default
-        "requested_seats",  // all that it was to have, where it has others now
+        "requested_seats",  // all seats ever requested, if they differ from `seats`
         "amendments",  // in hexadecimal, a key's and a body's 16-byte hash for each
     ]
 

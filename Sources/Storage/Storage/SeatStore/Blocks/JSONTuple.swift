@@ -4,20 +4,20 @@ import Primitives
 
 // A JSON array in which each place has its own meaning. Nulls at its end are left out.
 
-/// Writes the values in order into one buffer that is large enough for all: a sale writes thousands
-/// of these a second.
+/// Writes the values in order into one buffer that is large enough for all of them, because a sale
+/// writes thousands of these a second.
 struct JSONTupleWriter {
     private let room: UnsafeMutableBufferPointer<UInt8>
     private var size = 0
     /// Nulls that are written once another value follows.
     private var nullCount = 0
 
-    // The most bytes that values take, each with the comma before it.
+    // The maximum sizes of values, each with the comma before it.
     static func sizeMax(numbers: Int) -> Int { 21 * numbers }
     static func sizeMax(strings: Int, ofBytes bytes: Int) -> Int { 3 * strings + 6 * bytes }
     static func sizeMax(lists: Int, ofSeats seats: Int) -> Int { 3 * lists + 11 * seats }
 
-    /// - Parameter sizeMax: of all values together.
+    /// - Parameter sizeMax: the maximum size of all values together.
     static func writeTuple(
         sizeMax: Int, _ values: (inout JSONTupleWriter) -> Void
     ) -> [UInt8] {

@@ -5,12 +5,12 @@ import Primitives
 /// SQLite as much as sixty seats in it.
 ///
 /// Each seat is a letter and two numbers of a fixed width, so that SQL can read one without the
-/// others. Digits are of base 64, from `0` to `o` in the order of ASCII: a page has room for twice
-/// as many seats as with decimal ones.
+/// others. Digits are of base 64, from `0` to `o` in ASCII order, so a page holds twice as many
+/// seats as with decimal digits.
 struct SeatBlock {
-    /// A power of two: the lowest bits of a seat's key are its place here.
+    /// A power of two, so that the lowest bits of a seat's key are its place here.
     static let seatCount = 64
-    /// Where in an image the state, the version and the hold are.
+    /// The positions of the state, the version and the hold in an image.
     static let letter = 0..<1
     static let version = 1..<7
     /// The hold's number; 0 for none.
@@ -64,7 +64,7 @@ struct SeatBlock {
         return start..<start + imageSize
     }
 
-    /// Nil when a character is no digit.
+    /// Nil if a character is not a digit.
     private static func number(_ digits: UnsafeBufferPointer<UInt8>) -> UInt64? {
         var number: UInt64 = 0
         for character in digits {
@@ -86,7 +86,7 @@ struct SeatBlock {
 }
 
 extension SeatState {
-    /// How a row spells the state.
+    /// The state's letter in a row.
     var letter: UInt8 {
         switch self {
         case .available: UInt8(ascii: "a")

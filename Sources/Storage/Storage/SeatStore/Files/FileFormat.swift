@@ -3,13 +3,13 @@ import Primitives
 
 /// The formats of a shard's file, and how a file goes from one to the next.
 ///
-/// A file holds its `CREATE` statements byte for byte, comments included, and every start
-/// compares them. So those of a released format never change. Each later format is a further step.
-/// A file takes it when it first gets rows that need it: until then the program of the version
-/// before opens it, and an upgrade has a way back.
+/// A file holds its `CREATE` statements byte for byte, comments included, and every start compares
+/// them. So the statements of a released format never change. Each later format is a further step,
+/// which a file takes when it first gets rows that need it. Until then the previous version can
+/// still open the file, so an upgrade can be undone.
 package struct FileFormat: Sendable {
-    /// What the next format adds. The statements must not change what the rows say: the digest
-    /// would be wrong.
+    /// The statements that the next format adds. They must not change the rows' content, or the
+    /// digest would be wrong.
     package struct Step: Sendable {
         package var events: String
         package var system: String
@@ -40,16 +40,16 @@ package struct FileFormat: Sendable {
             })
     }()
 
-    /// To format 9, to format 10, …
+    /// The steps to format 9, format 10, and so on.
     package let steps: [Step]
     package init(steps: [Step]) { self.steps = steps }
 
     /// `PRAGMA user_version` of a file that has taken all steps.
     package var number: Int { Self.released + steps.count }
-    /// Of the files that can be opened.
+    /// The formats that can be opened.
     var numbers: ClosedRange<Int> { Self.released...number }
 
-    /// The statements that make an empty file one of format `number`.
+    /// The statements that give an empty file the format `number`.
     func definitions(of shard: ShardID, in number: Int) -> [String] {
         let groups = shard.isSystem ? ShardTables.ofSystem : ShardTables.ofEvents
         return [MetaTable.schema, ShardTables.schema(of: groups, addedIn: Self.released)]
@@ -70,7 +70,7 @@ package struct FileFormat: Sendable {
         return last.map { Self.released + $0 + 1 } ?? found
     }
 
-    /// Converts the file in one transaction: if the process ends in between, it stays as it was.
+    /// Converts the file in one transaction. If the process ends in between, it stays as it was.
     func convert(
         _ connection: Connection, of shard: ShardID, from found: Int, to number: Int
     ) throws(StoreError) {

@@ -1,6 +1,6 @@
 package import Primitives
 
-/// Whether a copy goes on.
+/// Whether a copy continues.
 package enum CopyDecision: Hashable, Sendable {
     case goOn
     case end
@@ -13,7 +13,7 @@ package final class ShardCopy {
     package let shard: ShardID
     /// The last log entry whose changes it has.
     package let appliedIndex: LogIndex
-    /// The log's time there, and the digest of the rows' content.
+    /// The log's time at that entry, and the digest of the rows' content.
     package let clock: WallTime
     package let digest: UInt64
     /// The file's format.
@@ -27,15 +27,15 @@ package final class ShardCopy {
     /// The memory that `ShardStore.findDamage` needs for it: a piece, and the small tables.
     package var checkingBytes: Int { shard.isSystem ? loadingBytes : 8 << 20 + bytes / 4 }
 
-    /// What one step copies, in bytes.
+    /// The number of bytes that one step copies.
     package static let bytesAtOnce = 1 << 20
     private static let pagesAtOnce = Int32(bytesAtOnce / ShardFile.pageBytes)
 
     init(of path: String, shard: ShardID) throws(StoreError) {
         self.shard = shard
         source = try Connection(path: path, mode: .existing)
-        // If the store's own connection has failed, this one, which does not learn of it, must not
-        // checkpoint when it closes.
+        // This connection must not checkpoint when it closes, because it wouldn't know if the
+        // store's own connection had failed.
         source.leaveWAL()
         // Closing another copy locks the file for a moment.
         try source.execute("PRAGMA busy_timeout = \(ShardFile.busyTimeoutMilliseconds)")
@@ -54,7 +54,7 @@ package final class ShardCopy {
     deinit { source.rollBack() }
 
     /// Writes the rows into a new file, which is not yet synced. `betweenPieces` is called after
-    /// each megabyte; when it ends the copy, `interrupted` is thrown.
+    /// each megabyte. If it ends the copy, `interrupted` is thrown.
     package func writeCopy(to path: String, betweenPieces: () -> CopyDecision) throws(StoreError) {
         let target = try Connection(path: path, mode: .create)
         // A half-written copy is thrown away, so it needs no journal.

@@ -1,6 +1,6 @@
 import Primitives
 
-/// Opens and makes shards' files: settings, schema, identity.
+/// Opens and creates shards' files, with their settings, schema and identity.
 enum ShardFile {
     /// Throws `wrongFile` for the file of another cluster, node or shard, or of a newer version.
     /// - Returns: the file, and its format.
@@ -9,7 +9,7 @@ enum ShardFile {
         _ formats: FileFormat
     ) throws(StoreError) -> (connection: Connection, format: Int) {
         let connection = try Connection(path: path, mode: mode)
-        // A person's shell may hold the write lock for a moment.
+        // An operator's `sqlite3` shell may hold the write lock for a moment.
         try connection.execute("PRAGMA busy_timeout = \(busyTimeoutMilliseconds)")
         let format: Int
         switch mode {
@@ -28,8 +28,8 @@ enum ShardFile {
         return (connection, format)
     }
 
-    /// Throws `wrongFile` for a file that is no shard or of a newer version, and `damaged` for an
-    /// empty one, as some file systems leave it after a power cut.
+    /// Throws `wrongFile` for a file that is not a shard or has a newer format. Throws `damaged`
+    /// for an empty file, which some file systems leave after a power cut.
     /// - Returns: the file's format.
     @discardableResult
     static func checkFormat(
@@ -80,8 +80,8 @@ enum ShardFile {
         let format = try checkFormat(connection)
         try MetaTable.adopt(identity, in: connection)
         try MetaTable.check(identity, shard: shard, format: format, in: connection)
-        // The file is then moved without its WAL. To close it would checkpoint, but not tell of a
-        // failure.
+        // The file is then moved without its WAL. Closing it would checkpoint, but wouldn't report
+        // a failure.
         guard case .frames(let total, let backfilled) = try connection.checkpoint(),
             total == backfilled
         else { throw .interrupted }
@@ -89,8 +89,8 @@ enum ShardFile {
 
     static let busyTimeoutMilliseconds = 5_000
     private static let cacheKiB = 4_096
-    /// Larger than SQLite's 4,096: neighbouring rows change together, and each page takes three
-    /// write calls, two for the WAL and one for the file.
+    /// Larger than SQLite's 4,096, because neighbouring rows change together, and each page takes
+    /// three write calls, two for the WAL and one for the file.
     static let pageBytes = 16_384
     /// A WAL that grew because of a long read shrinks to this when SQLite reuses it.
     private static let walBytesMax = 64 << 20
@@ -105,7 +105,7 @@ enum ShardFile {
         .wrongFile(WrongFile(file: connection.path, key: key, found: found, expected: expected))
     }
 
-    /// In one transaction, so that a file has its whole schema and its identity, or nothing.
+    /// Uses one transaction, so that a file has its whole schema and its identity, or nothing.
     private static func create(
         _ connection: Connection, shard: ShardID, identity: StoreIdentity, _ formats: FileFormat
     ) throws(StoreError) {
@@ -129,9 +129,8 @@ enum ShardFile {
         }
     }
 
-    /// - `synchronous = NORMAL`: a commit is not synced. A power cut may undo the last
-    ///   transactions, whole ones (sqlite.org/pragma.html#pragma_synchronous), and the Raft log has
-    ///   them.
+    /// - `synchronous = NORMAL`: a commit is not synced. A power cut may undo the last transactions
+    ///   as a whole (sqlite.org/pragma.html#pragma_synchronous), and the Raft log has them.
     /// - `wal_autocheckpoint = 0`: only `ShardStore.checkpoint` checkpoints, so that its end is
     ///   known.
     /// - `secure_delete = OFF`: Debian's library turns it on, and overwrites freed cells for

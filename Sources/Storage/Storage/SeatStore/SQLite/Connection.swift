@@ -4,19 +4,19 @@ import Primitives
 
 /// How a file is opened.
 package enum StoreMode: Sendable {
-    /// As `serve` opens: a missing shard is an error, never an empty one.
+    /// Used by `serve`. A missing shard is an error, never an empty one.
     case existing
-    /// As `init` opens: missing files are made, and existing ones must be this node's.
+    /// Used by `init`. Missing files are created, and existing ones must be this node's.
     case create
-    /// As tools open the files of a stopped node: what the WAL holds is seen, but no file is
-    /// changed, made or removed. A write is an error.
+    /// Used by tools for a stopped node's files. Rows in the WAL are visible, but no file is
+    /// changed, created or removed. A write is an error.
     case readOnly
 }
 
-/// One SQLite connection, opened with `SQLITE_OPEN_NOMUTEX`: its owner sees to it that no two
+/// One SQLite connection, opened with `SQLITE_OPEN_NOMUTEX`. Its owner must ensure that no two
 /// threads use it at the same time (sqlite.org/threadsafe.html).
 final class Connection {
-    /// The path of a file without a name, which goes with its connection
+    /// The path of a file without a name, which is deleted when its connection closes
     /// (sqlite.org/inmemorydb.html, "Temporary Databases").
     static let temporary = ""
     let path: String
@@ -59,8 +59,8 @@ final class Connection {
         }
         self.path = path
         handle = opened
-        // Before the first access: then SQLite keeps the WAL's index in memory, not in a file
-        // (sqlite.org/wal.html, "Use of WAL Without Shared-Memory").
+        // If this is set before the first access, SQLite keeps the WAL's index in memory, not in a
+        // file (sqlite.org/wal.html, "Use of WAL Without Shared-Memory").
         if mode == .readOnly { try execute("PRAGMA locking_mode = EXCLUSIVE") }
     }
 
@@ -73,8 +73,8 @@ final class Connection {
     /// The last connection that closes checkpoints, syncs and removes the WAL.
     deinit { sqlite3_close_v2(handle) }
 
-    /// From now on the database and its WAL are synced as they grow. To be called after the first
-    /// read, with which SQLite opens the WAL.
+    /// From now on the database and its WAL are synced as they grow. Call this after the first
+    /// read, at which SQLite opens the WAL.
     func syncIncrementally() throws(StoreError) {
         for which in [SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER] {
             var file: UnsafeMutablePointer<sqlite3_file>?
@@ -92,7 +92,8 @@ final class Connection {
         guard code == SQLITE_OK else { throw failure(code, sql) }
     }
 
-    /// Prepares a statement that is kept for many runs, which `SQLITE_PREPARE_PERSISTENT` tells.
+    /// Prepares a statement. `SQLITE_PREPARE_PERSISTENT` tells SQLite that it is kept for many
+    /// runs.
     func prepare(_ sql: String) throws(StoreError) -> Statement {
         var prepared: OpaquePointer?
         let code = sqlite3_prepare_v3(
@@ -108,17 +109,17 @@ final class Connection {
         return statement.text()
     }
 
-    /// Rows that the last INSERT, UPDATE or DELETE touched.
+    /// The number of rows that the last INSERT, UPDATE or DELETE touched.
     var changes: Int { Int(sqlite3_changes(handle)) }
 
     /// Undoes an open transaction. Some errors have undone it already (sqlite.org/lang_transaction
-    /// §3); should the ROLLBACK itself fail, the next BEGIN fails too and says so.
+    /// §3). If the ROLLBACK itself fails, the next BEGIN fails too and reports it.
     func rollBack() {
         guard sqlite3_get_autocommit(handle) == 0 else { return }
         sqlite3_exec(handle, "ROLLBACK", nil, nil, nil)
     }
 
-    /// Copies WAL frames into the database as far as readers allow, waiting for nobody.
+    /// Copies WAL frames into the database as far as readers allow, without waiting.
     func checkpoint() throws(StoreError) -> WALState {
         var frames: Int32 = -1
         var backfilled: Int32 = -1
@@ -136,13 +137,13 @@ final class Connection {
 
     enum WALState {
         case frames(total: Int, backfilled: Int)
-        /// Another process holds the checkpoint lock: nothing was done.
+        /// Another process holds the checkpoint lock, so nothing was done.
         case checkpointedByAnother
     }
 
     /// Copies every page into an empty database, some pages at a time
     /// (sqlite.org/c3ref/backup_finish.html). Inside a read transaction of this connection the copy
-    /// is of what that transaction sees, whatever others write meanwhile.
+    /// shows what that transaction sees, whatever others write meanwhile.
     func copyPages(
         into target: Connection, atOnce pages: Int32, betweenPieces: () -> CopyDecision
     ) throws(StoreError) {
@@ -161,7 +162,7 @@ final class Connection {
 
     /// The connection's latest error, which `code` announced.
     func failure(_ code: Int32, _ sql: String) -> StoreError {
-        // After a failed sync the kernel may show pages that are not on the disk. To close the last
+        // After a failed sync the kernel may show pages that are not on the disk. Closing the last
         // connection would copy them and remove the WAL, which the next start needs.
         leaveWAL()
         return .sqlite(

@@ -8,7 +8,7 @@ import Primitives
 ///
 /// This replaces the file's methods (sqlite.org/c3ref/io_methods.html), and must outlive the file.
 final class IncrementallySyncedFile {
-    /// What the file's `pMethods` points to. `present` comes first, because SQLite reads only that.
+    /// The file's `pMethods` points to this. `present` comes first, because SQLite reads only that.
     private struct Methods {
         var present: sqlite3_io_methods
         let original: sqlite3_io_methods

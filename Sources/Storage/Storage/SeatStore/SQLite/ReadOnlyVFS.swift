@@ -2,9 +2,9 @@ import CSQLite
 import Primitives
 
 /// A VFS (sqlite.org/vfs.html) for files that must not change. It opens a database and its WAL for
-/// reading, makes no file, removes none, and takes no locks. So SQLite can't do what it does by
-/// itself elsewhere: make an empty WAL at the first read, and checkpoint when the last connection
-/// closes. SQLite's own `immutable` does not see what the WAL holds.
+/// reading, makes no file, removes none, and takes no locks. So SQLite can't do what it normally
+/// does: create an empty WAL at the first read, and checkpoint when the last connection closes.
+/// SQLite's own `immutable` does not see what the WAL holds.
 enum ReadOnlyVFS {
     /// For `sqlite3_open_v2`.
     static var name: String {
@@ -21,13 +21,13 @@ enum ReadOnlyVFS {
         vfs.pointee.xOpen = { _, path, file, flags, outFlags in
             ReadOnlyVFS.open(path, file, flags, outFlags)
         }
-        // SQLite goes on as if the file were removed.
+        // SQLite continues as if the file were removed.
         vfs.pointee.xDelete = { _, _, _ in SQLITE_OK }
         return sqlite3_vfs_register(vfs, 0) == SQLITE_OK
     }()
 
-    /// The Unix VFS without locks: a write lock needs a file that is open for writing.
-    // Proof: SQLite's own, set up before the first use and never changed.
+    /// The Unix VFS without locks, because a write lock needs a file that is open for writing.
+    // Proof: SQLite sets up this VFS before the first use and never changes it.
     private nonisolated(unsafe) static let base = sqlite3_vfs_find("unix-none")
 
     private static func open(
@@ -36,12 +36,12 @@ enum ReadOnlyVFS {
     ) -> Int32 {
         guard let base else { return SQLITE_CANTOPEN }
         let isOurs = flags & (SQLITE_OPEN_MAIN_DB | SQLITE_OPEN_MAIN_JOURNAL | SQLITE_OPEN_WAL) != 0
-        // Others are temporary files, in another directory.
+        // All others are temporary files, in another directory.
         guard isOurs else { return base.pointee.xOpen(base, path, file, flags, outFlags) }
         let reading = flags & ~(SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE) | SQLITE_OPEN_READONLY
         var exists: Int32 = 0
         let code = base.pointee.xAccess(base, path, SQLITE_ACCESS_EXISTS, &exists)
-        // A node that was stopped in order leaves no WAL: SQLite gets an empty one.
+        // A node that was shut down cleanly leaves no WAL, so SQLite gets an empty one.
         let isMissingWAL = flags & SQLITE_OPEN_WAL != 0 && code == SQLITE_OK && exists == 0
         let opened = base.pointee.xOpen(
             base, isMissingWAL ? characters(of: "/dev/null") : path, file, reading, outFlags)
@@ -52,7 +52,7 @@ enum ReadOnlyVFS {
         return opened
     }
 
-    /// SQLite keeps the pointer: the program's own text lives as long.
+    /// SQLite keeps the pointer, which is safe because a static string is never freed.
     private static func characters(of text: StaticString) -> UnsafePointer<CChar> {
         UnsafeRawPointer(text.utf8Start).assumingMemoryBound(to: CChar.self)
     }

@@ -1,24 +1,25 @@
 import CSQLite
 import Primitives
 
-/// A failed SQLite call, with all that a log line needs (sqlite.org/rescode.html).
+/// A failed SQLite call, with everything that a log line needs (sqlite.org/rescode.html).
 package struct SQLiteError: Hashable, Sendable, CustomStringConvertible {
-    /// What the failure means for the node.
+    /// The meaning of the failure for the node.
     package enum Kind: Sendable {
-        /// No space left: the same batch may succeed once there is some.
+        /// No space is left. The same batch may succeed once there is some.
         case diskFull
-        /// The disk failed. After a failed sync the file's contents are unknown: end the process.
+        /// The disk failed. After a failed sync the file's contents are unknown, so the process
+        /// must end.
         case inputOutput
-        /// The file is damaged, or is no database: rebuild the node from a peer.
+        /// The file is damaged or is not a database. The node must be rebuilt from a peer.
         case corruption
-        /// Another process held its lock beyond the timeout: the same batch may succeed later.
+        /// Another process held its lock beyond the timeout. The same batch may succeed later.
         case busy
         /// The schema forbids the row.
         case constraint
-        /// Anything else is a defect of the program or of the schema.
+        /// Anything else is a bug in the program or the schema.
         case other
 
-        /// Whether the same batch may succeed later without this node's doing.
+        /// Whether the same batch may succeed later without any action by this node.
         package var isTransient: Bool { self == .diskFull || self == .busy }
     }
     /// Follows from the primary code.
@@ -32,7 +33,7 @@ package struct SQLiteError: Hashable, Sendable, CustomStringConvertible {
     package var message: String
     package var sql: String
 
-    /// - Parameter cause: errno(3), as SQLite had it from the system.
+    /// - Parameter cause: errno(3), as the system reported it to SQLite.
     init(
         file: String, extendedCode: Int32, cause: Int32 = 0, message: String, sql: String
     ) {
@@ -53,7 +54,7 @@ package struct SQLiteError: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension SQLiteError.Kind {
-    /// What happened, and what a person can do.
+    /// Says what happened and what an operator can do.
     fileprivate var words: String {
         switch self {
         case .diskFull: "the disk is full; free some space"
@@ -67,8 +68,8 @@ extension SQLiteError.Kind {
 
     /// SQLITE_IOERR_SHMSIZE, a macro that Swift can't read: no room for the `-shm` file.
     private static let sharedMemoryTooSmall = SQLITE_IOERR | 19 << 8
-    /// Calls that may be repeated when there was no room: SQLITE_CANTOPEN, and of SQLITE_IOERR
-    /// _WRITE, _TRUNCATE and _SHMOPEN. No sync is among them.
+    /// Calls that may be repeated after a full disk: SQLITE_CANTOPEN, SQLITE_IOERR_WRITE, _TRUNCATE
+    /// and _SHMOPEN. No sync is among them.
     private static let repeatable = [
         SQLITE_CANTOPEN, SQLITE_IOERR | 3 << 8, SQLITE_IOERR | 6 << 8, SQLITE_IOERR | 18 << 8,
     ]

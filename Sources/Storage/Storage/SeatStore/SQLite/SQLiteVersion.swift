@@ -2,10 +2,10 @@ import CSQLite
 
 /// A release of SQLite's library.
 package struct SQLiteVersion: Sendable, CustomStringConvertible {
-    /// As `sqlite3_libversion_number` has it: 3037002 is 3.37.2.
+    /// The value of `sqlite3_libversion_number`: 3037002 is 3.37.2.
     let number: Int32
 
-    /// The first with `STRICT` tables (sqlite.org/stricttables.html).
+    /// The first release with `STRICT` tables (sqlite.org/stricttables.html).
     private static let oldest = SQLiteVersion(number: 3_037_000)
     /// The library that this process runs with, which need not be the one it was built with.
     package static var running: SQLiteVersion {
@@ -16,7 +16,7 @@ package struct SQLiteVersion: Sendable, CustomStringConvertible {
         "\(number / 1_000_000).\(number / 1_000 % 1_000).\(number % 1_000)"
     }
 
-    /// Says which release is needed if this one can't read the shards' files; else nil.
+    /// Says which release is needed if this one can't read the shards' files. Otherwise nil.
     package var fault: String? {
         number >= Self.oldest.number
             ? nil : "SQLite \(Self.oldest) or later is required, but libsqlite3 is \(self)"

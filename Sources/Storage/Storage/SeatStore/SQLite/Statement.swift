@@ -1,8 +1,8 @@
 import Primitives
 import CSQLite
 
-/// A prepared statement. Parameters are bound and columns read in order, from the first: the count
-/// shows when one is missed or given twice.
+/// A prepared statement. Parameters are bound and columns read in order, from the first. A count
+/// detects a parameter that is missing or bound twice.
 final class Statement {
     private let connection: Connection
     private let handle: OpaquePointer
@@ -52,7 +52,8 @@ final class Statement {
             reset()
             return false
         default:
-            // The error message is the connection's until its next call: read it before resetting.
+            // The connection keeps the error message only until its next call, so read it before
+            // resetting.
             let failure = connection.failure(code, sql)
             reset()
             throw failure
@@ -69,8 +70,8 @@ final class Statement {
         return try read(self)
     }
 
-    /// Ends the current run. SQLite's result is ignored: it repeats the error that `step` has
-    /// thrown.
+    /// Ends the current run. SQLite's result is ignored, because it repeats the error that `step`
+    /// has thrown.
     func reset() {
         sqlite3_reset(handle)
         boundCount = 0
@@ -152,7 +153,7 @@ final class Statement {
         return boundCount
     }
 
-    /// Binding fails only for a wrong index or an oversized value: a defect of this program.
+    /// Binding fails only for a wrong index or an oversized value, which is a bug in this program.
     private func check(_ code: Int32) {
         invariant(code == SQLITE_OK, "SQLite \(code) binding parameter \(boundCount): \(sql)")
     }
@@ -193,7 +194,7 @@ final class Statement {
         return body(UnsafeBufferPointer(start: start, count: count))
     }
 
-    /// For a value just read that this program never writes.
+    /// The error for a value that was just read and that this program never writes.
     func damaged(_ reason: String) -> StoreError {
         let column = sqlite3_column_name(handle, readCount - 1).map { String(cString: $0) } ?? "?"
         return connection.damaged("\(column): \(reason) in: \(sql)")

@@ -1,17 +1,18 @@
 import Inventory
 import Primitives
 
-// A batch of deltas as the tables write it: the last state of each row, in the order of the disk.
+// Reduces a batch of deltas to the last state of each row, sorted as on disk.
 
-/// What a batch changes of one seat: the image before its first change, and after its last.
+/// A batch's effect on one seat: the image before its first change, and after its last.
 struct SeatStep {
     var address: SeatAddress
     var before: SeatImage
     var after: SeatImage
 }
 
-/// Joins each seat's changes into one step, by rising event and seat. Throws when a change does not
-/// start where the one before it ended: the state machine has then changed a seat without a delta.
+/// Joins each seat's changes into one step, sorted by event and seat. Throws if a change doesn't
+/// start where the previous one ended, because then the state machine has changed a seat without a
+/// delta.
 func joinSeatChains(
     _ deltas: [ShardDelta], _ transaction: WriteTransaction
 ) throws(StoreError) -> [SeatStep] {
@@ -90,8 +91,8 @@ func lastRows<Row>(
 }
 
 extension Array {
-    /// Calls `body` for each run of neighbours with the same key: what shares a row on disk is read
-    /// and written once.
+    /// Calls `body` for each run of neighbours with the same key, so that a shared row on disk is
+    /// read and written once.
     func forEachRun<Key: Equatable>(
         of key: (Element) -> Key,
         _ body: (Key, ArraySlice<Element>) throws(StoreError) -> Void

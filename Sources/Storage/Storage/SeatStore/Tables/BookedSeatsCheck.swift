@@ -1,11 +1,11 @@
 import Inventory
 import Primitives
 
-/// Cross-checks `booked_seats` at a start: it must have the seats that are booked by their own
+/// Cross-checks `booked_seats` at a start. It must have the seats that are booked by their own
 /// rows, and the owners that the confirmed orders name. Takes one pass over a shard's pieces.
 struct BookedSeatsCheck {
-    /// Archived and purged events that have rows there. Released programs gave them seats back when
-    /// one of their orders changed, and nobody sells these any more.
+    /// Archived and purged events that have rows there. Released programs wrote those rows again
+    /// when one of the event's orders changed. The seats are no longer for sale.
     let strays: Set<UInt32>
     private let connection: Connection
     private let present: Set<UInt32>

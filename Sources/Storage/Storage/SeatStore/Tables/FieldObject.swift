@@ -2,13 +2,14 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// A field that can't be read: this program never writes such a value, or does not know the field.
+/// A field that can't be read, because this program never writes such a value, or does not know the
+/// field.
 struct FieldFault: Error {
     let name: String
 }
 
 /// Fields of a record as members of a JSON object. A value of several fields is an object of its
-/// own, and what is nil has no member.
+/// own, and a nil field has no member.
 struct FieldObject: AddedFieldVisitor, FieldVisitor {
     typealias Fault = Never
     private(set) var members: [JSONValue.Member] = []

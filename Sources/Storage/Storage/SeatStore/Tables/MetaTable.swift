@@ -24,12 +24,12 @@ enum MetaTable {
         ) STRICT;
         """
 
-    /// Which log entry the rows have reached, and what they are then.
+    /// The log entry that the rows have reached, and their hashes at that entry.
     struct Progress {
         var appliedIndex: LogIndex
         var clock: WallTime
         var digest: UInt64
-        /// The column `seal`: released files name the file's checksum so.
+        /// Released files call this column `seal`.
         var checksum: UInt64
     }
 
@@ -46,7 +46,7 @@ enum MetaTable {
         guard updated == 1 else { throw transaction.disagreement(.otherWriter) }
     }
 
-    /// The one row of a new file.
+    /// Inserts the only row of a new file.
     static func insert(
         _ identity: StoreIdentity, shard: ShardID, format: Int, into connection: Connection
     ) throws(StoreError) {
@@ -124,8 +124,8 @@ enum MetaTable {
 }
 
 extension StoreIdentity {
-    /// The identifying columns of `meta`, all as text: SQLite converts digits where a column has
-    /// integers.
+    /// The identifying columns of `meta`, all as text. SQLite converts the digits for integer
+    /// columns.
     fileprivate func columns(
         shard: ShardID, format: Int
     ) -> [(key: String, value: String)] {

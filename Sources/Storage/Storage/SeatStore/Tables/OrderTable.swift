@@ -88,11 +88,10 @@ enum OrderTable: TableGroup {
             let after = row.status == .confirmed ? row.seats : []
             guard before != after else { continue }
             for seat in before {
-                if try release.run(with: row.eventNumber, seat.rawValue, row.number) == 1 {
-                    continue
+                guard try release.run(with: row.eventNumber, seat.rawValue, row.number) == 1 else {
+                    let address = SeatAddress(eventNumber: row.eventNumber, seat: seat)
+                    throw transaction.disagreement(.notBooked(address, order: row.id))
                 }
-                let address = SeatAddress(eventNumber: row.eventNumber, seat: seat)
-                throw transaction.disagreement(.notBooked(address, order: row.id))
             }
             gains.append((row, after))
         }

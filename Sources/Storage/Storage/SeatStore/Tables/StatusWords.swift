@@ -26,8 +26,8 @@ extension StatusWord {
         self = value
     }
 
-    /// A CHECK constraint's condition. Not `IN`: for that SQLite builds a temporary index with each
-    /// row that is written, which costs twice as much as the row.
+    /// A CHECK constraint's condition. It avoids `IN`, for which SQLite builds a temporary index at
+    /// each written row, which costs twice as much as the row.
     static func check(_ column: String) -> String {
         (0..<UInt8.max).lazy.map { Self(rawValue: $0) }.prefix { $0 != nil }
             .compactMap { $0.map { "\(column) = '\($0.word)'" } }.joined(separator: " OR ")

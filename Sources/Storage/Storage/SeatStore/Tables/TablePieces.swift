@@ -44,7 +44,7 @@ extension GrowingTable {
         }
     }
 
-    /// Where the keys are, and how many rows each key stands for.
+    /// The table and column of the keys, and the number of rows that each key stands for.
     private var keys: (table: String, key: String, weight: String) {
         switch self {
         case .seats: ("events", "event_no", "seat_count / 16")

@@ -1,8 +1,8 @@
 import CSQLite
 import Testing
 
-/// Somebody with the `sqlite3` shell: another connection, plain SQL, everything as text.
-final class Person {
+/// Stands in for the `sqlite3` shell: another connection that runs plain SQL and returns text.
+final class SQLShell {
     private let handle: OpaquePointer
 
     init(_ path: String) throws {
@@ -13,7 +13,7 @@ final class Person {
 
     deinit { sqlite3_close_v2(handle) }
 
-    /// The result code, extended.
+    /// Returns the extended result code.
     @discardableResult
     func run(_ sql: String) -> Int32 {
         sqlite3_exec(handle, sql, nil, nil, nil)
