@@ -4,7 +4,7 @@ import Foundation
 import Primitives
 import Testing
 
-// The files that `scripts/cluster up` writes must be what a node reads.
+// A node must be able to read the files that `scripts/cluster up` writes.
 
 @Test func theClusterScriptWritesConfigurationsThatLoad() throws {
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
@@ -15,7 +15,7 @@ import Testing
     let shell = Process()
     shell.executableURL = URL(filePath: "/bin/bash")
     shell.arguments = [
-        "-euc", ". scripts/cluster-parts/files; dir=$1 nodes=3 base_port=8100; write_configs",
+        "-euc", ". scripts/parts/cluster/files; dir=$1 nodes=3 base_port=8100; write_configs",
         "bash", folder.path,
     ]
     shell.currentDirectoryURL = root

@@ -7,7 +7,7 @@ import PaymentPrograms
 import SystemIO
 import TestSupport
 
-/// A stand-in for Stripe and a shop on one loop. Dropping it is a kill: nothing is closed in order.
+/// A stand-in for Stripe and a shop on one loop. Dropping it simulates a kill: nothing is closed.
 final class ServiceFixture {
     let loop: EventLoop
     let clock = ManualClock()
@@ -16,7 +16,7 @@ final class ServiceFixture {
     let host: HTTPHost
 
     init(
-        in directory: TemporaryDirectory, webhookURL: WebhookURL? = nil, seed: UInt64? = nil,
+        in directory: TemporaryDirectory, webhookURL: ServerURL? = nil, seed: UInt64? = nil,
         misbehaviour: Misbehaviour = .none, loop: EventLoop? = nil
     ) throws {
         self.loop = try loop ?? makeLoop(.manual(clock))
@@ -38,7 +38,7 @@ final class ServiceFixture {
         try TestSupport.turn(service.turn, until: isDone)
     }
 
-    /// Nil when the connection broke.
+    /// Nil if the connection broke.
     func call(_ method: HTTPMethod, _ path: String, _ body: String = "") throws -> JSONValue? {
         guard let target = RequestTarget(path) else { throw NeverHappened() }
         var headers = HeaderBlock()

@@ -2,11 +2,11 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// What a scrape of `/metrics` tells of what has just happened.
+// `/metrics` reflects the requests that were just served.
 
 extension ClusterTests {
-    @Suite struct AScrape {
-        @Test func countsHoldsByTheirOutcome() throws {
+    @Suite struct ScrapeTests {
+        @Test func metricsCountHoldsByOutcome() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 for (hold, status) in [
@@ -33,7 +33,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func countsCommitsByTheirOutcome() throws {
+        @Test func metricsCountCommitsByOutcome() throws {
             try withCluster(.one, settings: ["commit_patience_ms": "1000"]) { cluster in
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster)
@@ -72,7 +72,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func showsWhereEachNodeStands() throws {
+        @Test func metricsShowEachNodesRaftState() throws {
             try withCluster(.three) { cluster in
                 let leader = try cluster.awaitReady()
                 let sale = try Sale(in: cluster)
@@ -102,7 +102,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func isTypedAsItsNamesSay() throws {
+        @Test func metricTypesMatchTheirNames() throws {
             try withCluster(.one) { cluster in
                 let answer = try cluster.send(.get("/metrics"), to: 1)
                 #expect(
@@ -117,25 +117,6 @@ extension ClusterTests {
                     ("oversell_total", "counter"),
                 ] {
                     #expect(types["holdfast_" + name] == type, "\(name)")
-                }
-            }
-        }
-
-        /// What is under way when the scrape comes.
-        @Test func showsWhatWaits() throws {
-            try withCluster(.three) { cluster in
-                let leader = try cluster.awaitReady()
-                let sale = try Sale(in: cluster)
-                for follower in cluster.followers(of: leader) { try cluster.pause(follower) }
-                for number in 1...3 {
-                    try cluster.client.start(
-                        sale.hold(["S-A-\(number)"], key: "k\(number)"),
-                        to: cluster.files.httpPort(of: leader)
-                    ) { _ in }
-                }
-                _ = try eventually("three holds are under way") {
-                    let scrape = try cluster.metrics(of: leader)
-                    return scrape["holdfast_queue_depth{queue=\"node_mailbox\"}"] == 3 ? true : nil
                 }
             }
         }

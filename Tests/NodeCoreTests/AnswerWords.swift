@@ -3,7 +3,7 @@ import NodeCore
 import Primitives
 import Raft
 
-/// Answers in one word, so that a test's expectation reads as the contract does.
+/// Answers as single words, so that a test's expectation reads like the contract.
 extension Answer? {
     var word: String { self?.word ?? "none" }
 }
@@ -98,12 +98,12 @@ extension Refusal {
         case .feature(let refusal): refusal.word
         case .eventInvalid(let fault): "event \(fault)"
         case .tooFewSeats: "too few seats"
-        case .wishRefused(let fault): "wish \(fault)"
+        case .optionRefused(let fault): "wish \(fault)"
         }
     }
 }
 
-// Of features.
+// Words for the outcomes of features.
 
 extension FeatureOutcome {
     fileprivate var word: String {

@@ -1,29 +1,29 @@
 import Inventory
 import Primitives
 
-/// What somebody can have of an event. Each has a row of seats, and is a user of his own.
+/// The states that a buyer can be in. Each role has its own row of seats and its own user.
 enum Role: String, CaseIterable {
     // Time has to pass for these.
     case expired, cancelling, overdue, unpaid
     case held, grown, priced, kept, released
     case paying, invoiced, promised, declined, failed
     case booked, sold, free, parted, cancelled, repaid, unrefundable, given, disputed, keptToTheEnd
-    /// His money came when somebody else had the seats.
+    /// The payment succeeded after somebody else got the seats.
     case tooLate
     case paidTwice
-    /// Some of his seats were exchanged for dearer ones, or all for a cheaper one.
+    /// Some seats were exchanged for more expensive ones, or all for a cheaper one.
     case moved, movedDown
-    /// He is about to exchange some.
+    /// An exchange is in progress.
     case moving, movingDown, movingByCard, movingByInvoice, movingLate
-    /// The same, and the order that had them was cancelled since.
+    /// An exchange is in progress, but the old order has since been cancelled.
     case movingInVain
-    /// His time is over, and no entry has said so yet.
+    /// The hold has lapsed, but its expiry isn't written yet.
     case lapsed
 
     var takesTime: Bool {
         switch self {
         case .expired, .cancelling, .overdue, .unpaid: true
-        case _: false
+        default: false
         }
     }
 
@@ -36,7 +36,7 @@ enum Role: String, CaseIterable {
 }
 
 extension Sale {
-    /// Gives the role what it has.
+    /// Brings the role into its state.
     mutating func cast(_ role: Role, _ show: inout Show) {
         switch role {
         case .expired: hold(role, &show, ttl: 10)
@@ -56,7 +56,7 @@ extension Sale {
         case .kept:
             allot(role.seats([0, 1, 2, 3]), of: show)
             let key = AllotmentKey(name: Show.allotment, code: Show.code)
-            hold(role, &show, wishes: HoldWishes(allotment: key))
+            hold(role, &show, options: HoldOptions(allotment: key))
         case .released:
             let hold = hold(role, &show)
             apply(.releaseHold(hold))
@@ -80,14 +80,14 @@ extension Sale {
     @discardableResult
     private mutating func hold(
         _ role: Role, _ show: inout Show, _ places: [UInt32] = [0, 1], ttl: UInt32? = nil,
-        amounts: [Int64]? = nil, wishes: HoldWishes? = nil
+        amounts: [Int64]? = nil, options: HoldOptions? = nil
     ) -> HoldID {
         let hold = HoldID(shard: Self.shard, bits: bits())
         let command = ShardCommand.hold(
             HoldSeats(
                 event: show.event, hold: hold, user: role.user, key: "\(places)",
                 seats: role.seats(places), ttlSeconds: ttl, amounts: amounts,
-                ticketBits: show.tickets[role.user], wishes: wishes))
+                ticketBits: show.tickets[role.user], options: options))
         apply(command)
         show.requests.append((role, command))
         return hold
@@ -124,7 +124,7 @@ extension Sale {
         show.requests.append((role, command))
     }
 
-    /// Sells two seats by card, and goes on with the order.
+    /// Sells two seats by card, and returns the order.
     @discardableResult
     private mutating func order(_ role: Role, _ show: inout Show) -> OrderID? {
         guard let payment = pay(role, &show) else { return nil }
@@ -149,7 +149,7 @@ extension Sale {
         case .disputed where CommandName.observeDispute.isKnown(at: level):
             let dispute = Dispute(reference: "dp", status: .open, amount: payment.amount)
             apply(.observeDispute(ObserveDispute(payment: payment.id, dispute: dispute)))
-        case _: break
+        default: break
         }
         return order
     }
@@ -176,7 +176,8 @@ extension Sale {
         guard let order = order(role, &show) else { return }
         let isDown = [.movedDown, .movingDown].contains(role)
         let exchange = SeatExchange(order: order, seats: role.seats(isDown ? [0, 1] : [0]))
-        let hold = hold(role, &show, isDown ? [2] : [2, 3], wishes: HoldWishes(exchange: exchange))
+        let hold = hold(
+            role, &show, isDown ? [2] : [2, 3], options: HoldOptions(exchange: exchange))
         switch role {
         case .moved, .movedDown, .movingByCard, .movingLate:
             guard let payment = pay(role, &show, hold: hold, key: "move"), role != .movingByCard
@@ -187,7 +188,7 @@ extension Sale {
             pay(role, &show, hold: hold, .report, key: "move")
             guard role == .movingInVain else { break }
             apply(.cancelOrder(CancelOrder(order: order, refund: refundID(of: order))))
-        case _: break
+        default: break
         }
     }
 }

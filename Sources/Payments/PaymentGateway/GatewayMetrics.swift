@@ -3,13 +3,13 @@ import PaymentProviders
 import Primitives
 import Telemetry
 
-/// What `GET /metrics` shows.
+/// The metrics of `GET /metrics`.
 struct GatewayMetrics {
     let refusedConversations: Counter
     let waitingCalls: Gauge
     let callsUnderWay: Gauge
-    let notices: Labeled<NoticeEnd, Counter>
-    let webhooks: Labeled<WebhookEnd, Counter>
+    let notices: Labeled<NoticeOutcome, Counter>
+    let webhooks: Labeled<WebhookOutcome, Counter>
     private let calls: [Counter]
     private let durations: Histogram
     private let registry: MetricsRegistry
@@ -37,9 +37,10 @@ struct GatewayMetrics {
             "provider_refused_requests_total",
             "Requests rejected because too many calls were waiting.")
         notices = registry.counters(
-            "provider_notices_total", "Notices sent to the nodes.", by: NoticeEnd.self)
+            "provider_notices_total", "Notices sent to the nodes.", by: NoticeOutcome.self)
         webhooks = registry.counters(
-            "provider_webhooks_total", "Webhooks received from the provider.", by: WebhookEnd.self)
+            "provider_webhooks_total", "Webhooks received from the provider.",
+            by: WebhookOutcome.self)
         self.registry = registry
     }
 
@@ -66,7 +67,7 @@ extension OutgoingCall.Operation: MetricLabel {
 /// How a provider answered a call.
 private enum CallOutcome: Int, MetricLabel {
     case success
-    /// 4xx: most of these are the buyer's bank saying no.
+    /// 4xx. Most of these are declines by the buyer's bank.
     case refused
     case tooManyRequests
     case failed
@@ -85,17 +86,17 @@ private enum CallOutcome: Int, MetricLabel {
     }
 }
 
-/// What came of a notice.
-enum NoticeEnd: Int, MetricLabel {
+/// The result of sending a notice.
+enum NoticeOutcome: Int, MetricLabel {
     case taken
-    /// No node took it: they learn it by asking.
+    /// No node accepted it, so nodes will find out by polling.
     case untaken
 
     static var name: String { "outcome" }
 }
 
-/// What came of a provider's webhook.
-enum WebhookEnd: Int, MetricLabel {
+/// The result of handling a provider's webhook.
+enum WebhookOutcome: Int, MetricLabel {
     case told
     case irrelevant
     case forged

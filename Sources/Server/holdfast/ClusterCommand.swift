@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPProtocol
 import SystemIO
 
@@ -25,8 +26,8 @@ enum ClusterCommand {
 
         """
 
-    static var command: Command {
-        Command(
+    static var command: Subcommand {
+        Subcommand(
             "cluster", "list, add, remove and replace members, and transfer leadership", help: help,
             verbs: [
                 .init(
@@ -41,11 +42,13 @@ enum ClusterCommand {
             ])
     }
 
-    private static func changes(_ arguments: CommandWords) throws(CommandFailure) -> MemberChanges {
+    private static func changes(_ arguments: ParsedArguments) throws(CommandFailure)
+        -> MemberChanges
+    {
         MemberChanges(try ClusterClient(keyFile: arguments.keyFile), arguments.url)
     }
 
-    private static func status(_ arguments: CommandWords) throws -> Int32 {
+    private static func status(_ arguments: ParsedArguments) throws -> Int32 {
         let client = try ClusterClient(keyFile: arguments.keyFile)
         let status = try client.clusterStatus(at: arguments.url)
         switch arguments.form {
@@ -74,12 +77,12 @@ extension ClusterCommand {
         guard !empty.isEmpty else { return "" }
         return "without data: node \(empty.joined(separator: ", node ")). They wait for a leader, "
             + "which the others must elect. If they don't form a majority, change nothing and "
-            + "see \"No leader\" in cluster-configs/RUNBOOK.md\n"
+            + "see \"No leader\" in Sources/Documentation/Operations/Runbook/Cluster.md\n"
     }
 }
 
 extension [(node: String, status: ClusterStatus)] {
-    /// Each thing that nodes report, once, with all who do: `node 1, node 3`.
+    /// Each distinct report, with the nodes that made it: `node 1, node 3`.
     fileprivate func groups<Thing: Equatable>(
         by things: (ClusterStatus) -> [Thing]
     ) -> [(thing: Thing, nodes: String)] {

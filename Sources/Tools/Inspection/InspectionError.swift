@@ -1,10 +1,11 @@
-package import Inventory
-package import Primitives
-package import Storage
+import Inventory
+import NodeDirectory
+import Primitives
+import Storage
 
 /// Why a node's directory can't be inspected. Each description says what to do.
-package enum InspectionError: Error, Hashable, Sendable {
-    /// It can't be used, or whose it is can't be told.
+enum InspectionError: Error, Hashable, Sendable {
+    /// The directory can't be used, or its owner can't be determined.
     case directory(StoppedNodeError)
     case store(StoreError)
     case rows(file: String, InventoryRestoreError)
@@ -17,7 +18,7 @@ package enum InspectionError: Error, Hashable, Sendable {
 }
 
 extension InspectionError: CustomStringConvertible {
-    package var description: String {
+    var description: String {
         switch self {
         case .directory(let error): "\(error)"
         case .store(let error): "\(error); \(Self.advice)"
@@ -38,7 +39,7 @@ extension InspectionError: CustomStringConvertible {
 }
 
 extension StoppedNode {
-    /// Whose directory it is.
+    /// The directory's identity.
     func owner() throws(InspectionError) -> DirectoryIdentity {
         do {
             return try identity()

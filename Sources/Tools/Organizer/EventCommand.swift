@@ -1,8 +1,9 @@
+package import CommandSupport
 import HTTPProtocol
 import SystemIO
 
-/// `holdfast event …`: shows, their prices and seats.
-enum EventCommand {
+/// `holdfast event …`: manages events, their prices and their seats.
+package enum EventCommand {
     private static let help = """
         USAGE: holdfast event COMMAND [OPTIONS]
 
@@ -42,14 +43,14 @@ enum EventCommand {
 
         OPTIONS
 
-        """ + Command.clientOptions
+        """ + Subcommand.clientOptions
 
     private static let shared: Set = [
         "--name", "--starts", "--ends", "--on-sale", "--off-sale", "--max-seats", "--hold-seconds",
     ]
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "event", "add, change, end and cancel shows; take seats off sale", help: help,
             verbs: [
                 .init("list", options: ["--from", "--to", "--search"], list),
@@ -75,7 +76,7 @@ enum EventCommand {
             ])
     }
 
-    private static func list(_ arguments: CommandWords) throws {
+    private static func list(_ arguments: ParsedArguments) throws {
         var query = [("limit", "200")]
         for (option, name) in [("--from", "from"), ("--to", "to")] {
             guard let text = arguments.value(option) else { continue }
@@ -90,12 +91,12 @@ enum EventCommand {
         writeToStandardOutput(textTable(["EVENT", "STARTS", "STATUS", "NAME"], rows))
     }
 
-    private static func show(_ arguments: CommandWords) throws {
+    private static func show(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let answer = try client.read(path("/events", arguments.words[0]))
         // A cached map may not show what the organizer has just done.
         let seats = "/seatmap?include=availability&consistency=linearizable"
-        // Of an event that is long past there is no map any more.
+        // An event that is long past no longer has a map.
         let map =
             arguments.form == .json
             ? nil
@@ -105,7 +106,7 @@ enum EventCommand {
 
     /// Shows an event as it is now.
     static func printEvent(
-        _ answer: ClusterClient.Answer, _ arguments: CommandWords, _ seats: JSONValue? = nil
+        _ answer: ClusterClient.Answer, _ arguments: ParsedArguments, _ seats: JSONValue? = nil
     ) {
         guard arguments.form == .text, let event = answer.document else {
             return writeToStandardOutput(json: answer.bytes)
@@ -113,16 +114,16 @@ enum EventCommand {
         writeToStandardOutput(EventSummary(event, seats).text)
     }
 
-    private static func setStatus(_ status: String, _ arguments: CommandWords) throws {
+    private static func setStatus(_ status: String, _ arguments: ParsedArguments) throws {
         let body = jsonBody { $0.field("status", status) }
         let answer = try OrganizerClient(arguments).sendWrite(
             .patch, path("/events", arguments.words[0]), body)
         printEvent(answer, arguments)
     }
 
-    /// For good, and so after a question that names the event.
+    /// This can't be undone, so it first asks a question that names the event.
     private static func end(
-        _ status: String, _ arguments: CommandWords, _ question: (String) -> String
+        _ status: String, _ arguments: ParsedArguments, _ question: (String) -> String
     ) throws {
         let event = try OrganizerClient(arguments).read(path("/events", arguments.words[0]))
         let name = event.document?["name"]?.text ?? ""

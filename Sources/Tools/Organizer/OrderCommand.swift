@@ -1,8 +1,9 @@
+package import CommandSupport
 import HTTPProtocol
 import SystemIO
 
-/// `holdfast order …`: what was sold.
-enum OrderCommand {
+/// `holdfast order …`: manages orders.
+package enum OrderCommand {
     private static let help = """
         USAGE: holdfast order COMMAND [OPTIONS]
 
@@ -28,10 +29,10 @@ enum OrderCommand {
                              so that nobody else gets them, and report seats that are taken
           --event ID         `compare`: include an event that isn't listed
 
-        """ + Command.clientOptions
+        """ + Subcommand.clientOptions
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "order", "list, cancel and transfer orders; find lost orders after a restore",
             help: help,
             verbs: [
@@ -51,7 +52,7 @@ enum OrderCommand {
             ])
     }
 
-    private static func list(_ arguments: CommandWords) throws {
+    private static func list(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let orders = path("/events", arguments.words[0], "/orders")
         let status = arguments.value("--status")
@@ -69,7 +70,7 @@ enum OrderCommand {
         writeToStandardOutput(textTable(head, rows))
     }
 
-    private static func cancel(_ arguments: CommandWords) throws {
+    private static func cancel(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let order = path("/orders", arguments.words[0])
         let seats = arguments.words.dropFirst()
@@ -99,7 +100,7 @@ enum OrderCommand {
     }
 
     /// Shows an order as it is now.
-    private static func printOrder(_ answer: ClusterClient.Answer, _ arguments: CommandWords) {
+    private static func printOrder(_ answer: ClusterClient.Answer, _ arguments: ParsedArguments) {
         guard arguments.form == .text, let order = answer.document else {
             return writeToStandardOutput(json: answer.bytes)
         }

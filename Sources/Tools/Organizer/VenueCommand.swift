@@ -1,9 +1,10 @@
+package import CommandSupport
 import HTTPProtocol
 import API
 import SystemIO
 
-/// `holdfast venue …`: halls and their seats.
-enum VenueCommand {
+/// `holdfast venue …`: manages halls and their seats.
+package enum VenueCommand {
     private static let help = """
         USAGE: holdfast venue COMMAND [OPTIONS]
 
@@ -17,7 +18,7 @@ enum VenueCommand {
           list               list all venues, each with the number of its listed events
 
         FILE is a table of seats (CSV), a pretix seating plan (JSON), or the body of POST /venues;
-        `-` reads standard input. Sources/Core/API/SeatingPlans/README.md describes these formats.
+        `-` reads standard input. For the formats, see SeatingPlans.md in the manual.
 
         OPTIONS
           --name NAME        the venue's name; by default the plan's, or the file's
@@ -25,10 +26,10 @@ enum VenueCommand {
                              this zone. With `edit`, `none` removes it
           --key WORD         `add`: create another venue from the same file
 
-        """ + Command.clientOptions
+        """ + Subcommand.clientOptions
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "venue", "check and add venues from a table of seats or a pretix plan",
             help: help,
             verbs: [
@@ -40,7 +41,7 @@ enum VenueCommand {
             ])
     }
 
-    private static func check(_ arguments: CommandWords) throws {
+    private static func check(_ arguments: ParsedArguments) throws {
         let file = try SeatFile(arguments)
         switch arguments.form {
         case .json: writeToStandardOutput(json: file.bodyWithDrawing)
@@ -48,7 +49,7 @@ enum VenueCommand {
         }
     }
 
-    private static func add(_ arguments: CommandWords) throws {
+    private static func add(_ arguments: ParsedArguments) throws {
         let file = try SeatFile(arguments)
         writeToStandardError(file.notes)
         let client = try OrganizerClient(arguments)
@@ -79,7 +80,7 @@ enum VenueCommand {
     /// The only reason for a 404 when the venue exists.
     private static let tooOld = "the cluster is too old for drawings; upgrade all of its nodes"
 
-    private static func draw(_ arguments: CommandWords) throws {
+    private static func draw(_ arguments: ParsedArguments) throws {
         let (id, client) = (arguments.words[0], try OrganizerClient(arguments))
         let file = try SeatFile(arguments)
         writeToStandardError(file.notes)
@@ -95,7 +96,7 @@ enum VenueCommand {
         }
     }
 
-    private static func edit(_ arguments: CommandWords) throws {
+    private static func edit(_ arguments: ParsedArguments) throws {
         let (name, zone) = (arguments.value("--name"), arguments.value("--time-zone"))
         guard name != nil || zone != nil else {
             throw CommandFailure.misused("edit requires --name or --time-zone")
@@ -115,7 +116,7 @@ enum VenueCommand {
         }
     }
 
-    private static func list(_ arguments: CommandWords) throws {
+    private static func list(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let venues = try client.list("/venues", [("limit", "200")])
         var counts: [String: Int64] = [:]

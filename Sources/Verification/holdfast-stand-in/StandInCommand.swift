@@ -4,7 +4,7 @@ import PaymentPrograms
 import SystemIO
 import Telemetry
 
-/// `holdfast-stand-in`: a stand-in for a payment provider as a process of its own.
+/// `holdfast-stand-in`: runs a stand-in for a payment provider as a separate process.
 enum StandInCommand {
     private static let help = """
         holdfast-stand-in: imitates payment providers; no money moves
@@ -45,14 +45,14 @@ enum StandInCommand {
         do throws(UsageError) {
             switch arguments.first {
             case "stripe":
-                let read = try CommandWords(ofStandIn: rest)
+                let read = try ParsedArguments(ofStandIn: rest)
                 let provider = StripeStandIn(
                     key: try read.key(), webhookSecrets: try read.webhookSecrets(),
                     limits: try read.integer("--calls-per-second", in: 0...1_000_000)
                         .map { StripeLimits(operation: $0) })
                 return try serve(provider, read)
             case "razorpay":
-                let read = try CommandWords(ofStandIn: rest)
+                let read = try ParsedArguments(ofStandIn: rest)
                 let key = try read.key()
                 guard read.value("--calls-per-second") == nil else {
                     throw UsageError("--calls-per-second: only for stripe")
@@ -64,7 +64,7 @@ enum StandInCommand {
                     key: key, webhookSecrets: try read.webhookSecrets())
                 return try serve(provider, read)
             case "sign": return try sign(rest)
-            case _: throw UsageError("missing or unknown command; use stripe, razorpay or sign")
+            default: throw UsageError("missing or unknown command; use stripe, razorpay or sign")
             }
         } catch {
             let text = "holdfast-stand-in: \(error); see `holdfast-stand-in --help`\n"
@@ -74,7 +74,7 @@ enum StandInCommand {
     }
 
     private static func serve<Account: ProviderAccount>(
-        _ provider: ProviderStandIn<Account>, _ arguments: CommandWords
+        _ provider: ProviderStandIn<Account>, _ arguments: ParsedArguments
     ) throws(UsageError) -> Int32 {
         let listen = try arguments.addresses("--listen")
         let directory = try arguments.needed("--dir")
@@ -82,8 +82,8 @@ enum StandInCommand {
         let seed: UInt64? = try arguments.integer("--misbehave")
         let logger = Logger(
             level: .info, node: nil, now: SystemClock.wallNow, sink: LogOutput().writeLine)
-        // Blocking them also makes a broken connection an error of the call. No signal has to be
-        // waited for: what was told is on disk.
+        // Blocking the signals also turns a broken connection into a call's error. There is no need
+        // to wait for a signal, because everything that was answered is on disk.
         StopSignal.block()
         StopSignal.unblock()
         do {
@@ -109,7 +109,7 @@ enum StandInCommand {
     }
 
     private static func sign(_ arguments: ArraySlice<String>) throws(UsageError) -> Int32 {
-        let read = try CommandWords(ofStandIn: arguments.dropFirst())
+        let read = try ParsedArguments(ofStandIn: arguments.dropFirst())
         let secrets = try read.webhookSecrets()
         let body: [UInt8]
         do throws(SystemError) {
@@ -125,7 +125,7 @@ enum StandInCommand {
             signature = StripeSignature.header(
                 body, secrets: secrets, at: time ?? SystemClock.wallNow())
         case "razorpay": signature = RazorpaySignature.header(body, secret: secrets.current)
-        case _: throw UsageError("sign: use stripe or razorpay")
+        default: throw UsageError("sign: use stripe or razorpay")
         }
         writeToStandardOutput("\(signature)\n")
         return 0

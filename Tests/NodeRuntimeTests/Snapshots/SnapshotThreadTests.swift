@@ -10,9 +10,9 @@ import Wire
 
 @testable import NodeRuntime
 
-@Suite struct TheSnapshotThread {
-    /// Whose client would else wait for ever, and whose place nobody would get.
-    @Test func answersEveryBackupThoughAnEarlierSnapshotFailed() throws {
+@Suite struct SnapshotThreadTests {
+    /// Otherwise the backup's client would wait forever, and its slot would never be freed.
+    @Test func everyBackupIsAnsweredAfterAFailedSnapshot() throws {
         let folder = FileManager.default.temporaryDirectory
             .appending(path: "holdfast-test-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
@@ -46,6 +46,6 @@ import Wire
             if case .snapshot(.backupEnded(_, .failed)) = $0 { true } else { false }
         }
         #expect(ended == 2)
-        #expect(backups.takeNews().count == 2)
+        #expect(backups.takeUpdates().count == 2)
     }
 }

@@ -28,7 +28,7 @@ extension RouteGroup {
         ],
         documents: [.allotmentChange, .allotment, .allotmentList],
         problem: { refusal, endpoint in
-            guard case .wishRefused(let fault) = refusal else { return nil }
+            guard case .optionRefused(let fault) = refusal else { return nil }
             return fault.allotmentProblem(at: endpoint)
         },
         response: { answer, rendering in
@@ -39,21 +39,21 @@ extension RouteGroup {
                 }
             case .feature(.allotments(let allotments)):
                 rendering.list(allotments) { $0.writeAllotment(to: &$1) }
-            case _: nil
+            default: nil
             }
         })
 }
 
 /// `PUT /events/{id}/allotments/{name}`
 extension SetAllotment: RequestBody {
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.settable("code", &code, .id)
         fields.settable("opens_at", &opensAt, .time)
         fields.settable("closes_at", &closesAt, .time)
     }
 }
 
-extension WishFault {
+extension HoldOptionFault {
     /// Nil for faults that have nothing to do with allotments.
     fileprivate func allotmentProblem(at endpoint: Endpoint) -> Problem? {
         switch self {
@@ -66,7 +66,7 @@ extension WishFault {
         case .allotmentWithoutTime: .unprocessable("closes_at", "must be after opens_at")
         case .tooManyAllotments:
             Problem(.limitExceeded, "An event can have at most 250 allotments.")
-        case _: nil
+        default: nil
         }
     }
 }

@@ -22,7 +22,7 @@ extension Exchange {
         guard !head.fields.prefersStrictHandling, notes.ignored.misfit(name) == nil else {
             return false
         }
-        notes.ignored.addMisfit(name, problem)
+        notes.ignored.addInvalid(name, problem)
         return true
     }
 
@@ -41,7 +41,7 @@ extension Exchange {
             return ignoringFares(for: fault.problem)
         case .unknownSeats(let positions, .key(let field)):
             return ignoringFares(for: unknownSeats(positions, .key(field)))
-        case _: return nil
+        default: return nil
         }
     }
 

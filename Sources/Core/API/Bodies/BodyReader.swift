@@ -1,7 +1,8 @@
 import HTTPProtocol
 
-/// Reads a body's values straight into its variables, without a tree.
-struct BodyReader: FieldVisitor {
+/// Reads a body's values straight into its variables, without a tree. A body names each of its
+/// fields to the reader, which also makes the schema in the API's description from these calls.
+struct BodyReader {
     var json: JSONReader
     /// The first value that has the right type but isn't allowed. It is reported only if the whole
     /// body can be read, because errors of form come first.
@@ -44,6 +45,15 @@ struct BodyReader: FieldVisitor {
 
     private var progress = Progress()
     private var error: JSONError?
+    /// Nil, unless the reader describes a body instead of reading one.
+    private var described: [Schema.Field]?
+
+    static func describe(_ body: some RequestBody) -> [Schema.Field] {
+        var (body, reader) = (body, BodyReader([]))
+        reader.described = []
+        body.visitFields(&reader)
+        return reader.described ?? []
+    }
 
     /// - Parameter ignored: the fields that an earlier reading of this body has ignored.
     init(
@@ -132,34 +142,45 @@ struct BodyReader: FieldVisitor {
             progress.come |= bit
         } else if progress.isIncomplete, progress.come & bit == 0, error == nil {
             error = json.missing(name)
+        } else if described != nil {
+            describe(name, kind(), as: Schema.Field.always)
         }
     }
 
     @inline(__always) mutating func optional<Kind: FieldKind>(
         _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
     ) {
+        if described != nil { return describe(name, kind(), as: Schema.Field.maybe) }
         guard progress.takes(name) else { return }
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
 
+    /// An optional field, which may also be sent as `null` with the same meaning.
     @inline(__always) mutating func nullable<Kind: FieldKind>(
         _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
     ) {
+        if described != nil { return describe(name, kind()) { .maybe($0, $1.orNull) } }
         guard progress.takes(name), !takesNull() else { return }
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
 
+    /// Optional fields that were added after the call was released. A shop may already send a field
+    /// of its own under such a name, so a value that doesn't fit is ignored.
     @inline(__always) mutating func added(_ visit: (inout Self) -> Void) {
         progress.isAdded = true
         visit(&self)
         progress.isAdded = false
     }
 
+    @inline(never) private mutating func describe(
+        _ name: StaticString, _ kind: any FieldKind, as field: (String, Schema) -> Schema.Field
+    ) { described?.append(field("\(name)", kind.describedSchema)) }
+
     /// Nil if the value can't be read.
     private mutating func read<Kind: FieldKind>(_ kind: Kind, isFirst: Bool) -> Kind.Value? {
         do {
             if !isFirst { try json.refuseDuplicate(true) }
-            if progress.isAdded { return readIfItFits(kind) }
+            if progress.isAdded { return readIfValid(kind) }
             hasValue = true
             return try kind.read(&self)
         } catch {
@@ -169,7 +190,7 @@ struct BodyReader: FieldVisitor {
     }
 
     /// Leaves a value that doesn't fit unread, like that of an unknown field.
-    private mutating func readIfItFits<Kind: FieldKind>(_ kind: Kind) -> Kind.Value? {
+    private mutating func readIfValid<Kind: FieldKind>(_ kind: Kind) -> Kind.Value? {
         let name = progress.key?.text ?? ""
         if ignored.misfit(name) == nil {
             var trial = self
@@ -180,9 +201,9 @@ struct BodyReader: FieldVisitor {
                     (json, ignored, hasValue) = (trial.json, trial.ignored, true)
                     return value
                 }
-                ignored.addMisfit(name, problem)
+                ignored.addInvalid(name, problem)
             } catch {
-                ignored.addMisfit(name, Problem(error))
+                ignored.addInvalid(name, Problem(error))
             }
         }
         (progress.isOpen, progress.isMisfit) = (true, true)

@@ -43,7 +43,7 @@ struct IgnoredFields: Sendable {
     }
 
     /// Adds a known field whose value doesn't fit.
-    mutating func addMisfit(_ name: String, _ problem: Problem) {
+    mutating func addInvalid(_ name: String, _ problem: Problem) {
         fields.append(Field(name: name, reason: .misfit(problem)))
     }
 
@@ -137,7 +137,7 @@ extension String {
             switch unit {
             case 0x22, 0x5C: text += "\\\(Unicode.Scalar(UInt8(unit)))"
             case 0x20...0x7E: text.unicodeScalars.append(Unicode.Scalar(UInt8(unit)))
-            case _: text += "\\u" + ("000" + String(unit, radix: 16)).suffix(4)
+            default: text += "\\u" + ("000" + String(unit, radix: 16)).suffix(4)
             }
         }
         return text

@@ -9,24 +9,24 @@ struct CancellationBody: RequestBody {
     private(set) var seats: [String]?
     private(set) var refund: Int64??
     /// Any other list was probably meant as seats. Ignoring it would cancel all of them.
-    private var otherList: IgnoredField?
+    private var misnamedSeatList: IgnoredField?
     private(set) var limits = CancellationLimits()
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
 
-    mutating func visitFields(_ fields: inout some FieldVisitor) {
+    mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("seat_ids", &seats, .seats(max: seatsMax))
         fields.added { $0.nullable("refund", &refund, RefundKind()) }
     }
 
     mutating func notice(_ field: IgnoredField) throws(JSONError) {
         let value = try field.value()
-        if case .array = value { otherList = field }
+        if case .array = value { misnamedSeatList = field }
         limits.notice(field, value)
     }
 
     mutating func check() throws(Problem) {
-        if let otherList { throw otherList.refusal(use: "seat_ids") }
+        if let misnamedSeatList { throw misnamedSeatList.refusal(use: "seat_ids") }
         if seats != nil { limits.onSeats = [] }
         if refund != nil { limits.onRefund = [] }
     }
@@ -43,7 +43,7 @@ private struct RefundKind: FieldKind {
         case .boolean(true), .string("full"):
             try body.json.skipValue()
             return nil
-        case _: return try body.json.integer(in: 0...Int64.max)
+        default: return try body.json.integer(in: 0...Int64.max)
         }
     }
 }

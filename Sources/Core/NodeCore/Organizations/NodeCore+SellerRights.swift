@@ -19,14 +19,17 @@ extension NodeCore {
         // configuration could always do that.
         case .hold(let hold) where hold.amounts != nil && requester.issuedKey != nil:
             isOwn =
-                hold.wishes?.exchange.flatMap { inventory.wasSold($0.order, by: requester.owner) }
+                hold.options?.exchange.flatMap { inventory.wasSold($0.order, by: requester.owner) }
                 ?? true
         case .amendHold(let change) where !change.amounts.isEmpty && requester.issuedKey != nil:
             let terms = inventory.hold(change.hold)?.terms
             let former = terms?.exchange?.order ?? terms?.move?.order
             isOwn = former.flatMap { inventory.wasSold($0, by: requester.owner) } ?? true
         case .remembered(let inner, _): return refusal(of: inner, toSeller: requester)
-        case _: return nil
+        case .createVenue, .amendVenue, .setDrawing, .createEvent, .amendEvent, .setBlocked,
+            .feature, .hold, .amendHold, .releaseHold, .purchase, .erasePersonalData,
+            .settlePayment, .webhook, .keys, .by:
+            return nil
         }
         return isOwn == true ? nil : .feature(.soldByAnother)
     }

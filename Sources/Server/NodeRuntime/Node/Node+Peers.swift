@@ -5,7 +5,7 @@ import SystemIO
 import Telemetry
 import Wire
 
-// What other nodes say, and what is known of their connections.
+// Handles messages from other nodes, and changes in their connections.
 extension Node: ForwardingPeers {
     func answer(_ response: ForwardResponse, to peer: NodeID) {
         mesh?.send(.forwardResponse(response), to: peer)
@@ -62,13 +62,13 @@ extension Node: PeerReceiver {
         if case .handshake(.otherOrigin(let others)) = error {
             considerBootstrap(against: others)
         }
-        let untold = refusalLines.admit("\(error)", count: suppressed + 1, at: loop.now)
-        guard let untold else { return }
+        let count = refusalLogThrottle.admit("\(error)", count: suppressed + 1, at: loop.now)
+        guard let count else { return }
         logger.warn(
             "connection refused",
             [
                 "address": "\(address.map { "\($0)" } ?? "gone")", "reason": "\(error)",
-                "untold": .integer(Int64(untold)),
+                "untold": .integer(Int64(count - 1)),
             ])
     }
 }

@@ -1,9 +1,10 @@
+package import CommandSupport
 import NodeDirectory
 import Primitives
 import SystemIO
 
 /// `holdfast log dump DIR`.
-enum LogCommand {
+package enum LogCommand {
     private static let help = """
         USAGE: holdfast log dump DIR [--from INDEX] [--to INDEX] [--json]
 
@@ -15,11 +16,11 @@ enum LogCommand {
         OPTIONS
           --from INDEX             first entry to print, by default the oldest
           --to INDEX               last entry to print
-        \(Command.stoppedNodeOptions)
+        \(Subcommand.stoppedNodeOptions)
         """
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "log", "print a node's log", help: help,
             verbs: [
                 .init(
@@ -29,7 +30,7 @@ enum LogCommand {
             ])
     }
 
-    private static func dump(_ arguments: CommandWords) throws -> Int32 {
+    private static func dump(_ arguments: ParsedArguments) throws -> Int32 {
         let directory = arguments.words[0]
         let first = try arguments.integer("--from") ?? UInt64(1)
         let end = min(try arguments.integer("--to") ?? .max, UInt64.max - 1) + 1

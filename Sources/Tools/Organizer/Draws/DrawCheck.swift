@@ -1,10 +1,11 @@
+import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives
 import SystemIO
 
 /// Recomputes a draw from its public data. Each line of the draw's list begins with an entry's
-/// hash, and may have more behind it.
+/// hash, and may continue after it.
 struct DrawCheck {
     struct Finding {
         enum Verdict {
@@ -63,7 +64,7 @@ struct DrawCheck {
 
     /// - Parameters:
     ///   - draw: as `GET /events/{id}/queue` shows it.
-    ///   - ticket: the id whose entry is looked for.
+    ///   - ticket: the id whose entry to look for.
     init(
         _ draw: JSONValue?, ticket: String?, evidence: DrawEvidence = DrawEvidence()
     ) throws(CommandFailure) {
@@ -159,7 +160,7 @@ struct DrawCheck {
         guard evidence.value == nil else {
             return finding("\(name) has this value, and appeared after the lobby closed", .sound)
         }
-        guard publishedAt <= closedAt + EntryDraw.beaconPatience else {
+        guard publishedAt <= closedAt + EntryDraw.beaconTimeout else {
             return finding("\(name) wasn't due in time, so its value can't have been known", .wrong)
         }
         return finding(
@@ -169,7 +170,7 @@ struct DrawCheck {
 }
 
 extension [DrawCheck.Finding] {
-    /// Prints the findings and what follows from them.
+    /// Prints the findings and the conclusion.
     /// - Returns: the exit code, which is 3 if nothing is wrong but something is unproven.
     func report() -> Int32 {
         let (result, code): (String, Int32) =

@@ -1,15 +1,16 @@
+package import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives
 import SystemIO
 
 /// `holdfast draw check URL EVENT`.
-enum DrawCommand {
+package enum DrawCommand {
     private static let help = """
         USAGE: holdfast draw check URL EVENT [--value HEX] [--saved FILE]... [--ticket TICKET]
 
-        URL is the http:// address of any node, or of the shop. You need no key. The command reads
-        the public data of the draw, recomputes the order, and shows what it is based on.
+        URL is the address of the shop, or of any node. You need no key. The command reads the
+        public data of the draw, recomputes the order, and shows what it is based on.
 
         OPTIONS
           --value HEX       the randomness of the beacon's round, which you got from drand yourself
@@ -26,16 +27,16 @@ enum DrawCommand {
 
         """
 
-    static var command: Command {
+    package static var command: Subcommand {
         let syntax = CommandSyntax(
             words: ["URL", "EVENT"], options: ["--ticket", "--value"],
             repeatable: ["--saved", "--url", "--key-file"])
-        return Command(
+        return Subcommand(
             "draw", "verify the order that a waiting room's draw produced", help: help,
             verbs: [.init("check", syntax, check)])
     }
 
-    private static func check(_ arguments: CommandWords) throws -> Int32 {
+    private static func check(_ arguments: ParsedArguments) throws -> Int32 {
         let evidence = try DrawEvidence(arguments)
         let ticket = try arguments.value("--ticket").map { text in
             guard let ticket = TicketID(text) else {
@@ -44,7 +45,8 @@ enum DrawCommand {
             return ticket
         }
         let queue =
-            arguments.words[0].withoutLastSlashes + path("/events", arguments.words[1], "/queue")
+            arguments.words[0].withoutTrailingSlashes
+            + path("/events", arguments.words[1], "/queue")
         let client = try ClusterClient(keyFile: arguments.keyFile, of: "a buyer")
         // The answer lists every price, and each row of a stadium may have its own.
         let answer = try client.answer(
@@ -63,7 +65,7 @@ enum DrawCommand {
     }
 
     /// A ticket ends with its position in the order of arrival. So it is a receipt for one line of
-    /// the list, or for a number behind the draw.
+    /// the list, or for a number after the drawn ones.
     private static func finding(
         of ticket: TicketID, shown: Int64?, in check: DrawCheck
     ) -> DrawCheck.Finding {

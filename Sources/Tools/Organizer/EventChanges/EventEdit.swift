@@ -1,9 +1,10 @@
+import CommandSupport
 import HTTPProtocol
 import SystemIO
 
 /// The options of `holdfast event add` and `set`.
 struct EventEdit {
-    private let arguments: CommandWords
+    private let arguments: ParsedArguments
     /// Each section's price as it was typed, because an amount can't be parsed until the event's
     /// currency is known.
     private let priceTexts: [(section: String, amount: String)]
@@ -11,7 +12,7 @@ struct EventEdit {
     /// How many times to try if somebody else changes the event first.
     private static let attemptsMax = 5
 
-    private init(_ arguments: CommandWords) throws(CommandFailure) {
+    private init(_ arguments: ParsedArguments) throws(CommandFailure) {
         self.arguments = arguments
         var texts: [(section: String, amount: String)] = []
         for text in arguments.values("--price") {
@@ -27,7 +28,7 @@ struct EventEdit {
         priceTexts = texts
     }
 
-    static func add(_ arguments: CommandWords) throws {
+    static func add(_ arguments: ParsedArguments) throws {
         let edit = try EventEdit(arguments)
         for option in ["--venue", "--name", "--starts", "--currency", "--price"]
         where arguments.value(option) == nil {
@@ -40,7 +41,8 @@ struct EventEdit {
         fields.append(.init("currency", .string(currency.code)))
         fields.append(.init("prices", .object(prices)))
         // A second request sets `off_sale_at`. The idempotency key comes from the first one's body,
-        // so it stays the same as in releases, and repeating the command finds the same event.
+        // so it stays the same as in earlier releases, and repeating the command finds the same
+        // event.
         let end = fields.firstIndex { $0.key == "off_sale_at" }.map { fields.remove(at: $0) }
         let client = try OrganizerClient(arguments)
         var answer = try client.create("/events", jsonBody(fields), key: arguments.value("--key"))
@@ -50,7 +52,7 @@ struct EventEdit {
         EventCommand.printEvent(answer, arguments)
     }
 
-    static func set(_ arguments: CommandWords) throws {
+    static func set(_ arguments: ParsedArguments) throws {
         let edit = try EventEdit(arguments)
         let fields = try edit.fields()
         let client = try OrganizerClient(arguments)

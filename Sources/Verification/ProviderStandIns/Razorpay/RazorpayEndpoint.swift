@@ -1,7 +1,7 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// The calls that the stand-in knows, with the id that their path has.
+/// The endpoints that the stand-in supports, with the id from their path.
 enum RazorpayEndpoint: Hashable, Sendable {
     case createOrder
     case listOrders
@@ -32,7 +32,7 @@ enum RazorpayEndpoint: Hashable, Sendable {
         case ("GET", "v1", "payments", "refunds", 4): self = .listRefunds(payment: id)
         case ("GET", "v1", "refunds", _, 3): self = .fetchRefund(id)
         case ("GET", "v1", "disputes", _, 3): self = .fetchDispute(id)
-        case _:
+        default:
             throw RazorpayProblem(404, "There is no \(request.method) \(request.path).")
         }
     }

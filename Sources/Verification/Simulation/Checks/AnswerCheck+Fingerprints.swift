@@ -2,10 +2,10 @@ package import Inventory
 package import NodeCore
 package import Primitives
 
-// What of an answer has to be true: replays and first answers are alike.
+// Fingerprints the parts of an answer that must be true. A replay matches the first answer.
 
 extension Answer {
-    /// A fingerprint of what it says; nil for an answer that says nothing of the state.
+    /// Nil for an answer that says nothing about the state.
     var writeFingerprint: UInt64? {
         if case .outcome(let outcome) = self { return outcome.fingerprint }
         if case .paymentUnderWay = self { return AnswerKind.payment.fingerprint }
@@ -18,7 +18,7 @@ extension Answer {
         return outcome.fingerprint
     }
 
-    /// Whether it tells of a new hold, which only the call's own command can have made.
+    /// Whether the answer reports a new hold, which only the call's own command can have created.
     var isNewHold: Bool {
         if case .outcome(.hold(_, .first)) = self { true } else { false }
     }
@@ -30,7 +30,7 @@ extension Answer {
     }
 }
 
-/// Kinds of answers, each with a fingerprint that what it tells is mixed into.
+/// Kinds of answers. Each seeds the fingerprint that the answer's content is mixed into.
 enum AnswerKind: UInt64 {
     case done, venue, event, blocked, hold, released, payment, order, declined, refused
     case missing, keyReused, keyInProgress, pending, committed, holdExpired, holdReleased
@@ -41,7 +41,7 @@ enum AnswerKind: UInt64 {
 }
 
 extension Outcome {
-    /// A fingerprint of what has to be true in it.
+    /// A fingerprint of the parts that must be true.
     var fingerprint: UInt64 {
         switch self {
         case .done, .refundsDue: return AnswerKind.done.fingerprint
@@ -115,10 +115,10 @@ extension Refusal {
             hash.combine(UInt64(seat.rawValue))
             return hash.value
         case .notOnSale, .saleClosed, .eventInvalid, .limitExceeded, .ttlOutOfRange,
-            .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .wishRefused,
+            .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .optionRefused,
             .fareInvalid, .refundTooHigh,
             .feature:
-            // Rare enough for words.
+            // Refusals are rare enough to hash as text.
             var hash = AnswerKind.refused.hash
             hash.combine("\(self)")
             return hash.value
@@ -147,7 +147,7 @@ extension Command {
 }
 
 extension WriteOperation {
-    /// The command that a node makes of it in a cluster that sells a `NodeSale`.
+    /// The command that a node creates for this operation, in a cluster that sells a `NodeSale`.
     package func command(paymentDeadline: Milliseconds) -> Command? {
         switch self {
         case .hold(let hold):
@@ -159,7 +159,7 @@ extension WriteOperation {
                         hold: HoldID(shard: hold.event.shard, bits: hold.holdBits),
                         user: hold.user, key: hold.key, seats: hold.seats.map(NodeSale.index),
                         ttlSeconds: hold.ttlSeconds, ticketBits: hold.ticket?.bits,
-                        wishes: hold.wishes?.command)))
+                        options: hold.options?.command)))
         case .amendHold(let amendment):
             .shard(
                 amendment.hold.shard,
@@ -214,21 +214,22 @@ extension WriteOperation {
 }
 
 extension Command {
-    /// As `WriteOperation.command` has it. Whether the log has annotations depends on what all
-    /// members could read at that moment.
+    /// Matches `WriteOperation.command`. The log has annotations only if all members could read
+    /// them at that moment.
     var withoutAnnotations: Command {
-        guard case .shard(let shard, .hold(var hold)) = self, hold.wishes?.annotations != nil else {
+        guard case .shard(let shard, .hold(var hold)) = self, hold.options?.annotations != nil
+        else {
             return self
         }
-        hold.wishes?.annotations = nil
+        hold.options?.annotations = nil
         return .shard(shard, .hold(hold))
     }
 }
 
-extension NewWishes {
-    /// Where there is one section.
-    fileprivate var command: HoldWishes {
-        HoldWishes(
+extension NewHoldOptions {
+    /// Assumes a venue with one section.
+    fileprivate var command: HoldOptions {
+        HoldOptions(
             pick: pick, allotment: allotment,
             exchange: exchange.map {
                 SeatExchange(

@@ -34,7 +34,7 @@ enum SaleCommand {
 
         """
 
-    /// - Returns: whether nothing was off.
+    /// - Returns: whether the run found no problems.
     static func run(_ arguments: ArraySlice<String>) throws(BenchError) -> Bool {
         let (options, form) = try parse(arguments)
         let report = try run(
@@ -46,13 +46,13 @@ enum SaleCommand {
     }
 
     /// Sells and audits.
-    /// - Parameter name: tells this run's keys from those of any other.
+    /// - Parameter name: makes this run's keys unique.
     static func run(
         _ options: SaleOptions, key: AdminKey, name: String, loop: EventLoop, progress: Progress
     ) throws(BenchError) -> SaleReport {
-        let ground = try SaleGround(
+        let ground = try SaleFixture(
             options, key: key, name: name, loop: loop, progress: progress)
-        return try ground.sell(at: ground.nodes, to: OpenDoor(options, run: name))
+        return try ground.sell(at: ground.nodes, to: DirectVisitorSource(options, run: name))
     }
 
     static func parse(

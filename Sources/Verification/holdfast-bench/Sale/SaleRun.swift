@@ -4,7 +4,7 @@ import SystemIO
 /// Sells the stadium out: buyers come and go until every seat is booked, whatever happens to the
 /// cluster meanwhile.
 final class SaleRun {
-    /// What a buyer who wants to enter is told.
+    /// The answer to a buyer who wants to enter.
     enum Admission {
         case session(BuyerSession)
         /// Every seat is booked or promised, as far as is known.
@@ -24,7 +24,7 @@ final class SaleRun {
     private let progress: Progress
     private let progressFile: ProgressFile?
     private let till: Till?
-    private let door: any SaleDoor
+    private let door: any VisitorSource
     private let mapReader: Caller
     private var buyers: [Buyer] = []
     private var phase = Phase.selling
@@ -38,12 +38,12 @@ final class SaleRun {
     private(set) var findings = Findings()
 
     private static var sweepInterval: Milliseconds { Milliseconds(500) }
-    /// A sale that is wrong this often is given up.
+    /// The sale is abandoned after this many findings.
     private static var findingsMax: Int { 100 }
 
     init(
         loop: EventLoop, nodes: ClusterNodes, options: SaleOptions, writer: SaleWriter,
-        progress: Progress, progressFile: ProgressFile?, till: Till?, door: any SaleDoor
+        progress: Progress, progressFile: ProgressFile?, till: Till?, door: any VisitorSource
     ) {
         self.loop = loop
         self.nodes = nodes
@@ -73,7 +73,7 @@ final class SaleRun {
             loop.turn(waitingAtMost: Milliseconds(100))
             progress.tick { line(&$0) }
             progressFile?.show(perMille: figures.seatsBooked * 1_000 / options.stadium.seatCount)
-            if phase == .selling { lookForForgottenSeats() }
+            if phase == .selling { reconcileWithSeatMap() }
         }
         end()
         for buyer in buyers { buyer.stop() }
@@ -99,7 +99,7 @@ final class SaleRun {
         figures.gaps.close(at: figures.endedAt)
     }
 
-    // MARK: what buyers tell
+    // MARK: reports from buyers
 
     func admit() -> Admission {
         guard phase == .selling else { return .over }
@@ -131,7 +131,7 @@ final class SaleRun {
         if call.demand == .write { figures.gaps.answer(at: now) }
     }
 
-    /// A session has other seats than before.
+    /// Records a change in a session's seats.
     func noteSeats(of session: BuyerSession, from before: [SeatNumber]) {
         let after = session.seats
         guard before != after else { return }
@@ -184,9 +184,9 @@ final class SaleRun {
 
     // MARK: the last seats
 
-    /// When nobody has anything in hand and yet seats are missing, the map knows better: an answer
-    /// that was lost for good, or a hold that lapsed unseen.
-    private func lookForForgottenSeats() {
+    /// If no buyer has seats pending but some seats are unaccounted for, reads the map. An answer
+    /// may have been lost for good, or a hold may have lapsed unseen.
+    private func reconcileWithSeatMap() {
         guard pool.count == 0, !buyers.contains(where: \.isInSession), !mapReader.isCalling,
             loop.now >= nextSweepAt
         else { return }

@@ -59,7 +59,7 @@ enum MetaTable {
             """)
         for column in columns { insert.bind(text: column.value) }
         insert.bind(text: Hex.encode(0 as UInt64))
-        insert.bind(text: Hex.encode(FileChecksum.ofNothing))
+        insert.bind(text: Hex.encode(FileChecksum.ofEmptyShard))
         try insert.run()
     }
 

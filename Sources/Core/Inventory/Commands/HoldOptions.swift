@@ -1,0 +1,185 @@
+import Primitives
+
+// Requests that a hold may make besides named seats, and the commands that go with them.
+
+/// Names seats that are reserved for some buyers, and proves the right to hold them.
+package struct AllotmentKey: Hashable, Sendable {
+    package var name: String
+    package var code: String?
+    package init(name: String, code: String? = nil) {
+        self.name = name
+        self.code = code
+    }
+}
+
+extension AllotmentKey: FieldValue {
+    package static var blank: Self { AllotmentKey(name: "") }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("allotment", &name)
+        try visitor.field("", &code)
+    }
+}
+
+/// Optional requests that few holds make.
+package struct HoldOptions: Hashable, Sendable {
+    package var pick: SeatPick?
+    package var allotment: AllotmentKey?
+    package var exchange: SeatExchange?
+    /// Instead of `exchange`, if the seats belong to another event.
+    package var move: MoveSource?
+    /// By rising seat.
+    package var fares: [FareChoice] = []
+    package var annotations: Annotations?
+    /// Those of the order that `move` names. The request's own replace them.
+    package var inherited: Annotations?
+    package init(
+        pick: SeatPick? = nil, allotment: AllotmentKey? = nil, exchange: SeatExchange? = nil
+    ) {
+        self.pick = pick
+        self.allotment = allotment
+        self.exchange = exchange
+    }
+
+    /// The kind of a hold with these options.
+    package var kind: CommandKind {
+        if annotations != nil || move != nil || !fares.isEmpty || pick?.accessibleCount != nil {
+            return .detailedHold
+        }
+        return exchange?.changesHands == true ? .handoverHold : .holdWithOptions
+    }
+
+    static func areIn(_ kind: CommandKind) -> Bool {
+        kind == .holdWithOptions || kind == .handoverHold || kind == .detailedHold
+    }
+
+    /// Two requests are equal if their digests are. A short hash is enough, because only the buyer
+    /// could profit from two requests with one digest. Annotations and a seller's prices are
+    /// compared separately. Nil if there is nothing else.
+    var digest: UInt128? {
+        let hasTypes = fares.contains { $0.type != nil }
+        if pick == nil, allotment == nil, exchange == nil, move == nil, !hasTypes { return nil }
+        return UInt128(hash(seed: 1)) << 64 | UInt128(hash(seed: 2))
+    }
+
+    private func hash(seed: UInt64) -> UInt64 {
+        var hash = StableHash(seed: seed)
+        if let pick {
+            hash.combine(UInt64(pick.quantity) << 2)
+            hash.combine((pick.isTogether ? 1 : 0) | (pick.isAccessible ? 2 : 0) as UInt64)
+            hash.combine(UInt64(bitPattern: pick.priceMax ?? -1))
+            for section in pick.sections { hash.combine(UInt64(section)) }
+            // No section has such a number.
+            if let count = pick.accessibleCount { hash.combine(UInt64(count) << 32) }
+        }
+        if let allotment {
+            hash.combine(allotment.name)
+            hash.combine(allotment.code ?? "")
+        }
+        if let exchange {
+            hash.combine(exchange.order.bits)
+            for seat in exchange.seats { hash.combine(UInt64(seat.rawValue)) }
+        }
+        if let move {
+            hash.combine(move.order.id.bits)
+            for seat in move.seats { hash.combine(UInt64(seat.rawValue)) }
+        }
+        for fare in fares {
+            guard let type = fare.type else { continue }
+            hash.combine(UInt64(fare.seat.rawValue))
+            hash.combine(type)
+        }
+        return hash.value
+    }
+}
+
+/// Why a hold's options can't be met, whatever seats are free.
+package enum HoldOptionFault: Hashable, Sendable {
+    /// The position in the request's list of a section that the layout doesn't have.
+    case unknownSection(Int)
+    case unknownAllotment
+    case wrongCode
+    /// The allotment's seats are no longer sold.
+    case allotmentClosed
+    /// The allotment would close before it opens.
+    case allotmentWithoutTime
+    /// The event has too many allotments.
+    case tooManyAllotments
+    /// The order to exchange isn't confirmed, or its event is cancelled or archived.
+    case orderNotExchangeable
+    /// The order to exchange was paid in another currency.
+    case otherCurrency
+    /// A hold of another event that is being paid for will replace the seats.
+    case seatsPledged
+    /// The order doesn't have these seats.
+    case seatsNotInOrder
+    /// The seats belong to another user, and only an organizer can give them to somebody else.
+    case seatsOfAnother
+}
+
+// The encoding in the log, after the fields that every hold has.
+extension HoldSeats {
+    mutating func visitAmounts<Visitor: FieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        var list = amounts ?? []
+        try visitor.list("amounts", &list, count: seats.count)
+        amounts = list
+    }
+
+    /// The parts of a hold with options, in the order of their bits.
+    private struct OptionalParts: OptionSet {
+        let rawValue: UInt8
+        static let amounts = OptionalParts(rawValue: 1)
+        static let ticket = OptionalParts(rawValue: 2)
+        static let pick = OptionalParts(rawValue: 4)
+        static let allotment = OptionalParts(rawValue: 8)
+        static let exchange = OptionalParts(rawValue: 16)
+        static let all = OptionalParts(rawValue: 31)
+    }
+
+    private var parts: OptionalParts {
+        var parts: OptionalParts = []
+        if amounts != nil { parts.insert(.amounts) }
+        if ticketBits != nil { parts.insert(.ticket) }
+        if options?.pick != nil { parts.insert(.pick) }
+        if options?.allotment != nil { parts.insert(.allotment) }
+        if options?.exchange != nil { parts.insert(.exchange) }
+        return parts
+    }
+
+    mutating func visitOptions<Visitor: FieldVisitor>(
+        of kind: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        var bits = parts.rawValue
+        try visitor.field("", &bits)
+        let parts = OptionalParts(rawValue: bits)
+        try visitor.require(parts.isSubset(of: .all))
+        var options = self.options ?? HoldOptions()
+        if parts.contains(.amounts) { try visitAmounts(&visitor) }
+        if parts.contains(.ticket) { try visitor.present("", &ticketBits) }
+        if parts.contains(.pick) { try visitor.present("", &options.pick) }
+        if parts.contains(.allotment) { try visitor.present("", &options.allotment) }
+        if parts.contains(.exchange) { try visitor.present("", &options.exchange) }
+        var changesHands = options.exchange?.changesHands ?? false
+        if kind == .detailedHold {
+            try visitor.field("", &changesHands)
+            try visitor.field("", &options.move)
+            try visitor.field("", &options.inherited)
+            try visitor.field("fares", &options.fares)
+            try visitor.field("", &options.annotations)
+            try visitor.require(
+                options.move == nil ? options.inherited == nil : options.exchange == nil)
+            if var pick = options.pick {
+                try visitor.field("accessible_count", &pick.accessibleCount)
+                options.pick = pick
+            }
+        } else {
+            changesHands = kind == .handoverHold
+        }
+        try visitor.require(options.exchange != nil || !changesHands)
+        options.exchange?.changesHands = changesHands
+        self.options = options
+    }
+}

@@ -1,0 +1,55 @@
+import HTTPProtocol
+import PaymentProtocol
+import PaymentProviders
+import Primitives
+import Telemetry
+
+/// Logs why the nodes' requests have failed: each reason once a minute, with a count.
+final class ThrottledErrorLog {
+    private let logger: Logger
+    private var throttle = LogThrottle(intervalMax: .seconds(60))
+
+    init(logger: Logger) { self.logger = logger }
+
+    func note(_ problem: ProviderProblem, at now: MonotonicTime) {
+        // Nodes look for payments that they may never have made.
+        guard problem.status != .notFound else { return }
+        count(problem.detail, at: now) { times in
+            let fields: LogFields = [
+                "reason": .string(problem.detail),
+                "status": .integer(Int64(problem.status.rawValue)), "times": .integer(times),
+            ]
+            if problem.status == .badGateway {
+                // This needs a person, because the key, the account or our request is wrong.
+                logger.error("the provider rejects this program's calls", fields)
+            } else {
+                logger.warn("a request failed", fields)
+            }
+        }
+    }
+
+    /// The provider has rejected a request of ours. Another card, or another try, won't help.
+    func note(_ rejection: ProviderRejection, at now: MonotonicTime) {
+        count("\(rejection.code) \(rejection.parameter)", at: now) { times in
+            logger.error(
+                "the provider rejected a request",
+                [
+                    "code": .string(rejection.code), "parameter": .string(rejection.parameter),
+                    "times": .integer(times),
+                ])
+        }
+    }
+
+    /// The provider has not answered a call.
+    func noteSilence(_ reason: String, at now: MonotonicTime) {
+        count(reason, at: now) { times in
+            logger.warn(
+                "the provider isn't responding",
+                ["reason": .string(reason), "times": .integer(times)])
+        }
+    }
+
+    private func count(_ text: String, at now: MonotonicTime, _ write: (Int64) -> Void) {
+        if let times = throttle.admit(text, at: now) { write(Int64(times)) }
+    }
+}

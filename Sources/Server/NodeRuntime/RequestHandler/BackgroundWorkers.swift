@@ -1,0 +1,55 @@
+import Primitives
+import SystemIO
+
+/// Runs work on separate threads if it could delay a heartbeat, because the loop that needs the
+/// results may be the node's.
+final class BackgroundWorkers<Result: Sendable> {
+    typealias Work = @Sendable () -> Result
+
+    /// Further work waits.
+    private static var countMax: Int { 4 }
+
+    private let results: Mailbox<(number: Int, result: Result)>
+    /// The completion handlers, by the work's number.
+    private var successors: [Int: (Result) -> Void] = [:]
+    /// Oldest first. Each item belongs to a connection, which bounds their number.
+    private var waiting: [(number: Int, work: Work)] = []
+    private var lastNumber = 0
+    private var underWay = 0
+
+    /// - Parameter wakeup: wakes the loop that calls `finish`.
+    init(wakeup: Wakeup) { results = Mailbox(capacity: Self.countMax, wakeup: wakeup) }
+
+    var isIdle: Bool { underWay == 0 }
+
+    /// - Parameter goOn: called by `finish`, on the caller's thread.
+    func start(_ work: @escaping Work, then goOn: @escaping (Result) -> Void) {
+        lastNumber += 1
+        successors[lastNumber] = goOn
+        waiting.append((lastNumber, work))
+        startWaiting()
+    }
+
+    private func startWaiting() {
+        while underWay < Self.countMax, !waiting.isEmpty {
+            let (number, work) = waiting.removeFirst()
+            underWay += 1
+            let results = results
+            // The mailbox has room for the results of all running work.
+            let thread = try? Thread.start(name: "holdfast-side", priority: .low) {
+                _ = results.offer((number, work()))
+            }
+            if thread == nil { _ = results.offer((number, work())) }
+        }
+    }
+
+    /// Runs the completion handlers of the work that has finished since the last call.
+    func finish() {
+        guard underWay > 0 else { return }
+        var batch: [(number: Int, result: Result)] = []
+        results.drain(into: &batch)
+        underWay -= batch.count
+        startWaiting()
+        for (number, result) in batch { successors.removeValue(forKey: number)?(result) }
+    }
+}
