@@ -6,6 +6,13 @@ import pytest
 from cluster import Cluster
 
 LOG_LINES_SHOWN = 30
+# These parts start first, so that no worker is left alone with a long one at the end.
+LONGEST_FIRST = ["package", "edge", "pages"]
+
+
+def pytest_collection_modifyitems(items):
+    places = {folder: place for place, folder in enumerate(LONGEST_FIRST)}
+    items.sort(key=lambda item: places.get(item.path.parent.name, len(places)))
 
 
 @pytest.fixture(scope="module")

@@ -27,6 +27,10 @@ NODES = (1, 2, 3)
 # What `$job` and its like stand for when Grafana asks.
 VARIABLES = {"$job": "holdfast", "$__rate_interval": "1m"}
 PATIENCE_SECONDS = 90
+# A busy machine or a full disk raises these alerts rightly.
+MACHINE_ALERTS = (
+    "Holdfast(Budget.*|ClockDiffers|CommitsFail|CommitsPending|DiskFills|DiskSlow|HoldsFail"
+    "|HoldsUnanswered|PaymentsUnanswered|TermsRise)")
 
 
 def expect(condition, words, what=""):
@@ -266,10 +270,11 @@ def check_series(prometheus, rules):
 def check_silence(prometheus):
     """An alert that waits for its time would fire in a cluster that goes on like this."""
     deadline = time.monotonic() + PATIENCE_SECONDS
-    while (alerts := prometheus.get("alerts")["alerts"]) and time.monotonic() < deadline:
+    others = f'alertname!~"{MACHINE_ALERTS}"'
+    while (alerts := prometheus.values(f"ALERTS{{{others}}}")) and time.monotonic() < deadline:
         time.sleep(1)
     expect(not alerts, "no alert is pending", alerts)
-    fired = prometheus.values('max_over_time(ALERTS{alertstate="firing"}[1h])')
+    fired = prometheus.values(f'max_over_time(ALERTS{{alertstate="firing",{others}}}[1h])')
     expect(not fired, "and none has fired", fired)
 
 

@@ -6,6 +6,7 @@ import re
 import pytest
 from visit import check_accessibility, visit
 
+NODE_COUNT = 3
 ROWS = [{"id": "A", "seats": {"from": 1, "to": 12}}, {"id": "B", "seats": {"from": 1, "to": 12}}]
 HALL = [{"id": "STALLS", "name": "Stalls", "rows": ROWS},
         {"id": "PIT", "name": "Pit", "standing": 50}]

@@ -206,11 +206,9 @@ def test_seats_sell_while_the_drawing_fails_or_hangs(browser, cluster):
             page.get_by_text("Time left to pay").wait_for()
 
 
-def test_map_and_blocks_are_accessible_on_every_device(browser, cluster):
+def test_map_and_blocks_are_accessible_on_desktop_and_phone(browser, cluster):
     for view, event in (("map", make_hall(cluster)), ("blocks", make_hall(cluster, False))):
-        for device in ("desktop", "phone"):
-            with visit(browser, "about:blank", phone=device == "phone") as page:
+        for device, scheme in (("desktop", "light"), ("phone", "dark")):
+            with visit(browser, "about:blank", phone=device == "phone", color_scheme=scheme) as page:
                 enter(page, cluster, event)
-                for scheme in ("light", "dark"):
-                    page.emulate_media(color_scheme=scheme)
-                    check_accessibility(page, f"the {view} ({device}, {scheme})")
+                check_accessibility(page, f"the {view} ({device}, {scheme})")

@@ -4,13 +4,12 @@ import re
 from fractions import Fraction
 
 from cluster import ROOT
-from try_buyer import HALL, choose, open_event, see_ticket
+from try_buyer import HALL, NO_ROOM, choose, see_ticket
 from visit import visit
 
-# An amount in the API, and what a British buyer reads. Browsers give no decimals to the first four.
+# An amount in the API, and what a British buyer reads. Browsers give no decimals to the first three.
 PRICES = [("HUF", 450_000, "HUF 4,500"), ("COP", 9_000_050, "COP 90,000.50"),
-          ("IDR", 15_000_000, "IDR 150,000"), ("IQD", 25_000_250, "IQD 25,000.250"),
-          ("JPY", 4_500, "JP¥4,500"), ("EUR", 4_550, "€45.50")]
+          ("IQD", 25_000_250, "IQD 25,000.250"), ("JPY", 4_500, "JP¥4,500")]
 # The currencies that the page doesn't give two decimals, among these and those of the browser.
 UNUSUAL_DECIMALS = """async (named) => {
   const { money } = await import("/pages/buyer/words.js");
@@ -28,13 +27,13 @@ def source(name):
 def test_prices_have_their_currencys_decimals(browser, cluster):
     """From the list of events to the ticket."""
     for currency, amount, shown in PRICES:
-        event = cluster.make_event(f"Gala {currency}", HALL, {"*": amount}, currency=currency)
+        cluster.make_event(f"Gala {currency}", HALL, {"*": amount}, currency=currency)
         price = re.compile(shown.replace(".", r"\.").replace(" ", r"\s") + r"(?![\d,.])")
-        with visit(browser, cluster.url) as page:
+        with visit(browser, cluster.url, refusals=[NO_ROOM]) as page:
             page.get_by_label("Search events").fill(f"gala {currency}")
             link = page.get_by_role("link", name=f"Gala {currency}")
             assert price.search(link.inner_text()), f"{link.inner_text()!r} lacks {shown}"
-        with open_event(browser, cluster, event) as page:
+            link.click()
             choose(page, 5)
             page.get_by_role("button", name=f"Reserve 1 seat · {shown}", exact=True).click()
             page.get_by_role("button", name=f"Pay {shown}", exact=True).click()

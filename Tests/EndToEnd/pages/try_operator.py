@@ -9,6 +9,7 @@ import threading
 import pytest
 from visit import check_accessibility, visit
 
+NODE_COUNT = 3
 SECTIONS = [{"id": "STALLS", "name": "Stalls", "rows": [
     {"id": row, "seats": {"from": 1, "to": 100}} for row in "ABCDEFGHIJ"]}]
 

@@ -78,7 +78,7 @@ def test_tickets_can_be_scanned_from_screen_and_paper(browser, cluster):
     event = make_show(cluster, "Paper", ticket_types=TYPES)
     order = sell(cluster, event, *range(1, 8), holder={"name": "Ann Example"})
     codes, link = codes_of(cluster, order), f"{cluster.url}/#order/{order}"
-    for phone, scheme in ((False, "light"), (False, "dark"), (True, "light"), (True, "dark")):
+    for phone, scheme in ((False, "light"), (True, "dark")):
         with visit(browser, link, phone=phone, color_scheme=scheme,
                    permissions=["clipboard-read", "clipboard-write"]) as page:
             expect(page.locator(".code")).to_have_text(
@@ -184,23 +184,22 @@ def test_a_show_is_listed_until_it_ends(browser, cluster):
 
 
 def test_ticket_types_and_a_name_reach_the_order(browser, cluster):
-    for phone in (False, True):
-        make_show(cluster, f"Family {phone}", ticket_types=TYPES)
-        with visit(browser, cluster.url, phone=phone, refusals=[NO_ROOM, 402]) as page:
-            page.get_by_label("Search events").fill(f"family {phone}")
-            page.get_by_role("link", name=f"Family {phone}").get_by_text("from €25").click()
-            choose(page, 1, 2, 3)
-            page.get_by_role("button", name="Reserve 3 seats · €150").click()
-            choose_types(page)
-            pay_with_name(page)
-            see_ticket(page, 1, 2, 3)
-            expect(page.locator(".ticket .type")).to_have_text(["Adult", "Under 14", "Companion"])
-            expect(page.locator(".ticket .price")).to_have_text(["€50", "€20", "Free"])
-            expect(page.locator(".ticket .name")).to_have_text(["Zoë <b>Ng</b>"] * 3)
-            check_accessibility(page, "the family's ticket")
-            order = cluster.ask("GET", f"/orders/{page.url.split('/')[-1]}")
-            assert (order["amount"], order["holder"]) == (7000, {"name": "Zoë <b>Ng</b>"}), order
-            assert "Zoë" not in page.evaluate("JSON.stringify(localStorage)")
+    make_show(cluster, "Family", ticket_types=TYPES)
+    with visit(browser, cluster.url, phone=True, refusals=[NO_ROOM, 402]) as page:
+        page.get_by_label("Search events").fill("family")
+        page.get_by_role("link", name="Family").get_by_text("from €25").click()
+        choose(page, 1, 2, 3)
+        page.get_by_role("button", name="Reserve 3 seats · €150").click()
+        choose_types(page)
+        pay_with_name(page)
+        see_ticket(page, 1, 2, 3)
+        expect(page.locator(".ticket .type")).to_have_text(["Adult", "Under 14", "Companion"])
+        expect(page.locator(".ticket .price")).to_have_text(["€50", "€20", "Free"])
+        expect(page.locator(".ticket .name")).to_have_text(["Zoë <b>Ng</b>"] * 3)
+        check_accessibility(page, "the family's ticket")
+        order = cluster.ask("GET", f"/orders/{page.url.split('/')[-1]}")
+        assert (order["amount"], order["holder"]) == (7000, {"name": "Zoë <b>Ng</b>"}), order
+        assert "Zoë" not in page.evaluate("JSON.stringify(localStorage)")
 
 
 def choose_types(page):

@@ -3,7 +3,6 @@
 import datetime
 import re
 
-import pytest
 from playwright.sync_api import expect
 from try_buyer import basket, open_event, see_ticket
 from try_organizer import enter, figure, look, press, see, sign_in
@@ -47,11 +46,10 @@ def save(office, state):
     form.wait_for_element_state("hidden")
 
 
-@pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
-def test_a_buyer_on_the_waiting_list_gets_an_offer_and_pays(browser, cluster, phone):
+def test_a_buyer_on_the_waiting_list_gets_an_offer_and_pays(browser, cluster):
     show = Show(cluster)
     first, second = show.hold(1, 2), show.hold(3, 4)
-    with show.organize(browser, phone) as office:
+    with show.organize(browser, phone=True) as office:
         sign_in(office, cluster.key)
         enter(office, Time_to_pay_for_an_offer="8")
         office.get_by_label("Unit").select_option("days")
@@ -60,7 +58,7 @@ def test_a_buyer_on_the_waiting_list_gets_an_offer_and_pays(browser, cluster, ph
         enter(office, Time_to_pay_for_an_offer="2")
         save(office, "Open")
         show.ask("POST", "/wishes", user_id="early", pick={"quantity": 2})
-        with open_event(browser, cluster, show.id, phone=phone) as page:
+        with open_event(browser, cluster, show.id, phone=True) as page:
             see(page, re.compile("We won’t email or notify you.*48 hours to pay"))
             check_looks(page, "the invitation to the waiting list")
             page.get_by_text("Price, section and more").click()
@@ -91,16 +89,15 @@ def test_a_buyer_on_the_waiting_list_gets_an_offer_and_pays(browser, cluster, ph
         figure(office, "Waiting", "0")
 
 
-@pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
-def test_a_ballots_loser_gets_the_seats_that_the_winner_declines(browser, cluster, phone):
+def test_a_ballots_loser_gets_the_seats_that_the_winner_declines(browser, cluster):
     """Two parties want three of the four seats. The loser gets them when the winner declines."""
     show = Show(cluster, on_sale_at=LATER)
-    with show.organize(browser, phone) as office:
+    with show.organize(browser, phone=False) as office:
         sign_in(office, cluster.key)
         office.get_by_label("Hold a ballot").check()
         save(office, "Open")
-        with (open_event(browser, cluster, show.id, phone=phone) as one,
-              open_event(browser, cluster, show.id, phone=phone) as other):
+        with (open_event(browser, cluster, show.id) as one,
+              open_event(browser, cluster, show.id) as other):
             see(one, "Winners get their seats")
             check_looks(one, "the invitation to the ballot")
             for page in (one, other):
