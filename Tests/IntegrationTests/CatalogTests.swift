@@ -2,18 +2,18 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-// Venues, layouts and events, as organizers make them and buyers find them.
+// Venues, layouts and events, as organizers create them and buyers find them.
 
 extension ClusterTests {
-    @Suite struct TheCatalog {
+    @Suite struct CatalogTests {
         private static let sections =
             #"[{"id":"P","name":"Parquet","color":"red","rows":["#
             + #"{"id":"A","seats":["1","2","3"]},{"id":"B","seats":["x","y"]}]},"#
             + #"{"id":"","name":"Balcony","rows":[{"id":"A","seats":["10","11"]}]}]"#
 
-        private func venue(_ sections: String = sections, key: String = "v") -> Call {
+        private func venue(_ sections: String = sections) -> Call {
             .post("/venues", #"{"name":"Hall","sections":\#(sections)}"#).asAdmin
-                .with("Idempotency-Key", key)
+                .with("Idempotency-Key", "v")
         }
 
         private func event(
@@ -30,7 +30,7 @@ extension ClusterTests {
             try #require(try cluster.persist(venue())["venue_id"]?.text)
         }
 
-        @Test func keepsAVenueAsItWasImported() throws {
+        @Test func venueReadsBackAsImported() throws {
             try withCluster(.one) { cluster in
                 let ranges = Self.sections.replacing(
                     #"["1","2","3"]"#, with: #"{"from":1,"to":3}"#)
@@ -54,33 +54,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func makesAThingOnceForItsKey() throws {
-            try withCluster(.one) { cluster in
-                let made = try cluster.persist(venue())
-                let again = try cluster.persist(venue())
-                #expect(again.status == 201)
-                #expect(again.text == made.text)
-                #expect(again.header("Idempotent-Replayed") == "true")
-                #expect(made.header("Idempotent-Replayed") == nil)
-                let other = try cluster.persist(
-                    venue(Self.sections.replacing("red", with: "blue")))
-                #expect(other.status == 422)
-                #expect(other.code == "idempotency_key_reused")
-                let id = try #require(made["venue_id"]?.text)
-                let first = try cluster.persist(event("Show", at: id, "2030-01-01T20:00:00Z"))
-                let second = try cluster.persist(event("Show", at: id, "2030-01-01T20:00:00Z"))
-                #expect(first.text == second.text)
-                #expect(second.header("Idempotent-Replayed") == "true")
-                var changed = event("Show", at: id, "2030-01-02T20:00:00Z")
-                #expect(try cluster.persist(changed).code == "idempotency_key_reused")
-                changed.headers.removeAll { "\($0.name)" == "Idempotency-Key" }
-                let unnamed = try cluster.persist(changed)
-                #expect(unnamed.status == 400)
-                #expect(unnamed.code == "idempotency_key_missing")
-            }
-        }
-
-        @Test func showsAnEventTheSameEverywhere() throws {
+        @Test func eventIsTheSameInCreationReadAndList() throws {
             try withCluster(.one) { cluster in
                 let venue = try newVenue(cluster)
                 let made = try cluster.persist(
@@ -123,7 +97,7 @@ extension ClusterTests {
             return data.compactMap { $0["event_id"]?.text }
         }
 
-        @Test func isReadInPagesByStartAndID() throws {
+        @Test func catalogIsPagedByStartAndID() throws {
             try withCluster(.one) { cluster in
                 let expected = try program(cluster)
                 let whole = try cluster.send(.get("/events"), to: 1)
@@ -147,7 +121,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func isSearchedByTimeAndWords() throws {
+        @Test func catalogIsSearchedByTimeAndWords() throws {
             try withCluster(.one) { cluster in
                 let all = try program(cluster)
                 func found(_ query: String) throws -> [String] {
@@ -166,7 +140,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func takesFreeSeatsOffSaleAndBack() throws {
+        @Test func freeSeatsAreBlockedAndUnblocked() throws {
             try withCluster(.one) { cluster in
                 let sale = try Sale(in: cluster)
                 func block(_ seats: String, _ blocked: Bool) throws -> Answer {

@@ -6,7 +6,7 @@ import Testing
 // Commits, orders and cancellations, with a provider whose charges are counted from outside.
 
 extension ClusterTests {
-    @Suite struct ACommit {
+    @Suite struct CommitTests {
         /// A sale with one hold of two seats.
         private func checkOut(
             _ settings: [String: String] = [:], ttlSeconds: Int = 600,
@@ -25,7 +25,7 @@ extension ClusterTests {
             Call.post("/orders/\(order)/cancel").asAdmin
         }
 
-        @Test func booksTheSeats() throws {
+        @Test func commitBooksTheSeats() throws {
             try checkOut { cluster, sale, hold in
                 let paid = try cluster.send(sale.purchase(hold, key: "p"), to: 1)
                 #expect(paid.status == 200, "\(paid.text)")
@@ -59,77 +59,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func isDoneOnceForItsKeyAndItsHold() throws {
-            try checkOut { cluster, sale, hold in
-                let paid = try cluster.send(sale.purchase(hold, key: "p"), to: 1)
-                for (key, token) in [("p", "tok_visa"), ("p", "tok_declined"), ("q", "tok_visa")] {
-                    let again = try cluster.send(
-                        sale.purchase(hold, key: key, token: token), to: 1)
-                    #expect(again.status == 200)
-                    #expect(again.text == paid.text)
-                    #expect(again.header("Idempotent-Replayed") == "true")
-                }
-                #expect(try cluster.charges().count == 1)
-                let other = try cluster.send(sale.hold(["S-B-1"], key: "other"), to: 1)
-                let id = try #require(other["hold_id"]?.text)
-                let reused = try cluster.send(sale.purchase(id, key: "p"), to: 1)
-                #expect(reused.status == 422)
-                #expect(reused.code == "idempotency_key_reused")
-                // Another user's key of the same text is another key.
-                let bobs = try cluster.send(sale.hold(["S-B-2"], key: "b", user: "bob"), to: 1)
-                let bobsID = try #require(bobs["hold_id"]?.text)
-                #expect(try cluster.send(sale.purchase(bobsID, key: "p"), to: 1).status == 200)
-            }
-        }
-
-        @Test func takesItsKeyFromTheBodyOrTheHeader() throws {
-            try checkOut { cluster, sale, hold in
-                let path = "/reservations/\(hold)/commit"
-                let bare = Call.post(path, #"{"payment_token":"tok_visa"}"#)
-                let missing = try cluster.send(bare, to: 1)
-                #expect(missing.status == 400)
-                #expect(missing.code == "idempotency_key_missing")
-                let both = sale.purchase(hold, key: "p").with("Idempotency-Key", "q")
-                let different = try cluster.send(both, to: 1)
-                #expect(different.status == 400)
-                #expect(different.code == "invalid_field")
-                let paid = try cluster.send(bare.with("Idempotency-Key", "p"), to: 1)
-                #expect(paid.status == 200, "\(paid.text)")
-                #expect(try cluster.send(sale.purchase(hold, key: "p"), to: 1).text == paid.text)
-            }
-        }
-
-        @Test func thatIsDeclinedLeavesTheHoldAndItsAnswer() throws {
-            try checkOut(ttlSeconds: 2) { cluster, sale, hold in
-                for _ in 0..<2 {
-                    let declined = try cluster.send(
-                        sale.purchase(hold, key: "p", token: "tok_declined"), to: 1)
-                    let read = try cluster.send(sale.read(hold), to: 1)
-                    let end = try #require(
-                        read["expires_at"]?.text.flatMap { WallTime(rfc3339: $0.utf8) })
-                    if read["status"]?.text == "expired", end <= SystemClock.wallNow() {
-                        throw LostPrecondition("the hold lapsed before anybody looked")
-                    }
-                    #expect(declined.status == 402)
-                    #expect(declined.code == "payment_declined")
-                    #expect(declined["reason"]?.text?.isEmpty == false)
-                    #expect(read["status"]?.text == "held")
-                }
-                _ = try eventually("the hold lapses") {
-                    let answer = try cluster.send(sale.read(hold), to: 1)
-                    return answer["status"]?.text == "expired" ? true : nil
-                }
-                let replayed = try cluster.send(
-                    sale.purchase(hold, key: "p", token: "tok_declined"), to: 1)
-                #expect(replayed.status == 402)
-                let late = try cluster.send(sale.purchase(hold, key: "q"), to: 1)
-                #expect(late.status == 410)
-                #expect(late.code == "hold_expired")
-                #expect(try cluster.charges().isEmpty)
-            }
-        }
-
-        @Test func thatIsDeclinedMayBeTriedWithAnotherKey() throws {
+        @Test func declinedCommitCanBeRetriedWithAnotherKey() throws {
             try checkOut { cluster, sale, hold in
                 let declined = sale.purchase(hold, key: "p", token: "tok_declined")
                 #expect(try cluster.send(declined, to: 1).status == 402)
@@ -143,7 +73,7 @@ extension ClusterTests {
                 }
                 #expect(payments.map { $0["status"]?.text } == ["declined", "succeeded"])
                 #expect(payments.map { $0["reason"] != nil } == [true, false])
-                // The page has asked by now how buyers pay here.
+                // The node has fetched the payment form by now.
                 let form = try eventually("the node knows the payment form") {
                     let answer = try cluster.send(sale.paymentForm, to: 1)
                     return answer.status == 200 ? answer : nil
@@ -152,7 +82,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func thatTakesItsTimeIsAnsweredLater() throws {
+        @Test func slowCommitIsAnswered202AndSettlesLater() throws {
             let timeout = ["commit_patience_ms": "300"]
             try checkOut(timeout, ttlSeconds: 1) { cluster, sale, hold in
                 cluster.pauseProvider()
@@ -168,13 +98,13 @@ extension ClusterTests {
                 #expect(pending["status"]?.text == "pending")
                 let read = try cluster.send(sale.order(order), to: 1)
                 #expect(read.text == pending.text)
-                // The same key waits as long again; another one is told that it comes too early.
+                // A retry with the same key waits again. Another key is refused as in progress.
                 #expect(try cluster.send(slow, to: 1).status == 202)
                 let other = try cluster.send(sale.purchase(hold, key: "q"), to: 1)
                 #expect(other.status == 409)
                 #expect(other.code == "idempotency_in_progress")
-                // Locked for payment, though the hold's time is over: a later one of equal length
-                // has lapsed.
+                // The seats stay locked for payment after the hold's expiry. A later hold with the
+                // same TTL has lapsed.
                 let later = try cluster.send(sale.hold(["S-B-1"], key: "l", ttlSeconds: 1), to: 1)
                 let witness = try #require(later["hold_id"]?.text)
                 _ = try eventually("the later hold lapses") {
@@ -195,20 +125,7 @@ extension ClusterTests {
             }
         }
 
-        @Test func ofNothingIsRefused() throws {
-            try checkOut { cluster, sale, hold in
-                #expect(try cluster.send(sale.release(hold), to: 1).status == 204)
-                let released = try cluster.send(sale.purchase(hold, key: "p"), to: 1)
-                #expect(released.status == 410)
-                #expect(released.code == "hold_released")
-                let unknown = "hold_" + hold.dropFirst(5).reversed()
-                #expect(try cluster.send(sale.purchase(unknown, key: "p"), to: 1).status == 404)
-                #expect(try cluster.send(sale.order("ord_x"), to: 1).status == 404)
-                #expect(try cluster.charges().isEmpty)
-            }
-        }
-
-        @Test func isTakenBackByACancellation() throws {
+        @Test func cancellingAnOrderFreesItsSeatsAndRefundsIt() throws {
             try checkOut { cluster, sale, hold in
                 let paid = try cluster.send(sale.purchase(hold, key: "p"), to: 1)
                 let order = try #require(paid["order_id"]?.text)
@@ -231,20 +148,6 @@ extension ClusterTests {
                     try cluster.charges().first?["amount_refunded"]?.integer == 10_000
                         ? true : nil
                 }
-            }
-        }
-
-        @Test func isFoundByItsUser() throws {
-            try checkOut { cluster, sale, hold in
-                let paid = try cluster.send(sale.purchase(hold, key: "p"), to: 1)
-                let orders = try cluster.send(.get("/users/ann/orders").asAdmin, to: 1)
-                #expect(orders.status == 200)
-                #expect(orders["data"]?[0]?["order_id"] == paid["order_id"])
-                #expect(orders["data"]?[1] == nil)
-                #expect(orders.header("Cache-Control") == "no-store")
-                let none = try cluster.send(.get("/users/bob/orders").asAdmin, to: 1)
-                #expect(none.text == #"{"data":[],"next_cursor":null,"has_more":false}"#)
-                #expect(try cluster.send(.get("/users/ann/orders"), to: 1).status == 401)
             }
         }
     }

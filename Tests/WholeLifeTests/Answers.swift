@@ -1,21 +1,21 @@
 import Inventory
 import Primitives
 
-// Judging answers: what a refusal claims must be so, and what was accepted must be there.
+// Checks of answers. A refusal's claim must be true, and an accepted change must be stored.
 
 extension Outcome {
     var refusal: Refusal? { if case .refused(let refusal) = self { refusal } else { nil } }
 }
 
 extension Refusal {
-    /// Whether a request without a key may get this answer when it comes again after a success.
-    var mayFollowItself: Bool {
+    /// Whether a keyless request may get this answer when it is repeated after a success.
+    var mayAnswerARepeat: Bool {
         switch self {
         // A hold is extended once, and one without seats has ended.
         case .limitExceeded(.extensions), .holdReleased: true
         // A revoked key is deleted.
         case .feature(.keys(.notFound)): true
-        case _: false
+        default: false
         }
     }
 }
@@ -23,12 +23,12 @@ extension Refusal {
 extension Command {
     /// Whether it leaves the choice of seats to the inventory.
     var isChoice: Bool {
-        if case .shard(_, .hold(let hold)) = unsigned { hold.wishes?.pick != nil } else { false }
+        if case .shard(_, .hold(let hold)) = unsigned { hold.options?.pick != nil } else { false }
     }
 }
 
 extension ShardCommand {
-    /// What comes of the same request when it is sent again.
+    /// The command that a retry of the same request produces.
     func again(_ sale: inout Sale) -> ShardCommand {
         switch self {
         case .hold(var hold):
@@ -42,13 +42,13 @@ extension ShardCommand {
             payment.payment = PaymentID(shard: Sale.shard, bits: sale.bits())
             payment.order = OrderID(shard: Sale.shard, bits: sale.bits())
             return .bookPaid(payment)
-        case _: return self
+        default: return self
         }
     }
 }
 
 extension Inventory {
-    /// Whether what the command sets is there as it was sent, byte by byte.
+    /// Whether the command's values are stored exactly as they were sent.
     func has(_ command: Command, by outcome: Outcome) -> Bool {
         guard outcome.refusal == nil else { return true }
         switch command {
@@ -57,7 +57,7 @@ extension Inventory {
             guard let name = sent.name else { return true }
             let stored = event(sent.event)?.content.event.name
             return stored.map { Array($0.utf8) == Array(name.utf8) } ?? false
-        case _: return true
+        default: return true
         }
     }
 }
@@ -74,15 +74,15 @@ extension Inventory {
 }
 
 extension Sale {
-    /// What is not so of a refusal; nil when it is true, or nobody can tell.
+    /// The false claim in a refusal, or nil if the refusal is true or can't be checked.
     func lie(in refusal: Refusal, to command: Command) -> String? {
         switch (refusal, command) {
         case (.feature(.waitingRoom(.admissionRequired)), .shard(_, .hold(let hold))):
-            if hold.wishes?.exchange != nil { return "an exchange needs no turn" }
-            return hold.wishes?.allotment != nil ? "a presale needs no turn" : nil
+            if hold.options?.exchange != nil { return "an exchange needs no turn" }
+            return hold.options?.allotment != nil ? "a presale needs no turn" : nil
         case (.limitExceeded(.seatsPerUser(let max)), .shard(_, .hold(let hold))):
-            let count = hold.wishes?.pick.map { Int($0.quantity) } ?? hold.seats.count
-            let back = hold.wishes?.exchange?.seats.count ?? 0
+            let count = hold.options?.pick.map { Int($0.quantity) } ?? hold.seats.count
+            let back = hold.options?.exchange?.seats.count ?? 0
             return lie(in: max, of: hold.user, count - back, at: hold.event)
         case (.limitExceeded(.seatsPerUser(let max)), .shard(_, .amendHold(let change))):
             guard let hold = inventory.hold(change.hold, at: now) else { return nil }
@@ -94,7 +94,7 @@ extension Sale {
         }
     }
 
-    /// The same of a refund, which says that money came too late for its seats.
+    /// The false claim in a refund that says the money came too late for its seats.
     func lie(in refund: RefundRow) -> String? {
         guard refund.reason == RefundReason.seatsTaken.rawValue, refund.createdAt == now,
             let payment = inventory.refund(refund.id)?.payment,
@@ -114,7 +114,7 @@ extension Sale {
             at: content.event)
     }
 
-    /// - Parameter more: seats that the user would have besides.
+    /// - Parameter more: the additional seats that the user would have.
     private func lie(in max: UInt32, of user: String, _ more: Int, at event: EventID) -> String? {
         var inventory = inventory
         inventory.findHolds(ofEvent: event)

@@ -6,10 +6,10 @@ import Primitives
 import SystemIO
 import Telemetry
 
-/// Takes conversations to the provider: makes their calls when the provider's limits allow, repeats
-/// what may be repeated, and gives answers back. All on one loop.
+/// Runs conversations with the provider. It makes their calls when the provider's limits allow,
+/// retries those that are safe to retry, and returns the answers. Everything runs on one loop.
 final class ConversationRunner {
-    /// Who wants the answer.
+    /// The recipient of the answer.
     private enum Purpose {
         case conversation(any Conversation, completion: (Finding) -> Void)
         case single(completion: (WebResponse?) -> Void)
@@ -17,20 +17,20 @@ final class ConversationRunner {
 
     private struct Running {
         var purpose: Purpose
-        /// Whether a refund is asked for: nobody waits for one.
+        /// Whether this is a refund, which nobody waits for.
         let isRefund: Bool
         var call: OutgoingCall
-        /// How often the call was made.
+        /// The number of attempts so far.
         var tries = 0
         var sentAt = MonotonicTime.zero
     }
 
     private let loop: EventLoop
     private let adapter: any ProviderAdapter
-    private let link: any ProviderLink
+    private let link: ProviderLink
     private let limits: CallLimits
     private let metrics: GatewayMetrics
-    private let complaints: Complaints
+    private let errorLog: ThrottledErrorLog
     private var queue: CallQueue<UInt64>
     private var running: [UInt64: Running] = [:]
     private var lastID: UInt64 = 0
@@ -40,23 +40,15 @@ final class ConversationRunner {
 
     init(
         loop: EventLoop, adapter: any ProviderAdapter, url: String, limits: CallLimits,
-        metrics: GatewayMetrics, complaints: Complaints, seed: UInt64
+        metrics: GatewayMetrics, errorLog: ThrottledErrorLog, seed: UInt64
     ) {
         self.loop = loop
         self.adapter = adapter
         self.limits = limits
         self.metrics = metrics
-        self.complaints = complaints
-        // A name that nobody knows yet is left to Foundation, which looks again for each call.
-        if let plain = WebhookURL(url) {
-            link = PlainLink(
-                loop: loop, base: url, url: plain, callsMax: limits.connectionsMax,
-                timeout: limits.timeout)
-        } else {
-            link = SecureLink(
-                base: url, callsMax: limits.connectionsMax, timeout: limits.timeout,
-                wakeup: loop.wakeup)
-        }
+        self.errorLog = errorLog
+        link = ProviderLink(
+            loop: loop, base: url, callsMax: limits.connectionsMax, timeout: limits.timeout)
         queue = CallQueue(limits)
         random = PRNG(seed: seed)
     }
@@ -65,12 +57,12 @@ final class ConversationRunner {
         if let timer { loop.cancel(timer) }
     }
 
-    /// Conversations without an end so far.
+    /// The number of unfinished conversations.
     var count: Int { running.count }
 
-    /// Holds a conversation. Its finding may come before this returns, if no call is needed or too
-    /// many wait: then nothing was done.
-    /// - Parameter isRefund: whether it is to give money back.
+    /// Runs a conversation. `completion` may be called before this returns, if no call is needed or
+    /// too many are waiting. In that case, nothing was done.
+    /// - Parameter isRefund: whether the conversation is a refund.
     func begin(
         _ conversation: any Conversation, isRefund: Bool = false,
         completion: @escaping (Finding) -> Void
@@ -89,7 +81,7 @@ final class ConversationRunner {
         }
     }
 
-    /// Makes a single call for one who reads the answer himself. Nil is no answer.
+    /// Makes a single call, and passes on the raw response. Nil means no response.
     func make(_ call: OutgoingCall, completion: @escaping (WebResponse?) -> Void) {
         if !begin(.single(completion: completion), isRefund: false, with: call) { completion(nil) }
     }
@@ -108,11 +100,11 @@ final class ConversationRunner {
         return true
     }
 
-    /// Takes in what has been answered. Call it after each turn of the loop.
+    /// Processes the answers that have arrived. Call it after each turn of the loop.
     func takeAnswers() {
         for answer in link.takeAnswers() {
             connections -= 1
-            if answer.response == nil { complaints.noteSilence(answer.failure, at: loop.now) }
+            if answer.response == nil { errorLog.noteSilence(answer.failure, at: loop.now) }
             take(answer.response, for: answer.call)
         }
         makeCalls()
@@ -136,7 +128,7 @@ final class ConversationRunner {
             case .end(let finding):
                 running[id] = nil
                 if let rejection = conversation.rejection {
-                    complaints.note(rejection, at: loop.now)
+                    errorLog.note(rejection, at: loop.now)
                 }
                 completion(finding)
             case .call(let call):
@@ -167,7 +159,7 @@ final class ConversationRunner {
         scheduleNext()
     }
 
-    /// With all connections taken the next answer makes room.
+    /// If all connections are in use, the next answer makes room.
     private func scheduleNext() {
         if let timer { loop.cancel(timer) }
         timer = nil

@@ -1,19 +1,20 @@
+import CommandSupport
 import HTTPProtocol
 import SystemIO
 
-/// Takes seats off sale, puts them back, or keeps them for those who name an allotment.
+/// Takes seats off sale, puts them back, or reserves them for an allotment.
 struct SeatBlocks {
     var blocked: Bool
     var allotment: String?
 
-    /// Of one request: the API's limit.
+    /// The API's limit for one request.
     private static let seatsMax = 1_000
 
-    func send(_ arguments: CommandWords) throws {
+    func send(_ arguments: ParsedArguments) throws {
         try send(Array(arguments.words.dropFirst()), arguments)
     }
 
-    func send(_ seats: [String], _ arguments: CommandWords) throws {
+    func send(_ seats: [String], _ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         var last: ClusterClient.Answer?
         for start in stride(from: 0, to: seats.count, by: Self.seatsMax) {

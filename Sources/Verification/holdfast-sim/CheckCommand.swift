@@ -1,13 +1,12 @@
 import SaleChecks
 import SystemIO
 
-/// `holdfast-sim check`.
 enum CheckCommand {
     private enum ExitCode {
         static let linearizable: Int32 = 0
         static let contradictory: Int32 = 1
         static let undecided: Int32 = 2
-        /// EX_USAGE of sysexits.h: the command line or the file was not understood.
+        /// EX_USAGE of sysexits.h: the command line or the file is invalid.
         static let unreadable: Int32 = 64
     }
 
@@ -34,7 +33,7 @@ enum CheckCommand {
     static func run(_ arguments: [String]) -> Int32 {
         var limits = LinearizabilityCheck.Limits()
         do throws(UsageError) {
-            let words = try CommandWords(
+            let words = try ParsedArguments(
                 arguments, CommandSyntax(words: ["FILE"], repeatable: ["--steps"]))
             if let steps = try words.integer("--steps", in: 1...Int.max) { limits.stepsMax = steps }
             return judge(words.words[0], limits)

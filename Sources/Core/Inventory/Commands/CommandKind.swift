@@ -46,14 +46,14 @@ package enum CommandKind: UInt8, Sendable {
     case admittedHold = 40
     case amendEvent = 41
     /// A hold of any kind that asks for more than named seats.
-    case wishedHold = 42
+    case holdWithOptions = 42
     /// `amendHold` that adds seats.
     case growHold = 43
     /// `setBlocked` for an allotment.
     case allotSeats = 44
     case setAllotment = 45
     case giveOrder = 46
-    /// `wishedHold` whose exchange may take another user's seats.
+    /// `holdWithOptions` whose exchange may take another user's seats.
     case handoverHold = 50
     /// A seller requested the hold, or its growth, that follows.
     case bySeller = 53
@@ -96,19 +96,28 @@ package enum CommandKind: UInt8, Sendable {
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 
-    /// The feature level that a program needs to read this kind. Numbers were assigned in the order
-    /// of versions.
+    /// The feature level that a program needs to read this kind.
     package var level: FeatureLevel {
-        switch rawValue {
-        case 5...15: .wholeLives
-        case ...25: .first
-        case ...27: .retirement
-        case 28: .replayWindow
-        case ...36: .checkouts
-        case ...40: .waitingRooms
-        case 41: .eventChanges
-        case ...46: .chosenSeats
-        case _: .wholeLives
+        switch self {
+        case .importVenuePart, .publishVenue, .keepWebhook, .expireSystem, .createEvent,
+            .setBlocked, .hold, .amendHold, .releaseHold, .beginPayment, .observePayment,
+            .cancelOrder, .observeRefund, .expireShard:
+            .first
+        case .archiveEvent, .purgeEvent: .retirement
+        case .expireHolds: .replayWindow
+        case .pricedHold, .beginCheckout, .bookPaid, .trackPayment, .settlePayment, .cancelSeats,
+            .settleRefund, .expireAll:
+            .checkouts
+        case .setQueue, .joinQueue, .admitNext, .admittedHold: .waitingRooms
+        case .amendEvent: .eventChanges
+        case .holdWithOptions, .growHold, .allotSeats, .setAllotment, .giveOrder: .chosenSeats
+        case .issueKey, .revokeKey, .amendVenue, .publishZonedVenue, .drawingPart, .handoverHold,
+            .bySeller, .setDraw, .declinePayment, .observeDispute, .createEventWithTerms,
+            .amendShow, .detailedHold, .detailHold, .annotatedPayment, .annotatedBooking,
+            .annotateOrder, .erasePersonalData, .cancelOrderFor, .cancelSeatsFor, .signed,
+            .pledgeSeats, .releasePledge, .finishMove, .refundMove, .admitGuests, .letOut,
+            .setWishes, .makeWish, .withdrawWish, .setRejoin, .issueCertificate:
+            .wholeLives
         }
     }
 }

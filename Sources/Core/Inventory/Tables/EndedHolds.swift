@@ -14,7 +14,7 @@ struct EndedHolds: Sendable {
     private static let pieceCountMax = firstPlace / pieceWords
     /// No hold begins after this. The last hold of a piece may extend beyond it.
     private static let pieceBytes = (pieceWords - 1) * wordBytes
-    private static let holdBytesMostly = 128
+    private static let holdBytesTypical = 128
 
     /// All pieces except the newest.
     private var full = Ring<[UInt8]>(capacity: pieceCountMax - 1)
@@ -33,12 +33,12 @@ struct EndedHolds: Sendable {
     /// - Returns: its position, which never changes.
     mutating func append(_ hold: HoldRow) -> Int {
         if newest.count >= Self.pieceBytes {
-            let hasRoom = full.append(newest.bytes)
+            let hasRoom = full.offer(newest.bytes)
             invariant(hasRoom, "INV-48: more ended holds than places")
             newest = ByteWriter()
         }
         let offset = newest.count
-        if offset == 0 { newest.reserve(Self.pieceBytes + Self.holdBytesMostly) }
+        if offset == 0 { newest.reserve(Self.pieceBytes + Self.holdBytesTypical) }
         newest.hold(hold)
         while newest.count % Self.wordBytes != 0 { newest.u8(0) }
         if oldestEnd == nil { oldestEnd = hold.endedAt }

@@ -1,15 +1,16 @@
+package import HTTPConnections
 package import Primitives
 package import SystemIO
 
-extension CommandWords {
-    /// Where a repeatable option's URLs lead.
-    /// - Parameter path: is added to each.
+extension ParsedArguments {
+    /// Parses and resolves a repeatable option's URLs.
+    /// - Parameter path: appended to each URL.
     package func webhookURLs(
         _ option: String, path: String = ""
-    ) throws(UsageError) -> [WebhookURL] {
+    ) throws(UsageError) -> [ServerURL] {
         try values(option).map { text throws(UsageError) in
-            let base = path.isEmpty ? text : text.withoutLastSlashes
-            guard let url = WebhookURL(base + path) else {
+            let base = path.isEmpty ? text : text.withoutTrailingSlashes
+            guard let url = ServerURL(base + path) else {
                 throw UsageError("\(option): \(text): not an http URL whose host can be resolved")
             }
             return url
@@ -17,7 +18,7 @@ extension CommandWords {
     }
 }
 
-/// A secret that nodes know, too, read as they read it.
+/// Reads a secret that is shared with the nodes, in the same way as they do.
 package func readSecret(_ path: String) throws -> SavedSecret {
     let secret = SavedSecret(file: try readFile(path))
     guard 1...4_096 ~= secret.bytes.count else {

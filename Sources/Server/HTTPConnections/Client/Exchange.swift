@@ -1,10 +1,10 @@
 package import HTTPProtocol
 package import Primitives
 
-/// One request, and what is called with its response.
+/// One request and its completion handler.
 struct Exchange {
     let request: HTTPRequest
-    /// For a connection to become free, and again for the response.
+    /// Applies to the wait for a free connection, and again to the response.
     let timeout: Milliseconds
     var deadline: MonotonicTime
     let stream: BodyStream?
@@ -13,13 +13,13 @@ struct Exchange {
     func fail(_ error: HTTPClientError) { completion(.failure(error)) }
 }
 
-/// Receives the body of a 200 piece by piece: for one that is too large for memory.
+/// Receives the body of a 200 in pieces, for bodies that are too large for memory.
 package struct BodyStream {
-    /// How long the server may send nothing.
+    /// How long the server may stay silent.
     let silence: Milliseconds
     let take: (ResponseHead, [UInt8]) -> Void
 
-    /// - Parameter take: called with each piece as it arrives. While it runs nothing is received.
+    /// - Parameter take: called with each piece as it arrives. Nothing is received while it runs.
     package init(
         silence: Milliseconds, take: @escaping (ResponseHead, [UInt8]) -> Void
     ) {
@@ -28,68 +28,56 @@ package struct BodyStream {
     }
 }
 
-/// A whole response; the body is empty if it went into a `BodyStream`.
+/// A complete response. The body is empty if it went to a `BodyStream`.
 package struct ClientResponse: Sendable {
     package let head: ResponseHead
     package let body: [UInt8]
     package var status: UInt16 { head.statusCode }
+    package var isSuccess: Bool { (200...299).contains(status) }
 }
 
 /// Why there is no response.
 package enum HTTPClientError: Error, Hashable, Sendable {
-    /// No byte of the request was sent: there is no connection, or too many requests wait for one.
-    /// It may be sent again.
+    /// No byte of the request was sent, because there is no connection or too many requests are
+    /// waiting. It is safe to retry.
     case notSent(reason: String)
     /// The request was sent, at least in part. Whether the server has acted on it is unknown.
     case unanswered(reason: String)
-    /// No response came in time. Whether the server has acted on the request is unknown.
+    /// No response arrived in time. Whether the server has acted on the request is unknown.
     case timedOut
+
+    package var reason: String {
+        switch self {
+        case .notSent(let reason), .unanswered(let reason): reason
+        case .timedOut: "no answer in time"
+        }
+    }
 }
 
 /// Exchanges that wait for a connection, oldest first.
 struct WaitingExchanges {
-    private var exchanges: [Exchange?] = []
-    /// The index of the oldest; those before it are nil.
-    private var head = 0
-    /// No deadline is before this one, which may be that of an exchange that is removed.
+    private var exchanges = Ring<Exchange>()
+    /// A lower bound on all deadlines. It may belong to an exchange that was already removed.
     private var firstDeadline: MonotonicTime?
 
-    var count: Int { exchanges.count - head }
+    var count: Int { exchanges.count }
 
     mutating func append(_ exchange: Exchange) {
         exchanges.append(exchange)
         firstDeadline = min(firstDeadline ?? exchange.deadline, exchange.deadline)
     }
 
-    mutating func popFirst() -> Exchange? {
-        guard head < exchanges.count else { return nil }
-        defer {
-            head += 1
-            if head * 2 >= exchanges.count {
-                exchanges.removeFirst(head)
-                head = 0
-            }
-        }
-        return exchanges[head].take()
-    }
+    mutating func popFirst() -> Exchange? { exchanges.popFirst() }
 
     /// Removes the exchanges whose deadline has passed, or all of them when `now` is nil.
     mutating func removeAll(dueAt now: MonotonicTime? = nil) -> [Exchange] {
         guard let firstDeadline else { return [] }
         if let now, firstDeadline > now { return [] }
         var due: [Exchange] = []
-        var next: MonotonicTime?
-        exchanges.removeAll { exchange in
-            guard let exchange else { return true }
-            if let now, exchange.deadline > now {
-                next = min(next ?? exchange.deadline, exchange.deadline)
-                return false
-            }
-            due.append(exchange)
-            return true
+        self.firstDeadline = nil
+        for exchange in exchanges.popAll() {
+            if let now, exchange.deadline > now { append(exchange) } else { due.append(exchange) }
         }
-        head = 0
-        self.firstDeadline = next
         return due
     }
 }

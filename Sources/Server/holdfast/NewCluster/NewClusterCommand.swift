@@ -1,3 +1,4 @@
+import CommandSupport
 import NodeDirectory
 import Primitives
 import SystemIO
@@ -33,13 +34,13 @@ enum NewClusterCommand {
     static let syntax = CommandSyntax(
         repeatable: ["--node", "--dir", "--payments", "--edge"], flags: ["--kubernetes"])
 
-    static var command: Command {
-        Command(
+    static var command: Subcommand {
+        Subcommand(
             "new-cluster", "write the configurations, secrets and keys of a new cluster",
             help: help, syntax
         ) { arguments in
             let cluster = try NewCluster(arguments)
-            let directory = arguments.value("--dir")?.withoutLastSlashes ?? "holdfast-cluster"
+            let directory = arguments.value("--dir")?.withoutTrailingSlashes ?? "holdfast-cluster"
             let files = cluster.nodes.isEmpty ? cluster.kubernetesFiles : cluster.files
             try makeFolder(directory)
             try writeFiles(cluster.keyFiles, to: directory)
@@ -51,7 +52,8 @@ enum NewClusterCommand {
         }
     }
 
-    /// For the owner alone, and new: what is there may be the only copy of somebody's keys.
+    /// Creates a new folder that only its owner can read. An existing one may hold the only copy of
+    /// some keys.
     private static func makeFolder(_ directory: String) throws {
         guard !FileSystem.exists(directory) else {
             throw CommandFailure(
@@ -78,9 +80,9 @@ enum NewClusterCommand {
 extension NewCluster {
     private static let nodesMax = 7
 
-    /// The cluster that the options of `holdfast new-cluster` describe; without nodes, one for
+    /// The cluster that the options of `holdfast new-cluster` describe. Without nodes, it is for
     /// Kubernetes.
-    init(_ arguments: CommandWords) throws(CommandFailure) {
+    init(_ arguments: ParsedArguments) throws(CommandFailure) {
         var nodes: [Node] = []
         for text in arguments.values("--node") {
             guard let node = Node(text, id: nodes.count + 1) else {

@@ -1,9 +1,10 @@
+package import CommandSupport
 import HTTPProtocol
 import Primitives
 import SystemIO
 
 /// `holdfast certificate EVENT` and `holdfast certificate check FILE`.
-enum CertificateCommand {
+package enum CertificateCommand {
     private static let help = """
         USAGE: holdfast certificate EVENT > FILE
                holdfast certificate check FILE [--order ORDER] [--offline]
@@ -24,11 +25,11 @@ enum CertificateCommand {
 
         """
 
-    static var command: Command {
+    package static var command: Subcommand {
         let client: Set = ["--url", "--key-file"]
         let checking = CommandSyntax(
             words: ["FILE"], options: ["--order"], repeatable: client, flags: ["--offline"])
-        return Command(
+        return Subcommand(
             "certificate", "write or check the certificate of a finished sale", help: help,
             verbs: [
                 .init("check", checking, check),
@@ -36,7 +37,7 @@ enum CertificateCommand {
             ])
     }
 
-    private static func write(_ arguments: CommandWords) throws -> Int32 {
+    private static func write(_ arguments: ParsedArguments) throws -> Int32 {
         let event = arguments.words[0]
         let answer = try OrganizerClient(arguments)
             .sendWrite(.post, path("/events", event, "/certificates"))
@@ -49,8 +50,8 @@ enum CertificateCommand {
         return ExitCode.success
     }
 
-    private static func check(_ arguments: CommandWords) throws -> Int32 {
-        // Mail programs and editors may have changed the ends of lines.
+    private static func check(_ arguments: ParsedArguments) throws -> Int32 {
+        // Mail programs and editors may have changed the line endings.
         let bytes = try readFile(arguments.words[0]).filter { $0 != UInt8(ascii: "\r") }
         let file = String(decoding: bytes, as: UTF8.self)
         let certificate = try SaleCertificate(file: file)
@@ -90,7 +91,7 @@ enum CertificateCommand {
     }
 
     private static func compare(
-        _ certificate: SaleCertificate, _ arguments: CommandWords
+        _ certificate: SaleCertificate, _ arguments: ParsedArguments
     ) throws -> DrawCheck.Finding {
         let answer = try fetch(
             certificate["certificate_id"], of: certificate["event_id"], arguments)
@@ -105,7 +106,7 @@ enum CertificateCommand {
 
     /// A linearizable read, because a follower may not know a new certificate yet.
     private static func fetch(
-        _ id: String, of event: String, _ arguments: CommandWords
+        _ id: String, of event: String, _ arguments: ParsedArguments
     ) throws -> SaleCertificate {
         let url = arguments.url + path("/events", event, "/certificates") + path("", id)
         var bytes: [UInt8] = []

@@ -1,9 +1,10 @@
+import CommandSupport
 import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// What the user knows about a draw from other sources than the cluster's present answers. A node
-/// that lies can make all of those answers agree with each other.
+/// The user's evidence about a draw, other than the cluster's current answers. A lying node can
+/// make all of those answers agree with each other.
 struct DrawEvidence {
     /// The beacon's real value.
     var value: [UInt8]?
@@ -46,7 +47,7 @@ struct DrawEvidence {
 
 extension DrawEvidence {
     /// Reads `--value` and `--saved`.
-    init(_ arguments: CommandWords) throws {
+    init(_ arguments: ParsedArguments) throws {
         if let text = arguments.value("--value") {
             guard let bytes = Hex.decode(text.lowercased().utf8), bytes.count == 32 else {
                 throw CommandFailure.misused("--value: must be 64 hexadecimal digits")

@@ -1,11 +1,12 @@
 import API
+package import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives
 import SystemIO
 
 /// `holdfast ballot check URL EVENT`.
-enum BallotCommand {
+package enum BallotCommand {
     private static let help = """
         USAGE: holdfast ballot check URL EVENT [--value HEX] [--saved FILE]... [--wish WISH]
 
@@ -19,19 +20,19 @@ enum BallotCommand {
 
         """
 
-    static var command: Command {
+    package static var command: Subcommand {
         let syntax = CommandSyntax(
             words: ["URL", "EVENT"], options: ["--wish", "--value"],
             repeatable: ["--saved", "--url", "--key-file"])
-        return Command(
+        return Subcommand(
             "ballot", "verify the seats that a ballot gave out", help: help,
             verbs: [.init("check", syntax, check)])
     }
 
-    private static func check(_ arguments: CommandWords) throws -> Int32 {
+    private static func check(_ arguments: ParsedArguments) throws -> Int32 {
         let (evidence, wish) = (try DrawEvidence(arguments), arguments.value("--wish"))
         let client = try ClusterClient(keyFile: arguments.keyFile, of: "a buyer")
-        let root = arguments.words[0].withoutLastSlashes
+        let root = arguments.words[0].withoutTrailingSlashes
         let event = root + path("/events", arguments.words[1])
         func get(_ url: String, or returned: Set<Int> = []) throws -> ClusterClient.Answer {
             try client.answer(

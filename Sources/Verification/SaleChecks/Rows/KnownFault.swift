@@ -1,70 +1,69 @@
 package import Inventory
 
-/// A promise that the sale is known to break. The audit keeps quiet about it, so that nothing else
-/// is hidden by it; the tests of whole lives see to it that the fault is still there. Who mends it
-/// takes its entry out, or says at what level it is mended.
+/// A promise that the sale is known to break. The audit doesn't report it, so it can't hide other
+/// violations. The lifecycle tests check that the fault still exists. When you fix it, remove its
+/// entry or record the level of the fix.
 package struct KnownFault: Sendable {
     package var rule: Violation.Rule
-    /// What happens, in words.
+    /// A description of the fault.
     package var what: String
-    /// The beginnings of the violations' texts; empty: wherever the rule is broken.
+    /// Prefixes of the violations' texts. If empty, any violation of the rule matches.
     package var places: [String]
-    /// How the violations' texts end, if another fault has the same rule and places.
+    /// A suffix of the violations' texts, for faults that share a rule and prefixes.
     package var ending: String
-    /// From this level on the promise is kept; nil: it never is.
-    package var mendedAt: FeatureLevel?
+    /// The promise is kept from this level on. Nil if the fault isn't fixed.
+    package var fixedAt: FeatureLevel?
 
     init(
         _ rule: Violation.Rule, _ what: String, at places: [String] = [], ending: String = "",
-        mendedAt level: FeatureLevel? = nil
+        fixedAt level: FeatureLevel? = nil
     ) {
         self.rule = rule
         self.what = what
         self.places = places
         self.ending = ending
-        mendedAt = level
+        fixedAt = level
     }
 
-    /// All of them.
     package static let all: [KnownFault] = [
         KnownFault(
-            .feedStays, "Changes go with their orders.", at: ["purgeEvent"], mendedAt: .wholeLives),
+            .feedStays, "Changes go with their orders.", at: ["purgeEvent"], fixedAt: .wholeLives),
         KnownFault(
             .pricedSeats,
             "The log takes chosen seats without prices. Leaders propose none."),
         KnownFault(
             .keysRemembered, "A seller's hold is another one once it has other seats.",
-            at: ["amendHold"], mendedAt: .wholeLives),
+            at: ["amendHold"], fixedAt: .wholeLives),
         KnownFault(
             .onceIsEnough, "A seat that was added can't be given back twice.", at: ["amendHold"],
-            mendedAt: .wholeLives),
+            fixedAt: .wholeLives),
         KnownFault(
             .closedToAll, "A waiting room admits people to a sale that is closed.",
-            mendedAt: .wholeLives),
+            fixedAt: .wholeLives),
         KnownFault(
             .trueRefusal, "Presales and exchanges need a turn.", at: ["hold"],
-            ending: "needs no turn", mendedAt: .wholeLives),
+            ending: "needs no turn", fixedAt: .wholeLives),
         KnownFault(
             .trueRefusal, "Seats that go back count against the limit of a new hold.", at: ["hold"],
-            ending: "seats", mendedAt: .wholeLives),
+            ending: "seats", fixedAt: .wholeLives),
         KnownFault(
             .trueRefusal, "Seats that go back count against the limit of late money.",
-            at: ["observePayment"], mendedAt: .wholeLives),
+            at: ["observePayment"], fixedAt: .wholeLives),
         KnownFault(
             .trueRefusal, "Seats that go back count against the limit of a hold that grows.",
-            at: ["amendHold"], mendedAt: .wholeLives),
+            at: ["amendHold"], fixedAt: .wholeLives),
         KnownFault(
-            .asAsked, "What differs in its bytes alone is not stored.", mendedAt: .wholeLives),
+            .asAsked, "What differs in its bytes alone is not stored.", fixedAt: .wholeLives),
         KnownFault(
-            .lastWordEnds, "An exchange paid by invoice stays pending.", mendedAt: .wholeLives),
+            .lastWordEnds, "An exchange paid by invoice stays pending.", fixedAt: .wholeLives),
     ]
 
     /// Whether entries of this level break the promise.
     package func isPresent(at level: FeatureLevel) -> Bool {
-        mendedAt.map { level < $0 } ?? true
+        fixedAt.map { level < $0 } ?? true
     }
 
-    /// Whether it is what the violation tells of.
+    /// Whether this fault causes the violation.
     package func explains(_ violation: Violation, at level: FeatureLevel) -> Bool {
         rule == violation.rule && isPresent(at: level) && violation.what.hasSuffix(ending)
             && (places.isEmpty || places.contains { violation.what.hasPrefix($0) })

@@ -1,38 +1,38 @@
 package import Inventory
 package import Primitives
 
-/// The rules of a sale in all shards, judged entry by entry from the rows that each one changes.
+/// Checks the sale's rules in all shards, using the rows that each entry changes.
 package struct SaleAudit {
     private var shards: [ShardAudit]
-    /// Payments whose end is awaited, and whether it is their seller's to tell.
+    /// Open payments, and for each whether its seller reports the result.
     private var openPayments: [PaymentID: Bool] = [:]
-    /// A word on a payment is refused if it gives a new refund a former one's id.
+    /// A payment report is refused if it reuses an earlier refund's id for a new refund.
     private var refunds: Set<RefundID> = []
-    private let tellsKnownFaults: Bool
+    private let reportsKnownFaults: Bool
 
     /// - Parameters:
-    ///   - inventory: an empty one. Its system shard sells nothing.
-    ///   - tellsKnownFaults: whether promises count that the sale is known to break.
-    package init(_ inventory: Inventory, tellsKnownFaults: Bool = false) {
+    ///   - inventory: an empty inventory. Its system shard sells nothing.
+    ///   - reportsKnownFaults: whether to report violations that a `KnownFault` explains.
+    package init(_ inventory: Inventory, reportsKnownFaults: Bool = false) {
         shards = inventory.shards.dropLast().map { ShardAudit($0) }
-        self.tellsKnownFaults = tellsKnownFaults
+        self.reportsKnownFaults = reportsKnownFaults
     }
 
     /// Judges an entry.
     /// - Parameters:
-    ///   - commands: what the entry asks for.
+    ///   - commands: the entry's commands.
     ///   - deltas: the rows that it changes.
-    ///   - inventory: after the entry; what it counts must be what the rows say.
-    ///   - level: the entry's.
+    ///   - inventory: the state after the entry. Its counts must match the rows.
+    ///   - level: the entry's feature level.
     /// - Returns: the rules that the entry breaks.
     package mutating func take(
         _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory,
         by level: FeatureLevel = .current
     ) -> [Violation] {
-        var words = EntryWords()
-        words.wishing = WishWords(commands, inventory)
+        var words = EntryFacts()
+        words.wishing = WishFacts(commands, inventory)
         words.hasFeed = level >= .checkouts
-        words.keepsWhatIsTold = level >= .wholeLives
+        words.retainsFeedReferences = level >= .wholeLives
         words.keepsHolders = level >= .wholeLives
         words.keepsTurns = level >= .wholeLives
         for command in commands {
@@ -75,16 +75,16 @@ package struct SaleAudit {
             }
         }
         violations += checkPayments(words, deltas)
-        return tellsKnownFaults
+        return reportsKnownFaults
             ? violations
             : violations.filter { violation in
                 !KnownFault.all.contains { $0.explains(violation, at: level) }
             }
     }
 
-    /// A payment is over with the last word on it, also where the word is refused.
+    /// A payment ends with its final report, even if that report is refused.
     private mutating func checkPayments(
-        _ words: EntryWords, _ deltas: [ShardDelta]
+        _ words: EntryFacts, _ deltas: [ShardDelta]
     ) -> [Violation] {
         for row in deltas.lazy.flatMap(\.changes.payments) {
             openPayments[row.id] = row.status.isOpen ? row.provider == PaymentRow.external : nil
@@ -99,13 +99,13 @@ package struct SaleAudit {
         return ended.map { Violation(.lastWordEnds, "\($0.text) is still open") }
     }
 
-    /// Work that needs no request, could be done at this time, and isn't done yet.
+    /// Reports background work that is due at this time, but isn't done.
     package func unfinished(at clock: WallTime) -> [Violation] {
         shards.flatMap { $0.features.unfinished(at: clock) }
     }
 
     /// Counts all seats again, the slow and obvious way.
-    /// - Parameter isOver: whether cancelled events must have been wound up.
+    /// - Parameter isOver: whether cancelled events must be fully settled.
     package func recount(isOver: Bool = true) -> [Violation] {
         shards.flatMap { $0.recount(isOver: isOver) }
     }

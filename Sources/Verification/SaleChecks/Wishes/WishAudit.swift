@@ -2,10 +2,10 @@ import Inventory
 import Primitives
 
 /// What an entry's commands say about wishes.
-struct WishWords {
+struct WishFacts {
     var made: [MakeWish] = []
     var withdrawn: Set<WishID> = []
-    /// Of the events whose wishes it sets up.
+    /// The layouts of the events for which the entry sets up wishes.
     var layouts: [EventID: Layout] = [:]
     /// Events whose terms or wish settings may have changed between two of its commands. No row
     /// shows what they were in between.
@@ -22,7 +22,11 @@ struct WishWords {
                 layouts[settings.event] = inventory.event(settings.event)?.content.layout
                 if commands.count > 1 { unsteady.insert(settings.event) }
             case .amendEvent(let change) where commands.count > 1: unsteady.insert(change.event)
-            case _: break
+            case .createEvent, .amendEvent, .setBlocked, .feature, .hold, .amendHold, .releaseHold,
+                .beginPayment, .bookPaid, .trackPayment, .observePayment, .observeDispute,
+                .settlePayment, .cancelOrder, .cancelSeats, .giveOrder, .moveStep,
+                .erasePersonalData, .observeRefund, .expireDue, .archiveEvent, .purgeEvent:
+                break
             }
         }
     }
@@ -35,7 +39,7 @@ struct WishAudit {
 
     /// Checks the changes of one entry.
     mutating func take(
-        _ delta: ShardDelta, _ rows: RowsAfterEntry, _ holds: [HoldChange], _ words: EntryWords
+        _ delta: ShardDelta, _ rows: RowsAfterEntry, _ holds: [HoldChange], _ words: EntryFacts
     ) -> [Violation] {
         let changes = delta.changes
         let offers = holds.filter { words.isOffer($0) }.map(\.row)
@@ -65,7 +69,7 @@ struct WishAudit {
         return violations
     }
 
-    /// The draws, ballots and searches that could go on at this time, and haven't ended.
+    /// Reports draws, ballots and searches that could continue at this time, but haven't ended.
     func unfinished(at clock: WallTime) -> [Violation] {
         lines.keys.sorted().compactMap { number in
             guard let line = lines[number], line.hasWork(at: clock) else { return nil }

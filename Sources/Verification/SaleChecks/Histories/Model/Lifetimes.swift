@@ -1,17 +1,17 @@
-/// Between which times each hold may have had its seats, as answers have it.
+/// The interval in which each hold may have had its seats, according to the answers.
 struct Lifetimes {
     private let lookahead: Lookahead
     private var made: [Int64]
-    /// Some answer proves that it had been made by then.
-    private var sureBy: [Int64]
-    /// Some answer proves that it had ended for good by then.
+    /// An answer proves that the hold existed by this time.
+    private var createdBy: [Int64]
+    /// An answer proves that the hold had ended for good by this time.
     private var endedBy: [Int64]
     private var onSeat: [[Int32]]
 
     init(_ problem: Problem) {
         lookahead = Lookahead(problem)
         made = Array(repeating: Step.never, count: problem.holds.count)
-        sureBy = made
+        createdBy = made
         endedBy = made
         onSeat = Array(repeating: [], count: problem.seats.count)
         for (hold, facts) in problem.holds.enumerated() {
@@ -21,9 +21,9 @@ struct Lifetimes {
             guard let hold = step.hold.map(Int.init) else { continue }
             if case .accept = step.effect { made[hold] = min(made[hold], step.call) }
             guard let claim = step.claim, claim != .absent else { continue }
-            sureBy[hold] = min(sureBy[hold], step.returned)
+            createdBy[hold] = min(createdBy[hold], step.returned)
             // A late payment may bring back a hold that has ended.
-            if claim.saysItEnded, lookahead.firstPayment[hold] == .max {
+            if claim.impliesHoldEnded, lookahead.firstPayment[hold] == .max {
                 endedBy[hold] = min(endedBy[hold], step.returned)
             }
         }
@@ -32,21 +32,21 @@ struct Lifetimes {
     /// Every hold that may have had the seat.
     func holds(on seat: Int32) -> [Int32] { onSeat[Int(seat)] }
 
-    /// Whether the hold may be why the step's answer shows the seat as it does.
+    /// Whether the hold may explain the seat's state in the step's answer.
     func mayExplain(_ observed: ObservedSeat, of step: Step, _ hold: Int32) -> Bool {
         guard made[Int(hold)] <= step.returned else { return false }
-        // How long a lapsed hold stays on seat maps nobody knows.
+        // A lapsed hold stays on seat maps for an unknown time.
         guard !observed.kinds.contains(.lapsed), lookahead.firstPayment[Int(hold)] == .max else {
             return true
         }
         let foundFree = lookahead.nextFreeReturn(
-            of: observed.seat, calledAfter: sureBy[Int(hold)])
+            of: observed.seat, calledAfter: createdBy[Int(hold)])
         return min(endedBy[Int(hold)], foundFree) >= step.call
     }
 }
 
 extension Claim {
-    fileprivate var saysItEnded: Bool {
+    fileprivate var impliesHoldEnded: Bool {
         let ended: StatusSet = [.released, .expired]
         switch self {
         case .seen(let observed): return observed.statuses.isSubset(of: ended)

@@ -1,0 +1,91 @@
+package import Inventory
+import Primitives
+
+/// The options in a request for a hold besides named seats, still in the client's words.
+package struct NewHoldOptions: Sendable {
+    /// Its sections have not been looked up yet.
+    package var pick: SeatPick?
+    package var sections: [String] = []
+    package var allotment: AllotmentKey?
+    package var exchange: (order: OrderID, seats: [String])?
+    /// Ticket types by seat.
+    package var tickets: [String: String] = [:]
+    package var annotations: Annotations?
+    /// Whether the requester may exchange one user's seats for another user's.
+    package var mayChangeHands = false
+    package init() {}
+}
+
+extension NodeCore {
+    /// Looks up everything that a hold's options name.
+    func resolve(
+        _ options: NewHoldOptions, of hold: NewHold, in layout: Layout
+    ) throws(Unresolved) -> HoldOptions {
+        var resolved = HoldOptions(pick: options.pick, allotment: options.allotment)
+        resolved.annotations = readable(options.annotations)
+        // The rules need to know which prices are the seller's own, because the others depend on
+        // ticket types.
+        let hasTypes =
+            hold.amounts != nil && inventory.event(hold.event)?.content.ticketTypes.isEmpty == false
+        if members.featureLevel >= .wholeLives {
+            resolved.fares = try fares(
+                options.tickets, hasTypes ? hold.amounts ?? [:] : [:], in: layout)
+        }
+        for (position, name) in options.sections.enumerated() {
+            guard let section = layout.section(lookingLike: name) else {
+                throw Unresolved(.optionRefused(.unknownSection(position)))
+            }
+            resolved.pick?.sections.append(UInt32(section))
+        }
+        guard let exchange = options.exchange else { return resolved }
+        let former = isOurs(exchange.order) ? inventory.order(exchange.order)?.event.content : nil
+        let isMove = former.map { $0.event.event != hold.event } ?? false
+        guard isMove || isOurs(exchange.order) && exchange.order.shard == hold.event.shard else {
+            throw Unresolved(.optionRefused(.orderNotExchangeable))
+        }
+        switch seats(exchange.seats, in: former?.layout ?? layout) {
+        case .success(let seats) where isMove:
+            let wanted = SeatExchange(
+                order: exchange.order, seats: seats, changesHands: options.mayChangeHands)
+            do throws(Refusal) {
+                (resolved.move, resolved.inherited) = try inventory.moveSource(
+                    wanted, to: hold.event, for: (hold.user, hold.key))
+            } catch {
+                throw Unresolved(error)
+            }
+        case .success(let seats):
+            // Older members don't check this, and could not read it.
+            resolved.exchange = SeatExchange(
+                order: exchange.order, seats: seats,
+                changesHands: options.mayChangeHands && members.featureLevel >= .wholeLives)
+        case .failure(let unknown):
+            throw Unresolved(answer: .unknownSeats(unknown.positions, .exchanged))
+        }
+        return resolved
+    }
+
+    /// The change in the venue's spelling, and in a form that older members can read if it has one.
+    func resolve(_ change: AmendEvent) -> AmendEvent {
+        let hasOlderMembers = members.featureLevel < .wholeLives && knowsAllCommitted
+        let change = hasOlderMembers ? change.withoutIdleRemovals : change
+        return inventory.event(change.event).map { change.spelled(as: $0.content.layout) } ?? change
+    }
+
+    /// The seller's prices, and the event's prices for other seats. If the request is repeated,
+    /// these are the event's prices when the hold was made. Nil if the seller gave no prices, and
+    /// if the seats are still to be chosen.
+    func amounts(of seats: [SeatIndex], in hold: NewHold) -> [Int64]? {
+        guard let amounts = hold.amounts, !seats.isEmpty else { return nil }
+        return zip(hold.seats, seats).map { name, seat in
+            amounts[name]
+                ?? inventory.price(of: seat, at: hold.event, forHoldOf: hold.user, key: hold.key)
+        }
+    }
+}
+
+/// Something that the request names doesn't exist.
+struct Unresolved: Error {
+    var answer: Answer
+    init(answer: Answer) { self.answer = answer }
+    init(_ refusal: Refusal) { answer = .outcome(.refused(refusal)) }
+}

@@ -1,0 +1,59 @@
+import NodeCore
+import Primitives
+import SystemIO
+
+/// The backups that a node is serving. The limit is two, because each uses disk and network
+/// bandwidth. A slow reader uses hardly any, but could block other backups for hours, so it keeps
+/// its slot only while no other client wants it.
+struct ActiveBackups {
+    private struct Backup {
+        let id: RequestID
+        let pipe: BytePipe
+        /// As of the last check.
+        var progress = (waiting: 0, taken: 0)
+        var isSlow = false
+    }
+
+    private static let countMax = 2
+    /// The time between two checks of progress.
+    static let interval = Milliseconds.seconds(5)
+    /// A reader is slow if it takes less than this per interval, although more is waiting.
+    static let bytesMin = 5 << 20
+
+    private var backups: [Backup] = []
+    /// Backups that have been displaced, but haven't ended yet.
+    private var displaced: Set<RequestID> = []
+
+    /// Whether a timer calls `watch`.
+    var isWatched = false
+    var isEmpty: Bool { backups.isEmpty }
+
+    /// Whether another backup may begin.
+    var hasRoom: Bool { backups.count < Self.countMax || backups.contains(where: \.isSlow) }
+
+    /// Displaces a slow reader if no slot is free.
+    mutating func begin(_ id: RequestID, into pipe: BytePipe) {
+        if backups.count >= Self.countMax, let slow = backups.firstIndex(where: \.isSlow) {
+            let backup = backups.remove(at: slow)
+            displaced.insert(backup.id)
+            backup.pipe.abandon()
+        }
+        backups.append(Backup(id: id, pipe: pipe))
+    }
+
+    /// - Returns: whether the backup had been displaced.
+    mutating func end(_ id: RequestID) -> Bool {
+        backups.removeAll { $0.id == id }
+        return displaced.remove(id) != nil
+    }
+
+    /// Call this once per `interval`.
+    mutating func watch() {
+        for index in backups.indices {
+            let (before, now) = (backups[index].progress, backups[index].pipe.progress)
+            backups[index].isSlow =
+                before.waiting > 0 && now.waiting > 0 && now.taken - before.taken < Self.bytesMin
+            backups[index].progress = now
+        }
+    }
+}
