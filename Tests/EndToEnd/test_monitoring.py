@@ -1,7 +1,7 @@
-"""Tests the files in cluster-configs/monitoring. It first runs the alerts' own tests. Then it starts a
-cluster and a Prometheus that is configured like the example. While people buy, pay and wait, every
-expression of the dashboard must have data, every series that an alert uses must exist, and no alert
-may fire."""
+"""Tests the files in cluster-configs/monitoring. It first runs the alerts' own tests. Then it
+starts a cluster and a Prometheus that is configured like the example. While people buy, pay and
+wait, every expression of the dashboard must have data, every series that an alert uses must exist,
+and no alert may fire."""
 
 import hashlib
 import itertools
@@ -22,7 +22,7 @@ from commands import require, run
 from ports import free_port
 
 MONITORING = ROOT / "cluster-configs" / "monitoring"
-RUNBOOK = ROOT / "cluster-configs" / "RUNBOOK.md"
+RUNBOOK = ROOT / "Sources" / "Documentation" / "Operations" / "Runbook"
 NODES = (1, 2, 3)
 # What `$job` and its like stand for when Grafana asks.
 VARIABLES = {"$job": "holdfast", "$__rate_interval": "1m"}
@@ -78,8 +78,10 @@ def local(file, folder, replacements):
 
 def anchors():
     """Of the runbook's headings, as code hosts make them."""
-    headings = re.findall(r"^#+ (.+)$", RUNBOOK.read_text(), re.MULTILINE)
-    return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
+    return {
+        page.name + "#" + re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-")
+        for page in RUNBOOK.glob("*.md")
+        for heading in re.findall(r"^#+ (.+)$", page.read_text(), re.MULTILINE)}
 
 
 def check_alert_texts(alerts):
@@ -87,7 +89,7 @@ def check_alert_texts(alerts):
     for alert in alerts:
         name, notes = alert["name"], alert["annotations"]
         link = re.fullmatch(
-            r"\{\{ \$externalLabels\.runbook \}\}#(.+)", notes.get("runbook_url", ""))
+            r"\{\{ \$externalLabels\.runbook \}\}/(.+)", notes.get("runbook_url", ""))
         if alert["labels"].get("severity") not in ("page", "ticket"):
             pytest.fail(f"{name} has no severity")
         if not notes.get("summary") or not notes.get("description"):

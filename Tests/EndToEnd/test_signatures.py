@@ -1,5 +1,5 @@
-"""Tests the stand-ins' signatures with the payment providers' own Python libraries. The libraries pay
-at the stand-ins as a shop would, verify every webhook that follows, and sign one themselves."""
+"""Tests the stand-ins' signatures with the payment providers' own Python libraries. The libraries
+pay at the stand-ins as a shop would, verify every webhook that follows, and sign one themselves."""
 
 import contextlib
 import http.server

@@ -25,7 +25,7 @@ from dataclasses import dataclass, field
 
 sys.dont_write_bytecode = True
 
-from calls import Answer, Caller, Fields, Request, Unreachable
+from calls import Answer, Caller, Fields, Request, Unreachable  # noqa: E402
 
 # Few enough that sessions get in each other's way.
 SECTIONS, ROWS, SEATS = 2, 2, 12

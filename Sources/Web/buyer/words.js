@@ -18,7 +18,7 @@ function format(options) {
 
 // The API counts in the minor units of ISO 4217, which gives two decimals to all other currencies.
 // Browsers can't be asked, because they know the decimals in everyday use: none for the forint,
-// where ISO 4217 has two. scripts/pages-parts/try_money.py compares this table with Money.swift.
+// where ISO 4217 has two. try_money.py in Tests/EndToEnd compares this table with Money.swift.
 const decimalsByCurrency = {
   BIF: 0, CLP: 0, DJF: 0, GNF: 0, ISK: 0, JPY: 0, KMF: 0, KRW: 0, PYG: 0, RWF: 0, UGX: 0, UYI: 0,
   VND: 0, VUV: 0, XAF: 0, XOF: 0, XPF: 0, BHD: 3, IQD: 3, JOD: 3, KWD: 3, LYD: 3, OMR: 3, TND: 3,

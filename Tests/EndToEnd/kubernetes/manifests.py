@@ -10,6 +10,7 @@ import pytest
 from cluster import ROOT
 
 FOLDER = ROOT / "cluster-configs" / "kubernetes"
+PAGE = ROOT / "Sources" / "Documentation" / "Operations" / "Kubernetes.md"
 # The release of Kubernetes whose schemas count. requirements.txt has the package for it.
 RELEASE = "1.34"
 
@@ -56,16 +57,16 @@ docker() {
 
 
 def objects_by_hand(folder):
-    """Runs the README's commands that make ConfigMaps and Secrets, in a folder with the files that
+    """Runs the manual's commands that make ConfigMaps and Secrets, in a folder with the files that
     they take. Returns the objects."""
     import yaml
-    blocks = re.findall(r"^( *)```sh\n(.*?)^\1```", (FOLDER / "README.md").read_text(), re.M | re.S)
+    blocks = re.findall(r"^( *)```sh\n(.*?)^\1```", PAGE.read_text(), re.M | re.S)
     commands = [text for _, text in blocks if re.search("holdfast new-cluster|create secret", text)]
     result = subprocess.run(
         ["bash", "-c", "exec 3>objects\n" + DRY_COMMANDS + "".join(commands)],
         cwd=folder, text=True, capture_output=True)
     if result.returncode:
-        fail(f"the README's commands: {result.stderr}")
+        fail(f"the manual's commands: {result.stderr}")
     return [item for item in yaml.safe_load_all((folder / "objects").read_text()) if item]
 
 

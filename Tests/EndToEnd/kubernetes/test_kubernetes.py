@@ -1,5 +1,5 @@
-"""Renders each overlay of cluster-configs/kubernetes. Checks all objects against Kubernetes' schemas,
-and that everything they refer to exists."""
+"""Renders each overlay of cluster-configs/kubernetes. Checks all objects against Kubernetes'
+schemas, and that everything they refer to exists."""
 
 import shutil
 import subprocess

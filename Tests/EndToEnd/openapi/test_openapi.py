@@ -1,7 +1,8 @@
-"""Compares `GET /openapi.json` with how a node behaves. A validator reads the description, and clients
-generated from it in Python and Go sell seats. Then schemathesis sends valid and invalid requests:
-every answer must have a described status and match its schema, and a 5xx that isn't described is an
-error. A Swift package that depends on HoldfastClient, as of the last commit, sells seats too.
+"""Compares `GET /openapi.json` with how a node behaves. A validator reads the description, and
+clients generated from it in Python and Go sell seats. Then schemathesis sends valid and invalid
+requests: every answer must have a described status and match its schema, and a 5xx that isn't
+described is an error. A Swift package that depends on HoldfastClient, as of the last commit, sells
+seats too.
 
 The generated clients and the Swift package take minutes to build, so they are marked `slow`. The
 generator of the Go client needs Java. HOLDFAST_OPENAPI_SEED changes schemathesis' seed."""

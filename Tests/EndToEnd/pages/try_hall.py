@@ -209,6 +209,6 @@ def test_seats_sell_while_the_drawing_fails_or_hangs(browser, cluster):
 def test_map_and_blocks_are_accessible_on_desktop_and_phone(browser, cluster):
     for view, event in (("map", make_hall(cluster)), ("blocks", make_hall(cluster, False))):
         for device, scheme in (("desktop", "light"), ("phone", "dark")):
-            with visit(browser, "about:blank", phone=device == "phone", color_scheme=scheme) as page:
+            with visit(browser, "about:blank", device == "phone", color_scheme=scheme) as page:
                 enter(page, cluster, event)
                 check_accessibility(page, f"the {view} ({device}, {scheme})")

@@ -30,6 +30,8 @@ def count_round_trips(browser, url, goal):
     """Lets requests through in waves, and returns the paths of each. A wave has all that the page
     asks for until it is stuck, but at most six, because a browser has six connections."""
     with visit(browser, "about:blank", refusals=[404]) as page:
+        # The list's address has the hour in it, so a new hour would add a request.
+        page.add_init_script("{ const now = Date.now(); Date.now = () => now; }")
         waiting, waves = [], [["/"]]
         page.route(re.compile("//[^/]+/[^#]"), lambda route: waiting.append(route))
         page.goto(url, wait_until="commit")

@@ -7,7 +7,7 @@ from cluster import ROOT
 from try_buyer import HALL, NO_ROOM, choose, see_ticket
 from visit import visit
 
-# An amount in the API, and what a British buyer reads. Browsers give no decimals to the first three.
+# An amount in the API, and what a British buyer reads. Browsers drop the first three's decimals.
 PRICES = [("HUF", 450_000, "HUF 4,500"), ("COP", 9_000_050, "COP 90,000.50"),
           ("IQD", 25_000_250, "IQD 25,000.250"), ("JPY", 4_500, "JP¥4,500")]
 # The currencies that the page doesn't give two decimals, among these and those of the browser.
