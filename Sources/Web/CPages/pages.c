@@ -337,230 +337,226 @@ static const unsigned char page_82[] = {
 };
 
 static const unsigned char page_83[] = {
-#embed "../operator/dom.js"
-};
-
-static const unsigned char page_84[] = {
 #embed "../operator/drill.js"
 };
 
-static const unsigned char page_85[] = {
+static const unsigned char page_84[] = {
 #embed "../operator/event.js"
 };
 
-static const unsigned char page_86[] = {
+static const unsigned char page_85[] = {
 #embed "../operator/history.js"
 };
 
-static const unsigned char page_87[] = {
+static const unsigned char page_86[] = {
 #embed "../operator/index.html"
 };
 
-static const unsigned char page_88[] = {
+static const unsigned char page_87[] = {
 #embed "../operator/live.js"
 };
 
-static const unsigned char page_89[] = {
+static const unsigned char page_88[] = {
 #embed "../operator/members.js"
 };
 
-static const unsigned char page_90[] = {
+static const unsigned char page_89[] = {
 #embed "../operator/metrics.js"
 };
 
-static const unsigned char page_91[] = {
+static const unsigned char page_90[] = {
 #embed "../operator/minutes.js"
 };
 
-static const unsigned char page_92[] = {
+static const unsigned char page_91[] = {
 #embed "../operator/nodes.js"
 };
 
-static const unsigned char page_93[] = {
+static const unsigned char page_92[] = {
 #embed "../operator/overview.js"
 };
 
-static const unsigned char page_94[] = {
+static const unsigned char page_93[] = {
 #embed "../operator/queue.js"
 };
 
-static const unsigned char page_95[] = {
+static const unsigned char page_94[] = {
 #embed "../operator/rates.js"
 };
 
-static const unsigned char page_96[] = {
+static const unsigned char page_95[] = {
 #embed "../operator/runbook.js"
 };
 
-static const unsigned char page_97[] = {
+static const unsigned char page_96[] = {
 #embed "../operator/runbook.txt"
 };
 
-static const unsigned char page_98[] = {
+static const unsigned char page_97[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_99[] = {
+static const unsigned char page_98[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_100[] = {
+static const unsigned char page_99[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_101[] = {
+static const unsigned char page_100[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_102[] = {
+static const unsigned char page_101[] = {
 #embed "../operator/verdict.js"
 };
 
-static const unsigned char page_103[] = {
+static const unsigned char page_102[] = {
 #embed "../operator/watch.js"
 };
 
-static const unsigned char page_104[] = {
+static const unsigned char page_103[] = {
 #embed "../operator/words.js"
 };
 
-static const unsigned char page_105[] = {
+static const unsigned char page_104[] = {
 #embed "../organizer/admissions.js"
 };
 
-static const unsigned char page_106[] = {
+static const unsigned char page_105[] = {
 #embed "../organizer/amounts.js"
 };
 
-static const unsigned char page_107[] = {
+static const unsigned char page_106[] = {
 #embed "../organizer/app.js"
 };
 
-static const unsigned char page_108[] = {
+static const unsigned char page_107[] = {
 #embed "../organizer/booking.js"
 };
 
-static const unsigned char page_109[] = {
+static const unsigned char page_108[] = {
 #embed "../organizer/change.js"
 };
 
-static const unsigned char page_110[] = {
+static const unsigned char page_109[] = {
 #embed "../organizer/controls.js"
 };
 
-static const unsigned char page_111[] = {
+static const unsigned char page_110[] = {
 #embed "../organizer/details.js"
 };
 
-static const unsigned char page_112[] = {
+static const unsigned char page_111[] = {
 #embed "../organizer/fields.js"
 };
 
-static const unsigned char page_113[] = {
+static const unsigned char page_112[] = {
 #embed "../organizer/figures.js"
 };
 
-static const unsigned char page_114[] = {
+static const unsigned char page_113[] = {
 #embed "../organizer/halls.js"
 };
 
-static const unsigned char page_115[] = {
+static const unsigned char page_114[] = {
 #embed "../organizer/index.html"
 };
 
-static const unsigned char page_116[] = {
+static const unsigned char page_115[] = {
 #embed "../organizer/lists.js"
 };
 
-static const unsigned char page_117[] = {
+static const unsigned char page_116[] = {
 #embed "../organizer/order.js"
 };
 
-static const unsigned char page_118[] = {
+static const unsigned char page_117[] = {
 #embed "../organizer/orders.js"
 };
 
-static const unsigned char page_119[] = {
+static const unsigned char page_118[] = {
 #embed "../organizer/payouts.js"
 };
 
-static const unsigned char page_120[] = {
+static const unsigned char page_119[] = {
 #embed "../organizer/presales.js"
 };
 
-static const unsigned char page_121[] = {
+static const unsigned char page_120[] = {
 #embed "../organizer/prices.js"
 };
 
-static const unsigned char page_122[] = {
+static const unsigned char page_121[] = {
 #embed "../organizer/queue.js"
 };
 
-static const unsigned char page_123[] = {
+static const unsigned char page_122[] = {
 #embed "../organizer/sales.js"
 };
 
-static const unsigned char page_124[] = {
+static const unsigned char page_123[] = {
 #embed "../organizer/seating.js"
 };
 
-static const unsigned char page_125[] = {
+static const unsigned char page_124[] = {
 #embed "../organizer/session.js"
 };
 
-static const unsigned char page_126[] = {
+static const unsigned char page_125[] = {
 #embed "../organizer/show.js"
 };
 
-static const unsigned char page_127[] = {
+static const unsigned char page_126[] = {
 #embed "../organizer/shows.js"
 };
 
-static const unsigned char page_128[] = {
+static const unsigned char page_127[] = {
 #embed "../organizer/signin.js"
 };
 
-static const unsigned char page_129[] = {
+static const unsigned char page_128[] = {
 #embed "../organizer/status.js"
 };
 
-static const unsigned char page_130[] = {
+static const unsigned char page_129[] = {
 #embed "../organizer/style.css"
 };
 
-static const unsigned char page_131[] = {
+static const unsigned char page_130[] = {
 #embed "../organizer/till.js"
 };
 
-static const unsigned char page_132[] = {
+static const unsigned char page_131[] = {
 #embed "../organizer/types.js"
 };
 
-static const unsigned char page_133[] = {
+static const unsigned char page_132[] = {
 #embed "../organizer/wishes.js"
 };
 
-static const unsigned char page_134[] = {
+static const unsigned char page_133[] = {
 #embed "../organizer/zones.js"
 };
 
-static const unsigned char page_135[] = {
+static const unsigned char page_134[] = {
 #embed "../payment/form.js"
 };
 
-static const unsigned char page_136[] = {
+static const unsigned char page_135[] = {
 #embed "../payment/razorpay.js"
 };
 
-static const unsigned char page_137[] = {
+static const unsigned char page_136[] = {
 #embed "../payment/script.js"
 };
 
-static const unsigned char page_138[] = {
+static const unsigned char page_137[] = {
 #embed "../payment/simulated.js"
 };
 
-static const unsigned char page_139[] = {
+static const unsigned char page_138[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -648,63 +644,62 @@ static const struct holdfast_page pages[] = {
     {"operator/audit.js", page_80, sizeof page_80},
     {"operator/charts.js", page_81, sizeof page_81},
     {"operator/day.js", page_82, sizeof page_82},
-    {"operator/dom.js", page_83, sizeof page_83},
-    {"operator/drill.js", page_84, sizeof page_84},
-    {"operator/event.js", page_85, sizeof page_85},
-    {"operator/history.js", page_86, sizeof page_86},
-    {"operator/index.html", page_87, sizeof page_87},
-    {"operator/live.js", page_88, sizeof page_88},
-    {"operator/members.js", page_89, sizeof page_89},
-    {"operator/metrics.js", page_90, sizeof page_90},
-    {"operator/minutes.js", page_91, sizeof page_91},
-    {"operator/nodes.js", page_92, sizeof page_92},
-    {"operator/overview.js", page_93, sizeof page_93},
-    {"operator/queue.js", page_94, sizeof page_94},
-    {"operator/rates.js", page_95, sizeof page_95},
-    {"operator/runbook.js", page_96, sizeof page_96},
-    {"operator/runbook.txt", page_97, sizeof page_97},
-    {"operator/session.js", page_98, sizeof page_98},
-    {"operator/strings.de.js", page_99, sizeof page_99},
-    {"operator/strings.en.js", page_100, sizeof page_100},
-    {"operator/style.css", page_101, sizeof page_101},
-    {"operator/verdict.js", page_102, sizeof page_102},
-    {"operator/watch.js", page_103, sizeof page_103},
-    {"operator/words.js", page_104, sizeof page_104},
-    {"organizer/admissions.js", page_105, sizeof page_105},
-    {"organizer/amounts.js", page_106, sizeof page_106},
-    {"organizer/app.js", page_107, sizeof page_107},
-    {"organizer/booking.js", page_108, sizeof page_108},
-    {"organizer/change.js", page_109, sizeof page_109},
-    {"organizer/controls.js", page_110, sizeof page_110},
-    {"organizer/details.js", page_111, sizeof page_111},
-    {"organizer/fields.js", page_112, sizeof page_112},
-    {"organizer/figures.js", page_113, sizeof page_113},
-    {"organizer/halls.js", page_114, sizeof page_114},
-    {"organizer/index.html", page_115, sizeof page_115},
-    {"organizer/lists.js", page_116, sizeof page_116},
-    {"organizer/order.js", page_117, sizeof page_117},
-    {"organizer/orders.js", page_118, sizeof page_118},
-    {"organizer/payouts.js", page_119, sizeof page_119},
-    {"organizer/presales.js", page_120, sizeof page_120},
-    {"organizer/prices.js", page_121, sizeof page_121},
-    {"organizer/queue.js", page_122, sizeof page_122},
-    {"organizer/sales.js", page_123, sizeof page_123},
-    {"organizer/seating.js", page_124, sizeof page_124},
-    {"organizer/session.js", page_125, sizeof page_125},
-    {"organizer/show.js", page_126, sizeof page_126},
-    {"organizer/shows.js", page_127, sizeof page_127},
-    {"organizer/signin.js", page_128, sizeof page_128},
-    {"organizer/status.js", page_129, sizeof page_129},
-    {"organizer/style.css", page_130, sizeof page_130},
-    {"organizer/till.js", page_131, sizeof page_131},
-    {"organizer/types.js", page_132, sizeof page_132},
-    {"organizer/wishes.js", page_133, sizeof page_133},
-    {"organizer/zones.js", page_134, sizeof page_134},
-    {"payment/form.js", page_135, sizeof page_135},
-    {"payment/razorpay.js", page_136, sizeof page_136},
-    {"payment/script.js", page_137, sizeof page_137},
-    {"payment/simulated.js", page_138, sizeof page_138},
-    {"payment/stripe.js", page_139, sizeof page_139},
+    {"operator/drill.js", page_83, sizeof page_83},
+    {"operator/event.js", page_84, sizeof page_84},
+    {"operator/history.js", page_85, sizeof page_85},
+    {"operator/index.html", page_86, sizeof page_86},
+    {"operator/live.js", page_87, sizeof page_87},
+    {"operator/members.js", page_88, sizeof page_88},
+    {"operator/metrics.js", page_89, sizeof page_89},
+    {"operator/minutes.js", page_90, sizeof page_90},
+    {"operator/nodes.js", page_91, sizeof page_91},
+    {"operator/overview.js", page_92, sizeof page_92},
+    {"operator/queue.js", page_93, sizeof page_93},
+    {"operator/rates.js", page_94, sizeof page_94},
+    {"operator/runbook.js", page_95, sizeof page_95},
+    {"operator/runbook.txt", page_96, sizeof page_96},
+    {"operator/session.js", page_97, sizeof page_97},
+    {"operator/strings.de.js", page_98, sizeof page_98},
+    {"operator/strings.en.js", page_99, sizeof page_99},
+    {"operator/style.css", page_100, sizeof page_100},
+    {"operator/verdict.js", page_101, sizeof page_101},
+    {"operator/watch.js", page_102, sizeof page_102},
+    {"operator/words.js", page_103, sizeof page_103},
+    {"organizer/admissions.js", page_104, sizeof page_104},
+    {"organizer/amounts.js", page_105, sizeof page_105},
+    {"organizer/app.js", page_106, sizeof page_106},
+    {"organizer/booking.js", page_107, sizeof page_107},
+    {"organizer/change.js", page_108, sizeof page_108},
+    {"organizer/controls.js", page_109, sizeof page_109},
+    {"organizer/details.js", page_110, sizeof page_110},
+    {"organizer/fields.js", page_111, sizeof page_111},
+    {"organizer/figures.js", page_112, sizeof page_112},
+    {"organizer/halls.js", page_113, sizeof page_113},
+    {"organizer/index.html", page_114, sizeof page_114},
+    {"organizer/lists.js", page_115, sizeof page_115},
+    {"organizer/order.js", page_116, sizeof page_116},
+    {"organizer/orders.js", page_117, sizeof page_117},
+    {"organizer/payouts.js", page_118, sizeof page_118},
+    {"organizer/presales.js", page_119, sizeof page_119},
+    {"organizer/prices.js", page_120, sizeof page_120},
+    {"organizer/queue.js", page_121, sizeof page_121},
+    {"organizer/sales.js", page_122, sizeof page_122},
+    {"organizer/seating.js", page_123, sizeof page_123},
+    {"organizer/session.js", page_124, sizeof page_124},
+    {"organizer/show.js", page_125, sizeof page_125},
+    {"organizer/shows.js", page_126, sizeof page_126},
+    {"organizer/signin.js", page_127, sizeof page_127},
+    {"organizer/status.js", page_128, sizeof page_128},
+    {"organizer/style.css", page_129, sizeof page_129},
+    {"organizer/till.js", page_130, sizeof page_130},
+    {"organizer/types.js", page_131, sizeof page_131},
+    {"organizer/wishes.js", page_132, sizeof page_132},
+    {"organizer/zones.js", page_133, sizeof page_133},
+    {"payment/form.js", page_134, sizeof page_134},
+    {"payment/razorpay.js", page_135, sizeof page_135},
+    {"payment/script.js", page_136, sizeof page_136},
+    {"payment/simulated.js", page_137, sizeof page_137},
+    {"payment/stripe.js", page_138, sizeof page_138},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -28,3 +28,33 @@ export function fill(element, ...inside) {
 export function announce(text) {
   document.getElementById("news").textContent = text;
 }
+
+export const byID = (id) => document.getElementById(id);
+
+// These two leave alone what stays the same, so a screen reader reads only what is new, and nobody
+// loses the focus.
+
+export function write(element, text) {
+  if (element.textContent !== text) element.textContent = text;
+}
+
+/**
+ * Gives `parent` one child for each item. `build` makes the child of a new key; `update` is called
+ * with it and its item each time.
+ */
+export function list(parent, items, keyOf, build, update) {
+  const old = new Map([...parent.children].map((child) => [child.dataset.key, child]));
+  items.forEach((item, place) => {
+    const key = String(keyOf(item));
+    let child = old.get(key);
+    old.delete(key);
+    if (!child) {
+      child = build(item);
+      child.dataset.key = key;
+    }
+    const there = parent.children[place] ?? null;
+    if (there !== child) parent.insertBefore(child, there);
+    update?.(child, item);
+  });
+  for (const child of old.values()) child.remove();
+}

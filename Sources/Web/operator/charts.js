@@ -1,6 +1,8 @@
 // Small drawings of the last minute and day, as SVG. Each has its numbers beside it in words.
 
+import { list, make, write } from "../common/dom.js";
 import { rememberedMs } from "./watch.js";
+import { number } from "./words.js";
 
 const space = "http://www.w3.org/2000/svg";
 
@@ -67,4 +69,12 @@ export function leaders(watch, now) {
     bar(span.from, leadsNow ? now : span.to, `node-${span.leader % 5}`);
   }
   return svg;
+}
+
+/** A `dl` of `[word, count, mark]`: the mark is the class that has its colour. */
+export function figures(parent, items) {
+  list(parent, items, ([word]) => word,
+    ([word, , mark]) => make("div", {},
+      make("dt", { className: mark ? `mark ${mark}` : "" }, word), make("dd")),
+    (part, [, count]) => write(part.lastChild, number(count)));
 }

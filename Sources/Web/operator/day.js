@@ -1,7 +1,7 @@
 // The last day, from what the nodes remember: load, leaders, and what nobody remembers.
 
 import { bands, steps } from "./charts.js";
-import { byID, make, write } from "./dom.js";
+import { byID, make, write } from "../common/dom.js";
 import { leaderships, merge, minuteMs, stretches, total } from "./minutes.js";
 import { duration, number, shortClock, words } from "./words.js";
 
@@ -13,7 +13,7 @@ const spansInMinutes = [20, 60, 6 * 60, 24 * 60];
 const storyCountMax = 12;
 
 /**
- * What each node has told this page. It is kept when the node restarts and forgets it.
+ * Each node's samples. The page keeps them even if the node restarts and forgets them.
  * @type {Map<string, Map<number, import("./minutes.js").Sample>>}
  */
 const records = new Map();

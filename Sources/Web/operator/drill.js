@@ -1,7 +1,7 @@
 // The button that kills the leader, and the question that it asks first.
 
 import { askOnce } from "./ask.js";
-import { byID, write } from "./dom.js";
+import { byID, write } from "../common/dom.js";
 import { key, why } from "./session.js";
 import { clock, words } from "./words.js";
 

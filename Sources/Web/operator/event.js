@@ -1,7 +1,8 @@
 // The event that the lower part of the page is about, and its seats: sold, held, free.
 
 import { call, pause } from "../common/api.js";
-import { byID, figures, list, make, write } from "./dom.js";
+import { byID, list, make, write } from "../common/dom.js";
+import { figures } from "./charts.js";
 import { follow } from "./live.js";
 import { key, why } from "./session.js";
 import { showTime, words } from "./words.js";

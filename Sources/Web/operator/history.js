@@ -1,7 +1,7 @@
 // Who had a seat, and when.
 
 import { call } from "../common/api.js";
-import { byID, make, write } from "./dom.js";
+import { byID, make, write } from "../common/dom.js";
 import { chosen } from "./event.js";
 import { key, why } from "./session.js";
 import { moment, words } from "./words.js";

@@ -1,7 +1,7 @@
 // Each node with its role, lag, disk and clock, and who led in the last minute.
 
 import { leaders } from "./charts.js";
-import { byID, list, make, write } from "./dom.js";
+import { byID, list, make, write } from "../common/dom.js";
 import { sum } from "./metrics.js";
 import { samplesOf } from "./verdict.js";
 import { clock, duration, gigabytes, number, words } from "./words.js";

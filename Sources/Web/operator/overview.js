@@ -1,6 +1,6 @@
 // The top of the page: one look says whether all is well, and if not, what to do.
 
-import { byID, list, make, write } from "./dom.js";
+import { byID, list, make, write } from "../common/dom.js";
 import { showRunbook } from "./runbook.js";
 import { canWait, findings, most, samplesOf, sellsOn } from "./verdict.js";
 import { clock, number, words } from "./words.js";

@@ -2,7 +2,8 @@
 
 import { call } from "../common/api.js";
 import { askOnce } from "./ask.js";
-import { byID, figures, write } from "./dom.js";
+import { byID, write } from "../common/dom.js";
+import { figures } from "./charts.js";
 import { chosen } from "./event.js";
 import { key, why } from "./session.js";
 import { duration, number, words } from "./words.js";

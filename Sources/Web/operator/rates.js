@@ -1,7 +1,7 @@
 // What happens now: holds, refusals and payments a second, each with its last minute.
 
 import { line } from "./charts.js";
-import { byID, make, write } from "./dom.js";
+import { byID, make, write } from "../common/dom.js";
 import { p99, rate } from "./metrics.js";
 import { rememberedMs } from "./watch.js";
 import { duration, number, words } from "./words.js";

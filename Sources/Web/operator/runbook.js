@@ -1,7 +1,7 @@
 // Shows a section of the runbook, cluster-configs/RUNBOOK.md, which the nodes serve, too.
 
 import { askOnce } from "./ask.js";
-import { byID, make } from "./dom.js";
+import { byID, make } from "../common/dom.js";
 import { words } from "./words.js";
 
 const titleOf = (section) => section.slice(0, section.indexOf("\n"));

@@ -1,7 +1,7 @@
 // The operator's key. It stays in this tab, and goes nowhere but into the header of calls.
 
 import { askOnce } from "./ask.js";
-import { byID, write } from "./dom.js";
+import { byID, write } from "../common/dom.js";
 import { words } from "./words.js";
 
 const place = "holdfast-key";
