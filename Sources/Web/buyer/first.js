@@ -12,18 +12,17 @@
   /**
    * Makes the call that a view begins with. If the view asks for the same path, `call` in
    * common/api.js takes this answer.
-   * @param {string} path
-   * @param {(body: any) => HTMLElement} draw
+   * @template Body
+   * @param {string} path @param {(body: Body) => HTMLElement} draw
    */
   const begin = async (path, draw) => {
-    const shared = /** @type {any} */ (window);
     const response = fetch(path, { cache: "no-cache" });
-    shared.firstCall = { path, response, sentAt: performance.now() };
+    window.firstCall = { path, response, sentAt: performance.now() };
     try {
       const answer = (await response).clone();
       const body = await answer.json();
       const main = document.getElementById("main");
-      if (answer.ok && shared.firstCall && !main?.firstChild) main?.append(draw(body));
+      if (answer.ok && window.firstCall && !main?.firstChild) main?.append(draw(body));
     } catch {
       // The view asks again, and explains what is wrong.
     }
@@ -44,7 +43,7 @@
 
   const [view, id] = location.hash.slice(1).split("/");
   if (view === "event") {
-    begin(`/events/${id}`, ({ name }) => make("h1", {}, name));
+    begin(`/events/${id}`, (/** @type {{name: string}} */ { name }) => make("h1", {}, name));
   } else if (!view && !location.search.includes("payment_intent")) {
     const hour = 3_600_000, from = new Date((Math.floor(Date.now() / hour) - 6) * hour);
     begin(`/events?limit=20&from=${encodeURIComponent(from.toISOString())}`, list);

@@ -44,7 +44,7 @@ export class HolderForm {
   }
 
   /**
-   * What the buyer has entered, as the API takes it. Undefined if the hold already has that.
+   * The buyer's input in the API's format. Undefined if the hold already has these values.
    * @returns {Holder | null | undefined}
    */
   change() {

@@ -154,7 +154,6 @@ export class Lettering {
       const [width, height] = this.#measure(lines, size).map((side) => side * scale + 4);
       context.fillStyle = ground;
       context.beginPath();
-      // @ts-ignore: TypeScript 4.8 doesn't know `roundRect`.
       context.roundRect(x - width / 2 - 2, y - height / 2, width + 4, height, 4);
       context.fill();
     }

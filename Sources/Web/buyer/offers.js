@@ -1,5 +1,5 @@
-// What the page can offer from its own copy of the seats: the price of the best ones, and others in
-// place of lost ones. The copy may be a moment behind, so only a hold decides.
+// Quotes the best seats and suggests replacements for lost ones, from the page's copy of the seat
+// map. The copy may be a moment behind, so only a hold decides.
 import { booked, free, held } from "./seats.js";
 
 /**
@@ -30,10 +30,7 @@ export function whyNoSeats(states) {
 
 /**
  * Every group of `size` free neighbours with this many wheelchair spaces, in the venue's order.
- * @param {Scene} scene
- * @param {Section[]} sections
- * @param {number} size
- * @param {number} spaces
+ * @param {Scene} scene @param {Section[]} sections @param {number} size @param {number} spaces
  */
 function* groups({ venue, seats }, sections, size, spaces) {
   for (const { places } of sections.flatMap((section) => section.rows)) {
@@ -52,8 +49,7 @@ function* groups({ venue, seats }, sections, size, spaces) {
  * The most that each seat of a pick costs, or undefined if nothing fits. The server prefers the
  * rows that the venue lists first, so this is the price of the first row with enough room.
  * `isExact` is false for seats apart, which may come from rows with different prices.
- * @param {Scene} scene
- * @param {Pick} pick
+ * @param {Scene} scene @param {Pick} pick
  */
 export function quote(scene, pick) {
   const { quantity, together, accessible = 0, sections: ids, price_max: max } = pick;
@@ -80,8 +76,7 @@ export function quote(scene, pick) {
 
 /**
  * Whether the pick would find seats in the empty hall.
- * @param {Scene["venue"]} venue
- * @param {Pick} pick
+ * @param {Scene["venue"]} venue @param {Pick} pick
  */
 export function canEverFit(venue, pick) {
   const states = new Uint8Array(venue.price.length).fill(free);
@@ -91,8 +86,7 @@ export function canEverFit(venue, pick) {
 /**
  * Seats side by side for a party that has lost some of the `wanted` ones, or undefined. The price
  * comes first: the same, then a lower one, then a higher one. Then the same section, then distance.
- * @param {Scene} scene
- * @param {number[]} wanted
+ * @param {Scene} scene @param {number[]} wanted
  */
 export function sideBySide(scene, wanted) {
   const { venue } = scene, { sections, accessible, price, sectionOf } = venue;

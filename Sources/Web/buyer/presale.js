@@ -5,6 +5,8 @@ import { blocked, free, Seats } from "./seats.js";
 import { Explained } from "./trouble.js";
 import { words } from "./words.js";
 
+/** @typedef {import("./plan.js").Section} Section */
+
 const reloadEveryMs = 3_000;
 
 /** The fields that a hold needs for the presale in the address, if there is one. */
@@ -15,12 +17,9 @@ export function linkedPresale() {
 
 /** The hall with only the presale's seats free. */
 export class PresaleSeats extends Seats {
-  /**
-   * @param {AbortSignal} signal
-   * @param {boolean} [isNewest]
-   */
+  /** @param {AbortSignal} signal @param {boolean} [isNewest] */
   async load(signal, isNewest) {
-    /** @type {any} */
+    /** @type {{event: string, venue: Promise<import("./plan.js").Venue>}} */
     const { event, venue } = this;
     const open = new Seats(event, venue), withCode = new Seats(event, venue);
     withCode.query = `&${new URLSearchParams(linkedPresale())}`;
@@ -31,14 +30,13 @@ export class PresaleSeats extends Seats {
     this.states = withCode.states.map((state, seat) =>
       (state === free && open.states[seat] !== blocked ? blocked : state));
     this.venue = await venue;
-    this.free = this.venue.sections.map((/** @type {any} */ { first, count }) =>
+    this.free = this.venue.sections.map((/** @type {Section} */ { first, count }) =>
       this.states.subarray(first, first + count).filter((state) => state === free).length);
   }
 
   /**
    * The stream knows only the public map, so this reads the seats again and again.
-   * @param {(what: string) => void} tell
-   * @param {AbortSignal} signal
+   * @param {(what: string) => void} tell @param {AbortSignal} signal
    */
   async follow(tell, signal) {
     for (await pause(reloadEveryMs); !signal.aborted; await pause(reloadEveryMs)) {

@@ -1,4 +1,4 @@
-// What a basket shows while it is being paid. Each text claims only what the page knows.
+// A basket's status during payment. Each text claims only what the page knows.
 import { make } from "../common/dom.js";
 import { clockTime, words } from "./words.js";
 
@@ -11,8 +11,7 @@ const quiet = (id, label, onclick) => make("button.quiet", { type: "button", id,
 
 /**
  * The buyer can only wait.
- * @param {import("./purchase.js").Progress} progress
- * @param {boolean} isFree
+ * @param {import("./purchase.js").Progress} progress @param {boolean} isFree
  */
 export function waiting({ state, order }, isFree) {
   if (isFree) return status(words.booking, words.keepOpen);
@@ -27,9 +26,7 @@ export function waiting({ state, order }, isFree) {
 /**
  * The bank or the provider waits for the buyer. The API can't cancel such a payment: its seats stay
  * locked until the buyer answers there, or until `end`.
- * @param {import("../payment/form.js").Step} step
- * @param {string} end
- * @param {() => void} giveUp
+ * @param {import("../payment/form.js").Step} step @param {string} end @param {() => void} giveUp
  */
 export function asking(step, end, giveUp) {
   return [status(step.title, `${step.hint} ${words.keptUntil(clockTime(end))}`), step.element,

@@ -140,8 +140,7 @@ function correctionBytes(data) {
 
 /**
  * Multiplies in the field of 256 elements, modulo x⁸ + x⁴ + x³ + x² + 1.
- * @param {number} one
- * @param {number} other
+ * @param {number} one @param {number} other
  */
 function multiply(one, other) {
   let product = 0;

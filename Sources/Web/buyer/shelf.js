@@ -6,7 +6,11 @@ import { isPaying, restore } from "./purchase.js";
 import { readWish } from "./wish.js";
 import { showTime, words } from "./words.js";
 
-/** @typedef {(path: string) => Promise<any>} Read */
+/**
+ * @typedef {(path: string) => Promise<any>} Read
+ * @typedef {{event: string, hold?: string, order?: string, token: string | undefined,
+ *   isOffer?: boolean, isGivenUp?: boolean, wish?: import("./wish.js").Wish}} Purchase
+ */
 
 /**
  * A heading and a link for each purchase and wish that this browser remembers, or nothing.
@@ -37,8 +41,7 @@ export async function ownPurchases(signal) {
 
 /**
  * A few words for a purchase, or undefined if nothing is left of it.
- * @param {any} purchase
- * @param {Read} read
+ * @param {Purchase} purchase @param {Read} read
  */
 async function stateOf(purchase, read) {
   const { wish } = purchase;

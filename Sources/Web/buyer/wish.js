@@ -38,8 +38,7 @@ export async function readIfThere(path) {
 /**
  * The pick is saved first, because the same user and pick find the wish again if the answer is
  * lost.
- * @param {string} event
- * @param {import("./offers.js").Pick} pick
+ * @param {string} event @param {import("./offers.js").Pick} pick
  */
 export async function makeWish(event, pick) {
   keepWish(event, { pick });
@@ -57,8 +56,7 @@ export async function makeWish(event, pick) {
 
 /**
  * This browser's wish for an event, as it is now.
- * @param {string} event
- * @returns {Promise<Wish | undefined>}
+ * @param {string} event @returns {Promise<Wish | undefined>}
  */
 export async function readWish(event) {
   if (wishOf(event)?.pick) await makeWish(event, wishOf(event).pick);

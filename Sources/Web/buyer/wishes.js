@@ -11,6 +11,20 @@ import { alone, duration, number, priceText, saleState, showTime, words } from "
 /** The page asks again after up to twice this time, so that a crowd doesn't ask all at once. */
 const askAfterMs = { withWish: 4_000, withList: 15_000, withoutList: 60_000 };
 
+/**
+ * The parts of the event's `Sale` that this module uses.
+ * @typedef {object} Sale
+ * @property {{event_id: string, name: string, currency: string, on_sale_at: string,
+ *   time_zone: string | null, status: string, listed: boolean, off_sale_at: string | null}} event
+ * @property {AbortSignal} signal
+ * @property {import("./plan.js").Venue & import("./offers.js").Scene["venue"]} venue
+ * @property {import("./picker.js").Picker} [picker]
+ * @property {boolean} isInLine
+ * @property {boolean} isPresale
+ * @property {() => Promise<void>} prepareWish
+ * @property {(hold: string | undefined) => Promise<void>} showOffer
+ */
+
 export class Wishes {
   element = make("section.card.wish", { hidden: true, "aria-labelledby": "wish" });
   #alert = alertBox();
@@ -21,10 +35,10 @@ export class Wishes {
   #isLineSoldOut = false;
   #askAt = 0;
   #asking = Promise.resolve();
-  /** What the last update saw and showed, so that unchanged elements keep their focus. */
+  /** The last update's input and output, so that unchanged elements keep their focus. */
   #last = { situation: "", card: "" };
 
-  /** @param {any} sale the event's `Sale` */
+  /** @param {Sale} sale */
   constructor(sale) {
     this.sale = sale;
     this.id = sale.event.event_id;
@@ -110,7 +124,7 @@ export class Wishes {
   #invitation() {
     if (this.#list?.state !== "open" || this.#isAlive || !this.#mayWish) return undefined;
     const { picker, isInLine } = this.sale, isBallot = this.#isBallotOpen;
-    if (!isBallot && !(isInLine ? this.#isLineSoldOut : picker.hasNoMatch)) return undefined;
+    if (!isBallot && !(isInLine ? this.#isLineSoldOut : picker?.hasNoMatch)) return undefined;
     return {
       isBallot, title: isBallot ? words.ballot : words.waitingList,
       hints: [isBallot ? `${this.#drawTime()} ${words.ballotHint}` : words.listHint, this.#terms()],
@@ -156,7 +170,7 @@ export class Wishes {
   /** @param {import("./offers.js").Pick} pick */
   #describe({ quantity, sections: [id] = [], price_max: max, together, accessible }) {
     const { venue, event } = this.sale;
-    const section = venue.sections.find((/** @type {{id: string}} */ one) => one.id === id);
+    const section = venue.sections.find((one) => one.id === id);
     return [words.seatCount(quantity), section && alone(section.name),
       max !== undefined && words.upToEach(priceText(max, event.currency)),
       together && quantity > 1 && words.together, accessible && words.accessible,

@@ -10,8 +10,7 @@
 /**
  * Writes a time or a span in the venue's zone, and names the zone unless it is the reader's own.
  * If the venue's zone isn't known, the time is the reader's, and the text names that zone.
- * @param {Span} span
- * @param {string} locale
+ * @param {Span} span @param {string} locale
  * @param {Intl.DateTimeFormatOptions} look with the `timeZoneName` to use if one is needed
  */
 export function localTime({ from, until, zone }, locale, look) {

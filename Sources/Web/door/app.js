@@ -1,4 +1,5 @@
 // Which view is shown: signing in, choosing the gate and the show, or scanning.
+import { Refusal } from "../common/api.js";
 import { showScanner } from "./scanner.js";
 import { change, readShow, settings } from "./session.js";
 import { explain, showSetup, showSignIn } from "./setup.js";
@@ -37,10 +38,10 @@ async function start() {
 
 /**
  * Drops a key or a show that the cluster refuses. Unsent scans stay.
- * @param {any} refusal
+ * @param {unknown} refusal
  */
 function giveUp(refusal) {
-  if (![401, 403, 404].includes(refusal?.status)) return false;
+  if (!(refusal instanceof Refusal) || ![401, 403, 404].includes(refusal.status)) return false;
   change(refusal.status === 404 ? { show: undefined } : { key: undefined });
   show({ problem: explain(refusal) });
   return true;

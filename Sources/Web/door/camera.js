@@ -2,8 +2,6 @@
 import { pause } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
 
-/** @typedef {{rawValue: string, boundingBox: DOMRectReadOnly}} Sighting */
-
 const framePauseMs = 100;
 /** A code counts as a new scan only after it has been out of view for this long. */
 const absenceMs = 2_000;
@@ -11,15 +9,15 @@ const instead = "Type the code, or use a hand scanner.";
 
 /** Some browsers have the class but no formats, because their system has no detector. */
 async function newDetector() {
-  const { BarcodeDetector } = /** @type {any} */ (window);
-  const formats = await BarcodeDetector?.getSupportedFormats().catch(() => []);
+  const { BarcodeDetector } = window;
+  if (!BarcodeDetector) return undefined;
+  const formats = await BarcodeDetector.getSupportedFormats().catch(() => undefined);
   return formats?.includes("qr_code") ? new BarcodeDetector({ formats: ["qr_code"] }) : undefined;
 }
 
 /**
  * Fills `box` with the camera's picture, or with the reason why there is none.
- * @param {HTMLElement} box
- * @param {(text: string) => void} onCode
+ * @param {HTMLElement} box @param {(text: string) => void} onCode
  * @param {AbortSignal} signal turns the camera off
  */
 export async function runCamera(box, onCode, signal) {
@@ -39,9 +37,7 @@ export async function runCamera(box, onCode, signal) {
 }
 
 /**
- * @param {HTMLElement} box
- * @param {{detect(video: HTMLVideoElement): Promise<Sighting[]>}} detector
- * @param {(text: string) => void} onCode
+ * @param {HTMLElement} box @param {BarcodeDetector} detector @param {(text: string) => void} onCode
  * @param {AbortSignal} signal
  */
 async function watch(box, detector, onCode, signal) {
@@ -77,8 +73,7 @@ async function watch(box, detector, onCode, signal) {
 
 /**
  * The page shows only the middle of the camera's picture, and staff aim by what they see.
- * @param {Sighting} code
- * @param {HTMLVideoElement} video
+ * @param {Barcode} code @param {HTMLVideoElement} video
  */
 function isShown({ boundingBox: box }, { videoWidth, videoHeight, clientWidth, clientHeight }) {
   const scale = Math.max(clientWidth / videoWidth, clientHeight / videoHeight);

@@ -34,11 +34,7 @@ async function digestOf(code) {
     .join("");
 }
 
-/**
- * @param {string} event
- * @param {string} code
- * @returns {Promise<Verdict>}
- */
+/** @param {string} event @param {string} code @returns {Promise<Verdict>} */
 export async function checkIn(event, code) {
   const scan_id = unanswered.get(code) ?? `${settings.scanner}-${newKey()}`;
   const scan = { code, scan_id, gate: settings.gate };
@@ -52,7 +48,8 @@ export async function checkIn(event, code) {
       await remember(event, code, { ...answer, holder: undefined });
       return { ...answer, kind: "admitted" };
     } catch (error) {
-      if (!(error instanceof NoAnswer)) return await refused(event, code, error);
+      if (error instanceof Refusal) return await refused(event, code, error);
+      if (!(error instanceof NoAnswer)) throw error;
       noteFailure(error);
     }
   }
@@ -63,8 +60,7 @@ export async function checkIn(event, code) {
 }
 
 /**
- * @param {string} event
- * @param {{code: string, scan_id: string, gate: string}} scan
+ * @param {string} event @param {{code: string, scan_id: string, gate: string}} scan
  * @returns {Promise<Verdict>}
  */
 async function checkInOffline(event, scan) {
@@ -85,9 +81,7 @@ async function checkInOffline(event, scan) {
 /**
  * Lets a guest out. This needs the cluster, because a late report could free the ticket of a guest
  * who has come back through another gate.
- * @param {string} event
- * @param {string} code
- * @returns {Promise<Verdict>}
+ * @param {string} event @param {string} code @returns {Promise<Verdict>}
  */
 export async function checkOut(event, code) {
   try {
@@ -106,10 +100,7 @@ export async function checkOut(event, code) {
 }
 
 /**
- * @param {string} event
- * @param {string} code
- * @param {any} refusal
- * @returns {Promise<Verdict>}
+ * @param {string} event @param {string} code @param {Refusal} refusal @returns {Promise<Verdict>}
  */
 async function refused(event, code, refusal) {
   const { seat_id, admitted_at, gate } = refusal.problem;
@@ -130,9 +121,7 @@ async function refused(event, code, refusal) {
 
 /**
  * Keeps the cluster's answer for when the network fails. The answer holds even if it can't be kept.
- * @param {string} event
- * @param {string} code
- * @param {Partial<import("./store.js").Ticket>} news
+ * @param {string} event @param {string} code @param {Partial<import("./store.js").Ticket>} news
  */
 async function remember(event, code, news) {
   if (!canWorkOffline) return undefined;

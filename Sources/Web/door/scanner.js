@@ -11,9 +11,7 @@ import { ago, counted, number, seatName, showTime, timeAtVenue } from "./words.j
 /** @typedef {import("./session.js").Show} Show */
 
 /**
- * @param {HTMLElement} main
- * @param {Show} show
- * @param {() => void} onLeave
+ * @param {HTMLElement} main @param {Show} show @param {() => void} onLeave
  * @param {AbortSignal} signal
  */
 export function showScanner(main, show, onLeave, signal) {
@@ -67,8 +65,7 @@ export function showScanner(main, show, onLeave, signal) {
 
 /**
  * A hand scanner is a keyboard that types the code and Enter, wherever the focus is.
- * @param {(text: string) => Promise<string>} scan
- * @param {AbortSignal} signal
+ * @param {(text: string) => Promise<string>} scan @param {AbortSignal} signal
  */
 function codeField(scan, signal) {
   const input = make("input", {
@@ -98,9 +95,7 @@ function codeField(scan, signal) {
 
 /**
  * An element that follows `state`. It is redrawn only if its text changes, so it keeps the focus.
- * @param {(show: Show) => HTMLElement | false} draw
- * @param {Show} show
- * @param {AbortSignal} signal
+ * @param {(show: Show) => HTMLElement | false} draw @param {Show} show @param {AbortSignal} signal
  */
 function live(draw, show, signal) {
   const box = make("div.live");
@@ -184,8 +179,8 @@ function attendance(show) {
  * @param {AbortSignal} signal
  */
 function keepAwake(signal) {
-  const lock = () => /** @type {any} */ (navigator).wakeLock?.request("screen")
-    .then((/** @type {any} */ held) => signal.addEventListener("abort", () => held.release()))
+  const lock = () => navigator.wakeLock?.request("screen")
+    .then((held) => signal.addEventListener("abort", () => held.release()))
     .catch(() => {});
   document.addEventListener("visibilitychange", lock, { signal });
   lock();

@@ -1,4 +1,4 @@
-// What this scanner is set to, which outlives a reload, and its calls to the API.
+// The scanner's settings, which survive a reload, and its calls to the API.
 import { call, newKey, NoAnswer, Refusal } from "../common/api.js";
 
 /**
@@ -35,17 +35,15 @@ export function change(changes) {
 /**
  * Returns the body of the answer. Throws a `Refusal` that is final, or `NoAnswer`. Anything but the
  * API's JSON counts as no answer, because it may be the login page of a Wi-Fi network.
- * @param {string} method
- * @param {string} path
- * @param {{body?: object, key?: string, patienceMs?: number}} options
- * @returns {Promise<any>}
+ * @param {string} method @param {string} path
+ * @param {{body?: object, key?: string, patienceMs?: number}} options @returns {Promise<any>}
  */
 export async function ask(method, path, { body, key = settings.key, patienceMs = 10_000 } = {}) {
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), patienceMs);
   // `call` doesn't notice the signal while it pauses between two tries.
   const late = new Promise((_, reject) => limit.signal.addEventListener("abort", reject));
-  const options = /** @type {any} */ ({ body, key, signal: limit.signal });
+  const options = { body, key, signal: limit.signal };
   try {
     const answer = await Promise.race([call(method, path, options), late]);
     if (answer.status !== 204 && typeof answer.body !== "object") throw new NoAnswer(path);
@@ -59,10 +57,7 @@ export async function ask(method, path, { body, key = settings.key, patienceMs =
   }
 }
 
-/**
- * @param {string} id
- * @returns {Promise<Show>}
- */
+/** @param {string} id @returns {Promise<Show>} */
 export async function readShow(id) {
   const event = await ask("GET", `/events/${encodeURIComponent(id)}`);
   /** @type {{sections: {id: string, name: string, rows?: {id: string}[]}[]}} */

@@ -10,10 +10,10 @@ const lookBackMs = 12 * 3_600_000;
 /** The API allows 64 bytes. */
 const gateBytesMax = 64;
 
-/** @param {any} error */
+/** @param {unknown} error */
 export function explain(error) {
   if (error instanceof NoAnswer) return "There’s no network. Please try again.";
-  switch (error.status) {
+  switch (/** @type {{status?: number}} */ (error).status) {
     case 401: return "This key isn’t valid. It may be mistyped, expired or revoked.";
     case 403: return "This key can’t scan tickets. Ask for a door key.";
     case 404: return "This show doesn’t exist, or this key is for another organizer.";
@@ -22,9 +22,7 @@ export function explain(error) {
 }
 
 /**
- * @param {HTMLElement} main
- * @param {() => void} onDone
- * @param {string} problem
+ * @param {HTMLElement} main @param {() => void} onDone @param {string} problem
  * @param {AbortSignal} signal
  */
 export function showSignIn(main, onDone, problem, signal) {
@@ -53,9 +51,7 @@ export function showSignIn(main, onDone, problem, signal) {
 }
 
 /**
- * @param {HTMLElement} main
- * @param {() => void} onDone
- * @param {string} problem
+ * @param {HTMLElement} main @param {() => void} onDone @param {string} problem
  * @param {AbortSignal} signal
  */
 export function showSetup(main, onDone, problem, signal) {
@@ -115,10 +111,7 @@ function gateName(text) {
   return letters.join("").trim();
 }
 
-/**
- * @param {string} when
- * @param {AbortSignal} signal
- */
+/** @param {string} when @param {AbortSignal} signal */
 function unsentNote(when, signal) {
   const note = make("p.note");
   const update = () => {

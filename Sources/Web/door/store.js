@@ -1,5 +1,5 @@
-// What the scanner knows without a network, in IndexedDB. Each decision is one transaction, so two
-// tabs can't admit the same ticket, and it is on the disk before the guest is let in.
+// The scanner's offline data, in IndexedDB. Each decision is one transaction, so two tabs
+// can't admit the same ticket, and it is on the disk before the guest is let in.
 //
 //   list       the valid tickets of one show, in 256 buckets by the beginning of their digests
 //   marks      what the scanner has learned about single tickets since it downloaded the list
@@ -41,7 +41,7 @@ const names = ["list", "marks", "unsent", "conflicts"];
 /** @type {Promise<IDBDatabase> | undefined} */
 let opened;
 
-/** @type {(request: IDBRequest) => Promise<any>} */
+/** @type {<T>(request: IDBRequest<T>) => Promise<T>} */
 const result = (request) => new Promise((resolve, reject) => {
   request.onsuccess = () => resolve(request.result);
   request.onerror = () => reject(request.error);
@@ -61,13 +61,11 @@ function open() {
 /**
  * Runs `work` in one transaction, and returns its result once the disk has all changes.
  * @template T
- * @param {IDBTransactionMode} mode
- * @param {(stores: Stores) => T | Promise<T>} work
+ * @param {IDBTransactionMode} mode @param {(stores: Stores) => T | Promise<T>} work
  */
 async function transact(mode, work) {
   try {
-    // TypeScript 4.8 doesn't know `durability`.
-    const database = /** @type {any} */ (await (opened ??= open()));
+    const database = await (opened ??= open());
     const transaction = database.transaction(names, mode, { durability: "strict" });
     const stores = Object.fromEntries(names.map((name) => [name, transaction.objectStore(name)]));
     const done = new Promise((resolve, reject) => {
@@ -83,9 +81,7 @@ async function transact(mode, work) {
 }
 
 /**
- * @param {Stores} stores
- * @param {string} event
- * @param {string} digest
+ * @param {Stores} stores @param {string} event @param {string} digest
  * @returns {Promise<Ticket | undefined>}
  */
 async function find({ list, marks }, event, digest) {
@@ -112,8 +108,7 @@ export const admit = (scan) => transact("readwrite", async (stores) => {
 
 /**
  * Notes what the cluster has said about a ticket. Returns all that is known about the ticket.
- * @param {string} event
- * @param {Ticket} news
+ * @param {string} event @param {Ticket} news
  */
 export const mark = (event, news) => transact("readwrite", async (stores) => {
   const ticket = { ...await find(stores, event, news.digest), ...news };
@@ -124,8 +119,7 @@ export const mark = (event, news) => transact("readwrite", async (stores) => {
 /**
  * Replaces the list. A mark stays if the new list may be too old to have it: if it was made during
  * the download, or its admission was unsent.
- * @param {string} event
- * @param {() => Promise<Ticket[]>} download
+ * @param {string} event @param {() => Promise<Ticket[]>} download
  */
 export async function replaceList(event, download) {
   /** @type {(stores: Stores) => Promise<{digest: string, event: string, version: string}[]>} */
@@ -157,8 +151,7 @@ export async function replaceList(event, download) {
 
 /**
  * Removes scans that the cluster has received, and keeps the conflicts that are new.
- * @param {Scan[]} scans
- * @param {Conflict[]} found
+ * @param {Scan[]} scans @param {Conflict[]} found
  */
 export const settle = (scans, found) => transact("readwrite", async ({ unsent, conflicts }) => {
   for (const scan of scans) unsent.delete(scan.scan_id);

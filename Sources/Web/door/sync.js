@@ -18,7 +18,7 @@ export const scanPatienceMs = 2_000;
 const roundMs = 5_000;
 /** A large list is downloaded less often: one of 82,500 tickets every three minutes. */
 const listPauseMs = (/** @type {number} */ count) => 15_000 + 2 * count;
-/** So many scans stay below the API's limit of 64 KiB for a body. */
+/** A batch of this size stays below the API's limit of 64 KiB for a body. */
 const batchMax = 200;
 
 /** Browsers compute SHA-256 only for pages that come by HTTPS, or from the same machine. */
@@ -105,10 +105,7 @@ export async function report() {
   }
 }
 
-/**
- * @param {string} event
- * @param {Scan[]} scans
- */
+/** @param {string} event @param {Scan[]} scans */
 async function reportBatch(event, scans) {
   const admissions = scans.map(({ code, admitted_at, gate, scan_id }) =>
     ({ code, admitted_at, gate, scan_id }));
@@ -128,8 +125,7 @@ async function reportBatch(event, scans) {
 
 /**
  * The scanner that reported first had no conflict then, so it learns of the other scan here.
- * @param {string} event
- * @param {Counts["duplicates"]} duplicates
+ * @param {string} event @param {Counts["duplicates"]} duplicates
  */
 function ownDuplicates(event, duplicates) {
   return duplicates.flatMap(({ seat_id, admissions }) => {
@@ -151,7 +147,8 @@ let refreshed = { event: "", at: 0 };
 function refreshIfDue(event) {
   const pauseMs = listPauseMs(currentList()?.count ?? 0);
   if (refreshed.event === event && Math.abs(Date.now() - refreshed.at) < pauseMs) return;
-  refreshing ??= refresh(event).catch((error) => {
+  if (refreshing) return;
+  refreshing = refresh(event).catch((error) => {
     // The next round finds out what is wrong with the network or the key.
     if (!(error instanceof NoAnswer || error instanceof Refusal)) noteFailure(error);
   }).finally(() => { refreshing = undefined; });

@@ -18,10 +18,7 @@ const gapMs = 80;
 /** Then the colour goes, so that nobody takes an old verdict for the next guest's. */
 const freshMs = 6_000;
 
-/**
- * @param {Verdict} verdict
- * @returns {[tone: keyof typeof tones, title: string, text?: string]}
- */
+/** @param {Verdict} verdict @returns {[tone: keyof typeof tones, title: string, text?: string]} */
 function wording({ kind, admitted_at: at, gate }) {
   switch (kind) {
     case "admitted": return ["yes", "Admit"];

@@ -11,8 +11,7 @@ const files = [
 const cacheName = "holdfast-door";
 /** If the network hangs, the page starts from the cache after this time. */
 const patienceMs = 3_000;
-// TypeScript can't load the types of pages and of workers together.
-const worker = /** @type {any} */ (self);
+const worker = /** @type {Window & typeof globalThis & ServiceWorkerScope} */ (self);
 
 /**
  * `addAll` stores all files or none.
@@ -37,8 +36,8 @@ async function answer(request) {
     ?? fetch(request);
 }
 
-worker.oninstall = (/** @type {any} */ event) =>
+worker.oninstall = (/** @type {WorkerEvent} */ event) =>
   event.waitUntil(replaceFiles().then(() => worker.skipWaiting()));
-worker.onfetch = (/** @type {any} */ event) => {
+worker.onfetch = (/** @type {WorkerEvent} */ event) => {
   if (files.includes(new URL(event.request.url).pathname)) event.respondWith(answer(event.request));
 };

@@ -138,10 +138,8 @@ export class Board {
   }
 
   /**
-   * What a press does if it becomes a drag, and if it becomes a click.
-   * @param {PointerEvent} event 
-   * @param {Point} pixel 
-   * @param {string} [handle] 
+   * The actions for a press: one if it becomes a drag, and one if it becomes a click.
+   * @param {PointerEvent} event @param {Point} pixel @param {string} [handle]
    * @returns {Pick<Gesture, "move" | "click">}
    */
   #meaning(event, pixel, handle) {

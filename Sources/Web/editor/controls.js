@@ -66,11 +66,8 @@ export const iconButton = (title, name, onclick) =>
 
 /**
  * Shows a modal dialog inside `parent`, with Cancel beside its buttons.
- * @param {HTMLElement} parent 
- * @param {string} title 
- * @param {unknown[]} inside 
- * @param {HTMLElement[]} buttons 
- * @returns {HTMLDialogElement}
+ * @param {HTMLElement} parent @param {string} title @param {unknown[]} inside
+ * @param {HTMLElement[]} buttons @returns {HTMLDialogElement}
  */
 export function dialog(parent, title, inside, buttons) {
   const element = make("dialog", { "aria-label": title, onclose: () => element.remove() },
@@ -85,9 +82,7 @@ let idCount = 0;
 
 /**
  * A labelled input. It reports while the user types or slides, and finally when they are done.
- * @param {Field} field 
- * @param {HTMLInputElement} input 
- * @param {Report} report 
+ * @param {Field} field @param {HTMLInputElement} input @param {Report} report
  * @param {{read?: () => unknown, around?: unknown[], show?: Control["show"]}} parts `read` returns
  *   undefined for an unfinished entry
  * @returns {Control}
@@ -193,8 +188,7 @@ const builders = {
 /**
  * Returns a function that shows fields in `parent`. A field keeps its element from call to call, so
  * the focus, a slider that is being dragged and an open group survive every change of the hall.
- * @param {HTMLElement} parent 
- * @param {import("./desk.js").Desk} desk
+ * @param {HTMLElement} parent @param {import("./desk.js").Desk} desk
  */
 export function form(parent, desk) {
   /** @type {Map<string, Control & {field: Field}>} */

@@ -36,8 +36,7 @@ async function textOf(file) {
 }
 
 /**
- * @param {HTMLElement} parent 
- * @param {import("./saving.js").Ask} ask 
+ * @param {HTMLElement} parent @param {import("./saving.js").Ask} ask
  * @param {import("./board.js").Board} board
  */
 export function showImport(parent, ask, board) {
@@ -98,14 +97,12 @@ export function showImport(parent, ask, board) {
 }
 
 /**
- * @param {HTMLElement} parent 
- * @param {Hall} hall 
- * @param {string[]} warnings 
+ * @param {HTMLElement} parent @param {Hall} hall @param {string[]} warnings
  * @param {(names: {name: string, zone: string}) => void} onDone
  */
 export function showNaming(parent, hall, warnings, onDone) {
   const own = hall.zone || Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const zones = new Set([own, .../** @type {any} */ (Intl).supportedValuesOf("timeZone")]);
+  const zones = new Set([own, ...Intl.supportedValuesOf("timeZone")]);
   const zone = make("select", {}, [...zones].sort().map((id) =>
     make("option", { value: id, selected: id === own }, id.replaceAll("_", " "))));
   const name = make("input", {

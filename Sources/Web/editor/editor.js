@@ -21,8 +21,7 @@ import { asker, Conflict, explain, keepDraft, keptDraft, readDrawing, readVenue,
 
 /**
  * Draws a new hall, or corrects the drawing of `venueId`. Throws if that venue can't be read.
- * @param {HTMLElement} main 
- * @param {Job} job
+ * @param {HTMLElement} main @param {Job} job
  */
 export async function show(main, job) {
   const ask = asker(job.key, job.signal), { venueId } = job;
@@ -265,9 +264,7 @@ class Editor {
 
   /**
    * Asks before work is thrown away.
-   * @param {string} title 
-   * @param {string} text 
-   * @param {() => void} work
+   * @param {string} title @param {string} text @param {() => void} work
    */
   confirm(title, text, work) {
     const element = dialog(this.view.root, title, [make("p", {}, text)], [button("Discard", () => {

@@ -16,9 +16,7 @@ import { nameAfter, rowStyles } from "./numbering.js";
 
 /**
  * Lets `work` change a copy of each picked item.
- * @param {Hall} hall 
- * @param {Pick[]} picks 
- * @param {(item: Item, pick: Pick) => void} work 
+ * @param {Hall} hall @param {Pick[]} picks @param {(item: Item, pick: Pick) => void} work
  * @returns {Hall}
  */
 export function editItems(hall, picks, work) {
@@ -53,9 +51,7 @@ export const editSeats = (hall, picks, work) =>
 
 /**
  * Moves and turns one item, row or seat in place.
- * @param {Item} item 
- * @param {Pick} pick 
- * @param {Point} way
+ * @param {Item} item @param {Pick} pick @param {Point} way
  */
 function displace(item, pick, way, degrees = 0) {
   if (item.kind === "shape" || pick.row === undefined) {
@@ -92,8 +88,7 @@ export const resizeShapes = (hall, picks, size) =>
 
 /**
  * Adds or drops seats at the right end of a row, in place.
- * @param {Row} row 
- * @param {number} to
+ * @param {Row} row @param {number} to
  */
 export function setLength({ seats }, to) {
   const length = clamp(to, 1, Math.max(rowLengthMax, seats.length));
@@ -113,9 +108,7 @@ export function setLength({ seats }, to) {
 
 /**
  * Adds or drops rows at the back, and seats in every row, in place.
- * @param {Block} block 
- * @param {number} rowCount 
- * @param {number} longest
+ * @param {Block} block @param {number} rowCount @param {number} longest
  */
 export function setSize(block, rowCount, longest = longestRow(block)) {
   const more = longest - longestRow(block), { rows } = block;
@@ -134,9 +127,7 @@ export function setSize(block, rowCount, longest = longestRow(block)) {
 
 /**
  * Pushes back what stands behind an item that has grown, so that the two don't overlap.
- * @param {Hall} before 
- * @param {Hall} after 
- * @param {Pick[]} picks
+ * @param {Hall} before @param {Hall} after @param {Pick[]} picks
  */
 export function makeRoom(before, after, picks) {
   const [old, grown] = [before, after].map((hall) =>
@@ -169,9 +160,7 @@ export const renameSection = (hall, key, name) => ({
 
 /**
  * Puts blocks into the section with this name, which is made if the hall has none.
- * @param {Hall} hall 
- * @param {Pick[]} picks 
- * @param {string} name
+ * @param {Hall} hall @param {Pick[]} picks @param {string} name
  */
 export function setSection(hall, picks, name) {
   const blocks = blocksOf(hall), own = sectionOf(hall, itemOf(hall, picks[0]));
@@ -187,8 +176,7 @@ export function setSection(hall, picks, name) {
 
 /**
  * The rows of the section's other blocks.
- * @param {Hall} hall 
- * @param {Item} item
+ * @param {Hall} hall @param {Item} item
  */
 const otherRows = (hall, item) => blocksOf(hall)
   .filter((one) => one !== item && one.section === item.section)
@@ -196,8 +184,7 @@ const otherRows = (hall, item) => blocksOf(hall)
 
 /**
  * Starts a block's rows after the last row of its section.
- * @param {Hall} hall 
- * @param {number} key
+ * @param {Hall} hall @param {number} key
  */
 export function continueRows(hall, key) {
   const [last] = otherRows(hall, itemOf(hall, { key })).map((row) => row.name)
@@ -212,8 +199,7 @@ export function continueRows(hall, key) {
 
 /**
  * Starts each row of a block after the highest number that the row has in other blocks.
- * @param {Hall} hall 
- * @param {number} key
+ * @param {Hall} hall @param {number} key
  */
 export function continueNumbers(hall, key) {
   const item = itemOf(hall, { key }), others = otherRows(hall, item);
@@ -231,8 +217,7 @@ export function continueNumbers(hall, key) {
 
 /**
  * Deletes items or rows. A deleted seat leaves a gap, and can be put back.
- * @param {Hall} hall 
- * @param {Pick[]} picks
+ * @param {Hall} hall @param {Pick[]} picks
  */
 export function remove(hall, picks) {
   const level = levelOf(picks);
@@ -247,8 +232,7 @@ export function remove(hall, picks) {
 
 /**
  * A venue that exists can lose only its decoration.
- * @param {Hall} hall 
- * @param {Pick[]} picks
+ * @param {Hall} hall @param {Pick[]} picks
  */
 export const canRemove = (hall, picks) => picks.length > 0
   && (!hall.isFixed || picks.every((pick) => itemOf(hall, pick).section === undefined));

@@ -1,4 +1,4 @@
-// What is wrong with a hall, found while it is drawn and not only when it is saved.
+// Finds a hall's faults while it is drawn, so that they don't first appear when it is saved.
 import { forClosePairs } from "./geometry.js";
 import { capacity, counted, seatCountMax } from "./hall.js";
 import { sectionsOf } from "./writing.js";

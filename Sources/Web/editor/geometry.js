@@ -76,9 +76,7 @@ export const contains = (box, [x, y]) =>
 
 /**
  * Calls `visit` for every two points that are closer than `reach`, in about linear time.
- * @param {Point[]} points 
- * @param {number} reach 
- * @param {(one: number, other: number) => void} visit
+ * @param {Point[]} points @param {number} reach @param {(one: number, other: number) => void} visit
  */
 export function forClosePairs(points, reach, visit) {
   /** @type {Map<number, number[]>} */
@@ -99,8 +97,7 @@ export function forClosePairs(points, reach, visit) {
 
 /**
  * Stretches points to a size, around the origin.
- * @param {Point[]} points 
- * @param {Point} size
+ * @param {Point[]} points @param {Point} size
  */
 export function stretched(points, size) {
   const box = boxAround(points), [width, height] = sizeOf(box);

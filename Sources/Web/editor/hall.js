@@ -130,8 +130,7 @@ export function exists(hall, { key, row, seat }) {
 
 /**
  * Whether `outer` is `inner`, or its row or block.
- * @param {Pick} outer 
- * @param {Pick} inner
+ * @param {Pick} outer @param {Pick} inner
  */
 export const covers = (outer, inner) => outer.key === inner.key
   && (outer.row ?? inner.row) === inner.row && (outer.seat ?? inner.seat) === inner.seat;

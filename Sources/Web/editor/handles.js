@@ -1,4 +1,4 @@
-// What dragging does: the handles on a selected item, and moving the selection itself.
+// Dragging a selected item's handles, or the selection itself.
 import { editBlocks, makeRoom, move, ownSize, resizeShapes, setSize, turn } from "./edits.js";
 import { angleOf, clamp, mean, minus, turned } from "./geometry.js";
 import { itemOf, levelOf, longestRow, rowCountMax } from "./hall.js";
@@ -64,9 +64,7 @@ export const handleDrags = { turn: dragTurn, bend: pushing(dragBend), size: push
 
 /**
  * Where the handles of a selection are.
- * @param {Hall} hall 
- * @param {Pick[]} picks 
- * @returns {Record<string, Point | false>}
+ * @param {Hall} hall @param {Pick[]} picks @returns {Record<string, Point | false>}
  */
 export function handlePlaces(hall, picks) {
   if (picks.length !== 1 || levelOf(picks) !== "item") return {};

@@ -63,9 +63,7 @@ export const seatsOf = (item) => layoutOf(item).rows.flatMap((row) => row.seats)
 
 /**
  * A row before anything is spaced or bent. `lanes` counts the block's aisles left of each seat.
- * @param {Block} block 
- * @param {number} index 
- * @param {number} longest
+ * @param {Block} block @param {number} index @param {number} longest
  */
 function straightRow(block, index, longest) {
   const { seats } = block.rows[index];
@@ -86,9 +84,7 @@ function straightRow(block, index, longest) {
 
 /**
  * Bends points into concentric arcs. The ends stay level, so the seats don't run into the stage.
- * @param {Point[]} points 
- * @param {number} degrees 
- * @returns {(point: Point) => Point}
+ * @param {Point[]} points @param {number} degrees @returns {(point: Point) => Point}
  */
 function bending(points, degrees) {
   if (!degrees) return (point) => point;
@@ -134,8 +130,7 @@ function placeRows(block) {
 
 /**
  * Where a row's name stands: beyond each end.
- * @param {Item} block 
- * @param {PlacedRow} row
+ * @param {Item} block @param {PlacedRow} row
  */
 export function rowEnds(block, { seats }) {
   return [[seats[0], seats[1]], [seats[seats.length - 1], seats[seats.length - 2]]]
@@ -147,8 +142,7 @@ export function rowEnds(block, { seats }) {
 
 /**
  * The point that stands for an item, a row or a seat.
- * @param {Hall} hall 
- * @param {Pick} pick
+ * @param {Hall} hall @param {Pick} pick
  */
 export function pivotOf(hall, pick) {
   const item = itemOf(hall, pick);
@@ -159,8 +153,7 @@ export function pivotOf(hall, pick) {
 
 /**
  * The point around which a selection turns.
- * @param {Hall} hall 
- * @param {Pick[]} picks
+ * @param {Hall} hall @param {Pick[]} picks
  */
 export function centreOf(hall, picks) {
   if (levelOf(picks) !== "item") return mean(picks.map((pick) => pivotOf(hall, pick)));

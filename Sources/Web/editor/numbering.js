@@ -38,8 +38,7 @@ export const seatStyles = {
 
 /**
  * The name that follows: 10 after 9, "Box 3" after "Box 2", AA after Z, and AB after AA.
- * @param {string} name 
- * @returns {string}
+ * @param {string} name @returns {string}
  */
 export function nameAfter(name, alphabet = rowStyles.letters.alphabet ?? "", step = 1) {
   if (/\d$/.test(name)) {
@@ -68,8 +67,7 @@ export function rowNames({ rows, rowStyle, firstRow, fromBack }) {
 
 /**
  * From left to right.
- * @param {Block} block 
- * @param {import("./hall.js").Row} row
+ * @param {Block} block @param {import("./hall.js").Row} row
  */
 export function seatLabels(block, row) {
   const { number } = seatStyles[block.seatStyle] ?? seatStyles.up;

@@ -22,8 +22,7 @@ const wheelchair = "M10 7v7h6l3 6M10 10h5M7 10.5a5.5 5.5 0 1 0 7.5 7M10 3v1";
 
 /**
  * Which `--price-N` colours an item.
- * @param {Hall} hall 
- * @param {{section?: number}} item
+ * @param {Hall} hall @param {{section?: number}} item
  */
 export const colourIndex = (hall, { section }) =>
   hall.sections.findIndex(({ key }) => key === section) % 6;
@@ -131,9 +130,7 @@ class Painter {
 
   /**
    * Fills seats, or draws rings if `line` is given. Wheelchair spaces are square.
-   * @param {PlacedSeat[]} seats 
-   * @param {number} radius 
-   * @param {string} colour 
+   * @param {PlacedSeat[]} seats @param {number} radius @param {string} colour
    * @param {number} [line]
    */
   dots(seats, radius, colour, line) {

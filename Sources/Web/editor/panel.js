@@ -105,8 +105,7 @@ function hallFields(desk) {
 
 /**
  * Leads from a block to its rows and seats, and back.
- * @param {Desk} desk 
- * @param {Block} block
+ * @param {Desk} desk @param {Block} block
  */
 function levels(desk, block) {
   const [{ key, row = 0, seat = 0 }] = desk.picks, level = levelOf(desk.picks);

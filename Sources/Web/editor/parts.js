@@ -16,8 +16,7 @@ export const stageOf = (hall) => shapesOf(hall).find(({ text }) =>
 
 /**
  * Adds an item behind all others, in line with the stage.
- * @param {Hall} hall 
- * @param {Item} item
+ * @param {Hall} hall @param {Item} item
  */
 function withItem(hall, item) {
   const all = boxOf(hall.items), x = stageOf(hall)?.at[0] ?? middle(all)[0];
@@ -73,8 +72,7 @@ export const newHall = () => parts.Stage(emptyHall());
 /**
  * Adds a copy of each item to the right of the selection, as the hall's last items. A copied block
  * stays in its section and continues the seat numbers of its rows.
- * @param {Hall} hall 
- * @param {import("./hall.js").Pick[]} picks
+ * @param {Hall} hall @param {import("./hall.js").Pick[]} picks
  */
 export function duplicate(hall, picks) {
   const originals = picks.map((pick) => itemOf(hall, pick)), box = boxOf(originals);

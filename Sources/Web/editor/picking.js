@@ -9,9 +9,7 @@ import { frameOf, inItem, layoutOf, pivotOf, rowEnds, seatsOf } from "./layout.j
 
 /**
  * The seat, row name or item at a point.
- * @param {Hall} hall 
- * @param {Point} point 
- * @returns {Pick | undefined}
+ * @param {Hall} hall @param {Point} point @returns {Pick | undefined}
  */
 export function pickAt(hall, point) {
   const names = blocksOf(hall).flatMap((block) => layoutOf(block).rows.flatMap((row, index) =>
@@ -33,9 +31,7 @@ export function pickAt(hall, point) {
 
 /**
  * A hit at the level of the selection. Another block is always taken whole, unless `isAdding`.
- * @param {Pick[]} picks 
- * @param {Pick} hit 
- * @returns {Pick}
+ * @param {Pick[]} picks @param {Pick} hit @returns {Pick}
  */
 export function atLevel(picks, hit, isAdding = false) {
   const level = isAdding || picks.some(({ key }) => key === hit.key) ? levelOf(picks) : "item";
@@ -45,9 +41,7 @@ export function atLevel(picks, hit, isAdding = false) {
 
 /**
  * The first click selects a block, and the next one a seat or a row in it.
- * @param {Pick[]} picks 
- * @param {Pick | undefined} hit 
- * @param {boolean} isAdding
+ * @param {Pick[]} picks @param {Pick | undefined} hit @param {boolean} isAdding
  */
 export function afterClick(picks, hit, isAdding) {
   if (!hit) return isAdding ? picks : [];
@@ -59,9 +53,7 @@ export function afterClick(picks, hit, isAdding) {
 
 /**
  * A lasso takes whole items if it can, and otherwise seats.
- * @param {Hall} hall 
- * @param {import("./geometry.js").Box} box 
- * @returns {Pick[]}
+ * @param {Hall} hall @param {import("./geometry.js").Box} box @returns {Pick[]}
  */
 export function within(hall, box) {
   const seats = hall.items.flatMap(seatsOf).filter(({ at }) => contains(box, at));
@@ -72,8 +64,7 @@ export function within(hall, box) {
 
 /**
  * The seat of each row that stands in line with this one.
- * @param {Hall} hall 
- * @param {Pick} pick
+ * @param {Hall} hall @param {Pick} pick
  */
 export function columnOf(hall, pick) {
   const [block] = blocksOf(hall).filter(({ key }) => key === pick.key), { rows } = layoutOf(block);

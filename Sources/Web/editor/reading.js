@@ -59,8 +59,7 @@ const keptBlock = (key, section, rows) =>
 
 /**
  * Without a drawing, each section is a block. The blocks fill lines behind a stage.
- * @param {Hall} hall 
- * @param {Venue} venue 
+ * @param {Hall} hall @param {Venue} venue
  * @param {Row[][]} rows by section
  */
 function guessed(hall, venue, rows) {
@@ -97,8 +96,7 @@ const at = (seat) => seat.traced ?? /** @type {Point} */ ([0, 0]);
 
 /**
  * The usual distance of neighbours. If no seat has one, the usual distance to the nearest seat.
- * @param {Row[]} rows 
- * @param {Drawing} drawing
+ * @param {Row[]} rows @param {Drawing} drawing
  */
 function seatSize(rows, drawing) {
   const steps = rows.flatMap(({ seats }) => seats.slice(1).flatMap((seat, place) =>
@@ -111,8 +109,7 @@ function seatSize(rows, drawing) {
 
 /**
  * Enough to write every number of a drawing back as it was, and to move by a hundredth of a seat.
- * @param {Drawing} drawing 
- * @param {number} scale
+ * @param {Drawing} drawing @param {number} scale
  */
 function decimalsOf({ seats, shapes = [] }, scale) {
   const numbers = [Object.values(seats).map(Object.values), shapes.map((it) => it.points)].flat(4);
@@ -148,8 +145,7 @@ function traced(hall, venue, rows, drawing) {
 
 /**
  * Splits a section into the blocks that the eye sees. Neighbours always stay together.
- * @param {Row[]} rows 
- * @returns {Row[][]}
+ * @param {Row[]} rows @returns {Row[][]}
  */
 function groupsOf(rows) {
   const seats = rows.flatMap((row) => row.seats.map((seat) => ({ row, seat })));
@@ -178,10 +174,7 @@ function groupsOf(rows) {
 
 /**
  * Finds out which way a block faces, so that it bends and spreads along its rows.
- * @param {number} key 
- * @param {number} section 
- * @param {Row[]} rows 
- * @param {Point} [stage]
+ * @param {number} key @param {number} section @param {Row[]} rows @param {Point} [stage]
  */
 function tracedBlock(key, section, rows, stage) {
   // With doubled angles, rows that run in opposite directions don't cancel each other.

@@ -11,8 +11,7 @@ import { drawingOf, isSameDrawing, venueOf } from "./writing.js";
  * @property {string} [etag] of the drawing that the work started from
  * @property {string} [attempt] the idempotency key of a save whose outcome isn't known
  *
- * @typedef {(method: string, path: string, options?: object) =>
- *   Promise<{body: any, headers: Headers}>} Ask
+ * @typedef {(method: string, path: string, options?: object) => ReturnType<typeof call>} Ask
  */
 
 /** Somebody else has saved a drawing since this work started. */
@@ -27,15 +26,14 @@ export class Conflict extends Error {
 
 /** @param {string} key @param {AbortSignal} signal @returns {Ask} */
 export const asker = (key, signal) => (method, path, options) =>
-  call(method, path, /** @type {any} */ ({ ...options, key, signal }));
+  call(method, path, { ...options, key, signal });
 
 /** @param {string} slot a venue's id, or "new" */
 const placeOf = (slot) => `holdfast-editor-1-${slot}`;
 
 /**
  * A tab prefers its own draft, so two tabs keep theirs apart.
- * @param {string} slot 
- * @returns {Draft | undefined}
+ * @param {string} slot @returns {Draft | undefined}
  */
 export function keptDraft(slot) {
   try {
@@ -48,8 +46,7 @@ export function keptDraft(slot) {
 
 /**
  * Returns whether the browser had room.
- * @param {string} slot 
- * @param {Draft} [draft]
+ * @param {string} slot @param {Draft} [draft]
  */
 export function keepDraft(slot, draft) {
   try {
@@ -87,9 +84,7 @@ export async function readDrawing(ask, venueId) {
 /**
  * Creates the venue unless it exists, stores its drawing, and returns the venue. Each step is given
  * to `note` before the next begins, so a draft can be saved again from wherever it stopped.
- * @param {Ask} ask 
- * @param {Draft} draft 
- * @param {(draft: Draft) => void} note
+ * @param {Ask} ask @param {Draft} draft @param {(draft: Draft) => void} note
  */
 export async function save(ask, draft, note) {
   const { hall, etag, attempt = newKey() } = draft, drawing = drawingOf(hall);

@@ -42,8 +42,7 @@ export function sectionsOf(hall) {
 /**
  * Joins the rows of a section that have the same name. The front row comes first, because the API
  * takes the first rows for the best.
- * @param {Hall} hall 
- * @param {number} section
+ * @param {Hall} hall @param {number} section
  */
 function joinedRows(hall, section) {
   const blocks = blocksOf(hall).filter((block) => block.section === section);
@@ -84,8 +83,7 @@ export function venueOf(hall) {
 
 /**
  * A drawing keeps its size and origin until the hall outgrows them.
- * @param {Hall} hall 
- * @returns {Drawing}
+ * @param {Hall} hall @returns {Drawing}
  */
 export function drawingOf(hall) {
   const box = boxOf(hall.items), sections = sectionsOf(hall), { frame } = hall;
@@ -109,8 +107,7 @@ export function drawingOf(hall) {
 
 /**
  * Whether two drawings show the same, whatever the order of their fields.
- * @param {Drawing} one 
- * @param {Drawing} other
+ * @param {Drawing} one @param {Drawing} other
  */
 export function isSameDrawing(one, other) {
   /** @type {(key: string, value: unknown) => unknown} */

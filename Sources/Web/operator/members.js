@@ -1,6 +1,5 @@
 // The nodes that this page may call, if their addresses are only given to callers with a key.
 
-// @ts-expect-error: the node generates this module.
 import { nodes } from "../common/nodes.js";
 import { askOnce } from "./ask.js";
 

@@ -58,7 +58,7 @@ export function merge(records, at) {
 }
 
 /**
- * Who led when, in minutes from the first. A node doesn't record the order within a minute, so the
+ * The leaders' periods, in minutes from the start. Nodes record no order within a minute, so the
  * leader of the minute before is taken to come first, and the time without one next.
  * @param {(Minute | undefined)[]} day
  * @returns {{from: number, to: number, ms: number, node: string | undefined}[]}

@@ -6,7 +6,12 @@ import { numberOf, venueOf } from "./seating.js";
 import { ask, isRefusal, keep, kept, read, readAll, refresh, watch } from "./session.js";
 import { dayMs, when } from "./zones.js";
 
-/** @typedef {import("./types.js").Show} Show */
+/**
+ * @typedef {import("./types.js").Show} Show
+ * @typedef {{tickets: number, admitted: number}} Count
+ * @typedef {{admitted_at: string, gate: string | null}} Scan
+ * @typedef {{seat_id: string, admissions: Scan[]}} Duplicate
+ */
 
 const refreshEveryMs = 2_000;
 
@@ -23,12 +28,11 @@ export async function showAdmissions(panel, opened, signal) {
 }
 
 /**
- * @param {{tickets: number, admitted: number, sections: any[], duplicates: any[]}} now
- * @param {Show} show
- * @param {any} venue
+ * @param {Count & {sections: (Count & {id: string})[], duplicates: Duplicate[]}} now
+ * @param {Show} show @param {import("./types.js").Venue} venue
  */
 function admissions({ tickets, admitted, sections, duplicates }, show, venue) {
-  const scan = (/** @type {any} */ { admitted_at: time, gate }) =>
+  const scan = (/** @type {Scan} */ { admitted_at: time, gate }) =>
     `${when(time, show.time_zone, {})}${gate ? ` at ${gate}` : ""}`;
   return [
     figures({
@@ -41,15 +45,12 @@ function admissions({ tickets, admitted, sections, duplicates }, show, venue) {
         one.admissions.map(scan).join(", then ")]), "")),
     sections.length > 1 && card("By section", table(["Section", "Tickets", "Admitted"],
       sections.map((one) => [
-        venue.sections.find((/** @type {any} */ { id }) => id === one.id)?.name ?? one.id,
+        venue.sections.find(({ id }) => id === one.id)?.name ?? one.id,
         one.tickets, one.admitted]))),
   ];
 }
 
-/**
- * @param {Show} show
- * @param {AbortSignal} signal
- */
+/** @param {Show} show @param {AbortSignal} signal */
 async function scanners(show, signal) {
   const address = `${location.origin}/door#event=${show.event_id}`;
   const keys = await readAll("/keys", signal).catch((error) => {

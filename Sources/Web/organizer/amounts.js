@@ -5,8 +5,7 @@ import { Mistake } from "./controls.js";
 /**
  * Accepts a point or a comma before the decimals. It rejects thousands separators, because 1,500
  * means different amounts in different countries.
- * @param {string} text
- * @param {string} currency
+ * @param {string} text @param {string} currency
  * @param {string} [id] of the input
  */
 export function parseAmount(text, currency, id) {
@@ -17,10 +16,7 @@ export function parseAmount(text, currency, id) {
   throw new Mistake(`Enter an amount such as ${example}, without thousands separators.`, id);
 }
 
-/**
- * @param {number} amount
- * @param {string} currency
- */
+/** @param {number} amount @param {string} currency */
 export function amountText(amount, currency) {
   const decimals = decimalsOf(currency);
   const value = amount / 10 ** decimals;

@@ -28,9 +28,7 @@ export const unanswered = (place) => kept(`booking/${place}`);
 
 /**
  * Returns the new order's id.
- * @param {string} place
- * @param {Booking} booking
- * @returns {Promise<string>}
+ * @param {string} place @param {Booking} booking @returns {Promise<string>}
  */
 export async function book(place, booking) {
   keep(`booking/${place}`, { ...booking, resumeUntil: Date.now() + resumeWithinMs });
@@ -47,9 +45,7 @@ export async function book(place, booking) {
 
 /**
  * Gives up a booking and frees its seats. Returns the order's id if it was booked after all.
- * @param {string} place
- * @param {Booking} booking
- * @returns {Promise<string | undefined>}
+ * @param {string} place @param {Booking} booking @returns {Promise<string | undefined>}
  */
 export async function abandon(place, { event, hold: body }) {
   const answer = await ask("POST", `/events/${event}/reservations`, { body })

@@ -11,19 +11,18 @@ const fieldNames = {
 
 /**
  * Compares JSON values, whatever the order of their keys.
- * @param {any} one
- * @param {any} other
- * @returns {boolean}
+ * @param {unknown} one @param {unknown} other @returns {boolean}
  */
 export function isSame(one, other) {
   if (!one || !other || typeof one !== "object") return one === other;
-  return Object.keys({ ...one, ...other }).every((name) => isSame(one[name], other[name]));
+  const [left, right] = /** @type {Record<string, unknown>[]} */ ([one, other]);
+  return Object.keys({ ...left, ...right }).every((name) => isSame(left[name], right[name]));
 }
 
 /**
  * Saves the changes if a colleague has changed only other fields. Otherwise it throws a `Mistake`
  * that names the fields, and updates `known`, so that a second try replaces the colleague's values.
- * @param {{show: any, tag: string}} known the show as the user saw it
+ * @param {{show: Record<string, unknown>, tag: string}} known the show as the user saw it
  * @param {Record<string, unknown>} changes
  */
 export async function changeShow(known, changes) {

@@ -67,9 +67,7 @@ let entryCount = 0;
 
 /**
  * An input with its label.
- * @param {string} label
- * @param {HTMLElement} input
- * @param {string | Node} [hint]
+ * @param {string} label @param {HTMLElement} input @param {string | Node} [hint]
  */
 export function entry(label, input, hint) {
   entryCount += 1;
@@ -79,16 +77,12 @@ export function entry(label, input, hint) {
     hint && make("p.hint", { id: `${input.id}-hint` }, hint));
 }
 
-/**
- * @param {object} [properties]
- * @returns {HTMLInputElement}
- */
+/** @param {object} [properties] @returns {HTMLInputElement} */
 export const input = (properties) => make("input", { autocomplete: "off", ...properties });
 
 /**
  * An input that shows a field of an object, and writes to it.
- * @param {Record<string, any>} fields
- * @param {string} name
+ * @param {Record<string, unknown>} fields @param {string} name
  * @param {Record<string, unknown>} [properties]
  */
 export function bound(fields, name, properties) {
@@ -100,16 +94,14 @@ export function bound(fields, name, properties) {
 
 /**
  * @param {string[][]} options each a value and its text
- * @param {string | null} [value]
- * @returns {HTMLSelectElement}
+ * @param {string | null} [value] @returns {HTMLSelectElement}
  */
 export const select = (options, value) => make("select", {}, options.map(([one, text]) =>
   make("option", { value: one, selected: one === value }, text)));
 
 /**
  * A checkbox or radio button with its label.
- * @param {string} label
- * @param {HTMLInputElement} box
+ * @param {string} label @param {HTMLInputElement} box
  */
 export const choice = (label, box) => make("label.choice", {}, box, label);
 
@@ -120,8 +112,7 @@ export const hint = (text) => make("p.hint", {}, text);
 export const note = (text) => make("p.note", {}, text);
 
 /**
- * @param {string} text
- * @param {string} href
+ * @param {string} text @param {string} href
  * @param {string} [kind] more classes, such as `.primary`
  */
 export const link = (text, href, kind = "") =>
@@ -129,9 +120,7 @@ export const link = (text, href, kind = "") =>
 
 /**
  * Runs `work` unless it is running already, so a double click does nothing twice.
- * @param {HTMLElement} element
- * @param {() => unknown} work
- * @param {(error: unknown) => void} fail
+ * @param {HTMLElement} element @param {() => unknown} work @param {(error: unknown) => void} fail
  */
 async function runOnce(element, work, fail) {
   if (element.ariaBusy) return;
@@ -146,8 +135,7 @@ async function runOnce(element, work, fail) {
 }
 
 /**
- * @param {string} text
- * @param {() => unknown} work
+ * @param {string} text @param {() => unknown} work
  * @param {string} [kind] more classes, such as `.primary`
  * @returns {HTMLButtonElement}
  */
@@ -168,9 +156,7 @@ export function button(text, work, kind = "") {
 
 /**
  * A form that shows why its work failed, and leads to the field that is wrong.
- * @param {unknown[]} inside
- * @param {Action} action
- * @returns {HTMLFormElement}
+ * @param {unknown[]} inside @param {Action} action @returns {HTMLFormElement}
  */
 export function form(inside, { label, work, kind = "", beside = [] }) {
   const submit = make(`button.act.primary${kind}`, { type: "submit" }, label);
@@ -200,9 +186,7 @@ export function form(inside, { label, work, kind = "", beside = [] }) {
 
 /**
  * A form in a dialog, which closes when the work is done.
- * @param {string} title
- * @param {unknown[]} inside
- * @param {Action} action
+ * @param {string} title @param {unknown[]} inside @param {Action} action
  */
 export function question(title, inside, action) {
   const close = () => dialog.close();
@@ -221,18 +205,14 @@ export function question(title, inside, action) {
 
 /**
  * A view's heading, which also names the tab, with its buttons.
- * @param {string} text
- * @param {unknown[]} actions
+ * @param {string} text @param {unknown[]} actions
  */
 export function title(text, ...actions) {
   document.title = `${text} · Holdfast`;
   return make("div.title", {}, make("h1", {}, text), make("div.actions", {}, actions));
 }
 
-/**
- * @param {string} heading
- * @param {unknown[]} inside
- */
+/** @param {string} heading @param {unknown[]} inside */
 export const card = (heading, ...inside) =>
   make("section.card", {}, make("h2", {}, heading), ...inside);
 

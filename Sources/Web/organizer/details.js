@@ -18,8 +18,7 @@ import { zoneHint } from "./zones.js";
  */
 
 /**
- * @param {Fields} fields
- * @param {Hall} hall
+ * @param {Fields} fields @param {Hall} hall
  * @param {{place?: HTMLElement, currency: HTMLElement, listing?: HTMLElement}} own the entries
  *   that differ between a new show and an existing one
  */
@@ -49,8 +48,7 @@ function cards(fields, hall, { place, currency, listing }) {
 /** @param {Fields} fields */
 function currencyEntry(fields) {
   const names = new Intl.DisplayNames("en", { type: "currency" });
-  const codes = new Set([.../** @type {any} */ (Intl).supportedValuesOf("currency"),
-    fields.currency]);
+  const codes = new Set([...Intl.supportedValuesOf("currency"), fields.currency]);
   const currency = select([...codes].map((code) => [code, `${code}: ${names.of(code)}`]),
     fields.currency);
   currency.oninput = () => { fields.currency = currency.value; };
@@ -116,7 +114,7 @@ export function showDetails(panel, { show, tag, hall }) {
     make("div.actions", {}, copy));
   }
   const place = `details/${show.event_id}`;
-  /** @type {{fields: Fields, before: Fields, known: {show: any, tag: string}}} */
+  /** @type {{fields: Fields, before: Fields, known: Parameters<typeof changeShow>[0]}} */
   const draft = kept(place)
     ?? { fields: fieldsOf(show, hall), before: fieldsOf(show, hall), known: { show, tag } };
   const forget = () => {
@@ -124,7 +122,9 @@ export function showDetails(panel, { show, tag, hall }) {
     refresh();
   };
   async function save() {
-    const body = bodyOf(draft.fields, hall), before = bodyOf(draft.before, hall);
+    const body = bodyOf(draft.fields, hall);
+    /** @type {Record<string, unknown>} */
+    const before = bodyOf(draft.before, hall);
     checkBody(body, hall);
     const changes = Object.entries(body).filter(([name, value]) => !isSame(value, before[name]));
     if (changes.length > 0) await changeShow(draft.known, Object.fromEntries(changes));

@@ -24,10 +24,7 @@ export const priceable = (hall) => hall.sections.flatMap(({ id, name, rows = [] 
   return [{ key: id, label: name, section: id, rows: ofRows.map((row) => row.key) }, ...ofRows];
 });
 
-/**
- * @param {Partial<Show> & {currency: string}} show
- * @param {Hall} hall
- */
+/** @param {Partial<Show> & {currency: string}} show @param {Hall} hall */
 export function fieldsOf(show, hall) {
   /** @returns {PriceTexts} */
   const texts = (/** @type {import("./types.js").Prices} */ prices = {}) =>
@@ -58,9 +55,7 @@ export const priceID = (key, type = "") => `price/${type}/${encodeURIComponent(k
 
 /**
  * The fields of the API's event. Throws a `Mistake` if a text can't be read.
- * @param {Fields} fields
- * @param {Hall} hall
- * @returns {Record<string, any>}
+ * @param {Fields} fields @param {Hall} hall
  */
 export function bodyOf(fields, hall) {
   /** @param {PriceTexts} texts @param {string} [type] */
@@ -87,12 +82,11 @@ export function bodyOf(fields, hall) {
 
 /**
  * Throws a `Mistake` if the fields contradict each other, or a seat has no price.
- * @param {Record<string, any>} body
- * @param {Hall} hall
+ * @param {ReturnType<typeof bodyOf>} body @param {Hall} hall
  */
 export function checkBody(body, hall) {
   if (!body.name) throw new Mistake("Give the show a name.", "name");
-  if (body.ends_at && body.ends_at <= body.starts_at) {
+  if (body.starts_at && body.ends_at && body.ends_at <= body.starts_at) {
     throw new Mistake("The show has to end after it starts.", "ends_at");
   }
   if (body.on_sale_at && body.off_sale_at && body.off_sale_at <= body.on_sale_at) {

@@ -25,7 +25,7 @@ export async function showHalls(main, _, signal) {
 function rename(hall) {
   const name = input({ value: hall.name, required: true, maxLength: 256 });
   const current = hall.time_zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const known = new Set([current, .../** @type {any} */ (Intl).supportedValuesOf("timeZone")]);
+  const known = new Set([current, ...Intl.supportedValuesOf("timeZone")]);
   const zone = select([...known].sort().map((id) => [id, id.replaceAll("_", " ")]), current);
   question("Name and time zone", [entry("Name", name), entry("Time zone", zone,
     "If you change the zone, check the times of this hall’s shows afterwards.")], {

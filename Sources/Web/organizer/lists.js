@@ -14,7 +14,8 @@ import { when } from "./zones.js";
 /**
  * @typedef {import("./types.js").Order} Order
  * @typedef {import("./types.js").Show} Show
- * @typedef {{show: Show, venue: any, orders: Order[], signal: AbortSignal}} Sold
+ * @typedef {import("./types.js").Venue} Venue
+ * @typedef {{show: Show, venue: Venue, orders: Order[], signal: AbortSignal}} Sold
  */
 
 const tick = () => make("span.tick-box");
@@ -27,7 +28,7 @@ function byName({ show, venue, orders }) {
     hasName(other) - hasName(one) || compare(buyerOf(one), buyerOf(other)));
   return [table(["Name", "Seats", "Tickets", "In"], sorted.map((order) => [
     [buyerOf(order), order.reference].filter(Boolean).join(" · "), nameSeats(venue, order.seat_ids),
-    Array.from(grouped(order.seats, (seat) => typeName(show, seat)),
+    Array.from(Map.groupBy(order.seats, (seat) => typeName(show, seat)),
       ([name, seats]) => `${seats.length} ${name}`).join(", "), tick(),
   ]), "")];
 }
@@ -54,16 +55,16 @@ async function summary({ show, venue, orders, signal }) {
   /** @param {string} name @param {{amount: number}[]} things */
   const line = (name, things, amount = total(things)) =>
     [name, things.length, money(amount, show.currency)];
-  const ways = grouped(payments, ({ provider, method }) =>
+  const ways = Map.groupBy(payments, ({ provider, method }) =>
     (provider === "external" ? `Taken by you: ${method ?? "other"}` : "Paid online"));
-  const returns = grouped(refunds, ({ status }) =>
+  const returns = Map.groupBy(refunds, ({ status }) =>
     (status === "succeeded" ? "Refunded" : "Still to be refunded"));
   return [
     table(["Section", "Tickets", "Revenue"],
       [...sold.map((some, index) => line(venue.sections[index].name, some)), line("Total", seats)],
       ".numbers.summed"),
     seats.some((seat) => seat.ticket_type) && table(["Ticket type", "Tickets", "Revenue"],
-      Array.from(grouped(seats, (seat) => typeName(show, seat) || "No type"),
+      Array.from(Map.groupBy(seats, (seat) => typeName(show, seat) || "No type"),
         ([name, some]) => line(name, some))),
     table(["Money", "Number", "Amount"], [
       ...Array.from(ways, ([name, some]) => line(name, some)),
@@ -75,14 +76,6 @@ async function summary({ show, venue, orders, signal }) {
   ];
 }
 
-/**
- * @template T
- * @param {T[]} things
- * @param {(thing: T) => string} nameOf
- * @returns {Map<string, T[]>}
- */
-const grouped = (things, nameOf) => /** @type {any} */ (Map).groupBy(things, nameOf);
-
 /** @type {Map<string, [string, (sold: Sold) => unknown]>} */
 const lists = new Map([
   ["names", ["Door list by name", byName]],
@@ -92,8 +85,7 @@ const lists = new Map([
 
 /**
  * A link can't send the key, so the page fetches the table and hands it to the browser.
- * @param {Show} show
- * @param {string} list
+ * @param {Show} show @param {string} list
  */
 async function download(show, list) {
   const { body } = await ask("GET", newest(`/events/${show.event_id}/${list}`),

@@ -15,6 +15,7 @@ import { when } from "./zones.js";
  * @typedef {import("./types.js").Order} Order
  * @typedef {import("./types.js").PricedSeat} PricedSeat
  * @typedef {import("./types.js").Show} Show
+ * @typedef {import("./types.js").Venue} Venue
  * @typedef {Map<string, string> | undefined} Admitted by seat id, when its guest came in. It is
  *   undefined if the show is archived.
  */
@@ -22,9 +23,7 @@ import { when } from "./zones.js";
 /**
  * The order, and the earlier ones that it was exchanged from. Money stays with the order that took
  * it, so their payments are the ones that a refund goes back to.
- * @param {Order} order
- * @param {AbortSignal} signal
- * @returns {Promise<Order[]>}
+ * @param {Order} order @param {AbortSignal} signal @returns {Promise<Order[]>}
  */
 export async function withOrigins(order, signal) {
   const origin = order.exchange && await read(`/orders/${order.exchange.order_id}`, signal)
@@ -32,11 +31,7 @@ export async function withOrigins(order, signal) {
   return [order, ...origin ? await withOrigins(origin, signal) : []];
 }
 
-/**
- * @param {Order} order
- * @param {AbortSignal} signal
- * @returns {Promise<Admitted>}
- */
+/** @param {Order} order @param {AbortSignal} signal @returns {Promise<Admitted>} */
 export async function admissionsOf({ event_id: event, status }, signal) {
   if (status !== "confirmed") return new Map();
   const tickets = await readAll(`/events/${event}/admissions/list`, signal)
@@ -46,9 +41,7 @@ export async function admissionsOf({ event_id: event, status }, signal) {
 
 /**
  * Warns before tickets that were used are taken back. False if none was.
- * @param {any} venue
- * @param {string[]} ids
- * @param {Admitted} admitted
+ * @param {Venue} venue @param {string[]} ids @param {Admitted} admitted
  */
 export function usedWarning(venue, ids, admitted, consequence = "") {
   const used = ids.filter((id) => admitted?.get(id));
@@ -74,17 +67,11 @@ function wayBack(orders) {
     : "The part that was paid online goes back automatically, and you pay out the rest.";
 }
 
-/**
- * @param {Show} show
- * @param {PricedSeat} seat
- */
+/** @param {Show} show @param {PricedSeat} seat */
 export const typeName = (show, { ticket_type: id }) =>
   show.ticket_types.find((type) => type.id === id)?.name ?? id ?? "";
 
-/**
- * @param {Order[]} orders
- * @param {AbortSignal} signal
- */
+/** @param {Order[]} orders @param {AbortSignal} signal */
 async function refundsOf(orders, signal) {
   if (!orders.some((order) => order.refunded || order.exchange || order.moved_to)) return [];
   const lists = await Promise.all([...new Set(orders.map((order) => order.event_id))]
@@ -118,9 +105,7 @@ export async function showOrder(main, [id], signal) {
 
 /**
  * @param {Order[]} orders from `withOrigins`
- * @param {Show} show
- * @param {any} venue
- * @param {Admitted} admitted
+ * @param {Show} show @param {Venue} venue @param {Admitted} admitted
  */
 function seatsCard(orders, show, venue, admitted) {
   const [order] = orders, isValid = order.status === "confirmed";
@@ -148,10 +133,7 @@ function seatsCard(orders, show, venue, admitted) {
       ".danger")));
 }
 
-/**
- * @param {Order} order
- * @param {Show} show
- */
+/** @param {Order} order @param {Show} show */
 function facts(order, show) {
   const { payment, exchange, moved_to: next, confirmed_at: time } = order;
   const another = (/** @type {string} */ id, /** @type {string} */ text) =>
@@ -185,9 +167,7 @@ function rename(order) {
 
 /**
  * @param {Order[]} orders from `withOrigins`
- * @param {PricedSeat[]} seats
- * @param {any} venue
- * @param {Admitted} admitted
+ * @param {PricedSeat[]} seats @param {Venue} venue @param {Admitted} admitted
  */
 function askToRefund(orders, seats, venue, admitted) {
   const ids = seats.map((seat) => seat.seat_id);

@@ -11,6 +11,7 @@ import { when } from "./zones.js";
 /**
  * @typedef {import("./types.js").Order} Order
  * @typedef {import("./types.js").Show} Show
+ * @typedef {import("./types.js").Venue} Venue
  */
 
 const shownMax = 50, readingsMax = 10;
@@ -18,8 +19,7 @@ const shortDay = /** @type {const} */ ({ day: "numeric", month: "short" });
 
 /**
  * The newest of the orders that were paid.
- * @param {Order[]} orders
- * @param {number} count
+ * @param {Order[]} orders @param {number} count
  */
 export const latest = (orders, count) => orders.filter((order) => order.confirmed_at)
   .sort((one, other) => (String(one.confirmed_at) < String(other.confirmed_at) ? 1 : -1))
@@ -35,11 +35,7 @@ export function orderBadge({ status, reason, refunded, disputed }) {
   return make(`span.badge${kind}`, {}, text);
 }
 
-/**
- * @param {Order} order
- * @param {Show} show
- * @param {any} venue
- */
+/** @param {Order} order @param {Show} show @param {Venue} venue */
 export const orderLine = (order, show, venue) => make("li", {},
   make("a", { href: `#order/${order.order_id}`, id: order.order_id },
     make("div.about", {}, make("strong", {}, buyerOf(order)), hint([
@@ -74,20 +70,14 @@ async function search(panel, place, find) {
   await work();
 }
 
-/**
- * @param {Show} show
- * @param {string} q
- * @param {AbortSignal} signal
- * @returns {Promise<Order[]>}
- */
+/** @param {Show} show @param {string} q @param {AbortSignal} signal @returns {Promise<Order[]>} */
 const matching = (show, q, signal) =>
   readAll(`/events/${show.event_id}/orders`, signal, { q, limit: String(shownMax) }, shownMax);
 
 /**
  * Staff type a seat as they say it, such as "Stalls A 12" or "A12", but the API wants its id.
  * Returns the text itself, and the id of each seat that it could mean.
- * @param {any} venue
- * @param {string} text
+ * @param {Venue} venue @param {string} text
  */
 function readings(venue, text) {
   const plain = (/** @type {string} */ words) =>
@@ -105,12 +95,7 @@ function readings(venue, text) {
   return [...found].slice(0, readingsMax);
 }
 
-/**
- * @param {Show} show
- * @param {any} venue
- * @param {string} text
- * @param {AbortSignal} signal
- */
+/** @param {Show} show @param {Venue} venue @param {string} text @param {AbortSignal} signal */
 async function findIn(show, venue, text, signal) {
   const found = await Promise.all(readings(venue, text).map((q) => matching(show, q, signal)));
   return [...new Map(found.flat().map((order) => [order.order_id, order])).values()];

@@ -14,8 +14,7 @@ export const buyerOf = (order) => order?.holder?.name || order?.holder?.email ||
 
 /**
  * A card that lists what is still owed, or false if nothing is.
- * @param {Transfer[]} refunds
- * @param {string} currency
+ * @param {Transfer[]} refunds @param {string} currency
  * @param {Map<string, Order>} orders by id
  */
 export function payouts(refunds, currency, orders) {
@@ -31,10 +30,7 @@ export function payouts(refunds, currency, orders) {
       button("Mark as paid out", () => confirmPayout(refund, currency)))))));
 }
 
-/**
- * @param {Transfer} refund
- * @param {string} currency
- */
+/** @param {Transfer} refund @param {string} currency */
 function confirmPayout(refund, currency) {
   question(`Have you paid out ${money(refund.amount, currency)}?`, [], {
     label: "Yes, it’s paid out",

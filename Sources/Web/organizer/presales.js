@@ -12,6 +12,7 @@ import { fromClock, toClock, when, zoneHint } from "./zones.js";
 
 /**
  * @typedef {import("./show.js").Opened} Opened
+ * @typedef {import("./types.js").Seats} Seats
  * @typedef {object} Presale
  * @property {string} allotment its name
  * @property {string | null} code
@@ -39,7 +40,7 @@ export async function showPresales(panel, opened, signal, part) {
     const own = await ownSeats(seats, presales, edited, signal);
     return chooseSeats(panel, opened, { seats, own, name: edited?.allotment }, signal);
   }
-  const blockedCount = seats.states.filter((/** @type {number} */ one) => one === blocked).length
+  const blockedCount = seats.states.filter((one) => one === blocked).length
     - presales.reduce((sum, one) => sum + one.available, 0);
   return fill(panel,
     card("Presales",
@@ -59,24 +60,19 @@ export async function showPresales(panel, opened, signal, part) {
 
 /**
  * The buyer's page for a presale.
- * @param {import("./types.js").Show} show
- * @param {Presale} presale
+ * @param {import("./types.js").Show} show @param {Presale} presale
  */
 const addressOf = (show, { allotment, code }) => `${location.origin}/#event/${show.event_id}/`
   + ["presale", allotment, code ?? ""].map(encodeURIComponent).join("/");
 
-/**
- * @param {Presale} presale
- * @param {string | null} zone
- */
+/** @param {Presale} presale @param {string | null} zone */
 const describe = ({ code, opens_at: from, closes_at: until, seats, available }, zone) => [
   `${available} of ${counted(seats, "seat")} left`, code ? `code ${code}` : "no code",
   from && `from ${when(from, zone)}`, until && `until ${when(until, zone)}`,
 ].filter(Boolean).join(" · ");
 
 /**
- * @param {Opened} opened
- * @param {Presale[]} presales
+ * @param {Opened} opened @param {Presale[]} presales
  * @param {Presale} [presale] undefined for a new one
  */
 function editPresale({ show }, presales, presale) {
@@ -117,19 +113,16 @@ function editPresale({ show }, presales, presale) {
 /**
  * The free seats of a presale, or else the blocked seats. The public map shows both as blocked,
  * but a presale's own map shows its seats as free.
- * @param {any} seats
- * @param {Presale[]} presales
- * @param {Presale | undefined} edited
- * @param {AbortSignal} signal
- * @returns {Promise<number[]>}
+ * @param {Seats} seats @param {Presale[]} presales @param {Presale | undefined} edited
+ * @param {AbortSignal} signal @returns {Promise<number[]>}
  */
 async function ownSeats(seats, presales, edited, signal) {
   const maps = await Promise.all((edited ? [edited] : presales).map(async ({ allotment, code }) => {
     const { availability } = await read(`/events/${seats.event}/seatmap`, signal,
       { include: "availability", allotment, ...code && { code } });
-    return seats.venue.sections.flatMap((/** @type {any} */ { id, rows }) =>
+    return seats.venue.sections.flatMap(({ id, rows }) =>
       (rows.length ? rows : [{ id: "" }])
-        .map((/** @type {any} */ row) => availability.sections[id][row.id])).join("");
+        .map((row) => availability.sections[id][row.id])).join("");
   }));
   return [...seats.states.keys()].filter((seat) => seats.states[seat] === blocked
     && maps.some((letters) => letters[seat] === "A") === Boolean(edited));
@@ -138,9 +131,8 @@ async function ownSeats(seats, presales, edited, signal) {
 /**
  * A map on which the seats that are held back already appear as chosen. Saving sends only the
  * difference, so it leaves a colleague's changes alone.
- * @param {HTMLElement} panel
- * @param {Opened} opened
- * @param {{seats: any, own: number[], name?: string}} group `name` is the presale's
+ * @param {HTMLElement} panel @param {Opened} opened
+ * @param {{seats: Seats, own: number[], name?: string}} group `name` is the presale's
  * @param {AbortSignal} signal
  */
 function chooseSeats(panel, opened, { seats, own, name }, signal) {
@@ -188,20 +180,17 @@ function chooseSeats(panel, opened, { seats, own, name }, signal) {
 
 /**
  * Selects or deselects a whole section or row, or a number of its seats.
- * @param {any} seats
- * @param {Set<number>} chosen
- * @param {() => void} redraw
+ * @param {Seats} seats @param {Set<number>} chosen @param {() => void} redraw
  */
 function manyAtOnce(seats, chosen, redraw) {
-  /** @type {[string, number[]][]} */
-  const groups = seats.venue.sections.flatMap((/** @type {any} */ section) => [
-    [section.name, seatsIn(section)],
-    ...section.rows.map((/** @type {any} */ row) => [`${section.name}, row ${row.id}`, row.seats]),
+  const groups = seats.venue.sections.flatMap((section) => [
+    { label: section.name, numbers: seatsIn(section) },
+    ...section.rows.map((row) => ({ label: `${section.name}, row ${row.id}`, numbers: row.seats })),
   ]);
-  const group = select(groups.map(([label], index) => [String(index), label]));
+  const group = select(groups.map(({ label }, index) => [String(index), label]));
   const count = input({ type: "number", min: 1, placeholder: "All" });
   const turn = (/** @type {boolean} */ isOn) => {
-    const some = groups[group.selectedIndex][1]
+    const some = groups[group.selectedIndex].numbers
       .filter((seat) => seats.states[seat] === free && chosen.has(seat) !== isOn)
       .slice(0, count.valueAsNumber > 0 ? count.valueAsNumber : undefined);
     for (const seat of some) chosen[isOn ? "add" : "delete"](seat);
@@ -213,8 +202,7 @@ function manyAtOnce(seats, chosen, redraw) {
 }
 
 /**
- * @param {any} seats
- * @param {number[]} numbers
+ * @param {Seats} seats @param {number[]} numbers
  * @param {{blocked: boolean, allotment?: string}} how
  */
 async function block(seats, numbers, how) {

@@ -8,8 +8,7 @@ const typesMax = 20;
 
 /**
  * Edits `fields` in place, and sends an `input` event after each change.
- * @param {import("./fields.js").Fields} fields
- * @param {import("./types.js").Hall} hall
+ * @param {import("./fields.js").Fields} fields @param {import("./types.js").Hall} hall
  * @param {HTMLElement} currency the input for it, or a text
  */
 export function priceCards(fields, hall, currency) {

@@ -19,8 +19,7 @@ const states = [
 
 /**
  * The public status leaves out some settings, but the show's log has every change of them.
- * @param {string} id
- * @param {AbortSignal} signal
+ * @param {string} id @param {AbortSignal} signal
  */
 async function readSettings(id, signal) {
   const usual = { state: "off", rate_per_second: 50, active_max: null, session_seconds: 600 };

@@ -11,18 +11,20 @@ import { numberOf, seatsIn, venueOf } from "./seating.js";
 import { isRefusal, key, read, readAll, watch } from "./session.js";
 import { isDraft } from "./status.js";
 
-/** @typedef {import("./types.js").Order} Order */
+/**
+ * @typedef {import("./types.js").Order} Order
+ * @typedef {import("./types.js").Venue} Venue
+ */
 
 const latestCount = 8;
 const redrawEveryMs = 1_000;
 
 /**
  * The seats of the orders that are valid now, for each section.
- * @param {any} venue
- * @param {Order[]} orders
- * @returns {import("./types.js").PricedSeat[][]}
+ * @param {Venue} venue @param {Order[]} orders
  */
 export function soldBySection(venue, orders) {
+  /** @type {import("./types.js").PricedSeat[][]} */
   const sold = venue.sections.map(() => []);
   for (const order of orders.filter(({ status }) => status === "confirmed")) {
     for (const seat of order.seats) sold[venue.sectionOf[numberOf(venue, seat)]].push(seat);
@@ -86,18 +88,17 @@ class Books {
 }
 
 /**
- * @param {any} venue
- * @param {import("./types.js").PricedSeat[][]} sold
- * @param {any} seats undefined if the show is archived
+ * @param {Venue} venue @param {import("./types.js").PricedSeat[][]} sold
+ * @param {Seats | undefined} seats undefined if the show is archived
  * @param {{currency: string, status: string}} show
  */
 function overview(venue, sold, seats, { currency, status }) {
   const rest = ["ended", "cancelled"].includes(status) ? "Unsold" : "Available";
-  /** @param {any} section @param {number} state */
+  /** @param {import("./types.js").Section} section @param {number} state */
   const count = (section, state) =>
     seatsIn(section).filter((seat) => seats?.states[seat] === state).length;
   /** @type {[HTMLElement, number, number, number, string][]} */
-  const rows = venue.sections.map((/** @type {any} */ section, /** @type {number} */ index) => [
+  const rows = venue.sections.map((section, index) => [
     make("span", {}, section.name, make("progress",
       { max: section.count, value: sold[index].length, ariaHidden: "true" })),
     sold[index].length, count(section, held), count(section, free),
@@ -120,8 +121,9 @@ function overview(venue, sold, seats, { currency, status }) {
 export async function showSales(panel, opened, signal) {
   const { show } = opened;
   const venue = venueOf(opened), books = new Books(show.event_id, signal);
-  /** @type {any} undefined if the show is archived */
+  /** @type {Seats | undefined} undefined if the show is archived */
   let seats = new Seats(show.event_id, venue, key());
+  /** @type {string | undefined} */
   let shownStates = "";
   const [summary, lists] = [make("div.stack"), make("div.stack")];
   /** @type {ReturnType<typeof soldBySection>} */

@@ -8,16 +8,16 @@ import { key, read } from "./session.js";
 /** @typedef {{show: import("./types.js").Show, hall: import("./types.js").Hall}} Staged */
 
 /**
- * The hall's seats by number, with this show's prices.
+ * The hall's seats by number, with this show's prices. tsc can't infer the type of its sections.
  * @param {Staged} staged
- * @returns {any}
  */
-export const venueOf = ({ show, hall }) => new Venue(hall.sections, show);
+export const venueOf = ({ show, hall }) =>
+  /** @type {import("./types.js").Venue} */ (
+    /** @type {unknown} */ (new Venue(hall.sections, show)));
 
 /**
  * Names seats as briefly as a person would: "Stalls, row A: 1, 2; Balcony, row C: 7".
- * @param {any} venue
- * @param {string[]} ids
+ * @param {import("./types.js").Venue} venue @param {string[]} ids
  */
 export function nameSeats(venue, ids) {
   /** @type {Map<string, string[]>} */
@@ -30,11 +30,7 @@ export function nameSeats(venue, ids) {
   return Array.from(rows, ([name, labels]) => `${name}: ${labels.join(", ")}`).join("; ");
 }
 
-/**
- * @param {any} venue
- * @param {{seat_id: string}} seat
- * @returns {number}
- */
+/** @param {import("./types.js").Venue} venue @param {{seat_id: string}} seat @returns {number} */
 export const numberOf = (venue, { seat_id: id }) => venue.numbers([id])[0];
 
 /** @param {Iterable<number>} seats */
@@ -48,20 +44,17 @@ export const seatsIn = ({ first, count }) => Array.from({ length: count }, (_, a
 
 /**
  * The state of each seat now. Throws `event_archived` for a show that is long past.
- * @param {Staged} staged
- * @param {AbortSignal} signal
- * @returns {Promise<any>} the buyer's `Seats`
+ * @param {Staged} staged @param {AbortSignal} signal
  */
 export async function loadSeats(staged, signal) {
   const seats = new Seats(staged.show.event_id, venueOf(staged), key());
   await seats.load(signal, true);
-  return seats;
+  return /** @type {import("./types.js").Seats} */ (seats);
 }
 
 /**
  * A map on which a click chooses a free seat, or gives a chosen one back.
- * @param {Staged} staged
- * @param {any} seats from `loadSeats`
+ * @param {Staged} staged @param {import("./types.js").Seats} seats
  * @param {{chosen: Set<number>, mine?: Set<number>, changed: () => void}} choice
  * @param {AbortSignal} signal
  */
@@ -81,7 +74,8 @@ export function seatPicker(staged, seats, { chosen, mine = new Set(), changed },
     redraw();
   };
   /** A click on a standing area takes one more of its places. */
-  const enter = (/** @type {any} */ section) => choose(seatsIn(section).find(isFree));
+  const enter = (/** @type {import("./types.js").Section} */ section) =>
+    choose(seatsIn(section).find(isFree));
   const view = new Hall(element, scene, { choose, enter }, signal);
   view.redraw(false);
   const follow = () => seats.follow(() => view.update(), signal);

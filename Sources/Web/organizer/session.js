@@ -43,15 +43,10 @@ export const kept = (name) =>
  * @property {AbortSignal} [signal]
  */
 
-/**
- * @param {string} method
- * @param {string} path
- * @param {Options} [options]
- * @returns {Promise<{status: number, body: any, headers: Headers}>}
- */
+/** @param {string} method @param {string} path @param {Options} [options] */
 export async function ask(method, path, options) {
   try {
-    return await call(method, path, /** @type {any} */ ({ ...options, key: key() }));
+    return await call(method, path, { ...options, key: key() });
   } catch (error) {
     if (isRefusal(error, "unauthenticated") && key()) {
       // Unsaved work stays, so it can be finished with a new key.
@@ -63,34 +58,24 @@ export async function ask(method, path, options) {
   }
 }
 
-/**
- * @param {unknown} error
- * @param {string[]} codes
- */
+/** @param {unknown} error @param {string[]} codes */
 export const isRefusal = (error, ...codes) =>
   error instanceof Refusal && codes.includes(error.code);
 
 /**
  * Adds a query to a path. Reads are linearizable, so a view shows what was saved just before it.
- * @param {string} path
- * @param {Record<string, string>} [query]
+ * @param {string} path @param {Record<string, string>} [query]
  */
 export const newest = (path, query) =>
   `${path}?${new URLSearchParams({ ...query, consistency: "linearizable" })}`;
 
-/**
- * @param {string} path
- * @param {AbortSignal} [signal]
- * @param {Record<string, string>} [query]
- */
+/** @param {string} path @param {AbortSignal} [signal] @param {Record<string, string>} [query] */
 export const read = async (path, signal, query) =>
   (await ask("GET", newest(path, query), { signal })).body;
 
 /**
  * Reads a list page by page, until it ends or has at least `countMax` entries.
- * @param {string} path
- * @param {AbortSignal} [signal]
- * @param {Record<string, string>} [query]
+ * @param {string} path @param {AbortSignal} [signal] @param {Record<string, string>} [query]
  * @returns {Promise<any[]>}
  */
 export async function readAll(path, signal, query, countMax = Infinity) {
@@ -106,9 +91,7 @@ export async function readAll(path, signal, query, countMax = Infinity) {
 /**
  * Updates an element now, and then regularly while the tab is visible. The element is marked as
  * stale while updates fail or hang.
- * @param {HTMLElement} element
- * @param {number} everyMs
- * @param {AbortSignal} signal
+ * @param {HTMLElement} element @param {number} everyMs @param {AbortSignal} signal
  * @param {() => Promise<void>} update
  */
 export async function watch(element, everyMs, signal, update) {

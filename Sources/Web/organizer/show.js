@@ -37,8 +37,7 @@ const tabsWhenArchived = ["sales", "orders", "lists"];
 
 /**
  * An event doesn't say that it is archived, but calls for its seats and its door do.
- * @param {import("./types.js").Show} show
- * @param {AbortSignal} signal
+ * @param {import("./types.js").Show} show @param {AbortSignal} signal
  */
 async function checkArchived(show, signal) {
   if (isAhead(show.ends_at ?? show.starts_at)) return false;

@@ -12,8 +12,7 @@ const yesterday = () => new Date(Date.now() - dayMs).toISOString();
 
 /**
  * Drafts are included.
- * @param {AbortSignal} signal
- * @returns {Promise<Show[]>}
+ * @param {AbortSignal} signal @returns {Promise<Show[]>}
  */
 export const currentShows = (signal) =>
   readAll("/events", signal, { listed: "any", limit: "200", from: yesterday() });

@@ -17,7 +17,7 @@ export function showSignIn(main) {
     if (!/^[ -~]+$/.test(text)) throw new Mistake(unknown, key);
     try {
       // Only organizers and admins may list venues.
-      await call("GET", "/venues?limit=1", /** @type {any} */ ({ key: text }));
+      await call("GET", "/venues?limit=1", { key: text });
     } catch (error) {
       if (isRefusal(error, "unauthenticated")) throw new Mistake(unknown, key);
       throw isRefusal(error, "forbidden") ? new Mistake(tooWeak, key) : error;

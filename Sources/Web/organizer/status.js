@@ -54,11 +54,7 @@ export function statusButtons(opened) {
   ];
 }
 
-/**
- * @param {Opened} opened
- * @param {Record<string, unknown>} changes
- * @param {string} news
- */
+/** @param {Opened} opened @param {Record<string, unknown>} changes @param {string} news */
 async function set(opened, changes, news) {
   await changeShow(opened, changes);
   toast(news);

@@ -19,6 +19,7 @@ import { when } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Show} Show
+ * @typedef {import("./types.js").Venue} Venue
  * @typedef {import("./seating.js").Staged} Staged
  * @typedef {object} Return the seats that an exchange gives back
  * @property {import("./types.js").Order[]} orders from `withOrigins`
@@ -36,11 +37,7 @@ function whyNotSelling({ status, on_sale_at: from, time_zone: zone }) {
 
 /** The chosen seats with their ticket types, and what they come to. It survives a reload. */
 class Basket {
-  /**
-   * @param {Show} show
-   * @param {any} venue
-   * @param {Return} [returned]
-   */
+  /** @param {Show} show @param {Venue} venue @param {Return} [returned] */
   constructor(show, venue, returned) {
     this.show = show;
     this.venue = venue;
@@ -113,10 +110,7 @@ class Basket {
   }
 }
 
-/**
- * @param {Basket} basket
- * @param {() => void} redraw
- */
+/** @param {Basket} basket @param {() => void} redraw */
 function basketLines(basket, redraw) {
   const { show, venue, fields, chosen } = basket;
   return basket.lines().map(({ seat, type, amount }) => {
@@ -137,10 +131,7 @@ function basketLines(basket, redraw) {
   });
 }
 
-/**
- * @param {string} place
- * @param {import("./booking.js").Booking} booking
- */
+/** @param {string} place @param {import("./booking.js").Booking} booking */
 async function finish(place, booking) {
   const id = await book(place, booking);
   keep(`basket/${place}`, undefined);
@@ -151,9 +142,7 @@ async function finish(place, booking) {
 /**
  * Takes the place of the map while nobody knows whether a booking was made, because "Try again"
  * books its seats at its price, whatever is chosen by then.
- * @param {HTMLElement} panel
- * @param {Basket} basket
- * @param {import("./booking.js").Booking} booking
+ * @param {HTMLElement} panel @param {Basket} basket @param {import("./booking.js").Booking} booking
  */
 function showUnfinished(panel, { place, venue, show }, booking) {
   const { amount, hold } = booking, kind = hold.exchange ? "exchange" : "sale";
@@ -180,9 +169,7 @@ function showUnfinished(panel, { place, venue, show }, booking) {
 }
 
 /**
- * @param {HTMLElement} panel
- * @param {Staged} staged
- * @param {AbortSignal} signal
+ * @param {HTMLElement} panel @param {Staged} staged @param {AbortSignal} signal
  * @param {Return} [returned]
  */
 async function showTill(panel, staged, signal, returned) {

@@ -1,4 +1,4 @@
-// What the API answers, as far as this page reads it. Sources/Core/API/README.md explains it.
+// The API's responses, as far as this page reads them. Sources/Core/API/README.md explains it.
 
 /**
  * @typedef {Record<string, number>} Prices by section or row, in the currency's minor unit
@@ -29,6 +29,21 @@
  * @property {string | null} time_zone
  * @property {number} seat_count only in lists
  * @property {{id: string, name: string, rows?: {id: string}[]}[]} sections not in lists
+ *
+ * @typedef {import("../buyer/plan.js").Section} Section
+ * @typedef {object} Venue a hall's seats by number, from buyer/venue.js
+ * @property {Section[]} sections
+ * @property {number} count
+ * @property {string[]} labels
+ * @property {Uint16Array} sectionOf
+ * @property {(seat: number) => {section: Section, row?: Section["rows"][0]}} find
+ * @property {(seat: number) => string} id
+ * @property {(seat: number) => string} name
+ * @property {(ids: string[]) => number[]} numbers
+ * @property {(seat: number, type?: TicketType) => number} priceAs
+ *
+ * @typedef {Omit<import("../buyer/seats.js").Seats, "venue">
+ *   & {venue: Venue, free: number[]}} Seats their states, once they are loaded
  *
  * @typedef {{seat_id: string, amount: number, ticket_type: string | null}} PricedSeat
  *

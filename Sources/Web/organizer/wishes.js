@@ -19,9 +19,9 @@ const states = [
 const units = [["60", "minutes"], ["3600", "hours"], ["86400", "days"]];
 
 /**
- * @param {any} list
- * @param {import("./types.js").Show} show
- * @returns {Record<string, string>}
+ * @param {{draw?: {entries?: number, closed_at?: string},
+ *   ballot?: {decided: number, ended_at: string | null}}} list
+ * @param {import("./types.js").Show} show @returns {Record<string, string>}
  */
 function ballotFigures({ draw, ballot }, show) {
   if (!draw) return {};

@@ -9,8 +9,7 @@ export const dayMs = 86_400_000;
 
 /**
  * Writes a time for people. The zone is named unless it is the browser's.
- * @param {string} from
- * @param {Zone} zone
+ * @param {string} from @param {Zone} zone
  * @param {Intl.DateTimeFormatOptions} [day] which parts of the date to write
  */
 export const when = (from, zone,
@@ -20,8 +19,7 @@ export const when = (from, zone,
 
 /**
  * The value of a `datetime-local` input for a time of the API.
- * @param {string | number | null} time
- * @param {Zone} zone
+ * @param {string | number | null} time @param {Zone} zone
  */
 export function toClock(time, zone) {
   if (time === null) return "";
@@ -37,8 +35,7 @@ export function toClock(time, zone) {
 /**
  * The API's time for the value of a `datetime-local` input, or null if that is empty. When clocks
  * go back, an hour happens twice, and the first one counts.
- * @param {string} clock
- * @param {Zone} zone
+ * @param {string} clock @param {Zone} zone
  * @param {string} [id] of the input
  */
 export function fromClock(clock, zone, id) {

@@ -1,5 +1,5 @@
-// The form in which buyers pay. `GET /payment-form` says whose it is, and each provider has a
-// module beside this one.
+// The form in which buyers pay. `GET /payment-form` names the provider, and each provider has a
+// module in this folder.
 import { fill, make } from "../common/dom.js";
 import { button, Explained } from "../buyer/trouble.js";
 import { words } from "../buyer/words.js";
@@ -10,7 +10,7 @@ import { simulated } from "./simulated.js";
 import { stripe } from "./stripe.js";
 
 /**
- * What `GET /payment-form` answers.
+ * The response to `GET /payment-form`.
  * @typedef {object} Settings
  * @property {string} provider
  * @property {string} [script]
@@ -20,16 +20,17 @@ import { stripe } from "./stripe.js";
  * In the currency's smallest unit, as everywhere in the API.
  * @typedef {{amount: number, currency: string}} Price
  *
- * What the buyer has to do before his payment goes on, as a commit answers it.
- * @typedef {{[name: string]: any, expires_at?: string}} Action
+ * The action that a commit asks of the buyer before the payment continues.
+ * @typedef {{url?: string, expires_at?: string, key_id?: string, provider_order_id?: string}
+ *   & Partial<Price>} Action
  *
- * What the next commit has to carry once he has done it.
+ * The proof of that action, which the next commit sends.
  * @typedef {{token: string, signature: string}} Proof
  *
- * A form that is shown. `token` checks what was entered, and gives what a commit takes.
+ * A mounted form. `token` validates the input, and returns the token for a commit.
  * @typedef {{update: (price: Price) => unknown, token: () => Promise<string>}} Form
  *
- * An action on the page. `begin` does it for the buyer, `end` takes back what is still open.
+ * An action on the page. `begin` starts it for the buyer, and `end` closes what is still open.
  * `otherWay` says how to keep the seats and pay differently, if the provider allows that.
  * @typedef {object} Step
  * @property {string} title
@@ -47,28 +48,27 @@ import { stripe } from "./stripe.js";
 /** @type {Record<string, Provider>} */
 const providers = { razorpay, simulated, stripe };
 
-/** A form that has not appeared by then never will. */
+/** A form that takes longer than this to appear counts as failed. */
 const patienceMs = 20_000;
 
 /** @type {Promise<Settings> | undefined} */
 let asked;
 
-/** The shop's provider and its settings, which are asked for once. */
-async function ask() {
+/** The shop's provider and its settings. They are fetched once, or again after a failure. */
+function ask() {
   asked ??= call("GET", "/payment-form").then(({ body }) => body);
-  try {
-    const settings = await asked;
+  return asked.then((settings) => {
     const provider = providers[settings.provider];
     if (!provider) throw new Error(`this page has no form for ${settings.provider}`);
     return { provider, settings };
-  } catch (error) {
+  }).catch((error) => {
     asked = undefined;
     throw error;
-  }
+  });
 }
 
 export class PaymentForm {
-  /** Must stay where it is: a provider's frame that is moved in the document loads again, empty. */
+  /** Don't move this element, because a provider's frame would reload and lose its input. */
   element = make("div.form", { hidden: true });
   /** @type {Price} */
   #price = { amount: 0, currency: "" };
@@ -78,7 +78,7 @@ export class PaymentForm {
   #step;
 
   /**
-   * Shows the form, or another price in the form that is there.
+   * Shows the form, or updates its price if it is already shown.
    * @param {Price} price
    */
   show({ amount, currency }) {
@@ -94,7 +94,7 @@ export class PaymentForm {
     this.element.hidden = true;
   }
 
-  /** What a commit takes: a new token for every payment. Nothing where there is nothing to pay. */
+  /** A new payment token for a commit. It is empty if there is nothing to pay. */
   async token() {
     if (this.#price.amount === 0) return "";
     if (!this.#form) throw new Explained(words.formFailed);
@@ -105,9 +105,8 @@ export class PaymentForm {
   }
 
   /**
-   * What the buyer has to do now. `prove` is called with what the provider's window has given.
-   * @param {Action} action
-   * @param {(proof: Proof) => void} prove
+   * Returns the buyer's next step. `prove` receives the result from the provider's window.
+   * @param {Action} action @param {(proof: Proof) => void} prove
    */
   async follow(action, prove) {
     const { provider, settings } = await ask();
@@ -158,11 +157,11 @@ export class PaymentForm {
     form.catch((error) => {
       if (this.#form !== form) return;
       this.#form = undefined;
-      // For the shop: a wrong key, for example.
+      // Tells the shop about the cause, such as a wrong key.
       console.warn(`The payment form failed: ${error.message}`);
       fill(this.element, make("p.alert", { role: "alert" }, words.formFailed),
         button(words.again, async () => {
-          // The policy came with the page, and may be another one by now.
+          // The security policy came with the page, and may have changed since.
           if (isForbidden()) location.reload();
           else this.#load();
         }, () => {}, { id: "load-form" }));

@@ -1,5 +1,5 @@
 // Razorpay's window over the page (razorpay.com/docs/payments/payment-gateway/web-integration). The
-// buyer pays there first, and the next commit carries what the window has given.
+// buyer pays there first, and the next commit sends the window's result.
 import { secondsUntil } from "../buyer/clock.js";
 import { fill, make } from "../common/dom.js";
 import { alertBox, button } from "../buyer/trouble.js";
@@ -7,7 +7,7 @@ import { words } from "../buyer/words.js";
 import { loadScript } from "./script.js";
 
 /**
- * What is used of Razorpay's script.
+ * The parts of Razorpay's script that this module uses.
  * @typedef {{open: () => void, close: () => void}} Checkout
  * @typedef {{razorpay_payment_id: string, razorpay_signature: string}} Payment
  */
@@ -15,7 +15,7 @@ import { loadScript } from "./script.js";
 /** @type {import("./form.js").Provider} */
 export const razorpay = {
   async mount(place, { script }) {
-    // So that the window opens at once.
+    // Loaded now, so that the window opens without delay.
     await loadScript(script);
     fill(place, make("p.hint", {}, words.payInWindow));
     return { update() {}, token: async () => "" };
@@ -29,10 +29,10 @@ export const razorpay = {
     const open = button(words.openWindow, async () => {
       await loadScript(script);
       if (checkout) return;
-      checkout = /** @type {Checkout} */ (new /** @type {any} */ (window).Razorpay({
+      checkout = new window.Razorpay({
         key: action.key_id, order_id: action.provider_order_id, amount: action.amount,
         currency: action.currency, name: document.title,
-        // After that the seats are gone, and the money would only go back.
+        // A later payment would only be refunded, because the seats are gone by then.
         timeout: secondsUntil(end),
         /** @param {Payment} payment */
         handler: ({ razorpay_payment_id: token, razorpay_signature: signature }) => {
@@ -40,7 +40,7 @@ export const razorpay = {
           prove({ token, signature });
         },
         modal: { ondismiss: () => { checkout = undefined; } },
-      }));
+      });
       checkout.open();
     }, tell, { kind: "main", id: "open-window" });
     return {

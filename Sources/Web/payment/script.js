@@ -1,5 +1,5 @@
-// Scripts of payment providers. They have to come from the provider itself, and are loaded when
-// somebody is about to pay.
+// Scripts of payment providers. They must come from the provider itself, and are loaded when a
+// buyer is about to pay.
 import { make } from "../common/dom.js";
 
 /** @type {Map<string, Promise<void>>} */
@@ -10,13 +10,12 @@ document.addEventListener("securitypolicyviolation", () => {
   isRefused = true;
 });
 
-/** Whether the policy that came with the page has kept something out. A reload may help. */
+/** Whether the page's security policy has blocked something. A reload may help. */
 export const isForbidden = () => isRefused;
 
 /**
  * Loads a script once. If that fails, the next call tries again.
- * @param {string | undefined} address
- * @returns {Promise<void>}
+ * @param {string | undefined} address @returns {Promise<void>}
  */
 export function loadScript(address) {
   if (!address) return Promise.reject(new Error("the payments program names no script for it"));

@@ -6,7 +6,7 @@ import { language, words } from "../buyer/words.js";
 import { loadScript } from "./script.js";
 
 /**
- * What is used of Stripe.js, as github.com/stripe/stripe-js describes it.
+ * The parts of Stripe.js that this module uses (github.com/stripe/stripe-js).
  * @typedef {{type: string, message?: string}} StripeError
  * @typedef {object} PaymentElement
  * @property {(event: string, listener: (event: {error?: StripeError}) => void) => void} on
@@ -21,8 +21,10 @@ import { loadScript } from "./script.js";
  * @property {(options: {elements: Elements}) => Promise<TokenResult>} createConfirmationToken
  */
 
-/** Stripe's amount for 1 of ours, where they differ: MinorUnits.swift says why. */
-/** @type {Record<string, number>} */
+/**
+ * Converts our minor units to Stripe's where they differ. MinorUnits.swift explains why.
+ * @type {Record<string, number>}
+ */
 const factors = { ISK: 100, MGA: 1 / 100, UGX: 100 };
 
 /** @param {import("./form.js").Price} price */
@@ -34,8 +36,7 @@ const asStripe = ({ amount, currency }) => ({
 export const stripe = {
   async mount(place, { script, publishable_key: key, methods }, price) {
     await loadScript(script);
-    /** @type {Stripe} */
-    const provider = /** @type {any} */ (window).Stripe(key, { locale: language });
+    const provider = window.Stripe(key, { locale: language });
     const elements = provider.elements({
       mode: "payment", ...asStripe(price), appearance: appearance(),
       // The PaymentIntent has to say the same, or Stripe rejects the payment.
@@ -60,7 +61,7 @@ export const stripe = {
   },
 
   /** Banks, iDEAL or PayPal have pages of their own, and send the buyer back to this one. */
-  follow: ({ url }) => ({
+  follow: ({ url = "" }) => ({
     title: words.bankAsks, hint: words.bankHint, otherWay: words.cancelAtBank,
     element: make("a.main", { href: url }, words.toBank),
     begin: () => location.assign(url),
@@ -68,7 +69,7 @@ export const stripe = {
 };
 
 /**
- * Stripe writes for the buyer, in his language, what is wrong with a card or missing in the form.
+ * Stripe's messages about a card or a missing field are meant for buyers, and in their language.
  * @param {StripeError | undefined} error
  */
 function explained(error) {
@@ -76,7 +77,7 @@ function explained(error) {
     return new Explained(error.message);
   }
   if (error?.type === "api_connection_error") return new Explained(words.notSent);
-  // For the shop: the buyer can't help it.
+  // Only the shop can fix other errors.
   console.warn(`Stripe: ${error?.message}`);
   return new Explained(words.formFailed);
 }

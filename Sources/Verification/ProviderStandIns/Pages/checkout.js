@@ -1,10 +1,15 @@
-// Takes the place of Razorpay's checkout.js in tests and demos: a window over the page, in which
-// buyers pay an order or don't.
+// Replaces Razorpay's checkout.js in tests and demos. It opens a window over the page, in which
+// buyers pay for an order or cancel.
 (() => {
   "use strict";
 
   /** The stand-in's own address. */
   const origin = new URL(/** @type {HTMLScriptElement} */ (document.currentScript).src).origin;
+
+  /**
+   * @typedef {{key: string, order_id: string, handler?: (response: object) => void,
+   *   modal?: {ondismiss?: () => void}}} Options
+   */
 
   class Razorpay {
     #options;
@@ -13,7 +18,7 @@
     /** @type {Record<string, ((response: object) => void)[]>} */
     #listeners = {};
 
-    /** @param {Record<string, any>} options */
+    /** @param {Options} options */
     constructor(options) {
       if (!options?.key) throw new Error("No key passed");
       this.#options = options;

@@ -63,7 +63,7 @@
       return this;
     }
 
-    /** A frame that is moved in the document loads again, and Stripe.js then finds it no more. */
+    /** A frame reloads when it is moved in the document, and Stripe.js then loses track of it. */
     get isUsable() { return this.#loads === 1 && this.#frame?.isConnected === true; }
 
     /** @param {MessageEvent} message */
@@ -77,14 +77,21 @@
     }
   }
 
-  /** What the page has to pay, and the form for it. */
+  /**
+   * @typedef {{mode: string, amount: number, currency: string, paymentMethodTypes?: string[]}}
+   *   Options
+   * @typedef {{return_url?: string, payment_method_data?: {billing_details?: {email?: string}}}}
+   *   TokenParameters
+   */
+
+  /** The amount to pay, and the form for it. */
   class Elements {
     #options;
     /** @type {PaymentElement | undefined} */
     #element;
     #isSubmitted = false;
 
-    /** @param {Record<string, any>} options */
+    /** @param {Options} options */
     constructor(options) {
       this.#options = { ...options };
       const { mode, amount, currency } = this.#options;
@@ -109,7 +116,7 @@
     /** @param {string} type */
     getElement(type) { return type === "payment" ? this.#element ?? null : null; }
 
-    /** @param {Record<string, any>} options */
+    /** @param {Partial<Options>} options */
     update(options) { Object.assign(this.#options, options); }
 
     /** Checks the form. It has to be called before each confirmation token. */
@@ -133,7 +140,8 @@
       }
       this.#isSubmitted = false;
       const { mode, amount, currency, paymentMethodTypes = [] } = this.#options;
-      const parameters = new URLSearchParams({ mode, amount, currency, type: choice.type });
+      const parameters =
+        new URLSearchParams({ mode, amount: String(amount), currency, type: choice.type });
       for (const type of paymentMethodTypes) parameters.append("payment_method_types[]", type);
       if (choice.number) parameters.set("card[number]", choice.number);
       if (choice.email) parameters.set("billing_details[email]", choice.email);
@@ -154,10 +162,10 @@
       throw new IntegrationError("Stripe() wants a publishable key.");
     }
     return {
-      /** @param {Record<string, any>} options */
+      /** @param {Options} options */
       elements: (options) => new Elements(options),
 
-      /** @param {{elements: Elements, params?: Record<string, any>}} request */
+      /** @param {{elements: Elements, params?: TokenParameters}} request */
       createConfirmationToken: async ({ elements, params = {} }) => {
         const body = elements.takeParameters();
         body.set("key", key);
