@@ -1,5 +1,6 @@
 import HTTPProtocol
 import API
+import SeatingPlans
 
 /// The body of `POST /venues` that a file becomes, for a hall called H.
 func body(_ text: String) throws -> String { try body(Array(text.utf8)) }
@@ -14,7 +15,7 @@ func sections(_ text: String) throws -> String {
     return String(whole.dropFirst(#"{"name":"H","sections":"#.count).dropLast())
 }
 
-/// What a file is refused for; empty when it is read.
+/// The file's faults, or none if it is accepted.
 func faults(_ text: String) -> [String] { faults(Array(text.utf8)) }
 
 func faults(_ bytes: [UInt8]) -> [String] {

@@ -10,8 +10,6 @@ WORKDIR /holdfast
 COPY Package.swift ./
 COPY Sources Sources
 COPY Tests Tests
-# The pages show it.
-COPY cluster-configs/RUNBOOK.md cluster-configs/
 COPY scripts/parts/package/programs scripts/parts/package/
 ARG COMMIT=unknown
 RUN HOLDFAST_COMMIT=$COMMIT scripts/parts/package/programs /programs holdfast holdfast-payments

@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPProtocol
 import SystemIO
 
@@ -25,8 +26,8 @@ enum ClusterCommand {
 
         """
 
-    static var command: Command {
-        Command(
+    static var command: Subcommand {
+        Subcommand(
             "cluster", "list, add, remove and replace members, and transfer leadership", help: help,
             verbs: [
                 .init(
@@ -74,12 +75,12 @@ extension ClusterCommand {
         guard !empty.isEmpty else { return "" }
         return "without data: node \(empty.joined(separator: ", node ")). They wait for a leader, "
             + "which the others must elect. If they don't form a majority, change nothing and "
-            + "see \"No leader\" in cluster-configs/RUNBOOK.md\n"
+            + "see \"No leader\" in Sources/Documentation/Operations/Runbook/Cluster.md\n"
     }
 }
 
 extension [(node: String, status: ClusterStatus)] {
-    /// Each thing that nodes report, once, with all who do: `node 1, node 3`.
+    /// Each distinct report, with the nodes that made it: `node 1, node 3`.
     fileprivate func groups<Thing: Equatable>(
         by things: (ClusterStatus) -> [Thing]
     ) -> [(thing: Thing, nodes: String)] {

@@ -1,11 +1,15 @@
+import CommandSupport
+import Followers
+import Inspection
 import NodeDirectory
+import Organizer
 import PaymentPrograms
 import SystemIO
 import Telemetry
 
 /// `holdfast COMMAND …`.
 enum CommandLineProgram {
-    static var commands: [Command] {
+    static var commands: [Subcommand] {
         [
             NewClusterCommand.command, InitCommand.command, CheckCommand.command,
             ServeCommand.command, BackupCommand.command, RestoreCommand.command,
@@ -20,8 +24,8 @@ enum CommandLineProgram {
         ]
     }
 
-    private static var provider: Command {
-        Command(
+    private static var provider: Subcommand {
+        Subcommand(
             "provider", "run the simulated payment provider", help: ProviderCommand.help,
             ProviderCommand.syntax
         ) { ProviderCommand.serve(try ProviderArguments($0), logger: .ofProcess) }
@@ -49,7 +53,7 @@ enum CommandLineProgram {
               130  stopped immediately by a second SIGINT
               132  (133 on ARM) broken invariant: the program stopped because it reached an
                    impossible state. Standard error has "Fatal error: " with the invariant's number,
-                   which Sources/INVARIANTS.md explains, and a backtrace. To omit the backtrace, set
+                   which the manual explains, and a backtrace. To omit the backtrace, set
                    SWIFT_BACKTRACE=enable=no
 
             """
@@ -59,8 +63,8 @@ enum CommandLineProgram {
         StopSignal.endProcess()
         FileSystem.restrictNewFiles()
         let rest = Array(arguments.dropFirst())
-        // Checked first: with an old library these commands would fail later, and call files
-        // damaged.
+        // Checked first, because with an old library these commands would later report damaged
+        // files.
         if ["init", "check", "serve", "restore", "verify", "history", "state"].contains(
             arguments.first),
             let fault = FormatVersions.libraryFault

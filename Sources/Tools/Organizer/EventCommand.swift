@@ -1,8 +1,9 @@
+package import CommandSupport
 import HTTPProtocol
 import SystemIO
 
-/// `holdfast event …`: shows, their prices and seats.
-enum EventCommand {
+/// `holdfast event …`: manages events, their prices and their seats.
+package enum EventCommand {
     private static let help = """
         USAGE: holdfast event COMMAND [OPTIONS]
 
@@ -42,14 +43,14 @@ enum EventCommand {
 
         OPTIONS
 
-        """ + Command.clientOptions
+        """ + Subcommand.clientOptions
 
     private static let shared: Set = [
         "--name", "--starts", "--ends", "--on-sale", "--off-sale", "--max-seats", "--hold-seconds",
     ]
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "event", "add, change, end and cancel shows; take seats off sale", help: help,
             verbs: [
                 .init("list", options: ["--from", "--to", "--search"], list),
@@ -95,7 +96,7 @@ enum EventCommand {
         let answer = try client.read(path("/events", arguments.words[0]))
         // A cached map may not show what the organizer has just done.
         let seats = "/seatmap?include=availability&consistency=linearizable"
-        // Of an event that is long past there is no map any more.
+        // An event that is long past no longer has a map.
         let map =
             arguments.form == .json
             ? nil
@@ -120,7 +121,7 @@ enum EventCommand {
         printEvent(answer, arguments)
     }
 
-    /// For good, and so after a question that names the event.
+    /// This can't be undone, so it first asks a question that names the event.
     private static func end(
         _ status: String, _ arguments: CommandWords, _ question: (String) -> String
     ) throws {

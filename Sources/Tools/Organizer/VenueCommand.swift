@@ -1,9 +1,10 @@
+package import CommandSupport
 import HTTPProtocol
 import API
 import SystemIO
 
-/// `holdfast venue …`: halls and their seats.
-enum VenueCommand {
+/// `holdfast venue …`: manages halls and their seats.
+package enum VenueCommand {
     private static let help = """
         USAGE: holdfast venue COMMAND [OPTIONS]
 
@@ -17,7 +18,7 @@ enum VenueCommand {
           list               list all venues, each with the number of its listed events
 
         FILE is a table of seats (CSV), a pretix seating plan (JSON), or the body of POST /venues;
-        `-` reads standard input. Sources/Core/API/SeatingPlans/README.md describes these formats.
+        `-` reads standard input. For the formats, see SeatingPlans.md in the manual.
 
         OPTIONS
           --name NAME        the venue's name; by default the plan's, or the file's
@@ -25,10 +26,10 @@ enum VenueCommand {
                              this zone. With `edit`, `none` removes it
           --key WORD         `add`: create another venue from the same file
 
-        """ + Command.clientOptions
+        """ + Subcommand.clientOptions
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "venue", "check and add venues from a table of seats or a pretix plan",
             help: help,
             verbs: [

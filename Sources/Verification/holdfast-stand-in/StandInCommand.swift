@@ -4,7 +4,7 @@ import PaymentPrograms
 import SystemIO
 import Telemetry
 
-/// `holdfast-stand-in`: a stand-in for a payment provider as a process of its own.
+/// `holdfast-stand-in`: runs a stand-in for a payment provider as a separate process.
 enum StandInCommand {
     private static let help = """
         holdfast-stand-in: imitates payment providers; no money moves
@@ -64,7 +64,7 @@ enum StandInCommand {
                     key: key, webhookSecrets: try read.webhookSecrets())
                 return try serve(provider, read)
             case "sign": return try sign(rest)
-            case _: throw UsageError("missing or unknown command; use stripe, razorpay or sign")
+            default: throw UsageError("missing or unknown command; use stripe, razorpay or sign")
             }
         } catch {
             let text = "holdfast-stand-in: \(error); see `holdfast-stand-in --help`\n"
@@ -82,8 +82,8 @@ enum StandInCommand {
         let seed: UInt64? = try arguments.integer("--misbehave")
         let logger = Logger(
             level: .info, node: nil, now: SystemClock.wallNow, sink: LogOutput().writeLine)
-        // Blocking them also makes a broken connection an error of the call. No signal has to be
-        // waited for: what was told is on disk.
+        // Blocking the signals also turns a broken connection into a call's error. There is no need
+        // to wait for a signal, because everything that was answered is on disk.
         StopSignal.block()
         StopSignal.unblock()
         do {
@@ -125,7 +125,7 @@ enum StandInCommand {
             signature = StripeSignature.header(
                 body, secrets: secrets, at: time ?? SystemClock.wallNow())
         case "razorpay": signature = RazorpaySignature.header(body, secret: secrets.current)
-        case _: throw UsageError("sign: use stripe or razorpay")
+        default: throw UsageError("sign: use stripe or razorpay")
         }
         writeToStandardOutput("\(signature)\n")
         return 0

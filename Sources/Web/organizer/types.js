@@ -1,4 +1,4 @@
-// The API's responses, as far as this page reads them. Sources/Core/API/README.md explains it.
+// The API's responses, as far as this page reads them. The manual's API reference explains them.
 
 /**
  * @typedef {Record<string, number>} Prices by section or row, in the currency's minor unit

@@ -1,10 +1,11 @@
+package import CommandSupport
 import HTTPProtocol
 import NodeDirectory
 import Primitives
 import SystemIO
 
 /// `holdfast verify DIR|FILE`.
-enum VerifyCommand {
+package enum VerifyCommand {
     private static let help = """
         USAGE: holdfast verify DIR|FILE [--json]
 
@@ -19,11 +20,11 @@ enum VerifyCommand {
         Exits with 0 if a node can start with this data, and with 1 if something is wrong.
 
         OPTIONS
-        \(Command.stoppedNodeOptions)
+        \(Subcommand.stoppedNodeOptions)
         """
 
-    static var command: Command {
-        Command(
+    package static var command: Subcommand {
+        Subcommand(
             "verify", "check the data directory of a stopped node, or a backup",
             help: help,
             CommandSyntax(words: ["DIR"], flags: ["--json"])
@@ -66,14 +67,14 @@ enum VerifyCommand {
         guard verification.isSound, let digest = verification.digest else {
             return "\(directory) is FLAWED. If you start this node, it sets a damaged log or shard "
                 + "aside and gets the other members' state; with a damaged identity it can't "
-                + "start. See cluster-configs/RUNBOOK.md"
+                + "start. See Sources/Documentation/Operations/Runbook/Inspection.md"
         }
         return "\(directory) is sound: state_digest \(Hex.encode(digest.value)) at entry "
             + "\(digest.index.rawValue)"
     }
 }
 
-/// One JSON object, on a line.
+/// Writes one JSON object on one line.
 func writeJSON(_ write: (inout JSONObjectWriter) -> Void) {
     var bytes: [UInt8] = []
     bytes.appendJSONObject(write)

@@ -1,9 +1,10 @@
+package import CommandSupport
 import HTTPProtocol
 import Primitives
 import SystemIO
 
 /// `holdfast certificate EVENT` and `holdfast certificate check FILE`.
-enum CertificateCommand {
+package enum CertificateCommand {
     private static let help = """
         USAGE: holdfast certificate EVENT > FILE
                holdfast certificate check FILE [--order ORDER] [--offline]
@@ -24,11 +25,11 @@ enum CertificateCommand {
 
         """
 
-    static var command: Command {
+    package static var command: Subcommand {
         let client: Set = ["--url", "--key-file"]
         let checking = CommandSyntax(
             words: ["FILE"], options: ["--order"], repeatable: client, flags: ["--offline"])
-        return Command(
+        return Subcommand(
             "certificate", "write or check the certificate of a finished sale", help: help,
             verbs: [
                 .init("check", checking, check),
@@ -50,7 +51,7 @@ enum CertificateCommand {
     }
 
     private static func check(_ arguments: CommandWords) throws -> Int32 {
-        // Mail programs and editors may have changed the ends of lines.
+        // Mail programs and editors may have changed the line endings.
         let bytes = try readFile(arguments.words[0]).filter { $0 != UInt8(ascii: "\r") }
         let file = String(decoding: bytes, as: UTF8.self)
         let certificate = try SaleCertificate(file: file)

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import PaymentProviders
 
-/// The calls that the stand-in knows, with the id that their path has.
+/// The endpoints that the stand-in supports, with the id from their path.
 enum StripeEndpoint: Hashable, Sendable {
     case createIntent
     case listIntents
@@ -43,12 +43,12 @@ enum StripeEndpoint: Hashable, Sendable {
         case ("GET", "v1", "refunds", 3): self = .fetchRefund(id)
         case ("GET", "v1", "events", 2): self = .listEvents
         case ("GET", "v1", "events", 3): self = .fetchEvent(id)
-        case _:
+        default:
             throw StripeProblem(404, "There is no \(request.method) \(request.path).")
         }
     }
 
-    /// The operation's name, the same for every id: limits count by it.
+    /// The operation's name, without the id. Rate limits are counted by this name.
     var name: String {
         switch self {
         case .createIntent: "create payment_intent"
