@@ -1,7 +1,7 @@
 // Shows a section of the runbook, whose pages the nodes serve as one text.
 
 import { askOnce } from "./ask.js";
-import { byID, make } from "./dom.js";
+import { byID, make } from "../common/dom.js";
 import { words } from "./words.js";
 
 const titleOf = (section) => section.slice(0, section.indexOf("\n"));
