@@ -86,12 +86,5 @@ def make_certificate(folder):
 
 
 def trusting(certificate):
-    """Returns the words before a command that make it trust this certificate, and no other.
-
-    Foundation ignores SSL_CERT_FILE, so the command gets a mount namespace in which the certificate
-    replaces the machine's list. Each program replaces the last, so the pid stays."""
-    words = ["unshare", "--mount", *(["--map-root-user"] if os.geteuid() else []), "sh", "-c",
-             'mount --bind "$0" /etc/ssl/certs/ca-certificates.crt && exec "$@"', str(certificate)]
-    if (trial := attempt("env", *words, "true")).returncode:
-        pytest.skip(f"a certificate can't be mounted in a namespace: {trial.stdout.strip()}")
-    return words
+    """Returns the words before a command that make it trust this certificate."""
+    return ["env", f"SSL_CERT_FILE={certificate}"]
