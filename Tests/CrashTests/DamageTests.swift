@@ -1,3 +1,4 @@
+@testable import Inspection
 @testable import NodeDirectory
 import Foundation
 import Inventory

@@ -1,6 +1,7 @@
 import Primitives
 import Raft
 import Simulation
+import SystemIO
 import Testing
 import Wire
 

@@ -1,8 +1,9 @@
 import Foundation
-import NodeDirectory
 import Inventory
 import Primitives
 import Storage
+
+@testable import Inspection
 
 /// The shards' files of a sale, as a node writes them and as a start reads them.
 final class Files {

@@ -1,6 +1,6 @@
 package import HTTPProtocol
 package import HTTPConnections
-package import PaymentPrograms
+import PaymentPrograms
 import PaymentProtocol
 package import PaymentProviders
 package import Primitives

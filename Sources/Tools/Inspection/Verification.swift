@@ -21,10 +21,10 @@ struct Verification: Hashable, Sendable {
     }
 
     /// In the order of the report.
-    internal(set) var checks: [Check] = []
+    var checks: [Check] = []
     /// The state's digest and its log entry, like `state_digest` in `GET /cluster/status`. Nil
     /// unless all earlier checks passed.
-    internal(set) var digest: StateDigest?
+    var digest: StateDigest?
 
     /// A digest of all shards at one entry.
     struct StateDigest: Hashable, Sendable {

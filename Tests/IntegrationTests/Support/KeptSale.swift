@@ -146,7 +146,7 @@ extension Sale {
 
     /// - Returns: the hold.
     func hold(with options: String, user: String, key: String = "first") throws -> String {
-        let fields = #""client_reservation_id":"\#(key)","user_id":"\#(user)",\#(wishes)"#
+        let fields = #""client_reservation_id":"\#(key)","user_id":"\#(user)",\#(options)"#
         let hold = try expect(.post, "/events/\(event)/reservations", fields)
         return try #require(hold["hold_id"]?.text)
     }
@@ -155,7 +155,7 @@ extension Sale {
     func buy(with options: String, user: String) throws -> String {
         let paid = try cluster.persist(
             .post(
-                "/reservations/\(try hold(with: wishes, user: user))/commit",
+                "/reservations/\(try hold(with: options, user: user))/commit",
                 KeptSale.card("tok_visa", user)
             ).asAdmin)
         return try #require(paid["order_id"]?.text, "\(paid.text)")

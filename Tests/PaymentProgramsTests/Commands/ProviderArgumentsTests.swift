@@ -1,3 +1,4 @@
+import HTTPConnections
 import HTTPProtocol
 import SystemIO
 import Testing
@@ -42,7 +43,7 @@ struct ProviderArgumentsTests {
         let arguments = try ProviderArguments(
             ["--webhook-url", "http://127.0.0.1:1/a"] + minimal
                 + ["--webhook-url", "http://127.0.0.1:2/b"])
-        #expect(arguments.webhookURLs.flatMap(\.addresses).map(\.port) == [1, 2])
+        #expect(arguments.webhookURLs.map(\.host.text) == ["127.0.0.1:1", "127.0.0.1:2"])
     }
 
     @Test func anInvalidURLIsNamedInTheError() {
@@ -61,7 +62,7 @@ struct ProviderArgumentsTests {
                 "--listen", "127.0.0.1:9000", "--dir", "d", "--node-secret-file", "s",
                 "--node", "http://127.0.0.1:1/", "--node", "http://127.0.0.1:2",
             ])
-        #expect(arguments.webhookURLs.flatMap(\.addresses).map(\.port) == [1, 2])
+        #expect(arguments.webhookURLs.map(\.host.text) == ["127.0.0.1:1", "127.0.0.1:2"])
         #expect(
             arguments.webhookURLs.map(\.target)
                 == Array(repeating: RequestTarget("/payments/webhooks/simulated"), count: 2))
