@@ -45,7 +45,7 @@ let sources: [Target] = [
     library("Sources/Tools/Followers", "CommandSupport"),
     library("Sources/Tools/Inspection", "CommandSupport NodeDirectory"),
 
-    // The program between the nodes and a payment provider. Only the gateway links TLS.
+    // The program between the nodes and a payment provider.
     library("Sources/Payments/PaymentProviders", "PaymentProtocol"),
     library("Sources/Payments/PaymentPrograms", "PaymentProtocol HTTPConnections Telemetry"),
     library("Sources/Payments/PaymentGateway", "PaymentProviders PaymentPrograms"),
