@@ -4,7 +4,7 @@ import Testing
 @testable import API
 
 @Suite struct DocumentCacheTests {
-    /// What the cache gives for a layout with this hash, and whether it had to be rendered.
+    /// The cached document for a layout with this hash, and whether it had to be rendered.
     private func ask(
         _ cache: inout DocumentCache, _ hash: UInt128, bytes: Int = 70_000
     ) -> (bytes: [UInt8], isNew: Bool) {

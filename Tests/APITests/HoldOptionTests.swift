@@ -125,7 +125,7 @@ func invalidHoldOptionsAreRefused(_ more: String, _ status: Int, _ field: String
     }
 }
 
-@Test func tooFewSeatsProblemGivesTheAvailableCount() throws {
+@Test func refusalForTooFewSeatsReportsHowManyAreAvailable() throws {
     var client = Client()
     let answer = try client.response(
         "POST", holds, to: .outcome(.refused(.tooFewSeats(available: 1))))

@@ -1,4 +1,4 @@
-/// Whether an input meant something to the code that read it. Tests use this to check that a
+/// Whether an input was meaningful to the code that read it. Tests use this to check that a
 /// target's properties are reached at all.
 package enum Verdict: Hashable, Sendable {
     case accepted

@@ -1,6 +1,6 @@
 import Testing
 
-/// The language of the scripts: what is kept, what is refused, and what a failure says.
+/// The language of the scripts: what is kept, what is refused, and how a failure is reported.
 @Suite struct ScriptTests {
     private static let text = """
         # A rule that is long enough.

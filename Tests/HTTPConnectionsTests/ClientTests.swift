@@ -72,7 +72,7 @@ struct ClientTests {
         #expect(client.requestsUnderWay == 0)
     }
 
-    /// Nobody listens at one other address, and a link-local one without a scope is unreachable.
+    /// Nothing listens at one other address, and a link-local one without a scope is unreachable.
     @Test func aClientTriesEachOfTheServersAddresses() throws {
         let closed = try ListeningSocket(at: .ipv4(0x7F02_0003, port: 0)).address
         let server = try ScriptedServer(

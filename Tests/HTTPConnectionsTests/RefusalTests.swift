@@ -126,7 +126,7 @@ struct RefusalTests {
         #expect(server.paths == ["/yes"])
     }
 
-    /// An unauthorized client is told so, and not that its body is too large.
+    /// An unauthorized client gets that error, and not one about its body's size.
     @Test(arguments: [
         post("/no", "").replacing("Length: 0", with: "Length: 70000"),
         get("/no", "Transfer-Encoding: chunked") + "fffff\r\n",

@@ -28,7 +28,7 @@ final class TestNode: HTTPService {
     init(_ loop: EventLoop, _ reply: @escaping (IncomingRequest) -> Reply) throws {
         self.loop = loop
         self.reply = reply
-        // Each node has its own address, so nobody else listens at its port once it is dead.
+        // Each node has its own address, so nothing else listens on its port once it is dead.
         let number = UInt32(Self.nodes.add(1, ordering: .relaxed).newValue)
         let listener = try ListeningSocket(at: .ipv4(0x7F03_0000 + number, port: 0))
         address = listener.address

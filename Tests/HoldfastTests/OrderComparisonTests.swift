@@ -167,7 +167,7 @@ struct OrderComparisonTests {
             try advice([], changes: [cash], in: shell()) == ["honour: the seats are kept"])
     }
 
-    /// The manual payment names the charge, whoever has the seats by now.
+    /// The manual payment names the charge, regardless of who has the seats now.
     @Test func anOrderIsHonouredOnce() throws {
         let shell = try shell()
         let changes = [Self.order(12, "eve", ["C-1"])]

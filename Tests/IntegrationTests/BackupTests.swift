@@ -191,7 +191,7 @@ extension ClusterTests {
             let slow = ["snapshot_bytes_per_second_max": "65536"]
             try withCluster(.one, settings: slow) { cluster in
                 let port = cluster.files.httpPort(of: 1)
-                // Each backup takes about ten seconds at that speed, but a refusal comes at once.
+                // Each backup takes about ten seconds at that speed, but a refusal is immediate.
                 let refusal = try eventually("one of three is refused") {
                     var answers: [Answer] = []
                     for _ in 0..<3 {

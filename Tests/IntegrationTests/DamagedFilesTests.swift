@@ -17,7 +17,7 @@ extension ClusterTests {
             try bytes.write(to: file)
         }
 
-        /// What the runbook says under "Damaged files".
+        /// Follows the runbook's steps under "Damaged files".
         private func putBack(_ node: Int, _ files: ClusterFiles) throws {
             let folder = files.dataFolder(of: node)
             try Self.flipBit(ofLogIn: "\(folder)/damaged")
@@ -49,7 +49,8 @@ extension ClusterTests {
             }
         }
 
-        /// The node set the first files aside and reached nobody, so there may be no other copy.
+        /// The node set the first files aside and reached no other node, so there may be no other
+        /// copy.
         @Test func filesDamagedTwiceInARowAreBothKept() throws {
             try withCluster(.three) { cluster in
                 let folder = cluster.files.dataFolder(of: 1)

@@ -75,8 +75,9 @@ extension ClusterTests {
             return text
         }
 
-        /// Node 3 hears nobody for a while, so it forwards to the former leader. That node must not
-        /// forward again, or two nodes that each take the other for the leader would loop forever.
+        /// Node 3 hears from no other node for a while, so it forwards to the former leader. That
+        /// node must not forward again, or two nodes that each take the other for the leader would
+        /// loop forever.
         @Test func requestIsForwardedAtMostOnce() throws {
             var link: MutedLink?
             try withCluster(.three, settings: Self.settings) { files in

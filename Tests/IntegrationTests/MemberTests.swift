@@ -5,7 +5,7 @@ import Testing
 
 // Nodes that join, leave and restart while the cluster sells.
 
-/// A node that no other node's configuration names, and that names nobody but itself.
+/// A node that no other node's configuration names, and that names only itself.
 private struct Newcomer {
     let httpPort: UInt16
     private let id: Int

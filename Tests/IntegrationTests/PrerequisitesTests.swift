@@ -31,7 +31,7 @@ import Testing
     }
 
     /// Nobody is there to type a password.
-    @Test func installCommandIsPrintedWithoutPermissionToInstall() throws {
+    @Test func installCommandIsPrintedIfTheUserIsNotRoot() throws {
         let result = try Machine(has: [.swift("6.3.1"), .aptGet(.works)]).check()
         #expect(result.exitCode == 1)
         #expect(
@@ -96,7 +96,7 @@ import Testing
 
 private struct Machine {
     enum Part {
-        /// What `swift --version` says.
+        /// The version that `swift --version` prints.
         case swift(String)
         case header
         case shell

@@ -116,7 +116,7 @@ extension ClusterTests {
             }
         }
 
-        /// What curl says, and on a last line the status and how often it was redirected.
+        /// Returns curl's output. Its last line has the status and the number of redirects.
         private func curl(
             _ arguments: [String], _ node: Int, _ path: String, in cluster: TestCluster
         ) throws -> String {

@@ -288,7 +288,7 @@ import Testing
                 == ["create", "fetch", "fetch"])
     }
 
-    @Test func providerFailuresAreReportedOnceAndBackOff() {
+    @Test func unreachableProviderIsReportedOnceAndRetriedWithBackoff() {
         var drive = Drive()
         var told = 0
         var calls = 0

@@ -171,7 +171,7 @@ import Testing
         checkout.cluster.run(for: Milliseconds(100))
         let calls = checkout.cluster.provider.log.count
         #expect(calls >= 3)
-        // The others elect nobody before 3 s have passed.
+        // The others elect no leader before 3 s have passed.
         checkout.cluster.run(for: Milliseconds(2_500))
         #expect(checkout.cluster.core(old).isLeading)
         #expect(checkout.cluster.provider.log.count == calls)

@@ -154,7 +154,7 @@ import Testing
         #expect(cluster.replies[read]?.answer.word == "held")
     }
 
-    @Test func aReadWhoseIndexIsNeverAppliedIsGivenUp() {
+    @Test func aReadTimesOutIfItsIndexIsNeverApplied() {
         var cluster = NodeCluster(nodes: 3) { $0.writeSoon(rowsMax: 0) }
         let sale = cluster.openSale()
         guard let follower = cluster.ids.first(where: { $0 != cluster.leader }) else { return }

@@ -5,7 +5,7 @@ import Primitives
 import Simulation
 import Testing
 
-/// Many payments while the provider answers nobody.
+/// Many payments while the provider doesn't answer.
 @Suite struct RetryTests {
     private let inventory = Self.sale(of: 1_000)
     private var driver = PaymentDriver()

@@ -64,7 +64,7 @@ struct FailureTests {
     }
 
     @Test func aRefusedConnectionIsUnknown() throws {
-        // Bound and then closed, so nobody listens there. No other test uses this address.
+        // Bound and then closed, so nothing listens there. No other test uses this address.
         let address = try ListeningSocket(at: .ipv4(0x7F04_0001, port: 0)).address
         let loop = loop
         let client = try ClientFixture(loop: loop, address: address) {

@@ -59,7 +59,7 @@ struct PaymentEventTests {
         }
     }
 
-    /// An operator who made a refund by hand tells the cluster no more than this.
+    /// An operator who made a refund by hand reports only this much.
     @Test func aRefundIsReadByItsIDsAndItsAmount() {
         let body = """
             {"data":{"object":"refund","status":"succeeded","refund_id":"re_1","amount":400,\

@@ -22,7 +22,7 @@ struct ChanceRun<Account: ProviderAccount> {
         let terms: PaymentTerms
         var reference: String?
         var isPayable = false
-        /// The first final status that a node was told: succeeded, declined or cancelled.
+        /// The first final status that was reported to a node: succeeded, declined or cancelled.
         var end: ProviderPayment.Status?
         var isOverdue = false
         var refund: ProviderRefund.Status?
@@ -43,7 +43,7 @@ struct ChanceRun<Account: ProviderAccount> {
     private var talks: [Talk] = []
     private var serial = 0
     private(set) var violations: [String] = []
-    /// The payments' final statuses, as nodes were told.
+    /// The payments' final statuses, as reported to the nodes.
     var ends: [ProviderPayment.Status] { payments.compactMap(\.end) }
 
     init(

@@ -7,7 +7,7 @@ import Testing
 
 @testable import PaymentProviders
 
-/// Stripe's reasons for declining, what it is told about a payment, and the data for its form.
+/// Stripe's reasons for declining, the payment details that it receives, and the data for its form.
 struct StripeReasonTests {
     private var driver = StripePaymentTests.driver()
 

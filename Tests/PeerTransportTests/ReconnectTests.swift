@@ -65,7 +65,7 @@ struct ReconnectTests {
         limits.backoffMax = Milliseconds(64)
         let clock = ManualClock()
         let node = try TestNode(clock)
-        // Bound and then closed, so nobody listens there.
+        // Bound and then closed, so nothing listens there.
         let address = try listener().address
         try node.start(
             identity(1), peers: [PeerEndpoint(node: two, addresses: [address])], limits: limits,

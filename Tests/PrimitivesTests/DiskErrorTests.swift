@@ -2,7 +2,7 @@ import Primitives
 import Testing
 
 @Suite struct DiskErrorTests {
-    /// The texts of errno(3) on Linux. A number alone tells a person nothing.
+    /// An error number alone doesn't help an operator.
     @Test(
         arguments: [
             (2, "No such file or directory"), (5, "Input/output error; the disk is failing"),

@@ -80,7 +80,7 @@ struct StripeAuthenticationTests {
 
     /// A ConfirmationToken implies that the shop's page uses Stripe's library, unless the request
     /// says otherwise.
-    @Test mutating func aConfirmationTokenDefaultsToStripesLibrary() {
+    @Test mutating func aConfirmationTokenUsesTheStripeSDKByDefault() {
         let path = "/v1/payment_intents/\(shop.create())/confirm"
         let body = "confirmation_token=ctoken_card_threeDSecure2Required&return_url=https://a"
         #expect(

@@ -307,12 +307,12 @@ extension RaftCluster {
     package mutating func drop(at position: Int) { network.remove(at: position) }
     /// Duplicates one message in flight.
     package mutating func duplicate(at position: Int) { network.append(network[position]) }
-    /// Loses the matching messages in flight.
+    /// Drops the matching messages in flight.
     package mutating func drop(where matches: (Envelope) -> Bool) {
         network.removeAll(where: matches)
     }
 
-    /// Loses everything that one node sends to another, including messages in flight.
+    /// Drops everything that one node sends to another, including messages in flight.
     package mutating func cut(from: NodeID, to: NodeID) {
         cutLinks.insert(Link(from: from, to: to))
         drop { $0.from == from && $0.to == to }

@@ -9,7 +9,7 @@ struct MembersTests {
     private let ids = (1...3).map { NodeID($0) }
     private let fourth = NodeID(4)
 
-    /// Three members, the first of which leads, and a node that knows nobody.
+    /// Three members, the first of which leads, and a node that knows no members.
     private func cluster() throws -> RaftCluster {
         let bootstrap = ClusterMembership(try VoterSets(voters: ids))
         var cluster = RaftCluster(bootstrap, joining: [fourth])
@@ -94,7 +94,8 @@ struct MembersTests {
         #expect(cluster.safety.violations == [])
     }
 
-    /// Only the leader has all committed entries, and the entry that removes it reached nobody.
+    /// Only the leader has all committed entries, and the entry that removes it reached no other
+    /// node.
     @Test func aLeaderBeingRemovedMayStillBeNeeded() throws {
         var cluster = try cluster()
         cluster.isolate(ids[1])
@@ -125,7 +126,7 @@ struct MembersTests {
     }
 
     /// With an entry that the others lack, the node would not vote for them, and that entry removes
-    /// its own vote. Two of three nodes with all committed entries could then elect nobody.
+    /// its own vote. Two of three nodes with all committed entries could then elect no leader.
     @Test func aMemberLearnsOfItsRemovalOnlyOnceThatIsCommitted() throws {
         var cluster = try cluster()
         cluster.isolate(ids[1])

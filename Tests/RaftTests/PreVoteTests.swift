@@ -42,7 +42,7 @@ struct PreVoteTests {
         #expect(bench.raft.role == .candidate)
     }
 
-    /// A rejected candidate is a follower again, and so follows whoever leads.
+    /// A rejected candidate is a follower again, and so follows the leader.
     @Test func aPreVoteThatAMajorityRejectsEndsTheCampaign() throws {
         var bench = try Bench(term: 1)
         bench.perform { $0.campaign(effects: &$1) }
@@ -183,7 +183,7 @@ struct PreVoteTests {
         #expect(cluster.raft(NodeID(1)).term == Term(1))
     }
 
-    /// A candidate that took a higher term, and can't win, still joins.
+    /// A candidate that has raised its term but can't win must still be able to rejoin.
     @Test func aStuckCandidateWithAHigherTermRejoins() throws {
         var cluster = RaftCluster(try VoterSets(voters: [1, 2, 3].map { NodeID($0) }))
         cluster.elect(NodeID(1))

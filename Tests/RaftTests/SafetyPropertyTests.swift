@@ -80,7 +80,7 @@ struct SafetyPropertyTests {
         cluster.settle()
         for id in ids.prefix(2) { cluster.crash(id) }
         cluster.healNetwork()
-        // (b) Node 5 leads term 2, with an entry that nobody else gets.
+        // (b) Node 5 leads term 2, with an entry that no other node gets.
         elect(ids[4], in: &cluster) { _, _ in true }
         cluster.crash(ids[4])
         // (c) Node 1 leads term 3 and brings node 3 the old entry, which a majority now has.

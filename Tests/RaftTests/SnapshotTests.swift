@@ -71,7 +71,7 @@ struct SnapshotTests {
         #expect(other.receive(Self.offer(2, after: at(2, 3)), from: 2).isEmpty)
     }
 
-    /// A deposed leader's offer comes late.
+    /// A deposed leader's offer arrives late.
     @Test func anOfferOfAnOldTermIsIgnored() throws {
         var bench = try Bench(terms: [1], term: 3)
         var effects = RaftEffects()

@@ -70,7 +70,7 @@ import Storage
         #expect(starts > 25)
     }
 
-    @Test func aFullDiskKeepsTheNodeBackUntilThereIsRoom() {
+    @Test func aNodeWithAFullDiskCatchesUpOnceThereIsSpace() {
         var (cluster, _) = Self.cluster()
         let id = NodeID(3)
         let disk = cluster[id].log.disk.medium

@@ -86,7 +86,7 @@ import Testing
     }
 
     /// Seed 1682: a client that asks during a leadership transfer is told to retry.
-    @Test func aTransferThatIsTheLastFaultIsWaitedFor() {
+    @Test func aRunWaitsForAFinalLeadershipTransfer() {
         for node in 1...3 as ClosedRange<UInt16> {
             var scenario = Self.scenario(1)
             scenario.nodes = 3

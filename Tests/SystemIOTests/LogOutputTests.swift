@@ -2,7 +2,7 @@ import Glibc
 import SystemIO
 import Testing
 
-/// A log that nobody reads blocks nobody.
+/// An unread log never blocks its writer.
 @Suite struct LogOutputTests {
     private let line = [UInt8](repeating: UInt8(ascii: "x"), count: 999) + [UInt8(ascii: "\n")]
 

@@ -149,7 +149,7 @@ import Testing
     }
 
     @Test func aRefusedConnectionIsReportedByItsResult() throws {
-        // Bound but not listening, so nobody else gets this port meanwhile.
+        // Bound but not listening, so no other process gets this port meanwhile.
         let placeholder = Descriptor(owning: socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0))
         let address = try bindToLoopback(placeholder)
         let error = #expect(throws: SystemError.self) {

@@ -20,7 +20,7 @@ import Testing
         wakeup.finishSleep()
     }
 
-    @Test func aSignalToABusyReceiverIsNoWriteButKeepsItFromSleeping() throws {
+    @Test func signallingABusyReceiverPreventsSleepWithoutAWrite() throws {
         let wakeup = try Wakeup()
         wakeup.signal()
         wakeup.signal()

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Links between documents, which nothing else would miss.
+/// Nothing else would notice a broken link between documents.
 @Test func everyLinkLeadsSomewhere() {
     var dead: [String] = []
     for page in Tree.pages {
@@ -32,7 +32,7 @@ private func path(_ file: URL) -> String {
     String(file.standardized.path.dropFirst(Tree.root.standardized.path.count + 1))
 }
 
-/// As GitHub names headings: lower case, without punctuation, spaces as hyphens.
+/// The headings' anchors as GitHub forms them: lower case, no punctuation, hyphens for spaces.
 private func anchors(of path: String) -> Set<String> {
     var anchors: Set<String> = []
     for heading in SourceFile(path)?.lines.filter({ $0.hasPrefix("#") }) ?? [] {

@@ -2,7 +2,7 @@ import Foundation
 
 /// The repository's text files, read once.
 enum Tree {
-    /// Two folders above this file's.
+    /// Two levels above this file's folder.
     static let root = URL(filePath: #filePath)
         .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
 
@@ -18,7 +18,7 @@ enum Tree {
         paths(in: folders).filter(isWanted).compactMap(SourceFile.init)
     }
 
-    /// Files that are in the repository, or could be.
+    /// Files that Git tracks or doesn't ignore.
     private static func paths(in folders: [String]) -> [String] {
         let git = Process()
         git.executableURL = URL(filePath: "/usr/bin/env")
@@ -37,12 +37,12 @@ enum Tree {
 }
 
 struct SourceFile {
-    /// From the package's root, with slashes.
+    /// Relative to the package's root, with slashes.
     let path: String
     let lines: [Substring]
     private let text: String
 
-    /// Nil for a file that is deleted, or no text.
+    /// Returns nil if the file was deleted or isn't text.
     init?(_ path: String) {
         let file = Tree.root.appending(path: path)
         guard let text = try? String(contentsOf: file, encoding: .utf8) else { return nil }
@@ -61,7 +61,7 @@ struct SourceFile {
 
     /// Lines that have one of the words, outside of comments.
     func findings(of words: [String], _ reason: String) -> [String] {
-        // Most files have none of them, and this is much faster than to look at each line.
+        // Most files contain none of the words, and this is much faster than checking each line.
         let words = words.filter { text.hasBytes(of: $0) }
         guard !words.isEmpty else { return [] }
         return lines.enumerated().flatMap { number, line -> [String] in

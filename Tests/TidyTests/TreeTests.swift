@@ -1,14 +1,14 @@
 import Testing
 
-// Rules that neither the compiler nor `swift format` knows.
+// Rules that neither the compiler nor `swift format` enforces.
 
-/// The standard library and one another, nothing else.
+/// These may import only the standard library and one another.
 private let pureTargets: Set<Substring> = [
     "Primitives", "Raft", "Inventory", "Wire", "HTTPProtocol", "PaymentProtocol",
     "PaymentProviders", "ProviderStandIns", "NodeCore", "API", "SeatingPlans",
 ]
 
-/// What would make a replay differ from the first run, or reach past the caller.
+/// Words that would make a replay differ from the first run, or cause side effects.
 private let impureWords = [
     "import Foundation", "import Glibc", "import Dispatch", "import Synchronization",
     "import SystemIO", "import CLinux", "import CSQLite", "ContinuousClock", "SuspendingClock",
@@ -84,21 +84,21 @@ private let impureWords = [
         #expect(Set(known).symmetricDifference(cited) == [])
     }
 
-    /// Once a message is reworded, a search for its old words never finds anything.
+    /// After a message is reworded, a search for its old text would silently find nothing.
     @Test func chaosSearchesOnlyForRealLogMessages() {
         let sought = Tree.scripts.filter { $0.path.hasPrefix("chaos/") }.flatMap(\.lines)
             .flatMap { $0.matches(of: /(?:words\+?=|grep -qE )'\|?([^']+)'/).map(\.1) }
             .flatMap { $0.split(separator: "|") }
         let sources = Tree.swift.filter { $0.path.hasPrefix("Sources/") }
         let missing = sought.filter { words in
-            // Not our words, and not words.
+            // Skips texts that the runtime prints, and patterns that aren't plain text.
             words != "Fatal error" && !words.contains("[")
                 && !sources.contains { $0.has(String(words)) }
         }
         #expect(sought.count > 7 && missing == [])
     }
 
-    /// The compiler misses a page that is gone, not one that is new.
+    /// The compiler notices a deleted page, but not a new one.
     @Test func everyWebFileIsEmbedded() throws {
         let list = try #require(SourceFile("Sources/Web/CPages/pages.c"))
         let embedded = list.lines.flatMap {
@@ -143,7 +143,7 @@ private func longFunctions(_ file: SourceFile) -> [String] {
         let rest = file.lines[number...]
         let end = rest.firstIndex { $0 == indentation + "}" } ?? number
         let next = rest.dropFirst().firstIndex { $0.isEmpty } ?? number
-        // A requirement of a protocol has no body.
+        // A protocol requirement has no body.
         guard end - number > 70, next > number + 1 || end < next else { return nil }
         return "\(file.path):\(number + 1): a function of \(end - number + 1) lines"
     }

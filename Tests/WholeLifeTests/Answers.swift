@@ -21,7 +21,7 @@ extension Refusal {
 }
 
 extension Command {
-    /// Whether it leaves the choice of seats to the inventory.
+    /// Whether the command leaves the choice of seats to the inventory.
     var isChoice: Bool {
         if case .shard(_, .hold(let hold)) = unsigned { hold.options?.pick != nil } else { false }
     }

@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-/// A way to use a command, at any event: with all of its holds, orders and so on.
+/// One way to use a command. It applies to any event, and to all of its holds, orders and so on.
 struct Attempt: Sendable {
     let name: String
     var commands: @Sendable (Show, inout Sale) -> [Command]
@@ -21,7 +21,7 @@ struct Attempt: Sendable {
 }
 
 extension CommandName {
-    /// Every way to use it.
+    /// Every way to use the command.
     var attempts: [Attempt] {
         switch self {
         case .importVenuePart: Attempt.imports
@@ -163,7 +163,7 @@ extension Attempt {
     }
 }
 
-// Commands that time triggers.
+// Commands that are triggered by time.
 extension Attempt {
     /// Once for all events of the shard.
     fileprivate static let expiries = [

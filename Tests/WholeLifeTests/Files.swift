@@ -7,7 +7,7 @@ import Storage
 
 /// The shards' files of a sale, as a node writes them and as a start reads them.
 final class Files {
-    /// The last release reads no higher format.
+    /// The highest format that the last release can read.
     static let releasedFormat = 12
 
     private let directory: ScratchDirectory
@@ -76,7 +76,7 @@ private final class ScratchDirectory {
     let path: String
 
     init() throws {
-        // Nothing in it has to outlive a power cut, and SQLite syncs a lot.
+        // The files needn't survive a power cut, and SQLite syncs a lot.
         let memory = "/dev/shm"
         let parent =
             FileManager.default.isWritableFile(atPath: memory)

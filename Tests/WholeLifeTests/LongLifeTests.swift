@@ -5,7 +5,7 @@ import Testing
 /// A table frees its first chunk once more than 1,024 rows are purged. Later reads must not notice.
 /// A wrong read ends the process, so each test runs in its own.
 @Suite struct LongLifeTests {
-    /// More than one chunk of any table holds.
+    /// More rows than fit in one chunk of any table.
     private static let count = 1_100
 
     @Test func moneyIsCountedAfterAThousandEventsArePurged() async {

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-/// A file that lacks a row is set aside, whichever row it is. It never ends the process.
+/// A file that lacks any row is set aside, and never crashes the process.
 @Suite struct LostRowTests {
     private static func image() throws -> ShardImage {
         let repertoire = Repertoire(level: .current, phases: [.onSale])

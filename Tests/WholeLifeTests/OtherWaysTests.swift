@@ -33,7 +33,7 @@ import Testing
         #expect(cancelled([order.seats]) == cancelled(order.seats.map { [$0] }))
     }
 
-    /// A restored cluster may take another way from the backup, and the provider sees both.
+    /// A restored cluster's history may diverge from the original's, and the provider sees both.
     @Test func refundIDNamesOnlyOneRefundAcrossHistories() {
         var ways: [(inout Sale) -> Void] = [
             { [order] sale in

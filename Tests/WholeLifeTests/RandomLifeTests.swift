@@ -77,7 +77,7 @@ private struct RandomLife {
         }
     }
 
-    /// The next process knows only what was written.
+    /// The next process sees only what was written to the files.
     private mutating func restart() throws {
         try files.write(sale.deltas)
         sale.deltas = []

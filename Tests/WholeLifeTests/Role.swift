@@ -3,7 +3,7 @@ import Primitives
 
 /// The states that a buyer can be in. Each role has its own row of seats and its own user.
 enum Role: String, CaseIterable {
-    // Time has to pass for these.
+    // These states need time to pass.
     case expired, cancelling, overdue, unpaid
     case held, grown, priced, kept, released
     case paying, invoiced, promised, declined, failed
@@ -36,7 +36,7 @@ enum Role: String, CaseIterable {
 }
 
 extension Sale {
-    /// Brings the role into its state.
+    /// Brings a buyer into the role's state.
     mutating func cast(_ role: Role, _ show: inout Show) {
         switch role {
         case .expired: hold(role, &show, ttl: 10)

@@ -20,7 +20,7 @@ struct Sale {
     var violations: [Violation] = []
     private var lastBits: UInt64
 
-    /// - Parameter stream: sales with other numbers draw other ids.
+    /// - Parameter stream: sales with different streams generate different ids.
     init(level: FeatureLevel, stream: UInt32 = 0) {
         self.level = level
         audit = SaleAudit(inventory, reportsKnownFaults: true)

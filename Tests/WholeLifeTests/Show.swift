@@ -35,9 +35,9 @@ enum Setting: String, CaseIterable {
     case strict
     /// Behind a waiting room in which all turns are over.
     case late
-    /// With open offers, and with wishes that wait for the rows that people have.
+    /// With open offers, and with wishes that wait for rows that are taken.
     case wished
-    /// With a ballot that is half done, or still to be drawn if the sale is coming.
+    /// With a ballot that is half done, or still to be drawn if the sale hasn't opened.
     case ballot
 
     var hasWishes: Bool { self == .wished || self == .ballot }
@@ -94,13 +94,13 @@ struct Show {
             maxSeatsPerUser: setting == .strict ? Self.limit : nil)
     }
 
-    /// Unused seats, from the rows behind those of the roles.
+    /// Unused seats, from the rows after the roles' rows.
     static var spareSeats: Range<UInt32> {
         UInt32(Role.allCases.count) * Sale.seatsInRow..<Sale.rowCount * Sale.seatsInRow
     }
 }
 
-// Bringing an event to its phase.
+// Steps that bring an event to its phase.
 extension Sale {
     mutating func change(_ show: Show, _ change: (inout AmendEvent) -> Void) {
         var command = AmendEvent(event: show.event)
@@ -140,7 +140,7 @@ extension Sale {
             }
         case .purging:
             retire(show, to: .archived)
-            // Later levels purge an event in one step, and its rows once nobody reads them.
+            // Later levels purge an event in one step, and its rows once nothing refers to them.
             guard level < .wholeLives else { break }
             apply(.purgeEvent(RetireEvent(event: show.event, ageMinSeconds: 0, limit: 3)))
         case .purged: retire(show, to: nil)

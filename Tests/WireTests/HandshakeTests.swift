@@ -221,7 +221,7 @@ struct HandshakeTests {
         }
     }
 
-    /// This holds whoever the members are now. A node that joined names none, and wiped nodes may
+    /// The current members don't matter. A node that joined names no members, and wiped nodes may
     /// have bootstrapped another cluster with the same ids.
     @Test func twoLogsWithDifferentBootstrapNodesAreTwoClusters() {
         let others = LogOrigin(

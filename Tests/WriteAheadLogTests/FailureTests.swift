@@ -52,8 +52,9 @@ struct FailureTests {
         }
     }
 
-    /// After a failed sync the next process still reads what was not written, and the kernel calls
-    /// it clean. That process acknowledges what it reads, so it must be on the disk by then.
+    /// After a failed sync, the kernel marks the unwritten pages as clean, so the next process can
+    /// still read them. That process acknowledges the entries that it reads, so it must first write
+    /// them to the disk.
     @Test(arguments: [1, 5])
     func entriesReadableAfterAFailedSyncAreRewritten(entriesBefore: UInt64) throws {
         for seed in UInt64(0)..<20 {

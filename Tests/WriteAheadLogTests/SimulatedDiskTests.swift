@@ -115,7 +115,7 @@ struct SimulatedDiskTests {
         try disk.sync(try disk.open("a", mode: .existing))
     }
 
-    @Test func missingAndExistingFilesAreErrors() throws {
+    @Test func usingAMissingPathOrCreatingAnExistingFileFails() throws {
         var (disk, _) = try diskWithFile([1])
         #expect(throws: DiskError.self) { try disk.open("a", mode: .create) }
         #expect(throws: DiskError.self) { try disk.open("b", mode: .existing) }

@@ -210,8 +210,8 @@ extension Inventory {
         return map
     }
 
-    /// The same for readers that are told of each change. The next change then copies all versions,
-    /// too, so don't use this for others.
+    /// The same for readers that are notified of each change. The next change then copies all
+    /// versions, too, so don't use this for others.
     package func followedSeatMap(_ id: EventID) -> SeatMapView? {
         guard var map = seatMap(id), let place = place(id.shard),
             let index = eventShards[place].eventIndex(id)

@@ -453,7 +453,7 @@ package struct SeatMapView: Sendable {
     package var asOf: WallTime
     /// By seat index, as the public sees them.
     package var states: [SeatState]
-    /// The number of changes of each seat, for readers that are told of each change. Empty
+    /// The number of changes of each seat, for readers that are notified of each change. Empty
     /// otherwise.
     package var versions: [UInt32] = []
     package var features = SeatMapFeatures()

@@ -134,7 +134,7 @@ extension NodeCore {
                 return conclude(request, outcome, &effects)
             }
             let purchase = (request, replay)
-            // Sellers are told immediately what to do.
+            // Sellers get their instructions immediately.
             guard payment.provider != PaymentRow.external else {
                 return answer(purchase, of: payment.id, &effects)
             }

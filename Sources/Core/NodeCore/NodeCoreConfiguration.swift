@@ -30,7 +30,7 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     package var paymentDeadline: Milliseconds = .seconds(120)
     /// The same if the buyer has to act, counted from when they were asked to.
     package var paymentActionTimeout: Milliseconds = .seconds(600)
-    /// How long a seller may take to collect money before readers of the feed are told.
+    /// How long a seller may take to collect money before the feed reports the payment as overdue.
     package var sellerPaymentTimeout: Milliseconds = .seconds(86_400)
     package var paymentProvider: String = "simulated"
     /// Whether buyers pay in the provider's own window, without a token.
@@ -49,7 +49,7 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// A node doesn't lead if its log takes longer than this to sync a write.
     package var logStallMax: Milliseconds = .seconds(1)
     /// A leader steps down if it commits nothing for this long although entries are waiting. The
-    /// waiting requests are then told that their outcome is unknown.
+    /// waiting requests are then answered with an unknown outcome.
     package var commitStallMax: Milliseconds = .seconds(5)
     /// If less than this is free on its disk, a node is short of space. 0: only if nothing is free.
     /// While a majority is short of space, new business is refused.
@@ -66,7 +66,7 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// If all shards together have this many changed rows, the next shard's rows are written
     /// without waiting.
     package var writeBehindRowsEarly: Int = 262_144
-    /// How often peers are told the applied index and its digest.
+    /// How often the applied index and its digest are sent to peers.
     package var gossipInterval: Milliseconds = Milliseconds(250)
     /// How often the leader looks for holds and other things that are due.
     package var expiryInterval: Milliseconds = Milliseconds(100)

@@ -34,8 +34,8 @@ package struct DiskError: Error, Hashable, Sendable, CustomStringConvertible {
     package static func isOutOfSpace(_ errno: Int32) -> Bool { errno == 28 || errno == 122 }
 
     /// Whether the same call may succeed later without any action by this node. A failed sync must
-    /// never be retried, whatever this says, because the next sync would succeed without writing
-    /// what the first one could not.
+    /// never be retried, whatever this value is, because the next sync would succeed without
+    /// writing what the first one could not.
     package var isTransient: Bool {
         // ENOMEM, ENFILE, EMFILE.
         isOutOfSpace || [12, 23, 24].contains(errno)

@@ -38,9 +38,9 @@
     @inlinable package var description: String { String(rawValue) }
 }
 
-/// Tells a node's data directory from earlier ones with the same node id. `holdfast init` draws it
-/// at random. A node whose directory was wiped has forgotten its votes, so it must not be taken for
-/// the node that cast them.
+/// Distinguishes a node's data directory from earlier ones with the same node id. `holdfast init`
+/// draws it at random. A node whose directory was wiped has forgotten its votes, so it must not be
+/// taken for the node that cast them.
 package struct Incarnation: Hashable, Sendable {
     package var rawValue: UInt64
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }

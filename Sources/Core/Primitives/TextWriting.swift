@@ -58,7 +58,7 @@ extension [UInt8] {
 }
 
 /// Writes many short pieces of text into room that was made once. Each `append` to an array checks
-/// its capacity and that nobody shares it, which costs more than copying a few bytes.
+/// its capacity and that it isn't shared, which costs more than copying a few bytes.
 @usableFromInline package struct TextCursor {
     @usableFromInline let room: UnsafeMutableBufferPointer<UInt8>
     @usableFromInline var count = 0

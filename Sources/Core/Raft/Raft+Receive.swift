@@ -34,9 +34,9 @@ extension Raft {
         }
     }
 
-    /// Whether this node is the whole cluster and follows nobody. Other nodes join only through an
-    /// entry in this node's log, so any other node that sends it messages has the log of another
-    /// cluster.
+    /// Whether this node is the whole cluster and follows no other node. Other nodes join only
+    /// through an entry in this node's log, so any other node that sends it messages has the log of
+    /// another cluster.
     private var isAlone: Bool {
         guard membership.members.count == 1, membership.names(configuration.instance) else {
             return false
@@ -52,7 +52,7 @@ extension Raft {
         guard message.term > term else { return }
         switch message {
         case .voteRequest(let request):
-            // A pre-vote names a term that nobody has started yet.
+            // A pre-vote names a term that no node has started yet.
             guard request.kind != .preVote, !hasLeader(against: request.kind) else { return }
         case .voteResponse(let response):
             // So does a granted pre-vote.

@@ -24,7 +24,7 @@ extension String {
         return String(self[..<point])
     }
 
-    /// The text without details that people overlook. If two ids have this in common, they are
+    /// The text without details that people overlook. If two ids have the same `look`, they are
     /// probably the same.
     var look: String { lowercased().filter { !$0.isWhitespace && $0 != "." } }
 
@@ -89,8 +89,8 @@ private let months: Set<Substring> = [
     "okt", "nov", "dec", "dez",
 ]
 
-/// As spreadsheets shorten them in French, Spanish, Italian, Dutch and Polish. They write these in
-/// lower case, which tells `set-12` from a seat called `Set 12`.
+/// The months as spreadsheets abbreviate them in French, Spanish, Italian, Dutch and Polish. They
+/// write these in lower case, which tells `set-12` from a seat called `Set 12`.
 private let otherMonths = Set(
     ("janv févr mars avr juin juil août déc ene abr ago dic gen mag giu lug set ott mrt mei sty "
         + "lut kwi maj cze lip sie wrz paź lis gru").split(separator: " "))

@@ -68,7 +68,7 @@ enum Column: CaseIterable {
         }
     }
 
-    /// How certain a name is. If several cells name a column, the most certain one counts.
+    /// How certain a name is. If several cells name a column, the most certain one wins.
     enum Rank: Comparable { case usual, other, lesser }
 
     private static let byName: [String: (column: Column, rank: Rank)] = {

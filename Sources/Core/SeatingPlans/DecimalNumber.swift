@@ -34,7 +34,7 @@ package struct DecimalNumber {
         return digits(before: pointIndex).flatMap { $0 < 1_000_000_000 ? Int($0) : nil }
     }
 
-    /// The number times a thousand, without the remaining decimals. Nil from a thousand million on.
+    /// The number times a thousand, without the remaining decimals. Nil for a billion or more.
     package var thousandths: Int64? {
         digits(before: pointIndex + 3).flatMap { value in
             guard value < 1_000_000_000_000 else { return nil }

@@ -4,7 +4,7 @@ import Primitives
 struct FileText {
     /// UTF-8, without a byte-order mark.
     private(set) var bytes: [UInt8]
-    /// Tells people how the file was read, if that was uncertain.
+    /// A note for the user on how the file was decoded, if the encoding was uncertain.
     let note: String?
 
     init(_ file: [UInt8]) throws(PlanFaults) {
@@ -51,8 +51,8 @@ struct FileText {
         }
     }
 
-    /// The format of a file that isn't a table, but that people take for one because a spreadsheet
-    /// opens it. Otherwise nil.
+    /// The format of a file that isn't a table, but that people mistake for one because a
+    /// spreadsheet opens it. Otherwise nil.
     private static func format(of file: [UInt8]) -> String? {
         if file.starts(with: [0x50, 0x4B, 3, 4]) {
             return "a spreadsheet file or an archive"
@@ -88,7 +88,7 @@ struct FileText {
         return String(text)
     }
 
-    /// The first word that would be another one in Central Europe. Throws if a word shows that the
+    /// The first word that would read differently in Windows-1250. Throws if a word shows that the
     /// text isn't Windows-1252.
     private static func uncertainWord(in text: String) throws(PlanFaults) -> String? {
         var uncertain: String?

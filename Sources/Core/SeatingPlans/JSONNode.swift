@@ -26,8 +26,8 @@ struct JSONNode {
         return Elements(values: values, path: path(of: key))
     }
 
-    /// Makes each element's path only when it is read, because a path takes fifty times the room
-    /// of `0,`.
+    /// Makes each element's path only when it is read, because a path takes fifty times as much
+    /// memory as `0,`.
     struct Elements: RandomAccessCollection {
         var values: [JSONValue] = []
         var path = ""

@@ -35,7 +35,7 @@ enum LabelList {
             }
             let steps = Set(zip(run, run.dropFirst()).map { $1.value - $0.value })
             let distance = last.value - from.value
-            // `1, ..., 12` counts in ones. In a longer list, one number doesn't tell the step.
+            // `1, ..., 12` counts in ones. In a longer list, one number doesn't determine the step.
             let step = tokens.count == 3 ? distance.signum() : steps.first ?? 0
             guard steps.count <= 1, step != 0, distance.isMultiple(of: step), distance / step > 0,
                 run.allSatisfy({ $0.word == last.word })

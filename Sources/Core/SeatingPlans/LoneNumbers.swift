@@ -7,7 +7,7 @@ struct LoneNumbers {
         var numbers: [Int] = []
 
         /// 1 if the row is evidently written seat by seat, -1 if its numbers look like counts, and
-        /// 0 if they don't tell. `10` and `11` may be two seats, or the lengths of two halves.
+        /// 0 if it is unclear. `10` and `11` may be two seats, or the lengths of two halves.
         var vote: Int {
             let sorted = numbers.sorted()
             guard sorted.last ?? 0 > 1 else { return 0 }

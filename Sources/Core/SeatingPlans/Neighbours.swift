@@ -1,7 +1,7 @@
 import Inventory
 
 /// Finds seats that follow each other in a table's row, but may be far apart in the hall. A table
-/// has no positions, so only the numbers tell.
+/// has no positions, so the numbers are the only clue.
 struct Neighbours {
     private(set) var plan: SeatingPlan
     /// Pairs of seats that got an aisle between them.
@@ -111,7 +111,7 @@ private struct Namesakes {
     typealias Rows = [UInt64]
 
     private let noRows: Rows
-    /// Has the labels that lists have or leave out, because nobody asks for others.
+    /// Indexes only the labels that lists contain or skip, because no others are looked up.
     private var rowsByLabel: [String: Rows] = [:]
 
     init(_ rows: [PlanRow]) {

@@ -1,5 +1,5 @@
-/// Builds a plan from a reader's finds, and notes everything that a venue can't have, with its
-/// place in the file.
+/// Builds a plan from what a reader has found, and notes everything that a venue can't have, with
+/// its place in the file.
 struct PlanBuilder {
     /// A section as described in a line or an object of the file.
     struct SectionText {

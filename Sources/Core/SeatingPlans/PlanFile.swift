@@ -15,7 +15,7 @@ package struct PlanFile: Sendable {
 
     package let format: Format
     package let plan: SeatingPlan
-    /// Tells people what was left out, or understood differently from how it is written.
+    /// Notes for the user about anything that was left out or reinterpreted.
     package let notes: [String]
 
     /// Reads a whole file. If anything can't be read, nothing is accepted.

@@ -10,12 +10,12 @@ package enum PlanLimits {
     static let rows = 20_000
     /// For an id, a name, a colour or a label, and for a seat's whole id.
     static let textBytes = 128
-    /// Of a drawing: its width and height, its shapes, and a shape's points and characters.
+    /// Limits on a drawing: its width and height, its shapes, and a shape's points and characters.
     static let extent: Int64 = 1_000_000
     package static let shapes = 2_000
     package static let points = 500
     package static let shapeText = 100
-    /// For a file. Far more than a venue with a million seats needs.
+    /// The largest file, far more than a venue with a million seats needs.
     static let fileBytes = 256 * 1_024 * 1_024
     /// Reading stops after this many, because every few bytes of a file may be wrong.
     static let faultCount = 1_000
@@ -25,7 +25,8 @@ package enum PlanLimits {
         let count = text.utf8.count
         guard count <= textBytes else { return "has \(count) bytes; the limit is \(textBytes)" }
         if let fault = text.isEmpty ? "is empty" : controlFault(in: text) { return fault }
-        // `POST /venues` normalizes the text again, which may remove what the first time has left.
+        // `POST /venues` normalizes the text again, which may remove characters that the first pass
+        // left.
         return text.normalized == text ? nil : "contains an invisible character; type it again"
     }
 

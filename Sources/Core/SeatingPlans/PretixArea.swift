@@ -19,7 +19,7 @@ struct PlanShape {
 /// relative to its position, and turn around that position (pretix, seating-plan.schema.json).
 struct PretixArea {
     private static let cornersOfCircle: Int64 = 48
-    /// A text that is further outside its outline is taken for misplaced. Some programs that write
+    /// A text that is further outside its outline counts as misplaced. Some programs that write
     /// plans give it an absolute position.
     private static let textMargin: Int64 = 40_000
 
@@ -81,7 +81,7 @@ struct PretixArea {
             && axes.allSatisfy { $0.offset <= $0.length / 2 + textMargin }
     }
 
-    /// In one line.
+    /// The text on a single line.
     private var text: String? {
         let words = (node["text"]?["text"] ?? node["text"])?.label?.split {
             $0.isWhitespace || PlanLimits.controlFault(in: String($0)) != nil
@@ -90,7 +90,8 @@ struct PretixArea {
         return String(words.joined(separator: " ").unicodeScalars.prefix(PlanLimits.shapeText))
     }
 
-    /// `#rrggbb`, of `#rgb`, `#rrggbb` or `rgb(r, g, b)`. Nil for others, such as `transparent`.
+    /// Converts `#rgb`, `#rrggbb` or `rgb(r, g, b)` to `#rrggbb`. Nil for other values, such as
+    /// `transparent`.
     private var color: String? {
         guard let text = node["color"]?.label?.lowercased() else { return nil }
         if text.hasPrefix("rgb(") {

@@ -68,7 +68,7 @@ struct RowDraft {
         return row
     }
 
-    /// The seats as a range of `POST /venues`, if they are several consecutive plain numbers.
+    /// The seats as a range for `POST /venues`, if they are several consecutive plain numbers.
     var range: ClosedRange<UInt32>? {
         guard runs.count == 1, seatCount > 1, !runs[0].isAccessible,
             let range = runs[0].labels.range, let last = UInt32(exactly: range.upperBound - 1)

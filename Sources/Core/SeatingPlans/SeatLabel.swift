@@ -1,6 +1,6 @@
-/// Tells a seat's label from other things that people write in its place. Labels have shapes such
-/// as `12`, `12a`, `12 left`, `K`, `VIP1` and `Box 1`. Other words are doubtful, because no list of
-/// remarks is complete.
+/// Distinguishes a seat's label from other things that people write in its place. Labels have
+/// shapes such as `12`, `12a`, `12 left`, `K`, `VIP1` and `Box 1`. Other words are doubtful,
+/// because no list of remarks is complete.
 enum SeatLabel {
     static let remark = SeatCell.Fault(
         "has a remark; write only the seats, such as 1-12, 14, and put remarks in another column")
@@ -60,7 +60,7 @@ enum SeatLabel {
                 + "\(number)-\(number), and put remarks in another column")
     }
 
-    /// For labels that don't begin with a number. Nil if the text is no name.
+    /// For labels that don't begin with a number. Nil if the text isn't a name.
     private static func judge(name label: String) -> Verdict? {
         let words = label.split(separator: " ")
         let first = label.prefix(while: \.isLetter)

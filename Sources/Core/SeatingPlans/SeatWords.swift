@@ -9,7 +9,7 @@ enum SeatWords {
     static let last = words(
         "last end until final ende letzter letzte dernier derniere fin ultimo ultima fine laatste "
             + "ostatni ostatnie posledni utolso")
-    /// Longer ways to write a range, and what they come down to.
+    /// Longer ways to write a range, and their short forms.
     static let phrases = [
         (" tot en met ", " to "), (" fino a ", " to "), (" jusqu'à ", " to "), (" a la ", " to "),
         (" all'", " to "), (" de la ", " "), (" dall'", " "), (" n. ", " "), (" n°", " "),

@@ -27,7 +27,8 @@ package struct PlanRow: Hashable, Sendable {
     var seats: Seats
 
     enum Seats: Hashable, Sendable {
-        /// Several consecutive plain numbers. 80,000 seats then take no more room than their rows.
+        /// Several consecutive plain numbers. 80,000 seats then take no more memory than their
+        /// rows.
         case range(ClosedRange<UInt32>)
         case list([RowPlace])
     }

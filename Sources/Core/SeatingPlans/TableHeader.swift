@@ -6,11 +6,11 @@ struct TableHeader {
     /// The header's line in the file.
     let line: Int
     let cells: [String]
-    /// The place of each column.
+    /// The index of each column.
     private(set) var columns: [Column: Int] = [:]
     /// Cells that name no column, or a column that another cell names better.
     private(set) var unread: [String] = []
-    /// The places of unread columns whose names say that they have the last seat of a range.
+    /// The indices of unread columns whose names suggest the last seat of a range.
     private(set) var rangeEnds: [Int] = []
 
     private static let separators = [",", ";", "\t", "|"].map { UInt8(ascii: $0) }

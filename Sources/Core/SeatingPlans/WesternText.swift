@@ -1,5 +1,5 @@
-/// Tells whether text that was decoded as Windows-1252 was written in it. A file doesn't name its
-/// code page, but the wrong one puts letters where no Western language has them: the Czech
+/// Checks whether text that was decoded as Windows-1252 really has that encoding. A file doesn't
+/// name its code page, but the wrong one puts letters where no Western language has them: the Czech
 /// "Přízemí" becomes "Pøízemí", and the Polish "Łódź" becomes "£ódŸ".
 enum WesternText {
     /// Characters that Windows-1250 has in the same place, in lower case.

@@ -73,7 +73,7 @@ package struct OutgoingCall: Hashable, Sendable {
         self.isRepeatable = isRepeatable
     }
 
-    /// What a call does. Providers limit each operation separately (docs.stripe.com/rate-limits).
+    /// The kind of a call. Providers limit each operation separately (docs.stripe.com/rate-limits).
     package enum Operation: Int, CaseIterable, Hashable, Sendable {
         case createPayment
         case fetchPayment

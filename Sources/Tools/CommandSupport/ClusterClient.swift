@@ -3,7 +3,7 @@ package import HTTPProtocol
 package import Primitives
 import SystemIO
 
-/// A blocking client of the nodes' HTTP API.
+/// A blocking client for the nodes' HTTP API.
 package final class ClusterClient {
     package struct Answer {
         package var status: Int
@@ -13,10 +13,10 @@ package final class ClusterClient {
         package var document: JSONValue? { try? JSONValue(parsing: bytes) }
     }
 
-    /// A request, and when it may be sent again.
+    /// A request and its retry policy.
     package struct Call {
         package enum Repetition {
-            /// Only if it is certain that nothing was done.
+            /// Only if the request certainly had no effect.
             case unlessDone
             /// Even if the outcome is unknown, because the request is idempotent.
             case always
@@ -29,7 +29,7 @@ package final class ClusterClient {
         package var repetition: Repetition
         /// The largest response body that is accepted.
         package var bodyBytesMax: Int
-        /// Refusals that the caller deals with.
+        /// Error statuses that the caller handles itself.
         package var returned: Set<Int>
 
         package init(
@@ -45,7 +45,7 @@ package final class ClusterClient {
         }
     }
 
-    /// Whether a request has the caller's key.
+    /// Whether a request carries the caller's key.
     package enum Credentials {
         case key
         case none
@@ -53,19 +53,19 @@ package final class ClusterClient {
 
     private let loop: EventLoop
     private let authorization: HTTPHeaderValue?
-    /// Whose key the nodes want, for messages.
+    /// The role that the key needs, for error messages.
     private let keyHolder: String
     /// The longest wait for a quota that has been reported to the user.
     private var quotaWaitTold = Milliseconds(0)
 
-    /// The last `https` client. It is used again, because a TLS handshake is slow.
+    /// The last `https` client. It is reused, because a TLS handshake is slow.
     private var kept: (origin: String, bodyBytesMax: Int, client: HTTPClient)?
-    /// Whether the key has been sent over TLS. If so, it follows no node's hint to a plain URL.
+    /// Whether the key has been sent over TLS. If so, redirects to plain HTTP aren't followed.
     private var hasUsedTLS = false
 
     private static let answerTimeout = Milliseconds.seconds(10)
     private static let redirectsMax = 5
-    /// How long to wait for a leader, or for the end of another change.
+    /// How long to wait for a leader, or for another change to finish.
     private static let leaderTimeout = Milliseconds.seconds(30)
 
     /// - Parameter keyHolder: such as "an organizer".
@@ -85,8 +85,8 @@ package final class ClusterClient {
         }
     }
 
-    /// Reads a key. Blanks are ignored wherever they are. Typographic quotes and control characters
-    /// are an error: they would be taken for a part of the key.
+    /// Reads a key, ignoring all blanks. Typographic quotes and control characters are an error,
+    /// because they would be sent as part of the key.
     private static func authorization(
         by file: [UInt8], in path: String
     ) throws(CommandFailure) -> HTTPHeaderValue {
@@ -108,7 +108,7 @@ package final class ClusterClient {
         return value
     }
 
-    /// Waits, and keeps connections going.
+    /// Waits while the loop keeps serving the connections.
     package func wait(_ span: Milliseconds) {
         let end = loop.now + span
         while loop.now < end { loop.turn(waitingAtMost: Milliseconds(20)) }
@@ -119,14 +119,14 @@ package final class ClusterClient {
         try status(of: url, with: .key)
     }
 
-    /// A node's status. Without a key where the address comes from another node's answer: an
-    /// operator can set such addresses, and would get an administrator's key.
+    /// A node's status. Leave out the key if the address is from another node's answer, because an
+    /// operator can set such addresses and could capture an administrator's key.
     private func status(
         of url: String, with credentials: Credentials
     ) throws(CommandFailure) -> ClusterStatus {
         let answer = try send(Call(method: .get, url: "\(url)/cluster/status"), with: credentials)
         guard let status = ClusterStatus(answer.bytes) else {
-            // A node that is ending because of its state says so.
+            // A node that is shutting down because of its state reports the reason.
             throw CommandFailure(
                 answer.status == 503
                     ? "\(url): \(answer.detail)" : "\(url) is not a Holdfast node")
@@ -170,8 +170,8 @@ package final class ClusterClient {
         _ = try answer(to: Call(method: method, url: url, body: body))
     }
 
-    /// The answer of the node, or of the leader if it says so, that the call succeeded. Repeats it
-    /// as long as there is no leader, or another change is under way.
+    /// Sends a call to the node, follows a redirect to the leader, and returns the successful
+    /// answer. Retries while there is no leader or another change is in progress.
     package func answer(to call: Call) throws(CommandFailure) -> Answer {
         var (target, redirects) = (call.url, 0)
         var end = loop.now + Self.leaderTimeout
@@ -220,7 +220,7 @@ package final class ClusterClient {
         }
     }
 
-    /// A long script uses up its quota, which comes back bit by bit.
+    /// A long script uses up its quota, which refills gradually.
     private func waitForQuota(_ answer: Answer) {
         let span = answer.retryAfter
         if span > quotaWaitTold {
@@ -231,7 +231,7 @@ package final class ClusterClient {
         wait(span)
     }
 
-    /// A node that is no member will never know a leader.
+    /// A node that isn't a member will never know a leader.
     private func requireMember(at url: String) throws(CommandFailure) {
         guard let node = HTTPURL(url)?.origin,
             let status = try? status(of: node), status.members.isEmpty || status.isRemoved
@@ -240,7 +240,7 @@ package final class ClusterClient {
             "\(node) is not a member of the cluster. Pass a member with --url. Nothing was done.")
     }
 
-    /// No leader yet, or another change under way.
+    /// Whether the refusal is temporary: there is no leader yet, or another change is in progress.
     private static func isPassing(_ answer: Answer, _ repetition: Call.Repetition) -> Bool {
         answer.status == 503 || answer.status == 307
             || answer.status == 504 && repetition == .always
@@ -268,7 +268,7 @@ package final class ClusterClient {
     /// The result of sending a request once.
     private enum Outcome {
         case answer(Answer)
-        /// `wasSent`: it may have been done.
+        /// If `wasSent` is true, the request may have taken effect.
         case silence(CommandFailure, wasSent: Bool)
     }
 
@@ -284,14 +284,14 @@ package final class ClusterClient {
         }
     }
 
-    /// Whether a body's receiver wants more of it.
+    /// Whether the receiver wants more of the body.
     package enum Demand {
         case more
         case enough
     }
 
-    /// Gives `take` the body of a 200 as it arrives, until it has enough.
-    /// - Parameter silence: how long the node may send nothing.
+    /// Streams the body of a 200 response to `take`, until `take` has had enough.
+    /// - Parameter silence: the longest time to wait for the next bytes.
     package func stream(
         _ url: String, silence: Milliseconds, accept: String? = nil,
         _ take: @escaping (ResponseHead, [UInt8]) -> Demand

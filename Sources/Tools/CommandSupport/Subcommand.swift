@@ -1,17 +1,17 @@
 package import SystemIO
 
-/// A command of `holdfast`: how it is called, and what it does.
+/// A command of `holdfast`, with its usage and its implementation.
 package struct Subcommand {
-    /// A word behind the command's name, such as `block` in `holdfast event block`. A new one also
+    /// A word after the command's name, such as `block` in `holdfast event block`. A new one also
     /// needs a line in the command's help.
     package struct Verb {
-        /// Nil for what the command does without a verb.
+        /// Nil for the command's default action.
         package var name: String?
         package var syntax: CommandSyntax
         /// Returns the exit code.
         package var run: (ParsedArguments) throws -> Int32
 
-        /// A verb that asks a cluster.
+        /// A verb that calls a cluster.
         package init(
             _ name: String, _ words: [String] = [], options: Set<String> = [],
             repeatable: Set<String> = [], flags: Set<String> = [],
@@ -39,13 +39,13 @@ package struct Subcommand {
     }
 
     package let name: String
-    /// In the list of commands, and in the first line of its own help.
+    /// Appears in the list of commands, and as the first line of the command's help.
     package let summary: String
     /// The rest of its help.
     package let help: String
     package let verbs: [Verb]
 
-    /// What the help of commands that ask a cluster ends with.
+    /// The last lines of the help for commands that call a cluster.
     package static let clientOptions = """
           --url URL          any node's address, http://127.0.0.1:8101 by default
           --key-file FILE    file with an organizer's or administrator's key
@@ -53,7 +53,7 @@ package struct Subcommand {
 
         """
 
-    /// What the help of commands that look into stopped nodes' directories ends with.
+    /// The last lines of the help for commands that inspect a stopped node's directory.
     package static let stoppedNodeOptions = """
           --json      print JSON
 
@@ -77,8 +77,8 @@ package struct Subcommand {
         self.init(name, summary, help: help, verbs: [Verb(nil, syntax, run)])
     }
 
-    /// Runs the command; prints help and errors.
-    /// - Parameter arguments: behind the command's name.
+    /// Runs the command, and prints its help or its errors.
+    /// - Parameter arguments: those after the command's name.
     /// - Returns: the exit code.
     package func run(_ arguments: [String]) -> Int32 {
         if asksForHelp(arguments) {
@@ -93,7 +93,7 @@ package struct Subcommand {
         }
     }
 
-    /// The verb, and the other arguments: options may stand before it, too.
+    /// Separates the verb from the other arguments. Options may precede the verb.
     private func verb(of arguments: [String]) throws(UsageError) -> (Verb, [String]) {
         for (place, argument) in arguments.enumerated() {
             guard let verb = verbs.first(where: { $0.name == argument }) else { continue }
@@ -117,7 +117,7 @@ package struct Subcommand {
     }
 }
 
-/// The options that several commands have.
+/// The options that several commands share.
 extension ParsedArguments {
     package enum Form {
         case text
@@ -126,6 +126,6 @@ extension ParsedArguments {
 
     package var form: Form { has("--json") ? .json : .text }
     package var keyFile: String? { value("--key-file") }
-    /// The URL of a node, without a slash at its end.
+    /// The URL of a node, without a trailing slash.
     package var url: String { (value("--url") ?? "http://127.0.0.1:8101").withoutTrailingSlashes }
 }

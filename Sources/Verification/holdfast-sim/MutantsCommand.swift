@@ -101,7 +101,7 @@ struct MutantsCommand {
 }
 
 extension Violation {
-    /// What caught the violation: a checker's rule, or an invariant's number.
+    /// The checker's rule or the invariant's number that caught the violation.
     fileprivate var checker: String {
         guard rule == .invariant else { return rule.rawValue }
         let number = what.split(separator: " ").first { $0.hasPrefix("INV") }

@@ -3,7 +3,7 @@ import Primitives
 
 /// Values at which programs tend to break, to substitute for a valid value.
 enum Boundaries {
-    /// The limits of integer types, and sizes that are cheap to name but expensive to make.
+    /// The limits of integer types, and sizes that are cheap to request but expensive to produce.
     private static let numbers = [
         "0", "1", "-1", "255", "256", "65535", "65536", "200000", "1000000", "2147483647",
         "2147483648", "-2147483648", "4294967295", "4294967296", "9007199254740992",
@@ -81,7 +81,7 @@ enum Boundaries {
         value.elements.isEmpty ? value : .array([])
     }
 
-    /// A text of this length, or this many different copies of the first element or member.
+    /// A text of this length, or this many distinct copies of the first element or member.
     private static func grown(_ value: JSONValue, to count: Int) -> JSONValue {
         if let first = value.elements.first {
             return .array(copies(of: first, count))

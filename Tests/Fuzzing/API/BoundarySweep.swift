@@ -74,7 +74,7 @@ package struct BoundarySweep {
         var cost = try Cost(of: request, in: &sale)
         requestCount += 1
         if cost.status < 400 { acceptedCount += 1 }
-        // A cost counts only if it can be repeated.
+        // A cost counts only if it can be reproduced.
         for _ in 0..<3 where cost.nanosecondsPerByte > worst.nanosecondsPerByte {
             var fresh = try GeneratedSale()
             cost.nanoseconds = min(cost.nanoseconds, try Cost(of: request, in: &fresh).nanoseconds)

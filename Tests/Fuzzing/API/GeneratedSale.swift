@@ -94,8 +94,8 @@ struct GeneratedSale {
         }
     }
 
-    /// SQLite has constraints of its own, and a start checks ranges. If they are narrower than the
-    /// API's, one request ends every node.
+    /// SQLite has constraints of its own, and a starting node checks ranges. If they are narrower
+    /// than the API's, one request can crash every node.
     func checkFiles() throws(BrokenProperty) {
         let flush = "POST /cluster/flush HTTP/1.1\r\nHost: a\r\nConnection: close\r\n"
         let key = "Authorization: Bearer \(NodeStage.key)\r\n\r\n"

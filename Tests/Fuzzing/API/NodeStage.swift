@@ -18,8 +18,8 @@ package struct StagedAnswer: Sendable {
     package var body: [UInt8] = []
     /// The size, including the head.
     package var bytes = 0
-    /// Processor time of the node's thread in all turns, and in the longest. Nobody else is served
-    /// during a turn.
+    /// Processor time of the node's thread in all turns, and in the longest. A turn blocks all
+    /// other requests.
     package var nanoseconds: UInt64 = 0
     package var longestNanoseconds: UInt64 = 0
     /// Processor time of the process's other threads meanwhile.

@@ -1,4 +1,4 @@
-// The requests that make the sample sale. `SampleSale.play` explains how they are written.
+// The requests that create the sample sale. `SampleSale.play` explains how they are written.
 extension SampleSale {
     static let script = catalog + orders + crowds + keys
 

@@ -7,7 +7,7 @@ enum Step: Hashable, Sendable {
     case first
 }
 
-/// A place in a request that a client fills: a path segment, a parameter, a header or a field.
+/// A place in a request that a client fills in: a path segment, a parameter, a header or a field.
 struct Slot: Sendable {
     let steps: [Step]
     /// The schemas along the path, one for each step.

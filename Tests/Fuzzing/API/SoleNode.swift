@@ -36,7 +36,7 @@ final class SoleNode: NodeInterface {
     }
 
     private let loop: EventLoop
-    // Unchecked: values that can't call this class back.
+    // Exclusivity checks aren't needed, because these values never call back into this class.
     @exclusivity(unchecked) private(set) var state: State
     @exclusivity(unchecked) private var effects = Effects()
     private var replies: [Reply] = []
@@ -51,7 +51,7 @@ final class SoleNode: NodeInterface {
         state.inputs.isEmpty && state.core.isLeading && state.core.raft.hasCommittedInTerm
     }
 
-    /// As `Node.turn`, after the loop's turn.
+    /// Does the work of `Node.turn`. Call it after the loop's turn.
     func turn(with handler: RequestHandler) {
         let arrived = state.inputs
         state.inputs = []

@@ -8,7 +8,7 @@ import Storage
 enum LogProperties {
     private typealias Log = WriteAheadLog<SimulatedDisk>
 
-    /// The log as a start sees it.
+    /// The log as a starting node sees it.
     private struct Content: Hashable {
         var hardState: HardState
         var terms: LogTerms
@@ -110,7 +110,7 @@ enum LogProperties {
         }
     }
 
-    /// Recovery is done once: a second start, with or without a power cut, finds the same.
+    /// Recovery is idempotent: a second start finds the same log, with or without a power cut.
     private static func checkReopening(
         _ log: Log, _ content: Content, _ committed: LogIndex
     ) throws(BrokenProperty) {

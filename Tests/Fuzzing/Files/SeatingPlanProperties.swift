@@ -15,7 +15,7 @@ enum SeatingPlanProperties {
         }
         try requireCanBeShown(file.notes)
         let plan = file.plan
-        // Reading a large hall back would take longer than an input may.
+        // Reading a large hall back would take longer than the time limit for one input.
         guard plan.counts.seats <= 20_000 else { return .accepted }
         let body = plan.body(name: "Hall")
         let again = try? PlanFile(body)

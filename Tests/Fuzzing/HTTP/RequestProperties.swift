@@ -142,7 +142,7 @@ extension HTTPLimits {
 }
 
 extension ArraySlice<UInt8> {
-    /// Whether a field of this name says where the message ends.
+    /// Whether a field of this name determines where the message ends.
     var framesMessage: Bool {
         let name = String(decoding: self, as: UTF8.self).lowercased()
         return name == "content-length" || name == "transfer-encoding"

@@ -91,7 +91,7 @@ enum ResponseProperties {
         try checkWriting(status, head, body, method)
     }
 
-    /// The same answer reads the same when our own server writes it.
+    /// The answer parses to the same value after our own server has written it.
     private static func checkWriting(
         _ status: HTTPStatus, _ head: ResponseHead, _ body: [UInt8], _ method: HTTPMethod
     ) throws(BrokenProperty) {
@@ -130,7 +130,7 @@ enum ResponseProperties {
 }
 
 extension ArraySlice<UInt8> {
-    /// Whether a server's writer states this field itself.
+    /// Whether the server's writer sets this field itself.
     fileprivate var isWritersOwn: Bool {
         let name = String(decoding: self, as: UTF8.self).lowercased()
         return framesMessage || name == "connection" || name == "date"

@@ -6,8 +6,8 @@ import Primitives
 import Raft
 
 /// A client's connection to a leader. Its requests go through parser, decoder, core, log, provider
-/// and rendering. The n-th request draws n as its random bits, so that inputs can name what they
-/// made. `X-Wait: N` lets N seconds pass before a request. Webhooks are signed here.
+/// and rendering. The n-th request draws n as its random bits, so that inputs can refer to the ids
+/// that they created. `X-Wait: N` lets N seconds pass before a request. Webhooks are signed here.
 enum NodeProperties {
     static let key = "boss-key"
 
@@ -128,7 +128,7 @@ private struct Service {
         throw BrokenProperty("an answer waits once at most")
     }
 
-    /// A response must be readable, be JSON if it says so, and report no fault of ours.
+    /// A response must be readable, match its content type, and report no server error.
     private func check(
         _ response: HTTPResponse, _ head: RequestHead
     ) throws(BrokenProperty) {

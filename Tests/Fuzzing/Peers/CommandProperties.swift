@@ -32,7 +32,7 @@ enum CommandProperties {
     private static func checkLayout(_ bytes: [UInt8]) throws(BrokenProperty) -> Bool {
         guard let layout = try? LayoutCodec.decode(bytes) else { return false }
         let again = LayoutCodec.encode(layout.sections)
-        // Released programs also read the second version where the first would do.
+        // Released programs also read the second version where the first would suffice.
         try require(
             again == bytes
                 || bytes[0] == 2 && (try? LayoutCodec.decode(again))?.sections == layout.sections,

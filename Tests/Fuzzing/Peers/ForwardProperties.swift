@@ -5,7 +5,7 @@ import Wire
 
 /// How a node handles a request or an answer that another node forwarded.
 enum ForwardProperties {
-    /// Nothing in one part of a request reads as another part.
+    /// No part of a request can be mistaken for another part.
     static func check(_ request: ForwardRequest) throws(BrokenProperty) {
         guard let (head, body) = request.parsed() else { return }
         try require("\(head.method.name)" == request.method, "a forward has the request's method")
@@ -25,7 +25,7 @@ enum ForwardProperties {
         var parser = ResponseParser(limits: .wide)
         parser.feed(bytes)
         guard case .head(let head) = parser.next(answering: .get) else {
-            // The forwarding node is not at fault if there are more headers than a reader takes.
+            // The forwarding node is not at fault if there are more headers than a client accepts.
             try require(response.headers.count > 100, "an answer that is passed on can be read")
             return
         }

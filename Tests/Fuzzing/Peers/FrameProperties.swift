@@ -98,7 +98,7 @@ enum FrameProperties {
         }
     }
 
-    /// A message that was assembled from chunks arrives unchanged when it is sent on.
+    /// A message that was assembled from chunks arrives unchanged when it is sent again.
     private static func checkSending(
         _ content: PeerFrame, _ sentAt: WallTime,
         send: (inout ForwardSender, inout [UInt8]) throws(ForwardSendError) -> Void

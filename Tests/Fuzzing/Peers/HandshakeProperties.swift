@@ -46,7 +46,7 @@ private struct HandshakeRun {
 
     private var dialler: End
     private var acceptor: End
-    /// Whether both ends are what the other expects.
+    /// Whether each end is the peer that the other expects.
     private let isFriendly: Bool
     private var isUntouched = true
     private let hello: [UInt8]

@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-/// A command of every kind but a venue's parts.
+/// A command of every kind except a venue's parts.
 enum CommandSeeds {
     private static let shard = ShardID(5)
     private static let seats = [0, 128, 70_000].map { SeatIndex($0) }

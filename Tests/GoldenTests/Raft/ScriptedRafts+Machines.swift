@@ -54,7 +54,7 @@ extension ScriptedRafts {
     }
 
     /// `given NODES terms=1,1,2 [term=N]`: what an earlier history left on the nodes' disks. The
-    /// entries came from leaders that nobody remembers.
+    /// entries came from leaders that the script doesn't model.
     mutating func given(_ command: inout ScriptCommand) throws {
         let ids = try command.nodes(cluster.ids)
         let terms = try command.numbers(setting: "terms") ?? []

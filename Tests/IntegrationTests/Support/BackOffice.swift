@@ -24,7 +24,7 @@ extension TestCluster {
 
 extension Sale {
     /// Holds a seat and pays for it by card.
-    /// - Parameter more: more members of the hold, each after a comma.
+    /// - Parameter more: additional JSON members for the hold, each preceded by a comma.
     /// - Returns: the order's path.
     func buy(_ seat: String, _ more: String = "", user: String = "ann") throws -> String {
         let hold = try cluster.expect(

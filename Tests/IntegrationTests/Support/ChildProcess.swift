@@ -66,7 +66,7 @@ final class ChildProcess {
         try eventually("process \(pid) ends", within: limit) { isRunning ? nil : ending }
     }
 
-    /// Ends it at once, as a power cut would.
+    /// Kills the process immediately, as a power cut would.
     func kill() throws {
         signal(SIGKILL)
         try wait()

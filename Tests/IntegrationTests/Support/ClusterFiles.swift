@@ -107,11 +107,11 @@ struct ClusterFiles {
         for secret in ["cluster-secret", "webhook-secret"] {
             replace("\"\(secret)\"", "\"../\(secret)\"")
         }
-        // Tests call more often than people.
+        // Tests make calls faster than the limits allow.
         text = text.replacing(/\ +"limits": \[[^\]]*\],\n/, with: "")
         precondition(!text.contains("example.net"), "a name is left in \(example.path)")
         let usual = [
-            // A test need not write 64 MiB ahead for each node.
+            // A test needn't preallocate 64 MiB for each node.
             "log_segment_bytes": "1048576",
             // A successful payment is reported by its commit, however slow the machine is.
             "commit_patience_ms": "30000",

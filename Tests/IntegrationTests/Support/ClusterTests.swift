@@ -37,7 +37,7 @@ private func withOneCluster(
         try body(cluster)
         NodeLogs.current.show(.none)
     } catch {
-        // The error is recorded when the files are gone.
+        // The error is recorded only after the files are gone.
         NodeLogs.current.show(.text(NodeLogs.current.text))
         throw error
     }

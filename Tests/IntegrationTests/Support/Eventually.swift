@@ -10,7 +10,7 @@ struct NeverHappened: Error, CustomStringConvertible {
 }
 
 /// Polls every few milliseconds until there is a result. The limit is generous, because a loaded
-/// machine is slow and the limit only has to catch what never happens.
+/// machine is slow and the limit only has to catch conditions that never become true.
 func eventually<Value>(
     _ what: @autoclosure () -> String, within limit: Milliseconds = .seconds(120),
     _ probe: () throws -> Value?

@@ -121,7 +121,7 @@ extension TestCluster {
 
 extension JSONValue {
     /// Whether this has every member that `other` has, with the same value. Exceptions are values
-    /// that are new for each request or change by themselves, and the sentences for people in a
+    /// that are new for each request or change by themselves, and the human-readable sentences in a
     /// problem document: a release may reword them, but not leave them out.
     func says(_ other: JSONValue) -> Bool {
         switch (self, other) {

@@ -79,7 +79,7 @@ private struct GeneratedNames {
         WallTime(rfc3339: text.utf8) != nil && !text.hasPrefix("2999")
     }
 
-    /// The prefix of an id, or nothing for a ticket's code. Nil for other texts.
+    /// The prefix of an id, or an empty text for a ticket's code. Nil for other texts.
     private static func form(_ text: String) -> Substring? {
         if text.wholeMatch(of: /[0-9A-Z]{20}/) != nil { return "" }
         return text.wholeMatch(of: /([a-z_]+_)[0-9a-z]{16,}/)?.1

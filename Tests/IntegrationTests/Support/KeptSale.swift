@@ -5,7 +5,7 @@ import Testing
 struct KeptSale {
     /// So far ahead that no version archives the event.
     static let start = "2999-01-01T20:00:00.000Z"
-    /// Aisles, a seat for a wheelchair, and places to stand.
+    /// Aisles, a seat for a wheelchair, and standing places.
     private static let sections =
         #",{"id":"T","name":"Terrace","rows":[{"id":"A","seats":["1","2",null,"3",{"id":"4","#
         + #""accessible":true}]}]},{"id":"PIT","name":"Pit","standing":40}"#
@@ -20,7 +20,7 @@ struct KeptSale {
             sections: Self.sections)
         let buyer = "ann-\(key)"
         var orders = [try book(#""seat_ids":["S-A-1"]"#, user: buyer)]
-        // From now on its commit has another answer.
+        // The cancellation changes the answer to this order's commit.
         let cancelled = try book(#""seat_ids":["S-A-2"]"#, user: "ben")
         exchanges.removeLast()
         try sale.order(cancelled, cancel: "")

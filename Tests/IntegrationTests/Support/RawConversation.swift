@@ -60,7 +60,7 @@ final class RawConversation {
         return Message(statusLine: lines.first ?? "", fields: fields, body: body)
     }
 
-    /// Reads on until a line has the text, and returns that line.
+    /// Reads until a line contains the text, and returns that line.
     func line(with text: String) throws -> String {
         while true {
             let line = try line()
@@ -75,7 +75,7 @@ final class RawConversation {
         return recv(socket, &byte, 1, 0) == 0
     }
 
-    /// The next line, without its end.
+    /// The next line, without its line ending.
     private func line() throws -> String {
         while true {
             if let end = unread.firstIndex(of: 0x0A) {

@@ -89,7 +89,7 @@ final class Rush {
         case .success(let answer) where answer.status == 201:
             settle(attempt, answer)
             if attempt.isPaidFor, let hold = held[attempt] { pay(for: hold, attempt) }
-        // Finally refused, or certainly not applied.
+        // The hold was refused for good, or certainly not applied.
         case .success(let answer) where answer.status == 409 || answer.status == 503: break
         case .success, .failure(.unanswered), .failure(.timedOut): unanswered.insert(attempt)
         case .failure(.notSent): break

@@ -1,6 +1,6 @@
 /// A node's `/metrics`, parsed line by line.
 struct Scrape {
-    /// By the whole name, labels included, such as `holdfast_holds_total{outcome="accepted"}`.
+    /// Keyed by the full name, labels included, such as `holdfast_holds_total{outcome="accepted"}`.
     private var samples: [String: Double] = [:]
     /// Names with a type and a help text.
     private(set) var described: [String: String] = [:]

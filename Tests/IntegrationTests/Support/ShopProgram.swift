@@ -105,7 +105,7 @@ struct ShopProgram {
         try send("POST", path + "/wishes", #""user_id":"eva","pick":{"quantity":1,"price_max":1}"#)
     }
 
-    /// Holds the next seat, for which `SEAT` stands in `own`.
+    /// Holds the next seat. `SEAT` in `own` is replaced with its name.
     private mutating func hold(own: String = Own.any) throws -> String {
         seatsSold += 1
         let seat = "S-A-\(seatsSold)"

@@ -2,14 +2,14 @@ import Glibc
 import HTTPProtocol
 import Primitives
 
-/// When followers replace a leader that they don't hear.
+/// When followers replace a leader that they no longer hear from.
 enum Succession {
     /// Later than any stall of a machine, so only a test moves the leadership.
     case byOrder
     /// After two seconds, for tests in which a leader dies while something waits for it.
     case late
-    /// After the examples' timeout. On a busy machine an untouched leader may be deposed. See
-    /// `LostPrecondition`.
+    /// After the example configurations' timeout. On a busy machine, even a healthy leader may be
+    /// deposed. See `LostPrecondition`.
     case bySilence
     /// Only when the leader's connections end.
     case byDisconnection
@@ -70,8 +70,8 @@ extension TestCluster {
         }
     }
 
-    /// Ends the test's attempt if a stopped node used its whole shutdown time, because it then
-    /// rightly cuts off the requests in progress.
+    /// Ends the test's attempt if a stopped node used its whole shutdown time, because it is then
+    /// allowed to cut off the requests in progress.
     func expectTimeToStop(_ node: Int) throws {
         let times = try ["stopping", "stopped"].map { message in
             try log(of: node).last { $0["message"]?.text == message }?["ts"]?.text

@@ -52,7 +52,7 @@ struct Answer {
         json = try? JSONValue(parsing: response.body)
     }
 
-    /// The value of the first field of this name, in whatever case.
+    /// The value of the first field of this name, ignoring case.
     func header(_ name: String) -> String? {
         let wanted = name.lowercased()
         return head.fields.all

@@ -12,7 +12,7 @@ final class TestCluster {
     private let succession: Succession
     private var processes: [Int: ChildProcess] = [:]
     private var paused: Set<Int> = []
-    /// How often `persist` had to repeat a call that may have been done already.
+    /// How often `persist` had to repeat a call that may already have taken effect.
     private(set) var uncertainRetries = 0
     private var provider: ChildProcess?
 
@@ -203,7 +203,8 @@ final class TestCluster {
             durableIndex: durable)
     }
 
-    /// Waits until these nodes, or all that run, follow one leader among them and are caught up.
+    /// Waits until these nodes, or all running nodes, follow one leader among them and are caught
+    /// up.
     /// - Returns: the leader.
     @discardableResult
     func awaitReady(_ some: [Int]? = nil) throws -> Int {
@@ -251,7 +252,7 @@ final class TestCluster {
         }
     }
 
-    /// A metric's value. `series` is its name with its labels, as the text has it.
+    /// A metric's value. `series` is its name with its labels, as `/metrics` prints it.
     func metric(_ series: String, of node: Int) throws -> Int? {
         let text = try send(.get("/metrics"), to: node).text
         return text.split(separator: "\n")

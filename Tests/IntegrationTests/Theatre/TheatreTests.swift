@@ -1,8 +1,8 @@
 import Foundation
 import Testing
 
-// What brings a cluster down when it is old, or when everything comes together: ten years of a
-// theatre. `scripts/soak decade` asks for all of them, the tests of every day for a short one.
+// Simulates a theatre's years, to find failures that need an old cluster or many features at once.
+// `scripts/soak decade` runs ten years, and an ordinary test run one short year.
 
 extension ClusterTests {
     @Suite struct TheatreTests {

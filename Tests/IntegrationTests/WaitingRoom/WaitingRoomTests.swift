@@ -162,7 +162,7 @@ extension ClusterTests {
                 let late = try door.join("fay")
                 for (ticket, reason) in [(tickets[3], "entry 4 of 5"), (late, "6, because it")] {
                     let check = try Program.run(words + ["--ticket", ticket, "--value", value])
-                    // Nobody knows when these dice were thrown.
+                    // There is no proof of when this random value was chosen.
                     #expect(check.exitCode == 3 && check.output.contains(reason), "\(check)")
                 }
                 let real = String(repeating: "d5", count: 32)

@@ -123,7 +123,8 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
 }
 
 @Suite struct FullMailboxTests {
-    /// The answer comes although nobody empties the mailbox. Ending a hold has reserved room.
+    /// The answer arrives even though the mailbox is never emptied. Ending a hold has reserved
+    /// room.
     @Test func aFullMailboxIsReportedAtOnce() throws {
         let stage = try HandlerStage(.onTwoLoops, ["queue_depth_max": "16"])
         func clients(_ count: Int, _ request: String) throws -> [WireClient] {

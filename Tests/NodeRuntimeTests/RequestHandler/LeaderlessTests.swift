@@ -53,7 +53,8 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         #expect(client.await(1).map(\.status) == [204])
     }
 
-    /// The client is told if there has long been no leader, or if the request has waited too long.
+    /// The client gets an error if there has been no leader for a long time, or if the request has
+    /// waited too long.
     @Test(arguments: [(0, 0, 1_999, true), (0, 0, 2_000, false), (9_000, 7_000, 9_001, false)])
     func aRequestDoesNotWaitForALeaderForever(led: Int64, started: Int64, now: Int64, isKept: Bool)
         throws

@@ -43,7 +43,7 @@ import Testing
     @Test func waitingRoomsRoundTrip() throws {
         let directory = try TemporaryDirectory()
         let store = try Self.store(directory)
-        // Two events' places alternate, and reach beyond a row of the file.
+        // The two events' places are interleaved, and need more than one row in the file.
         let places = (0..<100).flatMap { [Self.place(2, $0), Self.place(1, $0)] }
         try store.write([
             delta(2) {

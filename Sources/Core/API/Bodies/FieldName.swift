@@ -2,7 +2,7 @@ import HTTPProtocol
 
 /// The name of a field as words, so that `refundAmount` and `refund_amounts` are the same.
 struct FieldName {
-    /// Nobody types a longer name.
+    /// Real field names are never longer.
     private static let bytesMax = 64
 
     private let text: String

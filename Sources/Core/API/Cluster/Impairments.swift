@@ -24,7 +24,7 @@ extension Impairment {
         }
     }
 
-    /// Tells people what doesn't work.
+    /// A description of what doesn't work, for operators.
     var detail: String {
         switch self {
         case .storageFull:

@@ -39,7 +39,7 @@ package struct KnownKeys: Sendable {
     }
 }
 
-/// What a request's key says about its sender.
+/// The sender of a request, as identified by its key.
 struct Credential {
     var caller = Caller.anonymous
     var role: KeyRole?

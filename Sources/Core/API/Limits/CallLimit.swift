@@ -34,7 +34,7 @@ package enum CallClass: String, CaseIterable, Sendable {
 
 /// The kinds of callers that have quotas.
 package enum CallerKind: String, CaseIterable, Sendable {
-    /// The user that a hold, a place or a wish is for, whoever sends the request.
+    /// The user that a hold, a place or a wish is for, regardless of who sends the request.
     case user
     /// The client's address. Requests with a key are exempt, because a shop calls for all its
     /// buyers.

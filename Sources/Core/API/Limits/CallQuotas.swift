@@ -23,7 +23,8 @@ package struct CallQuotas: Sendable {
         if isLimited(.payments) { notes = HoldNotes(key: SipHash.Key(key)) }
     }
 
-    /// Counts a call against the quota of its address or key, which its head tells.
+    /// Counts a call against the quota of its address or key, which is read from the request's
+    /// head.
     /// - Parameter peer: the other end of the connection. Nil if another node forwarded the
     ///   request, because that node has already checked the address.
     /// - Returns: why the call is refused, or nil.

@@ -21,7 +21,7 @@ package struct WebPages: Sendable {
     private let members: Page
     /// The members that all pages may call.
     private let openMembers: [String]
-    /// What the buyer's page contains, by the policy's directive that must allow it.
+    /// Hashes of the buyer page's inline content, by the policy directive that must allow it.
     private let buyerHashes: [String: [String]]
     private let policy: HTTPHeaderValue
     private let operatorPolicy: HTTPHeaderValue

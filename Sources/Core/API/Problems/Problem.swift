@@ -4,7 +4,7 @@ package import NodeCore
 package import Primitives
 import Raft
 
-/// Why a request failed, as told by a problem document (RFC 9457) and its headers.
+/// Why a request failed, as reported in a problem document (RFC 9457) and its headers.
 package struct Problem: Error, Hashable, Sendable {
     /// A place in the request, such as `seat_ids[2]`, a header or a query parameter.
     package struct FieldError: Hashable, Sendable {

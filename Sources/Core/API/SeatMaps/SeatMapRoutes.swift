@@ -61,7 +61,7 @@ private struct BlockBody: RequestBody {
         guard let isBlocked = isBlocked ?? (allotment == nil ? nil : true) else {
             throw .invalid("blocked", "is missing")
         }
-        // Released seats go on sale, whoever had them.
+        // Released seats go on sale, regardless of who had them.
         return .setBlocked(
             event: event, seats: seats, target: isBlocked ? .blocked : .available,
             allotment: isBlocked ? allotment : nil)

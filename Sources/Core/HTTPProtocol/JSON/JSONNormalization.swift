@@ -22,7 +22,7 @@ package func normalizedJSON(_ bytes: [UInt8]) -> [UInt8]? {
 }
 
 extension JSONError {
-    /// Tells people what is wrong with the text, and where. Names the character, because it may be
+    /// Describes what is wrong with the text, and where. Names the character, because it may be
     /// invisible or look like another.
     package func explanation(in bytes: [UInt8]) -> String {
         let position = TextPosition(at: offset, of: bytes)

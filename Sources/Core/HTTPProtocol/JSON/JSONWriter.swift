@@ -127,7 +127,7 @@ extension [UInt8] {
     }
 
     /// Whether the container already has elements. No value ends in an opening brace or bracket, so
-    /// the last byte tells.
+    /// checking the last byte is enough.
     fileprivate var needsJSONSeparator: Bool {
         switch self[count - 1] {
         case UInt8(ascii: "{"), UInt8(ascii: "["): false

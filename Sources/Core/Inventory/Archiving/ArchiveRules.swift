@@ -1,8 +1,8 @@
 import Primitives
 
 /// How a past event is forgotten. Archiving removes its seats and holds, and a purge removes the
-/// rest. Both take several steps, because a large event has tens of thousands of orders. What a
-/// step does depends only on the rows. Venues stay, because events in other shards may use them.
+/// rest. Both take several steps, because a large event has tens of thousands of orders. A step's
+/// effect depends only on the rows. Venues stay, because events in other shards may use them.
 extension EventShard {
     /// Whether the event is old enough for the step at `time`. The shard's clock may be later.
     func isDue(_ step: RetireEvent, at time: WallTime) -> Bool {

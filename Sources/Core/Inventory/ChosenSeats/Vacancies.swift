@@ -134,7 +134,7 @@ struct Vacancies: Sendable {
         return nil
     }
 
-    /// Longer runs than this are not told apart.
+    /// Runs that are longer than this are all treated alike.
     static let runMax = 32
 
     /// The most adjacent seats that can be chosen in the row, up to `runMax`.

@@ -1,8 +1,8 @@
 import Primitives
 
 /// Disputes, in which a bank takes money back. A dispute doesn't change the sale: the order keeps
-/// its seats and its price until somebody cancels it. Readers of the feed are told, and decide what
-/// to do.
+/// its seats and its price until somebody cancels it. The feed reports the dispute, and its readers
+/// decide what to do.
 extension EventShard {
     struct DisputePlan {
         var payment: Int

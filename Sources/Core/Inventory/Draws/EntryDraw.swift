@@ -47,7 +47,7 @@ extension Refusal {
     package static func drawInvalid(_ fault: DrawFault) -> Self { .feature(.draw(fault)) }
 }
 
-/// What a draw needs to know about its event.
+/// The facts that a draw needs about its event.
 struct DrawnEvent {
     /// Whether the sale's opening time has come.
     let isOpening: Bool

@@ -5,7 +5,7 @@ import Primitives
 
 extension Inventory {
     /// Pauses every event that is on sale, by the same rules as an organizer's request but without
-    /// a log entry. Readers of `/changes` who have read up to the last change are told. Also
+    /// a log entry. Readers of `/changes` who have read up to the last change are notified. Also
     /// releases the holds that are still `held`, because others may have paid for their seats
     /// since. Payments that have begun continue.
     ///

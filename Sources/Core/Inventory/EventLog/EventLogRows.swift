@@ -1,6 +1,6 @@
 package import Primitives
 
-/// What was done. Raw values are those in the API and in the database column.
+/// The action that an entry records. Raw values are those in the API and in the database column.
 package enum LoggedAction: String, CaseIterable, Sendable {
     case eventCreated = "event.created"
     case eventChanged = "event.changed"

@@ -33,7 +33,7 @@ extension EventShard {
             guard alters(command.annotations, hold: row.holdNumber) else {
                 return .answer(.order(view(ofOrder: index), .replayed))
             }
-            // The provider is told the annotations, and must be told the same in every attempt.
+            // The annotations are sent to the provider, and must be the same in every attempt.
             return row.status == .pending ? .refuse(.paymentPending) : .perform(index)
         }
         switch row.status {

@@ -1,6 +1,6 @@
 import Primitives
 
-/// What somebody at the box office types to find an order.
+/// The text that box office staff type to find an order.
 package struct OrderSearch: Sendable {
     /// An order's id and a user's id are random, so a shorter text would find them by chance.
     private static let idPrefixBytesMin = 12

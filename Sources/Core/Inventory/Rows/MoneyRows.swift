@@ -78,7 +78,7 @@ package enum DeadlineRule: UInt8, Sendable {
     /// The payment ends and its seats become free, because the seller should have had the money by
     /// then.
     case free = 2
-    /// The payment stays open, and readers of the feed are told. → `reported`
+    /// The payment stays open, and the feed reports it. → `reported`
     case report = 3
     case reported = 4
 }

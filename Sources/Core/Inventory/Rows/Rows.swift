@@ -270,7 +270,7 @@ package struct RetiredNumbers: Hashable, Sendable {
     package var order: UInt64 = 0
     package var payment: UInt64 = 0
     package var refund: UInt64 = 0
-    /// Changes from this entry or earlier ones are missing in the feed.
+    /// The feed has no changes from this entry or earlier ones.
     package var feed = LogIndex.zero
     package init() {}
 }

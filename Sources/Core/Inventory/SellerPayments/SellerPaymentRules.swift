@@ -8,8 +8,8 @@ extension EventShard {
     func decidePaidBooking(_ command: BookPaid, at now: WallTime) -> Decision<PaymentPlan> {
         let decision = decidePurchase(
             of: command.hold, key: command.key, command.payment, command.order, at: now)
-        // The seller has taken money for seats that are already paid for. They must be told, or
-        // nobody would return the money.
+        // The seller has taken money for seats that are already paid for. The seller must learn
+        // this, or the money would never be returned.
         if case .answer(.order(let order, _)) = decision, !isRepeated(command),
             !order.payments.contains(where: {
                 $0.provider == PaymentRow.external && $0.reference == command.reference
@@ -64,8 +64,8 @@ extension EventShard {
 
     /// Before the deadline, the seats are kept for this payment. A success after the deadline only
     /// counts if the seats are still free. Otherwise nothing changes, and the seller, who has the
-    /// money, is told. If the seats should have replaced others that are now gone, the money is due
-    /// back, as for a card payment.
+    /// money, gets a refusal. If the seats should have replaced others that are now gone, the money
+    /// is due back, as for a card payment.
     func decideSettlement(
         _ command: SettlePayment, at now: WallTime, _ level: FeatureLevel
     ) -> Decision<SettlementPlan> {

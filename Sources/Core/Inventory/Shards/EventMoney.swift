@@ -57,7 +57,7 @@ package struct EventMoney: Hashable, Sendable {
 
 extension EventShard {
     /// Makes a change to an order, its payments or its refunds. The event's money is updated by
-    /// comparing the rows before and after, whoever made the change.
+    /// comparing the rows before and after, whichever rule made the change.
     mutating func changeMoney(ofOrder index: Int, _ change: (inout EventShard) -> Void) {
         let event = Int(orders[index].row.eventNumber) - 1
         events[event].money -= money(ofOrder: index)

@@ -11,7 +11,7 @@ extension EventShard {
         journal.changes.holdPrices.append(row)
     }
 
-    /// If a seller has set a hold's prices, seats that are added later cost what the event says.
+    /// If a seller has set a hold's prices, seats that are added later cost the event's prices.
     /// - Parameter left: seats that were added in this way and are now released.
     mutating func changePrices(
         ofHold number: UInt64, adding seats: [SeatIndex], dropping left: [SeatIndex],

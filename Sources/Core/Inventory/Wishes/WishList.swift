@@ -180,7 +180,7 @@ struct WishLists: Sendable {
     var lists: [WishList] = []
     /// The indices of the events whose search has begun during the current entry.
     var dirtyLists: [Int] = []
-    /// What is left for these searches during the current entry.
+    /// The budget that is left for these searches during the current entry.
     var budget = WishBudget.ofEntry
 
     func place(ofEvent index: Int) -> Int? {

@@ -61,7 +61,7 @@ package struct WishSearch: Hashable, Sendable {
 package struct WishRow: Hashable, Sendable {
     package enum Status: String, Sendable, FieldValue {
         case waiting
-        /// The wish has got a hold, which says the rest.
+        /// The wish has a hold, whose status determines the rest.
         case offered
         case withdrawn
         case expired
@@ -96,7 +96,7 @@ package struct WishRow: Hashable, Sendable {
     package var hold: HoldID { HoldID(shard: id.shard, bits: KeyDigest.of(.offer, holdKey)) }
 }
 
-/// What was on sale when a ballot began.
+/// The seats and prices that were on sale when a ballot began.
 package struct HallRow: Hashable, Sendable {
     package var eventNumber: UInt32
     /// A bit for each seat, set if it was free. The first seat has the first byte's highest bit.

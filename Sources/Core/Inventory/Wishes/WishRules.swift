@@ -1,6 +1,6 @@
 import Primitives
 
-/// What organizers and buyers do with wishes.
+/// The rules for organizers' and buyers' commands on wishes.
 extension EventShard {
     mutating func judge(
         _ command: WishCommand, at now: WallTime, _ level: FeatureLevel
@@ -141,8 +141,8 @@ extension EventShard {
         guard wishes.lists[list].wishes.count < MakeWish.countMax else { throw .wishes(.full) }
     }
 
-    /// Whether the wish would get seats that people in a waiting room are queueing for. A lot comes
-    /// before the waiting room on purpose.
+    /// Whether the wish would get seats that people in a waiting room are queueing for. A lot takes
+    /// precedence over the waiting room on purpose.
     private mutating func jumpsLine(
         _ pick: SeatPick, _ list: Int, at now: WallTime, _ level: FeatureLevel
     ) -> Bool {

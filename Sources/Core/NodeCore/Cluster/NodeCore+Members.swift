@@ -24,7 +24,7 @@ struct MembersState: Sendable {
     /// Since when this node has had neither a leader nor a membership that names it. Nil if it has
     /// one of them.
     fileprivate var outsideSince: MonotonicTime?
-    /// Whether the host was told that this node has been removed.
+    /// Whether the host was notified that this node has been removed.
     fileprivate var isRemovalReported = false
     /// Oldest first.
     fileprivate(set) var requestedChanges: [RequestedChange] = []

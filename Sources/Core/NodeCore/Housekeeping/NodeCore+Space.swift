@@ -86,7 +86,7 @@ extension NodeCore {
         guard isLeading else { return }
         space.ofCluster = roomOfCluster
         if space.ofCluster == .exhausted {
-            // Nobody knows when an entry could be written for these requests.
+            // It is unknown when an entry could be written for these requests.
             for waiter in proposals.withdraw() {
                 answer(waiter, .unavailable(.storageFull), &effects)
             }

@@ -100,7 +100,7 @@ package struct NewHold: Sendable {
     package var key: String
     package var seats: [String]
     package var ttlSeconds: UInt32?
-    /// The price of some of the seats, in minor units. The others cost what the event says.
+    /// The price of some of the seats, in minor units. The others cost the event's prices.
     package var amounts: [String: Int64]?
     /// The ticket of the user's place in the event's waiting room.
     package var ticket: TicketID?

@@ -153,7 +153,7 @@ struct RefundRounds: Sendable {
         pausedUntil = max(pausedUntil, now + Self.pauseMin)
     }
 
-    /// Nobody knows whether the call had an effect.
+    /// It is unknown whether the call had an effect.
     /// - Returns: whether it is the first of several failures in a row.
     private mutating func failed(_ refund: RefundID, at now: MonotonicTime) -> Bool {
         refused.remove(refund)

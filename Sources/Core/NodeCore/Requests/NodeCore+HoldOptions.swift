@@ -1,7 +1,7 @@
 package import Inventory
 import Primitives
 
-/// The options in a request for a hold besides named seats, still in the client's words.
+/// A hold request's options besides named seats, before their names are resolved.
 package struct NewHoldOptions: Sendable {
     /// Its sections have not been looked up yet.
     package var pick: SeatPick?

@@ -6,8 +6,7 @@ package import Raft
 package enum Waiter: Hashable, Sendable {
     case nobody
     case client(RequestID)
-    /// A provider's webhook. The provider is told that we have received it, whatever the rules
-    /// decide.
+    /// A provider's webhook. Its receipt is acknowledged, whatever the rules decide.
     case provider(RequestID)
     /// A request that takes several commands. The node remembers how it continues.
     case step(RequestID)

@@ -23,7 +23,7 @@ struct StripeIntent: Hashable, Sendable {
     private let currency: String
     /// Whether a payment attempt has failed since the last change.
     let hasFailed: Bool
-    /// Why the last attempt failed. Nil if the intent no longer says, although its charge may.
+    /// Why the last attempt failed. Nil if the intent no longer has it, although its charge may.
     let declineReason: DeclineReason?
     private let cancellationReason: String?
     private let redirect: String?

@@ -41,7 +41,7 @@ struct Pipeline {
         case closed
     }
 
-    /// What the connection is waiting for, which determines its deadline.
+    /// The event that the connection is waiting for, which determines its deadline.
     enum Wait {
         /// The first byte of a request, for `idleTimeout`.
         case forRequest

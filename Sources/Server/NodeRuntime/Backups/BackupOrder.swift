@@ -4,7 +4,8 @@ import Primitives
 import SystemIO
 
 /// A client's request for a backup, passed from its request handler to the threads that create it.
-/// The handler is told once that the backup begins or is refused. The rest goes through the pipe.
+/// The handler is notified once that the backup begins or is refused. The rest goes through the
+/// pipe.
 package struct BackupOrder: Sendable {
     let id: RequestID
     let pipe: BytePipe

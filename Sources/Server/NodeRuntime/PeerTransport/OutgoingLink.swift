@@ -43,7 +43,7 @@ final class OutgoingLink {
     private var backoff: Backoff
     /// The failures since the last wait.
     private var failures: [FailedDial] = []
-    /// Earlier failures, which the receiver was told about. Cleared when the peer is reached.
+    /// Earlier failures, which were reported to the receiver. Cleared when the peer is reached.
     private var reportedFailures: [FailedDial] = []
 
     init(to peer: PeerEndpoint, inbound: InboundPeer?, context: MeshContext) {

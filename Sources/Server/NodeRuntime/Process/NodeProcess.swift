@@ -116,7 +116,7 @@ package final class NodeProcess {
         }
     }
 
-    /// What the process does after the node has ended.
+    /// The process's next step after the node has ended.
     package enum Ending: Hashable, Sendable {
         case exit(Int32)
         /// A snapshot has arrived, so the program restarts from it.

@@ -1,6 +1,6 @@
 import Primitives
 
-/// Shares a thread between reads that may be large and everything else. A value without a clock.
+/// Shares a thread between large reads and all other work. The caller supplies the time.
 ///
 /// Each kind of read has a lane, so cheap reads never wait behind expensive ones. A lane starts
 /// only as many reads at once as have recently fitted into one time slice. After an expensive read,

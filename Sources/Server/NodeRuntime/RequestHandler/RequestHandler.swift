@@ -73,7 +73,7 @@ package final class RequestHandler {
 
     /// How long a forwarded request may take. It exceeds all of the leader's own timeouts.
     private let forwardTimeout: Milliseconds
-    /// How long the leader may take when this node is about to end.
+    /// How long to wait for forwarded requests while this node shuts down.
     private static let lastForwardTimeout = Milliseconds(2_500)
     private static let sweepInterval = Milliseconds(250)
 

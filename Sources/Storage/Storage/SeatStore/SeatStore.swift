@@ -63,7 +63,7 @@ package final class SeatStore {
         }
         let places = shards.indices.sorted { sizes[$0] > sizes[$1] }
         let results = Mutex([Result<Made, StoreError>?](repeating: nil, count: shards.count))
-        // Proof: each place comes once, so no two threads use the same shard's file, and this one
+        // Proof: each index occurs once, so no two threads use the same shard's file, and this one
         // waits for all of them.
         nonisolated(unsafe) let shards = shards
         DispatchQueue.concurrentPerform(iterations: places.count) { iteration in
@@ -77,7 +77,7 @@ package final class SeatStore {
     }
 
     /// Writes deltas of any shards in the given order, in one transaction per shard. If it throws,
-    /// some shards may have been written. Their `appliedIndex` says which.
+    /// some shards may have been written. Their `appliedIndex` shows which.
     /// - Parameter betweenRows: called every few rows.
     package func write(
         _ deltas: [ShardDelta], betweenRows: @escaping () -> Void = {}

@@ -40,7 +40,7 @@ package enum WebhookCommand {
 
     private static func run(_ arguments: ParsedArguments) throws -> Int32 {
         let follower = try WebhookFollower(arguments)
-        // The follower blocks these signals from posting a change until it has saved the cursor.
+        // The follower blocks these signals between posting a change and saving the cursor.
         for stop in StopSignal.allCases where stop != .hangUp {
             signal(stop.number) { _ in exitAtOnce(ExitCode.success) }
         }

@@ -3,12 +3,12 @@ import Glibc
 import Primitives
 import SystemIO
 
-/// Where the next change to deliver is in the feed.
+/// The position in the feed of the next change to deliver.
 enum WebhookCursor: Equatable {
     case oldest
     case latest
-    /// The feed began with the message of this id, which is not accepted yet. No cursor lies before
-    /// it, so only the id can show that the cluster has forgotten it since.
+    /// The feed began with the message that has this id, and the receiver hasn't accepted it yet.
+    /// No cursor precedes it, so only the id can show whether the cluster has since dropped it.
     case first(String)
     case after(String)
 
@@ -38,16 +38,16 @@ enum WebhookCursor: Equatable {
 final class WebhookCursorFile {
     let path: String
     private(set) var cursor: WebhookCursor
-    /// On a file of its own, because saving replaces the cursor's file.
+    /// Locks a separate file, because saving replaces the cursor's file.
     private let lock: DirectoryLock
 
-    /// What an operator can do when the cursor is of no use.
+    /// Advice for the operator when the cursor is unusable.
     static func advice(_ path: String) -> String {
         "Compare your shop with the cluster's orders, delete \(path), and start again. All changes "
             + "that the cluster still has are then sent with the same webhook-id as before."
     }
 
-    /// A file for each receiver, which doesn't depend on the working directory.
+    /// A path that is unique to the receiver and independent of the working directory.
     static func defaultPath(for receiver: String) throws -> String {
         let variable = { (name: String) in
             getenv(name).map { String(cString: $0) }.flatMap { $0.hasPrefix("/") ? $0 : nil }

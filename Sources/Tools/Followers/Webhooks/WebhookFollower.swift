@@ -51,7 +51,7 @@ final class WebhookFollower {
         say("posting to \(url.authority.text), starting at \(origin); cursor file: \(file.path)")
     }
 
-    /// Ends only with an error that needs a person.
+    /// Runs until an error needs an operator's attention.
     func run() throws -> Never {
         while true {
             let page = try nextPage()
@@ -61,7 +61,8 @@ final class WebhookFollower {
             }
             for message in page.messages { try deliver(message) }
             try file.save(.after(page.next))
-            // Reads count against the key's quota, so changes may gather unless there is a backlog.
+            // Reads count against the key's quota, so let changes accumulate unless there is a
+            // backlog.
             if page.messages.count < Self.pageChangesMax { pause(Milliseconds(250)) }
         }
     }

@@ -24,8 +24,8 @@ struct WebhookPage {
             guard let message = Message(change) else { return nil }
             messages.append(message)
         }
-        // Only `next` says that the last entry has no more changes. The change's own cursor would
-        // get a 410 once that entry is forgotten, although nothing was missed.
+        // Only `next` records that the last entry has no more changes. The change's own cursor
+        // would get a 410 once that entry is forgotten, although nothing was missed.
         if !messages.isEmpty { messages[messages.count - 1].cursor = next }
     }
 }
@@ -36,8 +36,8 @@ extension WebhookPage.Message {
             let at = change["at"]?.text
         else { return nil }
         // A restore gives the same change another history, so the id must not depend on that part
-        // of the cursor (`FeedCursor`). It also uses positions again, so the id depends on the time
-        // and the subject. The rest of a change is unsuitable, because it shows the current state.
+        // of the cursor (`FeedCursor`). It also reuses positions, so the id depends on the time and
+        // the subject. The rest of a change is unsuitable, because it shows the current state.
         var position = Base32.decode(cursor.utf8) ?? Array(cursor.utf8)
         if position.count == 18, position[0] == 4 { position.removeSubrange(1...4) }
         let subject = (change["order"]?["order_id"] ?? change["event"]?["event_id"])?.text ?? ""

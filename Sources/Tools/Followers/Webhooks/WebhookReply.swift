@@ -2,9 +2,9 @@ import HTTPConnections
 import HTTPProtocol
 import Primitives
 
-/// What the receiver said to one attempt.
+/// The receiver's response to one attempt.
 struct WebhookReply {
-    /// What to do next (Standard Webhooks, "Delivery success and failure").
+    /// The next step (Standard Webhooks, "Delivery success and failure").
     enum Verdict: Equatable {
         case accepted
         case stop
@@ -20,7 +20,7 @@ struct WebhookReply {
     var retryAfter: String?
 
     /// The specification's pauses grow to hours, but here all later changes wait too.
-    /// - Parameter failures: earlier ones in a row.
+    /// - Parameter failures: the number of consecutive earlier failures.
     static func pause(after failures: Int) -> Milliseconds {
         .seconds(min(1 << min(failures, 6), pauseSecondsMax))
     }

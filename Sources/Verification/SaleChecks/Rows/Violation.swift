@@ -75,7 +75,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
     }
 
     package var rule: Rule
-    /// What happened instead, including the state.
+    /// Describes what happened instead, including the state.
     package var what: String
     /// In virtual time. Nil if a whole run is judged.
     package var at: Milliseconds?

@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-/// Says which seats suit a pick. It looks at every seat, where the inventory keeps an index.
+/// Determines which seats suit a pick. It looks at every seat, where the inventory keeps an index.
 struct AuditedHall {
     private struct Seat {
         var section: UInt32

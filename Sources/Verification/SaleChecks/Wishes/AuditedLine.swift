@@ -275,7 +275,7 @@ struct AuditedLine {
         return free
     }
 
-    /// The public comes after the ballot, and after every wish that fits.
+    /// The public is served after the ballot, and after every wish that fits.
     private mutating func checkTaking(
         _ change: SeatChange, _ free: Set<SeatIndex>, _ formerCount: Int, _ entry: Entry
     ) {

@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 
-/// What an entry's commands say about wishes.
+/// The facts about wishes in an entry's commands.
 struct WishFacts {
     var made: [MakeWish] = []
     var withdrawn: Set<WishID> = []

@@ -7,7 +7,7 @@ import Wire
 /// A node's log: the real `WriteAheadLog` on a simulated disk, plus a model of everything that was
 /// reported as synced. Each reopened log is compared with the model.
 package struct NodeLog {
-    /// How a process comes to an end.
+    /// How a process ends.
     package enum Ending: Hashable, Sendable {
         /// `kill -9`. Written data survives in the page cache.
         case killed

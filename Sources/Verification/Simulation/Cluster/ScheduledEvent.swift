@@ -6,7 +6,7 @@ import Raft
 enum ScheduledEvent: Sendable {
     /// A tick of the host's loop, which schedules the next tick.
     case tick(slot: Int, boot: Int)
-    /// A turn after other inputs, or because work is left.
+    /// A turn of the host's loop, triggered by new input or by unfinished work.
     case turn(slot: Int, boot: Int)
     case delivery(NodeEnvelope)
     indirect case requested(slot: Int, boot: Int, ClientRequest)

@@ -3,7 +3,7 @@ struct Promise: Hashable, Sendable {
     var order: OrderReceipt
     var ending: Ending
 
-    /// What has happened to the order since.
+    /// The order's latest state.
     enum Ending: Hashable, Sendable {
         case confirmed
         /// The organizer has cancelled it.

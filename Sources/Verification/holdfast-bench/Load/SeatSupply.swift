@@ -6,7 +6,7 @@ struct Offer: Hashable, Sendable {
     var stadium = Stadium(sections: 40, rowsPerSection: 40, seatsPerRow: 50)
     /// Events that are sold at the same time.
     var eventsAtOnce = 1
-    /// What happens after all their seats have been requested.
+    /// How to continue after all their seats have been requested.
     var whenSoldOut = WhenSoldOut.nextEvents
     var seatsPerHold = 2
     /// Whether the cluster picks the seats.

@@ -8,7 +8,7 @@ enum PaymentMethod: Hashable, Sendable {
     case answerLost
     /// The bank requires the buyer to authenticate.
     case authenticated
-    /// At the shop's till, before Holdfast is told.
+    /// At the shop's till, before the sale is reported to Holdfast.
     case cash
     /// In the shop's own checkout, while Holdfast keeps the seats.
     case ownCheckout

@@ -1,6 +1,6 @@
 import Primitives
 
-/// What a buyer intends to do with the seats, if they get them.
+/// A buyer's plan for the seats, if they get them.
 enum Intent: Hashable, Sendable, CaseIterable {
     /// Pays at once.
     case buy

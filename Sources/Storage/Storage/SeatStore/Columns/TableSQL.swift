@@ -1,6 +1,6 @@
 /// The statements that follow from a table's list of columns.
 struct TableSQL {
-    /// What `insert` does if the table already has a row with the key.
+    /// How `insert` behaves if the table already has a row with the key.
     enum Conflict {
         case fail
         case replace

@@ -28,7 +28,7 @@ package struct SQLiteError: Hashable, Sendable, CustomStringConvertible {
     package var file: String
     /// The primary result code.
     package var code: Int32
-    /// The extended result code, which tells a failed sync from a failed read.
+    /// The extended result code, which distinguishes a failed sync from a failed read.
     package var extendedCode: Int32
     package var message: String
     package var sql: String
