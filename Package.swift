@@ -1,18 +1,17 @@
 // swift-tools-version: 6.2
-// A target is a directory. It may import the targets that its line names, and what those import.
+// A target is a directory. Its line names the directory, and then the targets that it may import.
+// It may also import their imports. The functions that make the targets are at the end.
 import PackageDescription
-
-let environment = Context.environment
 
 let sources: [Target] = [
     // Pure: no clock, thread, file, socket, lock or randomness.
     library("Sources/Core/Primitives"),
-    library("Sources/Core/Raft", "Primitives", without: ["README.md"]),
-    library("Sources/Core/Inventory", "Primitives", without: ["README.md"]),
+    library("Sources/Core/Raft", "Primitives", exclude: ["README.md"]),
+    library("Sources/Core/Inventory", "Primitives", exclude: ["README.md"]),
     library("Sources/Core/Wire", "Raft Inventory"),
     library("Sources/Core/HTTPProtocol", "Primitives"),
     library("Sources/Core/PaymentProtocol", "HTTPProtocol"),
-    library("Sources/Core/NodeCore", "Wire PaymentProtocol", without: ["README.md"]),
+    library("Sources/Core/NodeCore", "Wire PaymentProtocol", exclude: ["README.md"]),
     library("Sources/Core/SeatingPlans", "HTTPProtocol Inventory"),
     library("Sources/Core/API", "NodeCore SeatingPlans"),
 
@@ -23,9 +22,10 @@ let sources: [Target] = [
 
     // A node: its directory, threads and sockets.
     .systemLibrary(name: "CLinux", path: "Sources/Server/CLinux"),
+    // `scripts/package` sets the commit that `holdfast version` prints.
     .target(
         name: "CBuildCommit", path: "Sources/Server/CBuildCommit",
-        cSettings: environment["HOLDFAST_COMMIT"].map {
+        cSettings: Context.environment["HOLDFAST_COMMIT"].map {
             [.define("HOLDFAST_COMMIT", to: "\"\($0)\"")]
         }),
     .target(name: "CPages", path: "Sources/Web/CPages", exclude: ["embed-pages"]),
@@ -34,7 +34,7 @@ let sources: [Target] = [
     library("Sources/Server/HTTPConnections", "HTTPProtocol SystemIO"),
     library(
         "Sources/Server/NodeDirectory", "API Storage HTTPConnections Telemetry",
-        without: ["README.md"]),
+        exclude: ["README.md"]),
     library("Sources/Server/NodeRuntime", "NodeDirectory CPages"),
     program(
         "Sources/Server/holdfast", "NodeRuntime PaymentPrograms Organizer Followers Inspection"),
@@ -72,19 +72,20 @@ let tests: [Target] = [
     library("Tests/RaftClusters", "Simulation"),
     library("Tests/RandomSales", "SaleChecks"),
     library("Tests/StripeDescription", "ProviderStandIns SystemIO"),
-    library("Tests/Fuzzing", "NodeRuntime Simulation", without: ["Program"]),
+    library("Tests/Fuzzing", "NodeRuntime Simulation", exclude: ["Program"]),
 
+    // `test("Raft", …)` is the directory Tests/RaftTests.
     test("Primitives", "Primitives"),
     test("Raft", "RaftClusters"),
     test("Inventory", "RandomSales"),
-    test("Wire", "Wire", without: ["Golden"]),
+    test("Wire", "Wire", exclude: ["Golden"]),
     test("HTTPProtocol", "HTTPProtocol"),
     test("PaymentProtocol", "PaymentProtocol"),
     test("NodeCore", "Simulation"),
     test("SeatingPlans", "API"),
     test("API", "API"),
     test("WriteAheadLog", "Simulation"),
-    test("SeatStore", "Storage RandomSales", without: ["Golden"]),
+    test("SeatStore", "Storage RandomSales", exclude: ["Golden"]),
     test("SystemIO", "SystemIO"),
     test("Telemetry", "Telemetry"),
     test("HTTPConnections", "TestSupport"),
@@ -102,25 +103,26 @@ let tests: [Target] = [
     test("HoldfastClient", "HoldfastClient"),
     test("SaleChecks", "RandomSales SystemIO"),
     test("Simulation", "Simulation"),
-    test("ProviderStandIns", "StripeDescription", without: ["stripe.json", "additions.json"]),
+    test("ProviderStandIns", "StripeDescription", exclude: ["stripe.json", "additions.json"]),
     test("HoldfastStandIn", "holdfast-stand-in TestSupport"),
     test("HoldfastBench", "holdfast-bench HTTPConnections"),
 
     // Tests that span layers.
-    test("Golden", "RaftClusters", without: ["Scripts"]),
+    test("Golden", "RaftClusters", exclude: ["Scripts"]),
     test("WholeLife", "Inspection SaleChecks"),
     test("Crash", "Inspection Simulation"),
     test("Fuzzing", "Fuzzing"),
     test("CallCosts", "Fuzzing"),
-    test("Integration", "NodeDirectory", without: ["Releases"]),
+    test("Integration", "NodeDirectory", exclude: ["Releases"]),
     test("Tidy"),
 ]
 
 /// `scripts/test` names the test targets that it needs, because SwiftPM would build all of them.
-let wanted = environment["HOLDFAST_LAYER"].map { words($0).map { "\($0)Tests" } }
+let layers = words(Context.environment["HOLDFAST_LAYER"] ?? "").map { "\($0)Tests" }
+let wantedTests = tests.filter { layers.isEmpty || !$0.isTest || layers.contains($0.name) }
 
 /// Only `scripts/fuzz` builds this program. The variable is the path of libFuzzer.
-let fuzzer = environment["HOLDFAST_FUZZER_LIBRARY"].map { path in
+let fuzzer = Context.environment["HOLDFAST_FUZZER_LIBRARY"].map { path in
     program(
         "Tests/Fuzzing/Program", named: "holdfast-fuzz", "Fuzzing",
         linking: words(
@@ -131,8 +133,7 @@ let fuzzer = environment["HOLDFAST_FUZZER_LIBRARY"].map { path in
 let package = Package(
     name: "holdfast",
     products: [.library(name: "HoldfastClient", targets: ["HoldfastClient"])],
-    targets: sources + tests.filter { !$0.isTest || wanted?.contains($0.name) != false }
-        + [fuzzer].compactMap { $0 })
+    targets: sources + wantedTests + (fuzzer.map { [$0] } ?? []))
 
 // MARK: How targets are declared
 
@@ -147,7 +148,7 @@ func settings() -> [SwiftSetting] {
 }
 
 func library(
-    _ folder: String, _ imports: String = "", without files: [String] = [],
+    _ folder: String, _ imports: String = "", exclude files: [String] = [],
     embedding pages: String = ""
 ) -> Target {
     .target(
@@ -165,7 +166,7 @@ func program(
 }
 
 /// Test code is never optimised, because most of it runs only once.
-func test(_ layer: String, _ imports: String = "", without files: [String] = []) -> Target {
+func test(_ layer: String, _ imports: String = "", exclude files: [String] = []) -> Target {
     .testTarget(
         name: "\(layer)Tests", dependencies: targets(imports), exclude: files,
         swiftSettings: settings() + [.unsafeFlags(["-Onone"])])

@@ -1,6 +1,7 @@
 import Foundation
 
-/// How much the crash tests try. `scripts/soak crash` asks for more than an ordinary run can afford.
+/// How much the crash tests try. `scripts/soak crash` asks for more than an ordinary run can
+/// afford.
 enum Effort {
     /// From `HOLDFAST_CRASH_ITERATIONS`. An ordinary run does one.
     private static let iterations = number("HOLDFAST_CRASH_ITERATIONS", otherwise: 1)
