@@ -107,3 +107,13 @@ def test_the_payment_program_calls_its_provider_over_tls(tmp_path):
                   "--provider-url", stripe.url, *words, stderr=log)):
         wait_until(lambda: requests, "a call to the provider")
     assert requests[0].headers["authorization"] == "Bearer sk_test_https"
+
+
+def test_webhooks_do_not_start_without_libcurl(tmp_path):
+    (tmp_path / "libcurl.so.4").touch()
+    (tmp_path / "secret").write_text("whsec_" + "A" * 32)
+    done = attempt("env", f"LD_LIBRARY_PATH={tmp_path}", PROGRAMS / "holdfast", "webhooks",
+                   "--to", f"https://127.0.0.1:{free_port()}", "--secret-file", "secret",
+                   "--key-file", "secret", "--cursor-file", "cursor", cwd=tmp_path, timeout=120)
+    assert done.returncode == 1
+    assert "libcurl4" in done.stdout

@@ -103,7 +103,7 @@ def sell(cluster, sender, shop):
                 "SSL certificate problem" in sender.log.read_text()))
             assert not shop.deliveries, "an unknown certificate was trusted"
             sender.restart(trust)
-    # The body passes through the relay as a JSON string, and the signature covers every byte.
+    # The signature covers every byte of the body, whatever its encoding.
     client.call("PATCH", f"/events/{event}", {"name": 'Zoë\'s "Finale" \\ 🎻'}, key="rename")
     sender.wait_for("the last change", lambda: b'"event.changed"' in shop.deliveries[-1].body)
 

@@ -26,7 +26,7 @@ final class ProviderLink {
         client = HTTPClient(
             loop: loop, server: ServerURL(base) ?? ServerURL(tunnellingTo: url),
             connectionsMax: callsMax, waitingMax: callsMax,
-            limits: HTTPLimits(bodyBytesMax: Self.answerBytesMax))
+            limits: .foreign(bodyBytesMax: Self.answerBytesMax))
     }
 
     /// Makes the call. A later `takeAnswers` returns its answer.
@@ -36,8 +36,9 @@ final class ProviderLink {
         else { invariantFailure("INV-65: \(request.target) is not a valid target") }
         var headers = HeaderBlock()
         for field in request.headers.fields { _ = headers.add(received: field.name, field.value) }
-        // Web application firewalls commonly reject requests without this header.
+        // Web application firewalls commonly reject requests without these headers.
         headers.add("User-Agent", fixed: "holdfast-payments")
+        if request.headers["accept"] == nil { headers.add("Accept", fixed: "*/*") }
         let sent = HTTPRequest(method, target, host: host, headers: headers, body: request.body)
         client.send(sent, timeout: timeout) { [weak self] result in
             self?.answers.append(ProviderAnswer(call, result))

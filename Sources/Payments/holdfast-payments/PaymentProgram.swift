@@ -87,6 +87,7 @@ enum PaymentProgram {
     private static func serve(_ arguments: PaymentArguments, _ logger: Logger) -> Int32 {
         do {
             let configuration = try arguments.configuration()
+            try Tunnel.requireLibrary(for: [configuration.providerURL])
             let process = try ServerProcess(logger: logger) { loop in
                 try PaymentGateway(loop: loop, configuration: configuration, logger: logger)
             }

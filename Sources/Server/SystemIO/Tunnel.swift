@@ -5,22 +5,32 @@ package import Primitives
 /// A connection that libcurl makes, with TLS for an `https://` origin. A thread copies bytes
 /// between it and an ordinary socket, so the HTTP client above is the same with and without TLS.
 ///
-/// libcurl verifies the server's certificate against the system's authorities, or against those in
+/// libcurl verifies the server's certificate against the system's authorities, and against those in
 /// the file that `SSL_CERT_FILE` names. It also follows `https_proxy`.
 package enum Tunnel {
     /// The first byte from the socket if the connection was made. Otherwise the socket delivers the
     /// reason as text.
     package static let established: UInt8 = 0
 
+    /// Lets a long-running program fail at its start, instead of at each request.
+    package static func requireLibrary(for urls: [String]) throws(SystemError) {
+        if urls.contains(where: { $0.lowercased().hasPrefix("https:") }) { _ = try library() }
+    }
+
+    private static func library() throws(SystemError) -> Curl {
+        guard let curl = Curl.shared else {
+            throw SystemError(
+                operation: "https needs libcurl (the package libcurl4)", errno: ENOENT)
+        }
+        return curl
+    }
+
     /// Begins to connect. Closing the socket ends the connection and its thread.
     /// - Parameter origin: such as `https://shop.example:443`.
     package static func open(
         to origin: String, timeout: Milliseconds
     ) throws(SystemError) -> StreamSocket {
-        guard let curl = Curl.shared else {
-            throw SystemError(
-                operation: "https needs libcurl (the package libcurl4)", errno: ENOENT)
-        }
+        let curl = try library()
         var ends: [Int32] = [0, 0]
         let type = streamType | Int32(SOCK_CLOEXEC.rawValue)
         try checked("socketpair") { socketpair(AF_UNIX, type, 0, &ends) }

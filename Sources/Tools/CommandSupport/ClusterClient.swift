@@ -336,8 +336,13 @@ package final class ClusterClient {
             throw .misused("\(text) is not a node's URL such as http://host:port")
         }
         var headers = try HeaderBlock(call.headers)
-        // Web application firewalls commonly reject requests without this header.
-        if url.scheme == .https { headers.add("User-Agent", fixed: "holdfast") }
+        // Web application firewalls commonly reject requests without these headers.
+        if url.scheme == .https {
+            headers.add("User-Agent", fixed: "holdfast")
+            if !call.headers.contains(where: { "\($0.name)" == "Accept" }) {
+                headers.add("Accept", fixed: "*/*")
+            }
+        }
         if credentials == .key, let authorization { headers.add("Authorization", authorization) }
         // A command must not report success if a node has ignored one of its options.
         if !call.body.isEmpty { headers.add("Prefer", "handling=strict") }
@@ -345,14 +350,18 @@ package final class ClusterClient {
             call.method, url.target, host: url.authority, headers: headers, body: call.body)
         // Timeouts count from the loop's last turn, which may be long ago.
         loop.turn(waitingAtMost: .zero)
-        if let kept, kept.origin == url.origin, kept.bodyBytesMax == call.bodyBytesMax {
+        // A kept connection may turn out to be closed, and then the request must be sent again.
+        let isIdempotent = call.method == .get || call.repetition == .always
+        if isIdempotent, let kept, kept.origin == url.origin, kept.bodyBytesMax == call.bodyBytesMax
+        {
             return (kept.client, request)
         }
         let client = HTTPClient(
             loop: loop, server: ServerURL(url), connectionsMax: 1, waitingMax: 1,
-            limits: HTTPLimits(bodyBytesMax: call.bodyBytesMax))
+            limits: .foreign(bodyBytesMax: call.bodyBytesMax))
         if url.scheme == .https {
             kept = (url.origin, call.bodyBytesMax, client)
+            client.resendsOnStaleConnection = true
             hasUsedTLS = true
         }
         return (client, request)

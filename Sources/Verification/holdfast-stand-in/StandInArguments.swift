@@ -18,7 +18,8 @@ extension ParsedArguments {
     func webhookURL() throws(UsageError) -> ServerURL? {
         guard let text = value("--webhook-url") else { return nil }
         guard let url = ServerURL(text) else {
-            throw UsageError("--webhook-url: \(text): not an http URL whose host can be resolved")
+            throw UsageError(
+                "--webhook-url: \(text): not an http(s) URL whose host can be resolved")
         }
         return url
     }

@@ -27,4 +27,9 @@ package struct HTTPLimits: Hashable, Sendable {
         self.fieldCountMax = fieldCountMax
         self.bodyBytesMax = bodyBytesMax
     }
+
+    /// For responses from other people's servers, which may add many long security headers.
+    package static func foreign(bodyBytesMax: Int) -> HTTPLimits {
+        HTTPLimits(headBytesMax: Int(UInt16.max), fieldCountMax: 1_000, bodyBytesMax: bodyBytesMax)
+    }
 }

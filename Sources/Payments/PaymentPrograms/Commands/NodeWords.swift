@@ -11,7 +11,8 @@ extension ParsedArguments {
         try values(option).map { text throws(UsageError) in
             let base = path.isEmpty ? text : text.withoutTrailingSlashes
             guard let url = ServerURL(base + path) else {
-                throw UsageError("\(option): \(text): not an http URL whose host can be resolved")
+                throw UsageError(
+                    "\(option): \(text): not an http(s) URL whose host can be resolved")
             }
             return url
         }

@@ -25,6 +25,13 @@ final class ClientConnection {
     var output = OutputBuffer(byteLimit: 1 << 20)
     var head: ResponseHead?
     var body: [UInt8] = []
+    /// The beginning of the current response, up to `statusBytes`.
+    var firstBytes: [UInt8] = []
+    /// Whether an earlier exchange was completed on this connection.
+    var hasBeenUsed = false
+
+    /// The length of `HTTP/1.1 200`.
+    static let statusBytes = 12
     /// When it last became idle.
     var releasedAt = MonotonicTime.zero
 
@@ -37,6 +44,17 @@ final class ClientConnection {
         self.socket = socket
         parser = ResponseParser(limits: limits)
         phase = .connecting(until: connectUntil)
+    }
+
+    /// Replaces a malformed response with its status alone. Returns false if that was tried already.
+    func keepOnlyStatus() -> Bool {
+        guard firstBytes.count == Self.statusBytes else { return false }
+        let response = firstBytes + " \r\nContent-Length: 0\r\nConnection: close\r\n\r\n".utf8
+        firstBytes.removeLast()
+        body = []
+        parser = ResponseParser(limits: HTTPLimits())
+        parser.feed(response.span)
+        return true
     }
 
     /// Why connecting has failed, if it has. Call it once, when the socket is first ready.

@@ -3,8 +3,9 @@ package import Primitives
 package import SystemIO
 
 /// An HTTP/1.1 client for one server, on an event loop. It has a bounded pool of keep-alive
-/// connections with one request at a time on each, and queues other requests in order. It never
-/// retries, because only the caller knows whether that is safe. Use it only on the loop's thread.
+/// connections with one request at a time on each, and queues other requests in order. By
+/// default it never retries, because only the caller knows whether that is safe. Use it only on the
+/// loop's thread.
 package final class HTTPClient {
     private let loop: EventLoop
     /// The server's addresses. A new connection goes to the first one that accepts it. If there are
@@ -14,6 +15,13 @@ package final class HTTPClient {
     private var lastAddress: SocketAddress?
     /// Nil if the owner provides `addresses`.
     private var route: ServerURL.Route?
+    /// Whether a request is sent again if a kept connection closes before any byte of the response.
+    /// The server has then most likely closed it as idle. Set this only for idempotent requests.
+    package var resendsOnStaleConnection = false
+    /// Whether a response that is malformed after its status line counts as one without a body.
+    package var trustsStatusLine = false
+    /// A connection that was idle for longer isn't used again.
+    package var idleMax: Milliseconds?
     private let limits: HTTPLimits
     private let connectionsMax: Int
     private let waitingMax: Int
@@ -58,6 +66,8 @@ package final class HTTPClient {
             loop: loop, addresses: [], connectionsMax: connectionsMax, waitingMax: waitingMax,
             limits: limits)
         route = server.route
+        // Firewalls and NAT routers forget idle connections silently.
+        idleMax = .seconds(30)
     }
 
     /// Completions of pending requests are not called.
@@ -136,6 +146,7 @@ package final class HTTPClient {
     /// Takes the most recently used connection. A server may close an idle connection before the
     /// loop reports it, so each one is checked to avoid losing a request.
     private func takeIdle() -> ClientConnection? {
+        if let idleMax { closeIdle(for: idleMax) }
         while let connection = idle.popLast() {
             if case .wouldBlock? = try? connection.socket.receiveBytes(into: &receiveBuffer) {
                 return connection
@@ -249,6 +260,7 @@ package final class HTTPClient {
         var exchange = exchange
         exchange.deadline = loop.now + exchange.timeout
         connection.phase = .exchanging(exchange)
+        connection.firstBytes = []
         connection.output.append { exchange.request.append(to: &$0) }
         let requestBytes = connection.output.count
         do {
@@ -282,7 +294,7 @@ package final class HTTPClient {
         do {
             received = try connection.socket.receiveBytes(into: &receiveBuffer)
         } catch {
-            return fail(connection, .unanswered(reason: "\(error)"))
+            return lose(connection, reason: "\(error)")
         }
         switch received {
         case .wouldBlock:
@@ -291,8 +303,10 @@ package final class HTTPClient {
             // The close may mark the end of the body.
             connection.parser.receiveClose()
             read(connection)
-            fail(connection, .unanswered(reason: "the server closed the connection"))
+            lose(connection, reason: "the server closed the connection")
         case .bytes(let count):
+            connection.firstBytes += receiveBuffer.prefix(
+                min(count, ClientConnection.statusBytes - connection.firstBytes.count))
             connection.parser.feed(receiveBuffer.span.extracting(0..<count))
             read(connection)
         }
@@ -311,6 +325,7 @@ package final class HTTPClient {
             case .end:
                 return finish(connection, exchange)
             case .refused(let error):
+                if trustsStatusLine, connection.keepOnlyStatus() { continue }
                 return fail(connection, .unanswered(reason: "\(error.detail)"))
             }
         }
@@ -333,6 +348,7 @@ package final class HTTPClient {
         }
         let response = ClientResponse(head: head, body: connection.body)
         connection.body = []
+        connection.hasBeenUsed = true
         if connection.isReusable(after: head) {
             release(connection)
         } else {
@@ -347,6 +363,15 @@ package final class HTTPClient {
         guard case .exchanging(let exchange) = connection.phase else { return }
         close(connection)
         exchange.fail(error)
+        dispatch()
+    }
+
+    private func lose(_ connection: ClientConnection, reason: String) {
+        guard resendsOnStaleConnection, connection.hasBeenUsed, connection.firstBytes.isEmpty,
+            case .exchanging(let exchange) = connection.phase
+        else { return fail(connection, .unanswered(reason: reason)) }
+        close(connection)
+        waiting.append(exchange)
         dispatch()
     }
 
@@ -386,7 +411,9 @@ package final class HTTPClient {
             }
         }
         for exchange in waiting.removeAll(dueAt: loop.now) {
-            exchange.fail(.notSent(reason: "no connection became free in time"))
+            let isBusy = connections.count > connectingCount
+            exchange.fail(
+                .notSent(reason: "no connection \(isBusy ? "became free " : "")in time"))
         }
         dispatch()
     }

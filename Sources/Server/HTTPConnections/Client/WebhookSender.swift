@@ -38,6 +38,9 @@ package final class WebhookSender {
             let client = HTTPClient(
                 loop: loop, server: url, connectionsMax: connectionsMax, waitingMax: waitingMax,
                 limits: limits)
+            client.resendsOnStaleConnection = true
+            // If an odd header made a 200 a failure, the message would be repeated for ever.
+            client.trustsStatusLine = true
             return (url, client)
         }
     }

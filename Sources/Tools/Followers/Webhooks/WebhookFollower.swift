@@ -39,10 +39,11 @@ final class WebhookFollower {
         }
         _ = try WebhookSigner(try readFile(secretFile), path: secretFile)
         client = try ClusterClient(keyFile: keyFile, of: "a seller")
+        try Tunnel.requireLibrary(for: nodes + [receiver])
         loop = try EventLoop(wakeup: try Wakeup())
         sender = WebhookSender(
             loop: loop, receivers: [ServerURL(url)], timeout: WebhookReply.timeout,
-            connectionsMax: 1, waitingMax: 1, limits: HTTPLimits(bodyBytesMax: Self.answerBytesMax))
+            connectionsMax: 1, waitingMax: 1, limits: .foreign(bodyBytesMax: Self.answerBytesMax))
         let path =
             try arguments.value("--cursor-file") ?? WebhookCursorFile.defaultPath(for: receiver)
         file = try WebhookCursorFile(path, else: start)
@@ -115,7 +116,9 @@ final class WebhookFollower {
             // The file is read for each attempt, so that a new secret needs no restart.
             let signer = try WebhookSigner(try readFile(secretFile), path: secretFile)
             return try HeaderBlock(
-                signer.headers(id: message.id, body: message.body, at: SystemClock.wallNow()))
+                signer.headers(id: message.id, body: message.body, at: SystemClock.wallNow()) + [
+                    ("Accept", "*/*")
+                ])
         } judge: { [self] result, failures in
             defer { StopSignal.unblock() }
             switch WebhookReply.verdict(on: result, after: failures) {
