@@ -46,7 +46,7 @@ final class ClientConnection {
         phase = .connecting(until: connectUntil)
     }
 
-    /// Replaces a malformed response with its status alone. Returns false if that was tried already.
+    /// Replaces a malformed response with its status alone. It does so only once per response.
     func keepOnlyStatus() -> Bool {
         guard firstBytes.count == Self.statusBytes else { return false }
         let response = firstBytes + " \r\nContent-Length: 0\r\nConnection: close\r\n\r\n".utf8
