@@ -42,7 +42,7 @@ let sources: [Target] = [
     // The commands of `holdfast` that run outside a node.
     library("Sources/Tools/CommandSupport", "HTTPConnections"),
     library("Sources/Tools/Organizer", "CommandSupport API"),
-    library("Sources/Tools/Followers", "CommandSupport"),
+    library("Sources/Tools/Followers", "CommandSupport NodeDirectory"),
     library("Sources/Tools/Inspection", "CommandSupport NodeDirectory"),
 
     // The program between the nodes and a payment provider.

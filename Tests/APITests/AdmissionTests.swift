@@ -66,6 +66,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     (
         [
             .addMember, .removeMember, .transferLeadership, .flush, .beginSnapshot, .backup,
+            .readLog,
             .killNode,
         ],
         [401, 403, 403, 403, 200, 403, 200]

@@ -15,7 +15,8 @@ private func request(_ endpoint: Endpoint) -> String {
         switch endpoint {
         case .createVenue, .createEvent, .listEvents, .health, .readiness, .leadership, .metrics,
             .clusterStatus, .addMember, .transferLeadership, .flush, .beginSnapshot,
-            .backup, .listChanges, .readDescription, .killNode, .readBuyerPage, .readOperatorPage,
+            .backup, .readLog, .listChanges, .readDescription, .killNode, .readBuyerPage,
+            .readOperatorPage,
             .readSeatingPlan, .readLastDay,
             .readPageFile, .readPaymentForm, .issueKey, .listKeys, .readOrganizerPage,
             .readDoorPage:

@@ -82,7 +82,7 @@ extension WorstCalls {
         case .removeMember: [Call(endpoint, "no member", "/cluster/members/9")]
         case .readPageFile: [Call(endpoint, "a large one", "/pages/buyer/style.css")]
         case .health, .readiness, .leadership, .metrics, .clusterStatus, .flush, .beginSnapshot,
-            .backup, .readDescription, .killNode, .readBuyerPage, .readOperatorPage,
+            .backup, .readLog, .readDescription, .killNode, .readBuyerPage, .readOperatorPage,
             .readLastDay,
             .readPaymentForm, .readOrganizerPage, .readDoorPage:
             [Call(endpoint, "plain", path)]

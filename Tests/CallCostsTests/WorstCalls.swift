@@ -55,7 +55,8 @@ struct WorstCalls {
             .listBallotResults, .readBallotHall:
             wishes(endpoint)
         case .health, .readiness, .leadership, .metrics, .clusterStatus, .addMember,
-            .removeMember, .transferLeadership, .flush, .beginSnapshot, .backup, .readDescription,
+            .removeMember, .transferLeadership, .flush, .beginSnapshot, .backup, .readLog,
+            .readDescription,
             .killNode, .readBuyerPage, .readOperatorPage, .readPageFile, .readPaymentForm,
             .readLastDay,
             .readOrganizerPage, .readDoorPage:

@@ -42,7 +42,7 @@ struct NewClusterTests {
             #expect(node.dataDirectory == "/var/lib/holdfast")
             #expect(node.clusterID == nodes[0].clusterID)
             #expect(node.clusterSecret.bytes == nodes[0].clusterSecret.bytes)
-            #expect(node.api.keys == nodes[0].api.keys && node.api.keys.count == 3)
+            #expect(node.api.keys == nodes[0].api.keys && node.api.keys.count == 4)
             #expect(node.callRules.trustedProxies.count == 4)
             #expect(node.payments.url == "http://127.0.0.1:10100")
             #expect(node.warnings.isEmpty)

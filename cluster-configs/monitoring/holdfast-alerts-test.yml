@@ -540,8 +540,27 @@ tests:
             max_over_time(ALERTS{alertname="HoldfastFileHeld", alertstate="firing"}[1d]))
         eval_time: 8m
         exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
-  # Fires after 27 hours without a backup. Doesn't if there was one 25 hours ago, or if the
-  # cluster is only 25 hours old.
+  # Fires if the backup program stops, also after the nodes have restarted. Doesn't if it keeps up
+  # through one node, or if there has never been one.
+  - name: HoldfastBackupLags
+    interval: 1m
+    input_series:
+      - series: holdfast_backup_complete_timestamp_seconds{job="holdfast-ill"}
+        values: 0+60x3 0x5
+      - series: holdfast_backup_complete_timestamp_seconds{job="holdfast-well", instance="1"}
+        values: 0+60x9
+      - series: holdfast_backup_complete_timestamp_seconds{job="holdfast-well", instance="2"}
+        values: 60x9
+      - series: holdfast_backup_complete_timestamp_seconds{job="holdfast-well-without"}
+        values: 0x9
+    promql_expr_test:
+      - expr: |
+          count by (job) (
+            max_over_time(ALERTS{alertname="HoldfastBackupLags", alertstate="firing"}[1d]))
+        eval_time: 9m
+        exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
+  # Fires after 27 hours without a backup. Doesn't if there was one 25 hours ago, if the cluster is
+  # only 25 hours old, or if a backup program keeps up.
   - name: HoldfastNoBackup
     interval: 10m
     input_series:
@@ -557,6 +576,12 @@ tests:
         values: _x12 0x149
       - series: holdfast_raft_term{job="holdfast-well-so-far"}
         values: _x12 1x149
+      - series: holdfast_backups_total{outcome="given", job="holdfast-well-followed"}
+        values: 0x162
+      - series: holdfast_raft_term{job="holdfast-well-followed"}
+        values: 1x162
+      - series: holdfast_backup_complete_timestamp_seconds{job="holdfast-well-followed"}
+        values: 0+600x162
     promql_expr_test:
       - expr: |
           count by (job) (

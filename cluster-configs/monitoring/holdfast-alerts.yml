@@ -403,11 +403,25 @@ groups:
             The file grows until that process ends. Look for it on the machine of
             {{ $labels.instance }}.
           runbook_url: '{{ $externalLabels.runbook }}/Storage.md#a-reader-that-holds-a-file'
-      # Only for clusters with nightly backups.
+      # Only for clusters that had a backup program in the last week.
+      - alert: HoldfastBackupLags
+        expr: |
+          time() - max by (job) (max_over_time(holdfast_backup_complete_timestamp_seconds[7d]) > 0)
+          > 60
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: The backup is falling behind
+          description: >-
+            If {{ $labels.job }} lost its disks now, you would lose the sales of the last
+            {{ $value | humanizeDuration }}.
+          runbook_url: '{{ $externalLabels.runbook }}/Backups.md#backups'
+      # The backup program takes no snapshot on a day without changes.
       - alert: HoldfastNoBackup
         expr: |
           sum by (job) (increase(holdfast_backups_total{outcome="given"}[26h])) == 0
           and max by (job) (holdfast_raft_term offset 26h) > 0
+          unless time() - max by (job) (holdfast_backup_complete_timestamp_seconds) < 3600
         labels: {severity: ticket}
         annotations:
           summary: Nobody has taken a backup since yesterday

@@ -76,6 +76,12 @@ package struct Inventory: Sendable {
             guard
                 eventShards[index].appliedIndex < entry.index || Mutant.appliedAgain.isPlanted
             else { return .done }
+            #if MUTANTS
+                // A planted bug that tests can set off on real nodes.
+                if case .hold(let hold) = command {
+                    invariant(hold.user != "planted-trap", "planted")
+                }
+            #endif
             let now = max(eventShards[index].clock, entry.stamp)
             let scope = EntryScope(
                 index: entry.index, level: entry.level, venues: system.venues)

@@ -42,7 +42,10 @@ extension NodeCore {
             invariant(
                 entry.index == appliedIndex.next,
                 "INV-31: entry \(entry.index) follows \(appliedIndex) at apply")
-            guard apply(entry, &effects) else { return }
+            note(applying: (entry.index, 0))
+            let isApplied = apply(entry, &effects)
+            note(applying: nil)
+            guard isApplied else { return }
             appliedIndex = entry.index
             health.digests.record(entry.index, digest: inventory.digest)
             bytes += entry.bytes
@@ -50,6 +53,11 @@ extension NodeCore {
         }
         raft.releaseEntries(
             upTo: appliedIndex, bytesMax: buggify.takes(.releaseEntriesEarly) ? 0 : nil)
+    }
+
+    /// If this were inlined, the optimiser would drop the store, because no code seems to read it.
+    @inline(never) private mutating func note(applying: (LogIndex, Int)?) {
+        self.applying = applying
     }
 
     /// - Returns: false if this version can't read the entry. The node then halts before the entry.
@@ -88,6 +96,7 @@ extension NodeCore {
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
         let isOwn = isLeading && entry.term == raft.term
         for (place, command) in batch.commands.enumerated() {
+            note(applying: (entry.index, place))
             let isKnown = isKnown(command)
             let outcome = inventory.apply(
                 Mutant.ownReplayWindow.isPlanted ? withOwnReplayWindow(command) : command)

@@ -19,6 +19,8 @@ package struct NodeCore: Sendable {
     package internal(set) var inventory: Inventory
     /// The last entry whose commands are in `inventory`.
     package internal(set) var appliedIndex: LogIndex
+    /// The entry that is being applied, and the place of its command. The host reads it after a trap.
+    package internal(set) var applying: (index: LogIndex, command: Int)?
     /// Raft's effects, until `emitRaftEffects` passes them on.
     var raftEffects = RaftEffects()
     private let inPlace = InPlace()

@@ -23,6 +23,14 @@ extension WallTime {
         self.init(milliseconds)
     }
 
+    /// As the API writes it.
+    package var text: String {
+        guard Self.rfc3339Range.contains(self) else { return "\(rawValue) ms" }
+        var text: [UInt8] = []
+        appendRFC3339(to: &text)
+        return String(decoding: text, as: UTF8.self)
+    }
+
     /// Appends the 24 characters of this time, which must be in `rfc3339Range`.
     package func appendRFC3339(to text: inout [UInt8]) {
         text.appendText(countMax: 24) { $0.put(self) }

@@ -10,6 +10,7 @@
 /// | `distrusted`, `disowned` | markers: see below |
 /// | `new-cluster` | a node that waits for a cluster was told to found one |
 /// | `restored` | which backup the node began with, and whether its events were paused |
+/// | `trapped` | the entry at which the node trapped |
 /// | `damaged/` | what `Repair` has set aside |
 /// | `identity.initialising`, `identity.restoring` | the node is being created, or restored |
 /// | `identity.after.…` | it is being repaired |
@@ -27,6 +28,7 @@ package struct DirectoryLayout: Hashable, Sendable {
     static let identityName = NodeConfiguration.identityFileName
     static let votersName = "voters"
     static let restoredName = "restored"
+    static let trappedName = "trapped"
     /// While this file is in `incomingDirectory`, log and shards are being replaced.
     static let installationPlanName = "plan"
 

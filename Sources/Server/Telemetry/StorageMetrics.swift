@@ -12,6 +12,8 @@ package struct StorageMetrics: Sendable {
     /// 1 once a copy of the node's own files was found damaged.
     package let filesDamaged: Gauge
     package let backups: Labeled<BackupOutcome, Counter>
+    /// In milliseconds since 1970. Zero until a backup program has asked this node.
+    package let backupCompleteAt: Gauge
     /// By shard, in the order given at creation. So are the arrays below.
     package let shardRowsWritten: [Counter]
     /// At the shard's last checkpoint.
@@ -45,6 +47,10 @@ package struct StorageMetrics: Sendable {
             "1 if a copy of this node's files was damaged. Restart the node as the runbook says.")
         backups = registry.counters(
             "backups_total", "Backups requested from this node, by outcome.", by: BackupOutcome.self
+        )
+        backupCompleteAt = registry.milliseconds(
+            "backup_complete_timestamp_seconds",
+            "The folder of `holdfast backup --follow` has everything up to this time. 0 if unknown."
         )
         shardRowsWritten = registry.counters(
             "shard_rows_written_total",

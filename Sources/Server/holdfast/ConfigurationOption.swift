@@ -3,8 +3,8 @@ import SystemIO
 
 extension CommandSyntax {
     /// The syntax of a command that needs a node's configuration.
-    static func configuration(words: [String] = [], flags: Set<String> = []) -> CommandSyntax {
-        CommandSyntax(words: words, options: ["--config"], flags: flags)
+    static func configuration(flags: Set<String> = []) -> CommandSyntax {
+        CommandSyntax(options: ["--config"], flags: flags)
     }
 }
 

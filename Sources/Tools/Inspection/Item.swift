@@ -111,13 +111,3 @@ extension Item.Value {
         return String(decoding: bytes, as: UTF8.self)
     }
 }
-
-extension WallTime {
-    /// As the API writes it.
-    var text: String {
-        guard Self.rfc3339Range.contains(self) else { return "\(rawValue) ms" }
-        var text: [UInt8] = []
-        appendRFC3339(to: &text)
-        return String(decoding: text, as: UTF8.self)
-    }
-}

@@ -1,8 +1,8 @@
 import CommandSupport
 
 /// A currency's amounts as people write them. The API counts minor units.
-struct Currency {
-    let code: String
+package struct Currency {
+    package let code: String
     /// Digits after the decimal point.
     let decimals: Int
 
@@ -15,7 +15,7 @@ struct Currency {
     /// The same limit as the API's.
     private static let minorMax: Int64 = 1_000_000_000_000
 
-    init(_ code: String) {
+    package init(_ code: String) {
         self.code = code.uppercased()
         decimals = Self.exceptions[self.code] ?? 2
     }
@@ -52,7 +52,7 @@ struct Currency {
     }
 
     /// Formats an amount, such as `45.00`.
-    func text(_ minorUnits: Int64) -> String {
+    package func text(_ minorUnits: Int64) -> String {
         guard decimals > 0 else { return "\(minorUnits)" }
         let digits = String(minorUnits.magnitude)
         let padded = String(repeating: "0", count: max(0, decimals + 1 - digits.count)) + digits

@@ -113,8 +113,8 @@ struct Stadium: Hashable, Sendable {
         body.appendJSONObject { event in
             event.field("name", name)
             event.field("venue_id", venueID)
-            event.field("starts_at", startsAt.rfc3339Text)
-            if let onSaleAt { event.field("on_sale_at", onSaleAt.rfc3339Text) }
+            event.field("starts_at", startsAt.text)
+            if let onSaleAt { event.field("on_sale_at", onSaleAt.text) }
             event.field("currency", "EUR")
             event.object("prices") { prices in
                 for section in 0..<sections {
@@ -158,13 +158,5 @@ struct Stadium: Hashable, Sendable {
         bytes.append(UInt8(ascii: "S"))
         if section + 1 < 10 { bytes.append(UInt8(ascii: "0")) }
         bytes.appendDecimal(section + 1)
-    }
-}
-
-extension WallTime {
-    fileprivate var rfc3339Text: String {
-        var text: [UInt8] = []
-        appendRFC3339(to: &text)
-        return String(decoding: text, as: UTF8.self)
     }
 }

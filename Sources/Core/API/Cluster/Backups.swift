@@ -21,6 +21,22 @@ package struct BackupView: Hashable, Sendable {
     }
 }
 
+/// A request for a page of the log.
+package struct LogQuery: Hashable, Sendable {
+    /// The page begins after this entry. If nil, it is empty and only says where the log ends.
+    package var after: LogIndex?
+    /// The last entry that the caller's backup can restore.
+    package var saved: LogIndex?
+
+    /// JSON numbers are exact up to here.
+    static let indexes = 0...(1 << 53 - 1)
+
+    init(_ query: QueryParameters) throws(Problem) {
+        after = try query.integer("after", Self.indexes).map { LogIndex(UInt64($0)) }
+        saved = try query.integer("saved", Self.indexes).map { LogIndex(UInt64($0)) }
+    }
+}
+
 /// Why a node can't provide a backup now.
 package enum BackupRefusal: Error, Hashable, Sendable {
     /// It is already sending as many backups as it may.
@@ -55,6 +71,14 @@ extension Exchange {
             if let staleness = view.staleness {
                 headers.add("Holdfast-Staleness-Ms", HTTPHeaderValue(staleness.rawValue))
             }
+        }
+    }
+
+    /// The answer to `GET /cluster/log`.
+    package func log(_ page: [UInt8]) -> HTTPResponse {
+        response(.ok, page) { headers in
+            headers.add("Content-Type", "application/octet-stream")
+            headers.add("Cache-Control", "no-store")
         }
     }
 

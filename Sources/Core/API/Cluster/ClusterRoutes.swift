@@ -51,7 +51,23 @@ extension RouteGroup {
                 "Download a backup of the whole cluster as a tar archive", [.long],
                 answers: [.other("application/x-tar", .bytes)],
                 refusals: [.notReady, .overloaded, .storageFull, .memoryFull]
-            ) { _, _ in .backup },
+            ) { _, _ in .backup(nil) },
+            Route(
+                .readLog, .get, "/cluster/log", for: .operator,
+                "Read committed entries of the log, for `holdfast backup --follow`", [.long],
+                query: [
+                    DescribedParameter(
+                        "after",
+                        Schema.integer(LogQuery.indexes)
+                            .saying("The last entry that you have. The default is the newest.")),
+                    DescribedParameter(
+                        "saved",
+                        Schema.integer(LogQuery.indexes)
+                            .saying("The last entry that you can restore, for the node's metrics.")),
+                ],
+                answers: [.other("application/octet-stream", .bytes)],
+                refusals: [.notReady, .overloaded]
+            ) { request, _ throws(Problem) in .backup(try LogQuery(try request.query())) },
             Route(
                 .killNode, .post, "/cluster/kill", for: .operator,
                 "Kill this node, if may_be_killed is true", [.forOperatorsPage],

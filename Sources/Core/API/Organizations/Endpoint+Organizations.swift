@@ -24,7 +24,7 @@ extension Endpoint {
             .listBallotResults, .readBallotHall:
             .sale
         case .metrics, .clusterStatus, .addMember, .removeMember, .transferLeadership, .flush,
-            .beginSnapshot, .backup, .killNode, .readLastDay:
+            .beginSnapshot, .backup, .readLog, .killNode, .readLastDay:
             .cluster
         case .readPaymentForm, .webhook, .health, .readiness, .leadership, .readDescription,
             .readBuyerPage, .readOperatorPage, .readOrganizerPage, .readDoorPage, .readPageFile,

@@ -19,11 +19,7 @@ struct Timestamp: JSONEncodable {
 
     init(_ time: WallTime) { self.time = time }
 
-    var text: String {
-        var text: [UInt8] = []
-        time.appendRFC3339(to: &text)
-        return String(decoding: text, as: UTF8.self)
-    }
+    var text: String { time.text }
 
     func appendJSON(to bytes: inout [UInt8]) {
         bytes.appendText(countMax: 26) { text in

@@ -22,7 +22,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case issueKey, listKeys, revokeKey
     case health, readiness, leadership, metrics, readLastDay, readDescription
     case clusterStatus, addMember, removeMember, transferLeadership, flush, beginSnapshot, backup
-    case killNode
+    case readLog, killNode
     case readBuyerPage, readOperatorPage, readOrganizerPage, readDoorPage, readPageFile
 
     var route: Route { Route.all[rawValue] }

@@ -16,8 +16,9 @@ package enum Decision: Sendable {
     case page
     /// End the process, as a crash would.
     case kill
-    /// Make a backup and answer with `Exchange.backup(_:of:)`.
-    case backup
+    /// Make a backup and answer with `Exchange.backup(_:of:)`, or else read a page of the log and
+    /// answer with `Exchange.log(_:)`.
+    case backup(LogQuery?)
 }
 
 /// An admitted request whose body has arrived. Its route turns it into an operation.

@@ -1,7 +1,7 @@
 package import Primitives
 import SystemIO
 
-/// An error in reading or restoring a backup file.
+/// An error in reading or restoring a backup.
 package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The file doesn't begin like a backup of this version.
     case notABackup(file: String)
@@ -9,6 +9,16 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     /// This part of the archive doesn't match the manifest.
     case damaged(file: String, part: String)
     case disk(DiskError)
+    /// Two files in a folder are from different logs.
+    case mixed(file: String, other: String)
+    /// The file can't be read from this entry on.
+    case damagedLog(file: String, at: LogIndex)
+    /// The folder lacks these entries, but has later ones.
+    case gap(folder: String, ClosedRange<LogIndex>)
+    case noSnapshot(folder: String)
+    /// The requested point is before the first moment of the source, or after its last one.
+    case beginsLater(LogMoment)
+    case endsEarlier(LogMoment)
 
     package var description: String {
         switch self {
@@ -20,6 +30,19 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
         case .damaged(let file, let part):
             "\(file) is damaged: \(part) doesn't match its checksum. Use another backup"
         case .disk(let error): "\(error)"
+        case .mixed(let file, let other):
+            "\(file) and \(other) are from different clusters, or from before and after a restore. "
+                + "Move the file that doesn't belong there out of the folder"
+        case .damagedLog(let file, let index):
+            "\(file) is damaged at entry \(index.rawValue). Use another copy of it, or give up the "
+                + "later entries with `holdfast restore --before \(index.rawValue)`"
+        case .gap(let folder, let range):
+            "\(folder) has a gap: entries \(range.lowerBound.rawValue) to "
+                + "\(range.upperBound.rawValue) are missing. Find their file, or give up the later "
+                + "entries with `holdfast restore --before \(range.lowerBound.rawValue)`"
+        case .noSnapshot(let folder): "\(folder) has no complete snapshot, so it can't be restored"
+        case .beginsLater(let moment): "the earliest moment that this source has is \(moment)"
+        case .endsEarlier(let moment): "the last moment that this source has is \(moment)"
         }
     }
 }

@@ -1,7 +1,7 @@
 package import Inventory
 import NodeCore
 package import Primitives
-import Raft
+package import Raft
 import Wire
 package import Storage
 
@@ -28,8 +28,10 @@ extension Inventory {
 
     /// Brings every shard to the entry `goal`, which must be known to be committed, or to the log's
     /// end if that comes first. Shards that are ahead stay where they are.
+    /// - Parameter wants: whether to apply the entry. If not, the replay ends before it.
     package mutating func catchUp(
-        to goal: LogIndex, from log: inout some EntrySource
+        to goal: LogIndex, from log: inout some EntrySource,
+        while wants: (Entry) -> Bool = { _ in true }
     ) throws(CatchUpError) {
         while smallestAppliedIndex < goal {
             let entries: [Entry]
@@ -41,6 +43,7 @@ extension Inventory {
             }
             guard !entries.isEmpty else { return }
             for entry in entries where entry.index <= goal {
+                guard wants(entry) else { return }
                 do {
                     try replay(entry)
                 } catch {

@@ -161,7 +161,7 @@ extension DataDirectory {
         let marks = [
             DirectoryLayout.votersName, DirectoryLayout.disownedName,
             DirectoryLayout.distrustedName, DirectoryLayout.newClusterName,
-            DirectoryLayout.restoredName,
+            DirectoryLayout.restoredName, DirectoryLayout.trappedName,
         ]
         try failing(as: StartError.disk) { () throws(DiskError) in
             let names = try disk.list(directory: path)

@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 import NodeCore
 package import Primitives
 import Raft
@@ -14,17 +14,20 @@ package enum SalesAfterRestoration: String, Sendable {
     case unchanged
 }
 
-/// An event that a restoration has paused.
-package struct PausedEvent: Sendable {
-    package var id: String
-    package var name: String
-}
+/// An event that a restoration has changed.
+package typealias NamedEvent = (id: EventID, name: String)
 
 /// Describes the data that a node was restored from.
 package struct Restoration: Sendable {
     /// For people: the source cluster, the last entry and its time, and any caveats.
     package var summary: String
-    package var pausedEvents: [PausedEvent] = []
+    /// The last entry whose changes the node has.
+    package var index: LogIndex
+    package var pausedEvents: [NamedEvent] = []
+    /// The events whose `cancel_at` was cleared.
+    package var sparedEvents: [NamedEvent] = []
+    /// Set if the restoration stopped early. It has none of the changes above.
+    package var stateBeforeLeftOutEntries: Inventory?
     /// How far the old log's clock was ahead of this machine's, if it was set back.
     package var clockLead: Milliseconds?
 }
@@ -34,28 +37,20 @@ extension DataDirectory {
     /// file exists, everything here is left over from one.
     static let restorationDraftName = "\(DirectoryLayout.identityName).restoring"
 
-    /// Creates a bootstrap member's directory from a backup. The new cluster's log continues where
-    /// the backup ends, and its members are those in the configuration. All bootstrap members must
-    /// use the same backup, which their handshakes check. An interrupted restoration leaves no
-    /// node, and the next call starts over. A node already restored from this file is left as it
-    /// is.
-    /// - Returns: nil if the node already exists.
-    package func restore(
-        from file: borrowing BackupFile, sales: SalesAfterRestoration
-    ) throws(StartError) -> Restoration? {
-        let manifest = file.manifest
-        try checkPurpose(manifest.cluster, manifest.shardCount)
-        let state = BootstrapState(index: manifest.position.index, digest: manifest.digest)
-        if try isRestored(from: state, sales) { return nil }
-        do throws(BackupError) { try file.check() } catch { throw .backup(error) }
+    /// Creates the node from the shards' files that `fill` puts in place. After an error, nothing of
+    /// them is left.
+    /// - Parameter mismatch: the error if the files don't have the digest that `fill` returns.
+    func restore(
+        _ sales: SalesAfterRestoration, to point: RestorePoint, else mismatch: StartError,
+        fill: (inout PosixDisk) throws(StartError) -> SnapshotManifest
+    ) throws(StartError) -> Restoration {
         var disk = PosixDisk()
         let lock = try beginRestoration(&disk)
         let restoration: Restoration
         do throws(StartError) {
-            try unpack(file, &disk)
-            try note(source: state, sales, &disk)
-            guard let made = try begin(with: manifest, sales, &disk)
-            else { throw .backup(.damaged(file: file.path, part: "the state's digest")) }
+            let manifest = try fill(&disk)
+            guard let made = try begin(with: manifest, sales, isEarly: point != .end, &disk)
+            else { throw mismatch }
             restoration = made
         } catch {
             // The first error is more useful than any from the cleanup.
@@ -66,39 +61,7 @@ extension DataDirectory {
         return restoration
     }
 
-    /// Restores from a stopped node's directory, which is only read. Takes its files and everything
-    /// readable in its log. Equal directories give equal bootstrap members.
-    package func restore(
-        from node: borrowing StoppedNode, sales: SalesAfterRestoration
-    ) throws(StartError) -> Restoration {
-        let source: DirectoryIdentity
-        do throws(StoppedNodeError) {
-            try node.refuseMarks()
-            source = try node.identity()
-        } catch {
-            throw .source(error)
-        }
-        try checkPurpose(source.node.cluster, source.shardCount)
-        var disk = PosixDisk()
-        let lock = try beginRestoration(&disk)
-        var restoration: Restoration
-        do throws(StartError) {
-            let salvage = try copyState(from: node.layout, source, &disk)
-            let manifest = SnapshotManifest(
-                cluster: source.node.cluster, position: salvage.position, clock: salvage.clock,
-                digest: salvage.digest, files: [])
-            guard let made = try begin(with: manifest, sales, &disk) else { throw .distrusted }
-            restoration = made
-            restoration.summary += "\n\(salvage.reach)"
-        } catch {
-            try? removeRemains(&disk)
-            throw error
-        }
-        _ = consume lock
-        return restoration
-    }
-
-    private func checkPurpose(_ cluster: ClusterID, _ shardCount: Int) throws(StartError) {
+    func checkPurpose(_ cluster: ClusterID, _ shardCount: Int) throws(StartError) {
         guard cluster != configuration.clusterID else {
             throw configuration.unusable(
                 "cluster_id", configuration.clusterID.hex,
@@ -136,87 +99,6 @@ extension DataDirectory {
         try removeRemains(of: Self.restorationDraftName, &disk)
     }
 
-    // MARK: files
-
-    private func unpack(
-        _ file: borrowing BackupFile, _ disk: inout PosixDisk
-    ) throws(StartError) {
-        do throws(BackupError) {
-            try file.forEachPiece { (shard, offset, bytes) throws(DiskError) in
-                let path = "\(shardDirectory)/\(shard.name)"
-                let target = try disk.open(path, mode: offset == 0 ? .create : .existing)
-                defer { disk.close(target) }
-                try disk.write(target, at: offset, bytes)
-            }
-        } catch {
-            throw .backup(error)
-        }
-        // Must be the first sync of these files, because only that one reports a failed write.
-        try syncFiles(&disk)
-    }
-
-    /// Copies a stopped node's files and brings the copies to the end of its log.
-    private func copyState(
-        from stopped: DirectoryLayout, _ source: DirectoryIdentity, _ disk: inout PosixDisk
-    ) throws(StartError) -> Salvage {
-        try failing(as: StartError.disk) { () throws(DiskError) in
-            var old = PosixDisk(for: .reading)
-            let names = try old.list(directory: stopped.shardDirectory)
-            // SQLite rebuilds the WAL's index.
-            for name in names where name.hasSuffix(".sqlite") || name.hasSuffix(".sqlite-wal") {
-                try disk.copy(
-                    "\(stopped.shardDirectory)/\(name)", on: &old,
-                    to: "\(shardDirectory)/\(name)")
-            }
-        }
-        let files = try failing(as: StartError.store) { () throws(StoreError) in
-            try SeatStore(directory: shardDirectory, identity: source.store, mode: .existing)
-        }
-        let applied = files.shards.map(\.appliedIndex).min() ?? .zero
-        let found = try Self.log(in: stopped.logDirectory, of: source.node, after: applied)
-        return try failing(as: StartError.store) { () throws(StoreError) -> Salvage in
-            guard var log = found else {
-                var none: [Entry] = []
-                return try files.salvage(
-                    &none, upTo: LogPosition(term: Term(1), index: applied), of: source.node.node)
-            }
-            defer { log.close() }
-            let end = log.last
-            return try files.salvage(&log, upTo: end, of: source.node.node)
-        }
-    }
-
-    /// Opens the readable part of a log. Skips damaged files that are no longer needed.
-    /// - Parameter index: entries up to this index aren't needed.
-    /// - Returns: nil if none of it can be read.
-    private static func log(
-        in directory: String, of node: NodeIdentity, after index: LogIndex
-    ) throws(StartError) -> LogReader<PosixDisk>? {
-        let read = { (old: SegmentNumber?) throws(WALError) in
-            try LogReader(
-                disk: PosixDisk(for: .reading), directory: directory, identity: node,
-                after: old)
-        }
-        var log: LogReader<PosixDisk>?
-        var damage: WALError?
-        do throws(WALError) {
-            log = try read(nil)
-            damage = log?.damage
-        } catch {
-            damage = error
-        }
-        if case .damaged(let segment, _, let reason)? = damage {
-            let isMissing = reason == .previousSegmentMissing
-            let last = isMissing ? SegmentNumber(segment.rawValue - 1) : segment
-            guard let newer = try? read(last), newer.base.index <= index else { return log }
-            return newer
-        }
-        if log == nil, let damage, damage != .missing {
-            throw .log(directory: directory, damage)
-        }
-        return log
-    }
-
     // MARK: provenance
 
     private static func text(of source: BootstrapState, _ sales: SalesAfterRestoration) -> [UInt8] {
@@ -224,7 +106,7 @@ extension DataDirectory {
     }
 
     /// Pausing has changed the state, so its own digest no longer identifies the source.
-    private func note(
+    func note(
         source: BootstrapState, _ sales: SalesAfterRestoration, _ disk: inout PosixDisk
     ) throws(StartError) {
         try failing(as: StartError.disk) { () throws(DiskError) in
@@ -234,7 +116,7 @@ extension DataDirectory {
     }
 
     /// Whether the node exists, and was restored from this backup with this option.
-    private func isRestored(
+    func isRestored(
         from source: BootstrapState, _ sales: SalesAfterRestoration
     ) throws(StartError) -> Bool {
         guard let bytes = try? readFile(identityFile) else { return false }
@@ -266,24 +148,27 @@ extension DataDirectory {
     /// Assigns the shards to this node, begins its log where they end, and writes its identity.
     /// - Returns: nil if the state doesn't match the manifest's digest. No node is created then.
     private func begin(
-        with manifest: SnapshotManifest, _ sales: SalesAfterRestoration, _ disk: inout PosixDisk
+        with manifest: SnapshotManifest, _ sales: SalesAfterRestoration, isEarly: Bool,
+        _ disk: inout PosixDisk
     ) throws(StartError) -> Restoration? {
         var identity = newIdentity(.none)
         try failing(as: StartError.store) { () throws(StoreError) in
             try SeatStore.adopt(directory: shardDirectory, by: identity.store)
         }
         let (position, now) = (manifest.position, SystemClock.wallNow())
-        var (digest, restoration) = (manifest.digest, Restoration(summary: manifest.summary))
+        var digest = manifest.digest
+        var restoration = Restoration(summary: manifest.summary, index: position.index)
         if manifest.clock - now > LogClock.leadMax { restoration.clockLead = manifest.clock - now }
         if sales == .paused { try checkLevelForPausing() }
-        if sales == .paused || restoration.clockLead != nil {
+        if sales == .paused || isEarly || restoration.clockLead != nil {
             let amended = try amendFiles(identity, digest) { inventory in
-                // First, because every member must pause at the same time.
-                if sales == .paused {
-                    restoration.pausedEvents = inventory.pauseSales().map {
-                        PausedEvent(id: $0.id.text, name: $0.name)
-                    }
+                if isEarly { restoration.stateBeforeLeftOutEntries = inventory }
+                // These come first, because every member must make them at the same time. A
+                // cancellation may have been taken back later, and its refunds would be final.
+                if sales == .paused || isEarly {
+                    restoration.sparedEvents = inventory.clearScheduledCancellations()
                 }
+                if sales == .paused { restoration.pausedEvents = inventory.pauseSales() }
                 // The margin is for a leader whose clock is behind this machine's.
                 guard restoration.clockLead != nil else { return }
                 inventory.setClockBack(to: now + (.zero - LogClock.leadMax))
@@ -359,7 +244,7 @@ extension DataDirectory {
         }
     }
 
-    private func syncFiles(_ disk: inout PosixDisk) throws(StartError) {
+    func syncFiles(_ disk: inout PosixDisk) throws(StartError) {
         try failing(as: StartError.disk) { () throws(DiskError) in
             for name in try disk.list(directory: shardDirectory) where name.hasSuffix(".sqlite") {
                 let file = try disk.open("\(shardDirectory)/\(name)", mode: .existing)

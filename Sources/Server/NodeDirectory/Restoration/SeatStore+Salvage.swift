@@ -14,9 +14,18 @@ package struct Salvage: Hashable, Sendable {
     package var clock: WallTime
     /// The state's digest at that position.
     package var digest: UInt64
+
+    func manifest(of cluster: ClusterID) -> SnapshotManifest {
+        SnapshotManifest(
+            cluster: cluster, position: position, clock: clock, digest: digest, files: [])
+    }
 }
 
 extension SeatStore {
+    /// Rows are written after this many bytes of entries, because a day's changes may not fit into
+    /// memory.
+    private static var replayedBytesMax: Int { 64 << 20 }
+
     /// Applies every readable entry up to `end` to these files, committed or not. For a new
     /// cluster, it is better to have sold a seat that nobody paid for than to sell one twice. The
     /// files must therefore be a copy, because their node may yet learn that its last entries were
@@ -26,12 +35,22 @@ extension SeatStore {
     /// Afterwards, everything is in the databases, and their WALs are empty.
     /// - Parameter node: the owner of the files and the log.
     package func salvage(
-        _ log: inout some EntrySource, upTo end: LogPosition, of node: NodeID
+        _ log: inout some EntrySource, upTo end: LogPosition, of node: NodeID,
+        _ replay: Replay = Replay()
     ) throws(StoreError) -> Salvage {
         var inventory = try restoredInventory()
         let committed = inventory.largestAppliedIndex
-        // An error shows in how far the inventory gets.
-        try? inventory.catchUp(to: end.index, from: &log)
+        while true {
+            var bytes = 0
+            // An error shows in how far the inventory gets.
+            try? inventory.catchUp(to: end.index, from: &log) { entry in
+                bytes += entry.bytes
+                return bytes <= Self.replayedBytesMax && replay.begin(entry, of: end.index)
+            }
+            replay.pause()
+            guard bytes > Self.replayedBytesMax else { break }
+            try save(&inventory)
+        }
         let complete = inventory.smallestAppliedIndex
         if complete < committed { inventory.passEntry(committed) }
         guard inventory.knowsAllVenues else {
@@ -41,14 +60,7 @@ extension SeatStore {
                     reason: "an event's venue is missing, and the log doesn't have it"))
         }
         let last = inventory.largestAppliedIndex
-        for shard in inventory.shards where inventory.restoredIndex(of: shard) < last {
-            if let delta = inventory.takeDelta(of: shard, idle: .writePosition) {
-                try write([delta])
-            }
-        }
-        for shard in shards where try shard.checkpoint().outcome != .complete {
-            throw .interrupted
-        }
+        try save(&inventory)
         var reach = LogReach(complete: complete, committed: committed, last: last)
         if let voterSets = inventory.membership?.voterSets {
             reach.isCompleteLog =
@@ -58,6 +70,19 @@ extension SeatStore {
             reach: reach,
             position: LogPosition(term: end.term, index: last), clock: inventory.clock,
             digest: inventory.digest)
+    }
+
+    /// Writes the shards that are ahead of their files, and empties the WALs.
+    private func save(_ inventory: inout Inventory) throws(StoreError) {
+        for shard in inventory.shards
+        where self[shard].appliedIndex < inventory.position(of: shard).appliedIndex {
+            if let delta = inventory.takeDelta(of: shard, idle: .writePosition) {
+                try write([delta])
+            }
+        }
+        for shard in shards where try shard.checkpoint().outcome != .complete {
+            throw .interrupted
+        }
     }
 
     /// Loads each shard at its own applied index.
@@ -88,6 +113,9 @@ package struct LogReach: Hashable, Sendable {
     /// Whether no other node can have had more, because this node alone decided what is committed.
     package var isCompleteLog = false
 
+    /// Whether the log ends before some of the files do.
+    var isDamaged: Bool { complete < committed }
+
     package init(complete: LogIndex, committed: LogIndex, last: LogIndex) {
         self.complete = complete
         self.committed = committed
@@ -107,7 +135,7 @@ extension LogReach: CustomStringConvertible {
                     + "committed. If so, there are extra holds or orders, but none are missing."
             }
         }
-        if complete < committed {
+        if isDamaged {
             text +=
                 " The log can't be read after entry \(complete.rawValue), so some data up to "
                 + "entry \(committed.rawValue) is MISSING."

@@ -24,7 +24,7 @@ package struct SnapshotManifest: Hashable, Sendable {
     private static let fileBytesMax = 1 << 50
 
     private var format: Int64
-    var cluster: ClusterID
+    package var cluster: ClusterID
     /// The last entry whose changes every file has.
     package var position: LogPosition
     /// The log's time at that position.
@@ -105,13 +105,7 @@ package struct SnapshotManifest: Hashable, Sendable {
 
     /// For people: the cluster, the last entry and its time.
     package var summary: String {
-        var time = Array("before the first sale".utf8)
-        if clock > .zero {
-            time = []
-            clock.appendRFC3339(to: &time)
-        }
-        return "cluster \(cluster.hex) up to entry \(position.index.rawValue), "
-            + String(decoding: time, as: UTF8.self)
+        "cluster \(cluster.hex) up to \(LogMoment(index: position.index, time: clock))"
     }
 
     /// For people: the caveat for a backup that was taken without a leader.

@@ -165,6 +165,9 @@ package struct SnapshotStore {
         return (manifest, salvage.reach)
     }
 
+    /// Withdraws the newest snapshot, so that it doesn't keep the log from being cut.
+    package mutating func withdrawNewest() { _ = snapshots.popLast() }
+
     /// Removes a withdrawn snapshot's files. Readers that have them open can continue.
     package mutating func clear(_ folder: String) { try? disk.empty(folder) }
 

@@ -8,24 +8,34 @@ import SystemIO
 /// pipe.
 package struct BackupOrder: Sendable {
     let id: RequestID
+    /// Set if the client wants a page of the log instead of an archive.
+    let query: LogQuery?
     let pipe: BytePipe
     fileprivate let news: Mailbox<BackupUpdate>
 
     /// The archive follows in the pipe.
-    func begin(_ view: BackupView) { tell(.success(view)) }
+    func begin(_ view: BackupView) { tell(.archive(view)) }
+
+    func send(log page: [UInt8]) { tell(.log(page)) }
 
     /// Tells the request handler that there will be no backup.
-    package func refuse(_ refusal: BackupRefusal) { tell(.failure(refusal)) }
+    package func refuse(_ refusal: BackupRefusal) { tell(.refused(refusal)) }
 
-    private func tell(_ beginning: Result<BackupView, BackupRefusal>) {
+    private func tell(_ beginning: BackupUpdate.Beginning) {
         _ = news.offer(BackupUpdate(order: self, beginning: beginning))
     }
 }
 
 /// A backup's status, for its request handler.
 struct BackupUpdate: Sendable {
+    enum Beginning {
+        case archive(BackupView)
+        case log([UInt8])
+        case refused(BackupRefusal)
+    }
+
     var order: BackupOrder
-    var beginning: Result<BackupView, BackupRefusal>
+    var beginning: Beginning
 }
 
 /// The backups that the clients of one request handler wait for.
@@ -46,10 +56,10 @@ struct AwaitedBackups {
     }
 
     /// Returns nil if the request handler has no room for another backup.
-    mutating func order(_ id: RequestID) -> BackupOrder? {
+    mutating func order(_ id: RequestID, _ query: LogQuery?) -> BackupOrder? {
         guard awaited < Self.awaitedMax, let pipe = pipe() else { return nil }
         awaited += 1
-        return BackupOrder(id: id, pipe: pipe, news: news)
+        return BackupOrder(id: id, query: query, pipe: pipe, news: news)
     }
 
     /// Returns nil if the process has no descriptor left.

@@ -60,7 +60,10 @@ extension Node {
 
     /// The backup contains everything acknowledged so far, if a leader confirms that this node has
     /// it. Without a leader, it contains everything in this node's log.
-    func backUp(_ order: BackupOrder) { backUp(order, askedAt: loop.now) }
+    func backUp(_ order: BackupOrder) {
+        if let query = order.query { return logOrders.append((query, order)) }
+        backUp(order, askedAt: loop.now)
+    }
 
     private func backUp(_ order: BackupOrder, askedAt: MonotonicTime) {
         guard backups.hasRoom else { return order.refuse(.busy) }

@@ -41,6 +41,7 @@ final class Node {
         case ended(Ending)
     }
 
+    let cluster: ClusterID
     let loop: EventLoop
     // Unchecked, because these values can't call back into this class.
     @exclusivity(unchecked) var core: NodeCore
@@ -61,6 +62,8 @@ final class Node {
     /// Whether a snapshot is being created. A new request gets it, or asks again afterwards.
     var isMakingSnapshot = false
     var backups = ActiveBackups()
+    var logOrders: [(query: LogQuery, order: BackupOrder)] = []
+    var backupLag = BackupLag()
     private var messages: [NodeMessage] = []
     private var arrivals: [NodeRequest] = []
     /// Answers that have yet to be delivered.
@@ -89,7 +92,7 @@ final class Node {
     /// By number: first `handler`, then those of the loops.
     private(set) var handlers: [any HandlerInterface] = []
     /// The number of draining handlers that still owe answers.
-    private var handlersToDrain = 0
+    var handlersToDrain = 0
     /// If nil, payments stay as they are.
     let provider: ProviderLink?
 
@@ -101,9 +104,11 @@ final class Node {
     private static let quarantine = Milliseconds.seconds(15)
 
     init(
-        loop: EventLoop, core: NodeCore, logger: Logger, metrics: NodeMetrics,
+        of cluster: ClusterID, loop: EventLoop, core: NodeCore, logger: Logger,
+        metrics: NodeMetrics,
         mailboxes: NodeMailboxes, addresses: MemberAddresses, provider: ProviderLink?
     ) {
+        self.cluster = cluster
         self.loop = loop
         self.core = core
         self.logger = logger
@@ -318,6 +323,7 @@ final class Node {
         for write in effects.writes { post(.write(write)) }
         for fetch in effects.fetches { post(.fetch(fetch)) }
         if let cut = effects.logCut { post(.cut(cut)) }
+        while let (query, order) = logOrders.popLast() { readLog(query, for: order) }
         handOverRows()
         if let position = effects.snapshot, !isMakingSnapshot {
             isMakingSnapshot = true
@@ -465,34 +471,5 @@ final class Node {
             return end(.restart)
         }
         end(.failed)
-    }
-}
-
-extension Node: NodeInterface {
-    /// A node that can't trust its rows or its identity answers no client.
-    func submit(_ request: ClientRequest) {
-        switch phase {
-        case .running, .leaving, .draining(_, .stopped):
-            handle(.request(request))
-            if case .administer(.flush) = request.operation { awaitFlush(request.id) }
-        case .listening: refuse(request.id, .noLeader)
-        case .draining, .quarantined, .ended:
-            // Other nodes know a leader, but none can answer for this node.
-            if case .administer = request.operation { return refuse(request.id, .ending) }
-            refuse(request.id, .noLeader)
-        }
-    }
-
-    func forward(_ request: ForwardRequest, to leader: NodeID) {
-        if case .queued? = mesh?.send(.forwardRequest(request), to: leader) { return }
-        let id = RequestID(request.id)
-        handler(of: id)?.notForwarded(id)
-    }
-
-    func handlerDrained() { handlersToDrain -= 1 }
-
-    /// Nil for the node's own requests, and for invalid numbers from a peer.
-    func handler(of request: RequestID) -> (any HandlerInterface)? {
-        request.handler < handlers.count ? handlers[request.handler] : nil
     }
 }

@@ -48,7 +48,8 @@ struct NodeAssembly {
             random: PRNG(seed: random.next()),
             at: loop.instant)
         let node = Node(
-            loop: loop, core: core, logger: logger, metrics: metrics, mailboxes: mailboxes,
+            of: configuration.clusterID, loop: loop, core: core, logger: logger, metrics: metrics,
+            mailboxes: mailboxes,
             addresses: MemberAddresses(configuration), provider: try provider(loop))
         let peers = PeerMeshConfiguration(
             identity: recovered.identity.node,

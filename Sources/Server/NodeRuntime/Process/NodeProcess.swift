@@ -53,6 +53,7 @@ package final class NodeProcess {
         let product = try NodeAssembly(configuration, mailboxes, logger, metrics)
             .node(from: recovered)
         node = product.node
+        node.watchForTraps(in: DirectoryLayout(directory.path), tail: recovered.restored.tail)
         addresses = (Self.list(product.http), Self.list(product.raft))
         do throws(SystemError) {
             var threads = [

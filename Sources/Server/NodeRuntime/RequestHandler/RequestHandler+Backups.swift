@@ -6,16 +6,16 @@ import SystemIO
 
 /// A backup is created and read on other threads, and reaches its client through a pipe.
 extension RequestHandler {
-    func backUp(_ exchange: Exchange, _ origin: Origin) {
+    func backUp(_ query: LogQuery?, _ exchange: Exchange, _ origin: Origin) {
         let request = PendingRequest(
             exchange: exchange, origin: origin, body: [], startedAt: loop.now)
         // Peers forward only what needs a leader, so this request isn't valid from them.
         if case .client = origin {
-            if exchange.head.method == .head, let pipe = backups.pipe() {
+            if query == nil, exchange.head.method == .head, let pipe = backups.pipe() {
                 return begin(nil, pipe, request)
             }
             let id = pending.insert(request)
-            if let order = backups.order(id) { return node.backUp(order) }
+            if let order = backups.order(id, query) { return node.backUp(order) }
             _ = pending.remove(id)
         }
         refuse(request, .unavailable)
@@ -30,8 +30,12 @@ extension RequestHandler {
     func take(_ news: BackupUpdate) {
         guard let request = pending.remove(news.order.id) else { return news.order.pipe.abandon() }
         switch news.beginning {
-        case .success(let view): begin(view, news.order.pipe, request)
-        case .failure(let refusal): refuse(request, refusal)
+        case .archive(let view): begin(view, news.order.pipe, request)
+        case .log(let page):
+            finish(
+                request.exchange.log(page), request.exchange, request.origin,
+                since: request.startedAt)
+        case .refused(let refusal): refuse(request, refusal)
         }
     }
 

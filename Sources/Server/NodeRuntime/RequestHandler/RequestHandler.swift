@@ -183,8 +183,8 @@ package final class RequestHandler {
                 with: .outcome(.done))
             // In a later turn, because the answer is sent at the end of this one.
             loop.schedule(after: Milliseconds(1)) { killProcess() }
-        case .backup:
-            backUp(exchange, origin)
+        case .backup(let query):
+            backUp(query, exchange, origin)
         case .submit(let operation):
             if let response = renderer.cachedResponse(to: exchange, at: loop.now) {
                 metrics.seatMaps[.cache].add()
@@ -430,7 +430,7 @@ extension RequestHandler: HandlerInterface {
         abandonWaitingReads()
         for request in pending.removeAll(where: { _ in true }) {
             switch request.exchange.endpoint {
-            case .backup: refuse(request, .unavailable)
+            case .backup, .readLog: refuse(request, .unavailable)
             case let endpoint where endpoint.method == .get:
                 respond(to: request, with: .unavailable(.noLeader))
             default: respond(to: request, with: .outcomeUnknown)

@@ -103,6 +103,8 @@ private struct SnapshotWorker {
     private var source: NodeID?
     private var requests = PieceRequests()
     private var kept: LogIndex?
+    /// Whether a member waits for the next snapshot.
+    private var isAwaited = false
     private var mayWantAt = MonotonicTime.zero
     /// After a failure, nothing is requested until this time.
     private var restsUntil = MonotonicTime.zero
@@ -215,6 +217,7 @@ private struct SnapshotWorker {
 
     /// One snapshot serves all requests.
     private mutating func want() {
+        isAwaited = true
         let now = SystemClock.monotonicNow()
         guard now >= mayWantAt else { return }
         mayWantAt = now + Self.restAfterFailure
@@ -238,7 +241,12 @@ private struct SnapshotWorker {
             }
             report(.made(position, bytes: made.manifest.bytes))
             guard let tail = backups.tail(behind: position) else {
-                return backups.begin(made.manifest, in: made.folder)
+                let isOnlyForBackups = !backups.isEmpty && !isAwaited
+                isAwaited = false
+                backups.begin(made.manifest, in: made.folder)
+                guard isOnlyForBackups else { return }
+                store.withdrawNewest()
+                return store.clear(made.folder)
             }
             // The entries are applied to a second copy of the state, which is read in pieces.
             try requireMemory(copies.reduce(0) { $0 + $1.loadingBytes } / 2)

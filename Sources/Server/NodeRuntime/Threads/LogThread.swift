@@ -10,6 +10,7 @@ enum LogTask: Sendable {
     case write(LogWrite)
     case fetch(LogFetch)
     case cut(LogCut)
+    case read(LogRead)
 }
 
 /// How much disk space the log may use.
@@ -84,6 +85,7 @@ struct LogThread {
                 timeout = Self.idleAfter
                 let rested = try writeLogTasks(tasks)
                 try fetch(tasks)
+                try answerReads(tasks)
                 for case .cut(let cut) in tasks { try carryOut(cut) }
                 SystemClock.sleep(until: rested)
             case .timedOut:
@@ -155,15 +157,32 @@ struct LogThread {
         for case .fetch(let fetch) in tasks {
             // Entries that were cut meanwhile can't be sent, so the member will get a snapshot.
             let isKept = fetch.from > log.base.index
-            post(.fetched(fetch, isKept ? try read(fetch) : []))
+            post(
+                .fetched(fetch, isKept ? try read(from: fetch.from, bytesMax: fetch.bytesMax) : []))
+        }
+    }
+
+    /// Answers one read between two syncs, so that readers can't hold up the sale.
+    private mutating func answerReads(_ tasks: [LogTask]) throws(WALError) {
+        var isBusy = false
+        for case .read(let request) in tasks {
+            guard !isBusy else {
+                request.order.refuse(.unavailable)
+                continue
+            }
+            isBusy = true
+            let hasNews = log.base.index..<max(log.base.index, request.applied) ~= request.after
+            let entries =
+                hasNews ? try read(from: request.after.next, bytesMax: LogRead.bytesMax) : []
+            request.answer(with: entries, base: log.base.index)
         }
     }
 
     /// Unreadable entries don't harm this node, which has applied them. Once their rows are
     /// durable, the log drops them, and the member takes a snapshot.
-    private mutating func read(_ fetch: LogFetch) throws(WALError) -> [Entry] {
+    private mutating func read(from index: LogIndex, bytesMax: Int) throws(WALError) -> [Entry] {
         do throws(WALError) {
-            return try log.read(from: fetch.from, bytesMax: fetch.bytesMax)
+            return try log.read(from: index, bytesMax: bytesMax)
         } catch {
             guard let segment = error.segment else { throw error }
             if segment != unreadable { post(.logUnreadable(error)) }

@@ -54,6 +54,7 @@ struct NewCluster {
     private let adminKey = random(24)
     private let shopKey = random(24)
     private let sellerKey = random(24)
+    private let backupKey = random(24)
     private let clusterSecret = random(32)
     private let webhookSecret = random(32)
 
@@ -106,6 +107,22 @@ struct NewCluster {
         }
     }
 
+    /// The files for `/etc` on the machine that keeps the backup.
+    var backupFiles: [File] {
+        let folder = isLocal ? "backup/holdfast-backup" : "/etc/holdfast-backup"
+        let target = isLocal ? "\(folder)/data" : "/var/lib/holdfast-backup"
+        let settings = """
+            # Arguments of `holdfast backup`; see `holdfast backup --help`.
+            ARGUMENTS="\(nodes.map(\.url).joined(separator: ",")) --follow \(target) \
+            --key-file \(folder)/key --keep-days 30"
+
+            """
+        return [
+            File(path: "backup/holdfast-backup/settings", text: settings),
+            File(path: "backup/holdfast-backup/key", text: backupKey + "\n"),
+        ]
+    }
+
     /// Real payments go through a program beside each node. The simulated provider has a ledger, so
     /// it runs only once.
     private func hasPaymentProgram(_ node: Node) -> Bool {
@@ -152,6 +169,7 @@ struct NewCluster {
                     { "name": "operations", "sha256": "\(Self.digest(adminKey))", "role": "admin" },
                     { "name": "shop", "sha256": "\(Self.digest(shopKey))", "role": "buyer" },
                     { "name": "seller", "sha256": "\(Self.digest(sellerKey))", "role": "seller" },
+                    { "name": "backup", "sha256": "\(Self.digest(backupKey))", "role": "operator" },
                 ],
 
                 // Nodes forward writes to the leader, so clients needn't reach every node.
@@ -255,6 +273,8 @@ extension NewCluster {
                   holdfast init --new-cluster --config node-$K/holdfast/node.json
                   holdfast serve --config node-$K/holdfast/node.json 2> node-$K.log &
               done
+              . backup/holdfast-backup/settings
+              holdfast backup $ARGUMENTS 2> backup.log &
 
             """
     }
@@ -284,6 +304,11 @@ extension NewCluster {
 
                 """
         }
-        return text
+        return text + """
+            To keep a backup, install the package on another machine, BACKUP_HOST, and run
+              scp \(directory)/backup/holdfast-backup/* root@BACKUP_HOST:/etc/holdfast-backup/
+              ssh root@BACKUP_HOST systemctl enable --now holdfast-backup
+
+            """
     }
 }

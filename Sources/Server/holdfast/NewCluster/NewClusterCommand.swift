@@ -9,8 +9,9 @@ enum NewClusterCommand {
         USAGE: holdfast new-cluster --node HOST[:PORT] [--node HOST[:PORT] …] [OPTIONS]
                holdfast new-cluster --kubernetes [--dir DIR]
 
-        Generates the cluster's id, secrets and keys, and writes a folder for each node, which you
-        copy to /etc on that node's machine. Then it prints the next steps. It starts nothing.
+        Generates the cluster's id, secrets and keys, and writes a folder for each node and one
+        for the backup program. You copy each to /etc on its machine. Then the command prints the
+        next steps. It starts nothing.
 
         HOST is the address or name at which the other nodes reach this one. Each node also uses
         PORT + 1000, for the other nodes. Three nodes survive the loss of one, five the loss of
@@ -41,7 +42,9 @@ enum NewClusterCommand {
         ) { arguments in
             let cluster = try NewCluster(arguments)
             let directory = arguments.value("--dir")?.withoutTrailingSlashes ?? "holdfast-cluster"
-            let files = cluster.nodes.isEmpty ? cluster.kubernetesFiles : cluster.files
+            let files =
+                cluster.nodes.isEmpty
+                ? cluster.kubernetesFiles : cluster.files + cluster.backupFiles
             try makeFolder(directory)
             try writeFiles(cluster.keyFiles, to: directory)
             // A node's group reads them once they are in /etc. Until then the folder hides them.

@@ -1,5 +1,4 @@
 package import CommandSupport
-import Glibc
 import HTTPProtocol
 import Primitives
 import SystemIO
@@ -40,10 +39,8 @@ package enum WebhookCommand {
 
     private static func run(_ arguments: ParsedArguments) throws -> Int32 {
         let follower = try WebhookFollower(arguments)
-        // The follower blocks these signals between posting a change and saving the cursor.
-        for stop in StopSignal.allCases where stop != .hangUp {
-            signal(stop.number) { _ in exitAtOnce(ExitCode.success) }
-        }
+        // The follower blocks the signals between posting a change and saving the cursor.
+        exitOnStopSignals()
         try follower.run()
     }
 }

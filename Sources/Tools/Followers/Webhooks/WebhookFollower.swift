@@ -49,7 +49,7 @@ final class WebhookFollower {
         file = try WebhookCursorFile(path, else: start)
         // The rest of the URL may contain a token.
         let origin = file.cursor == start ? "the \(start) change" : "the saved cursor"
-        say("posting to \(url.authority.text), starting at \(origin); cursor file: \(file.path)")
+        report("posting to \(url.authority.text), starting at \(origin); cursor file: \(file.path)")
     }
 
     /// Runs until an error needs an operator's attention.
@@ -92,16 +92,16 @@ final class WebhookFollower {
                 let document = try client.answer(to: call).document
                 if document?["code"]?.text == "changes_gone" { break }
                 if let page = WebhookPage(document) {
-                    if failures > 0 { say("reading changes from \(nodes[0])") }
+                    if failures > 0 { report("reading changes from \(nodes[0])") }
                     return page
                 }
             } catch {
-                if ["unauthenticated", "forbidden"].contains(error.problem) { throw error }
+                if error.isAboutKey { throw error }
                 reason = error.reason
             }
             nodes.append(nodes.removeFirst())
             let span = WebhookReply.pause(after: failures / nodes.count)
-            say("\(reason); trying \(nodes[0]) in \(span.rawValue / 1_000) s")
+            report("\(reason); trying \(nodes[0]) in \(span.rawValue / 1_000) s")
             pause(span)
             failures += 1
         }
@@ -125,7 +125,7 @@ final class WebhookFollower {
             case .accepted:
                 end = Result {
                     try file.save(.after(message.cursor))
-                    say("delivered \(message.id) \(message.type)")
+                    report("delivered \(message.id) \(message.type)")
                 }
             case .stop:
                 end = .failure(
@@ -133,7 +133,7 @@ final class WebhookFollower {
                         "the receiver answered 410, so it wants no more webhooks. If you start "
                             + "again, delivery continues with \(message.id)."))
             case .retry(let reason, let span):
-                say(
+                report(
                     "attempt \(failures + 1) of \(message.id) failed: \(reason); retrying in "
                         + "\(span.rawValue / 1_000) s")
                 return shorten(span)
@@ -149,11 +149,5 @@ final class WebhookFollower {
 
     private func pause(_ span: Milliseconds) {
         SystemClock.sleep(until: SystemClock.monotonicNow() + shorten(span))
-    }
-
-    private func say(_ text: String) {
-        var time: [UInt8] = []
-        SystemClock.wallNow().appendRFC3339(to: &time)
-        writeToStandardError("\(String(decoding: time, as: UTF8.self)) \(text)\n")
     }
 }

@@ -15,7 +15,8 @@ package enum VerifyCommand {
         digest. It equals `state_digest` in GET /cluster/status of every node that has applied the
         same entries.
 
-        For a backup FILE, it compares every byte with the checksums in the backup.
+        For a backup FILE, or a folder of `holdfast backup --follow`, it compares every byte with
+        its checksum. For a folder, it prints the span of time that can be restored.
 
         Exits with 0 if a node can start with this data, and with 1 if something is wrong.
 
@@ -32,6 +33,9 @@ package enum VerifyCommand {
             let directory = arguments.words[0]
             if FileSystem.isFile(directory) {
                 return try verify(backup: directory, arguments.form)
+            }
+            if BackupFolder.isAt(directory) {
+                return try verify(try BackupFolder(directory), arguments.form)
             }
             let verification = try Verification(of: try StoppedNode(directory: directory))
             switch arguments.form {
@@ -59,6 +63,34 @@ package enum VerifyCommand {
                 object.object("state_digest") { manifest.writeDigest(to: &$0) }
             }
         case .text: writeToStandardOutput("\(file) is sound: \(manifest.summary)\n")
+        }
+        return ExitCode.success
+    }
+
+    private static func verify(_ folder: BackupFolder, _ form: ParsedArguments.Form) throws -> Int32
+    {
+        let spans = try folder.check()
+        switch form {
+        case .json:
+            writeJSON { object in
+                object.field("directory", folder.path)
+                object.field("sound", true)
+                object.array("spans") { list in
+                    for (first, last) in spans {
+                        list.object { span in
+                            span.field("first_index", first.index.rawValue)
+                            span.field("from", first.time.text)
+                            span.field("last_index", last.index.rawValue)
+                            span.field("until", last.time.text)
+                        }
+                    }
+                }
+            }
+        case .text:
+            writeToStandardOutput(
+                "\(folder.path) is sound. It can restore cluster \(folder.source?.cluster.hex ?? "")\n"
+                    + spans.map { "  from \($0.first), to \($0.last)\n" }
+                    .joined(separator: "  and, after a gap,\n"))
         }
         return ExitCode.success
     }

@@ -15,34 +15,24 @@ final class BackupDownload {
     private var disk = PosixDisk()
     private var target: FileHandle?
     private var pace: Pace?
-    private var received = 0
+    private(set) var received = 0
     private var lastProgressAt = SystemClock.monotonicNow()
     private var failure: DiskError?
     /// The last entry that the node knows to be committed. Set only if it has no leader.
-    private var committed: LogIndex?
+    private(set) var committed: LogIndex?
 
     /// How long the node may stay silent. It copies its files before it sends the first byte.
     private static let silence = Milliseconds.seconds(1_800)
     private static let progressInterval = Milliseconds.seconds(2)
     private static let stalenessMax = 5_000
 
-    /// A node closes the connection of a client that reads more slowly.
-    private static let bytesPerSecondMin = 65_536
-
-    /// - Parameter arguments: the arguments of `holdfast backup`.
-    init(_ arguments: ParsedArguments) throws {
-        url = arguments.words[0].withoutTrailingSlashes
-        guard HTTPURL(url) != nil else {
-            throw CommandFailure.misused("\(url) is not a node's URL such as http://host:port")
-        }
-        guard let file = arguments.value("--to") else {
-            throw CommandFailure.misused("--to FILE is missing")
-        }
+    init(
+        from url: String, to file: String, mayReplace: Bool, bytesPerSecond: Int?
+    ) throws(CommandFailure) {
+        self.url = url
         self.file = file
-        mayReplace = arguments.has("--replace")
-        pace = try arguments.integer("--rate", in: Self.bytesPerSecondMin...(.max)).map {
-            Pace(bytesPerSecond: $0)
-        }
+        self.mayReplace = mayReplace
+        pace = bytesPerSecond.map { Pace(bytesPerSecond: $0) }
         let names = file.split(separator: "/", omittingEmptySubsequences: false)
         folder = names.count == 1 ? "." : names.dropLast().joined(separator: "/") + "/"
         var random = SecureRandom()
@@ -51,8 +41,7 @@ final class BackupDownload {
         try checkExistingFile()
     }
 
-    /// - Returns: a line that describes the backup.
-    func run(_ client: ClusterClient) throws(CommandFailure) -> String {
+    func run(_ client: ClusterClient) throws(CommandFailure) -> SnapshotManifest {
         do throws(DiskError) {
             target = try disk.open(draft, mode: .create)
         } catch {
@@ -87,7 +76,7 @@ final class BackupDownload {
     }
 
     /// Checks the archive, and only then gives the file its final name.
-    private func finish() throws(CommandFailure) -> String {
+    private func finish() throws(CommandFailure) -> SnapshotManifest {
         do {
             if let failure { throw failure }
             if let target {
@@ -99,8 +88,7 @@ final class BackupDownload {
             try checkExistingFile()
             try disk.rename(draft, to: file)
             try disk.sync(directory: folder)
-            if let committed { say(backup.manifest.caveat(committed: committed)) }
-            return "\(file): \(backup.manifest.summary), \(backup.bytes) bytes\n"
+            return backup.manifest
         } catch let error as CommandFailure {
             throw error
         } catch {

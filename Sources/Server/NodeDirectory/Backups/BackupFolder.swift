@@ -1,0 +1,197 @@
+import Inventory
+package import Primitives
+package import Raft
+package import Storage
+import SystemIO
+
+/// The folder that `holdfast backup --follow` keeps: snapshots, and the log after them. Reading it
+/// changes nothing and takes no lock, so that it can be a copy, or in use.
+///
+/// | | |
+/// |---|---|
+/// | `INDEX-TAG.tar` | a `BackupFile` up to that entry. The tag ties it to its history |
+/// | `INDEX.log` | a `LogFile` from that entry on. It replaces the rest of the file before it |
+///
+/// Files with other names are ignored.
+package struct BackupFolder: Sendable {
+    package struct Snapshot: Sendable {
+        package let path: String
+        package let manifest: SnapshotManifest
+        package var moment: LogMoment {
+            LogMoment(index: manifest.position.index, time: manifest.clock)
+        }
+    }
+
+    package let path: String
+    /// Nil if the folder has no files yet.
+    package private(set) var source: LogSource?
+    /// Both lists are oldest first.
+    package private(set) var snapshots: [Snapshot] = []
+    package private(set) var logs: [(path: String, first: LogIndex)] = []
+
+    private static let indexDigits = 20
+
+    package static func name(ofLogFrom first: LogIndex) -> String { "\(digits(first)).log" }
+
+    /// A manifest doesn't name its history, so the name does. The digest is mixed in, so that
+    /// another history's snapshot can't take this name either.
+    package static func name(of manifest: SnapshotManifest, from source: LogSource) -> String {
+        let tag = source.history.rawValue ^ UInt32(truncatingIfNeeded: manifest.digest)
+        return "\(digits(manifest.position.index))-\(Hex.encode(tag)).tar"
+    }
+
+    private static func digits(_ index: LogIndex) -> String {
+        let text = "\(index.rawValue)"
+        return String(repeating: "0", count: indexDigits - text.count) + text
+    }
+
+    /// The sorted names that begin with an index, including those of unfinished files.
+    package static func names(in path: String) throws(DiskError) -> [String] {
+        var disk = PosixDisk(for: .reading)
+        return try disk.list(directory: path).sorted().filter {
+            $0.count > indexDigits && $0.utf8.prefix(indexDigits).allSatisfy { 0x30...0x39 ~= $0 }
+        }
+    }
+
+    /// Whether the path is such a folder, and not a node's directory or a file.
+    package static func isAt(_ path: String) -> Bool { (try? names(in: path))?.isEmpty == false }
+
+    /// Reads the beginning of each file, and checks that they all belong to one log.
+    package init(_ path: String) throws(BackupError) {
+        self.path = path
+        let names = try failing(as: BackupError.disk) { () throws(DiskError) in
+            try Self.names(in: path)
+        }
+        var firstFile = ""
+        for name in names {
+            let file = "\(path)/\(name)"
+            guard let found = try add(name, at: file) else { continue }
+            if source == nil { (source, firstFile) = (found, file) }
+            guard found == source else { throw .mixed(file: file, other: firstFile) }
+        }
+    }
+
+    private mutating func add(_ name: String, at file: String) throws(BackupError) -> LogSource? {
+        let rest = name.dropFirst(Self.indexDigits)
+        if rest == ".log" {
+            let head = try Self.read(file, count: LogFile.headBytes)
+            // A copy of the folder may have only the first bytes of the newest file.
+            guard head.count == LogFile.headBytes else { return nil }
+            guard let log = LogFile(head), name == Self.name(ofLogFrom: log.first) else {
+                throw .notABackup(file: file)
+            }
+            logs.append((file, log.first))
+            return log.source
+        }
+        guard rest.hasSuffix(".tar"), let tag = UInt32(rest.dropFirst().dropLast(4), radix: 16)
+        else { return nil }
+        let manifest = try BackupFile(file).manifest
+        snapshots.append(Snapshot(path: file, manifest: manifest))
+        let history = HistoryID(tag ^ UInt32(truncatingIfNeeded: manifest.digest))
+        let found = LogSource(cluster: manifest.cluster, history: history)
+        guard name == Self.name(of: manifest, from: found) else { throw .notABackup(file: file) }
+        return found
+    }
+
+    /// Reads a whole file of the log. Anything beyond the size that a file can have is cut off.
+    package func log(at place: Int) throws(BackupError) -> LogFile {
+        let file = logs[place].path
+        guard let log = LogFile(try Self.read(file, count: 2 * LogFile.fullBytes)),
+            log.first == logs[place].first
+        else { throw .notABackup(file: file) }
+        return log
+    }
+
+    private static func read(_ path: String, count: Int) throws(BackupError) -> [UInt8] {
+        try failing(as: BackupError.disk) { () throws(DiskError) in
+            var disk = PosixDisk(for: .reading)
+            let file = try disk.open(path, mode: .existing)
+            defer { disk.close(file) }
+            return try disk.read(file, at: 0, count: min(count, try disk.size(file)))
+        }
+    }
+
+    /// The entries from `index` to the end of their file. None if the folder ends before `index`.
+    /// Throws if the folder goes on, but lacks that entry.
+    package func entries(from index: LogIndex) throws(BackupError) -> [Entry] {
+        let later = logs.first { $0.first > index }?.first
+        if let place = logs.lastIndex(where: { $0.first <= index }) {
+            let file = try log(at: place)
+            let entries = file.entries.filter { index..<(later ?? file.next) ~= $0.index }
+            guard entries.isEmpty else { return entries }
+            if file.ending == .damaged { throw .damagedLog(file: logs[place].path, at: file.next) }
+        }
+        let snapshot = snapshots.first { $0.moment.index >= index }?.moment.index.next
+        guard let resumed = [later, snapshot].compactMap(\.self).min() else { return [] }
+        throw .gap(folder: path, index...resumed.previous)
+    }
+
+    /// Follows the log from a snapshot to `point`, which checks every entry on the way.
+    /// - Parameter end: the last entry that was reached, even if an error is thrown.
+    /// - Returns: that entry's term.
+    @discardableResult
+    package func walk(
+        from snapshot: Snapshot, to point: RestorePoint, end: inout LogMoment
+    ) throws(BackupError) -> Term {
+        var term = snapshot.manifest.position.term
+        end = snapshot.moment
+        while point != .before(end.index.next),
+            case let entries = try entries(from: end.index.next), !entries.isEmpty
+        {
+            for entry in entries {
+                let moment = LogMoment(entry, after: end.time)
+                guard point.includes(moment) else { return term }
+                (end, term) = (moment, entry.term)
+            }
+        }
+        return term
+    }
+
+    /// The newest snapshot from which `point` can be reached.
+    package func snapshot(for point: RestorePoint) throws(BackupError) -> Snapshot {
+        guard let oldest = snapshots.first else { throw .noSnapshot(folder: path) }
+        guard let found = snapshots.last(where: { point.includes($0.moment) }) else {
+            throw .beginsLater(oldest.moment)
+        }
+        return found
+    }
+
+    /// Checks every snapshot, and the log after it. There is more than one span if the backup
+    /// program once fell too far behind.
+    /// - Returns: the moments that can be restored, oldest first.
+    package func check() throws(BackupError) -> [(first: LogMoment, last: LogMoment)] {
+        let newest = try snapshot(for: .end).moment
+        var spans: [(first: LogMoment, last: LogMoment)] = []
+        for snapshot in snapshots {
+            try BackupFile(snapshot.path).check()
+            if let last = spans.last?.last, snapshot.moment.index <= last.index { continue }
+            var end = snapshot.moment
+            do throws(BackupError) {
+                try walk(from: snapshot, to: .end, end: &end)
+            } catch {
+                guard case .gap = error, end.index < newest.index else { throw error }
+            }
+            spans.append((snapshot.moment, end))
+        }
+        return spans
+    }
+
+    /// The files that no restore to `time` or later needs, in an order that is safe for removing
+    /// them. The newest snapshot and the log after it are never among them.
+    /// - Parameter next: the index after the last file's entries, if that file won't grow any more.
+    package func files(before time: WallTime, next: LogIndex?) -> [String] {
+        guard !snapshots.isEmpty else { return [] }
+        let kept = snapshots.lastIndex { $0.moment.time <= time } ?? 0
+        let needed = snapshots[kept].moment.index.next
+        let ends = logs.dropFirst().map(\.first) + [next ?? LogIndex(.max)]
+        return snapshots[..<kept].map(\.path)
+            + zip(logs, ends).filter { $0.1 <= needed }.map(\.0.path)
+    }
+}
+
+extension BackupFolder: EntrySource {
+    /// An error shows in how far the reader gets. `walk` reports it.
+    package func read(from index: LogIndex, bytesMax: Int) throws(WALError) -> [Entry] {
+        (try? entries(from: index)) ?? []
+    }
+}

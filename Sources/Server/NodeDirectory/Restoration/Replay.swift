@@ -1,0 +1,73 @@
+package import Primitives
+import Raft
+import Wire
+
+/// An entry of the log, and the log's time after it.
+package struct LogMoment: Hashable, Sendable, CustomStringConvertible {
+    package var index: LogIndex
+    package var time: WallTime
+
+    package var description: String {
+        "entry \(index.rawValue), \(time > .zero ? time.text : "before the first sale")"
+    }
+}
+
+extension LogMoment {
+    /// - Parameter time: the log's time before the entry. Only commands move it.
+    init(_ entry: Entry, after time: WallTime) {
+        let stamp = entry.kind == .commands ? CommandBatch.head(of: entry.data)?.stamp : nil
+        self.init(index: entry.index, time: max(time, stamp ?? time))
+    }
+}
+
+/// Where a restoration stops.
+package enum RestorePoint: Hashable, Sendable {
+    case end
+    /// This entry is the first one that is left out.
+    case before(LogIndex)
+    /// Entries of this time are the last ones that are restored.
+    case until(WallTime)
+
+    func includes(_ moment: LogMoment) -> Bool {
+        switch self {
+        case .end: true
+        case .before(let index): moment.index < index
+        case .until(let time): moment.time <= time
+        }
+    }
+
+    /// Throws unless a state that has reached `moment` is the one that was asked for.
+    func require(_ moment: LogMoment) throws(BackupError) {
+        guard includes(moment) else { throw .beginsLater(moment) }
+        if case .before(let index) = self, moment.index.next < index { throw .endsEarlier(moment) }
+    }
+}
+
+/// Stops a replay of the log at its point, and tells its owner how far it is.
+package final class Replay {
+    package let point: RestorePoint
+    /// The entry that is being applied, so that a trap can be blamed on it.
+    package private(set) var applying: LogIndex?
+    /// Whether an entry was left out.
+    private(set) var hasStopped = false
+    private let progress: (_ index: LogIndex, _ last: LogIndex) -> Void
+
+    package init(
+        to point: RestorePoint = .end,
+        progress: @escaping (LogIndex, LogIndex) -> Void = { _, _ in }
+    ) {
+        self.point = point
+        self.progress = progress
+    }
+
+    /// - Returns: whether the entry is to be applied.
+    func begin(_ entry: Entry, of last: LogIndex) -> Bool {
+        hasStopped = !point.includes(LogMoment(entry, after: .zero))
+        guard !hasStopped else { return false }
+        progress(entry.index, last)
+        applying = entry.index
+        return true
+    }
+
+    func pause() { applying = nil }
+}

@@ -1,0 +1,203 @@
+package import Primitives
+package import Raft
+import Storage
+import SystemIO
+import Wire
+
+/// Creates a bootstrap member's directory from each kind of source. The new cluster's log continues
+/// where the source ends, and its members are those in the configuration. All bootstrap members
+/// must use the same source, which their handshakes check. An interrupted restoration leaves no
+/// node, and the next call starts over.
+extension DataDirectory {
+    /// - Returns: nil if the node was already restored from this file. It is then left as it is.
+    package func restore(
+        from file: borrowing BackupFile, sales: SalesAfterRestoration
+    ) throws(StartError) -> Restoration? {
+        let manifest = file.manifest
+        try checkPurpose(manifest.cluster, manifest.shardCount)
+        let state = BootstrapState(index: manifest.position.index, digest: manifest.digest)
+        if try isRestored(from: state, sales) { return nil }
+        do throws(BackupError) { try file.check() } catch { throw .backup(error) }
+        let damage = BackupError.damaged(file: file.path, part: "the state's digest")
+        return try restore(sales, to: .end, else: .backup(damage)) { (disk) throws(StartError) in
+            try unpack(file, &disk)
+            try note(source: state, sales, &disk)
+            return manifest
+        }
+    }
+
+    /// Checks every byte that it needs before it writes anything.
+    package func restore(
+        from folder: BackupFolder, sales: SalesAfterRestoration, _ replay: Replay = Replay()
+    ) throws(StartError) -> Restoration {
+        let file: BackupFile
+        let goal: LogPosition
+        do throws(BackupError) {
+            let snapshot = try folder.snapshot(for: replay.point)
+            var end = snapshot.moment
+            let term = try folder.walk(from: snapshot, to: replay.point, end: &end)
+            try replay.point.require(end)
+            goal = LogPosition(term: term, index: end.index)
+            file = try BackupFile(snapshot.path)
+            try file.check()
+        } catch {
+            throw .backup(error)
+        }
+        let first = file.manifest
+        try checkPurpose(first.cluster, first.shardCount)
+        let damage = BackupError.damaged(file: file.path, part: "the state's digest")
+        return try restore(sales, to: replay.point, else: .backup(damage)) {
+            (disk) throws(StartError) in
+            try unpack(file, &disk)
+            let owner = newIdentity(.none).store
+            var log = folder
+            let salvage = try failing(as: StartError.store) { () throws(StoreError) in
+                try SeatStore.adopt(directory: shardDirectory, by: owner)
+                return try SeatStore(directory: shardDirectory, identity: owner, mode: .existing)
+                    .salvage(&log, upTo: goal, of: owner.node, replay)
+            }
+            guard salvage.position == goal else {
+                throw .unreadableEntry(
+                    salvage.position.index.next,
+                    reason: "a newer version wrote it, or its file was removed just now")
+            }
+            return salvage.manifest(of: first.cluster)
+        }
+    }
+
+    /// Takes a stopped node's files, and everything readable in its log. The directory is only
+    /// read. Equal directories give equal bootstrap members.
+    package func restore(
+        from node: borrowing StoppedNode, sales: SalesAfterRestoration, _ replay: Replay = Replay()
+    ) throws(StartError) -> Restoration {
+        let source: DirectoryIdentity
+        do throws(StoppedNodeError) {
+            try node.refuseMarks()
+            source = try node.identity()
+        } catch {
+            throw .source(error)
+        }
+        try checkPurpose(source.node.cluster, source.shardCount)
+        let layout = node.layout
+        var caveat = ""
+        var restoration = try restore(sales, to: replay.point, else: .distrusted) {
+            (disk) throws(StartError) in
+            let salvage = try copyState(from: layout, source, replay, &disk)
+            let end = LogMoment(index: salvage.position.index, time: salvage.clock)
+            do throws(BackupError) { try replay.point.require(end) } catch { throw .backup(error) }
+            if !replay.hasStopped || salvage.reach.isDamaged { caveat = "\n\(salvage.reach)" }
+            return salvage.manifest(of: source.node.cluster)
+        }
+        restoration.summary += caveat
+        return restoration
+    }
+
+    private func unpack(
+        _ file: borrowing BackupFile, _ disk: inout PosixDisk
+    ) throws(StartError) {
+        do throws(BackupError) {
+            try file.forEachPiece { (shard, offset, bytes) throws(DiskError) in
+                let path = "\(shardDirectory)/\(shard.name)"
+                let target = try disk.open(path, mode: offset == 0 ? .create : .existing)
+                defer { disk.close(target) }
+                try disk.write(target, at: offset, bytes)
+            }
+        } catch {
+            throw .backup(error)
+        }
+        // Must be the first sync of these files, because only that one reports a failed write.
+        try syncFiles(&disk)
+    }
+
+    /// Copies a stopped node's files and brings the copies to the end of its log.
+    private func copyState(
+        from stopped: DirectoryLayout, _ source: DirectoryIdentity, _ replay: Replay,
+        _ disk: inout PosixDisk
+    ) throws(StartError) -> Salvage {
+        try failing(as: StartError.disk) { () throws(DiskError) in
+            var old = PosixDisk(for: .reading)
+            let names = try old.list(directory: stopped.shardDirectory)
+            // SQLite rebuilds the WAL's index.
+            for name in names where name.hasSuffix(".sqlite") || name.hasSuffix(".sqlite-wal") {
+                try disk.copy(
+                    "\(stopped.shardDirectory)/\(name)", on: &old,
+                    to: "\(shardDirectory)/\(name)")
+            }
+        }
+        let files = try failing(as: StartError.store) { () throws(StoreError) in
+            try SeatStore(directory: shardDirectory, identity: source.store, mode: .existing)
+        }
+        let applied = files.shards.map(\.appliedIndex).min() ?? .zero
+        let found = try stopped.log(of: source.node, after: applied)
+        return try failing(as: StartError.store) { () throws(StoreError) -> Salvage in
+            guard var log = found else {
+                var none: [Entry] = []
+                return try files.salvage(
+                    &none, upTo: LogPosition(term: Term(1), index: applied), of: source.node.node)
+            }
+            defer { log.close() }
+            let end = log.last
+            return try files.salvage(&log, upTo: end, of: source.node.node, replay)
+        }
+    }
+}
+
+extension DirectoryLayout {
+    /// Opens the readable part of a log. Skips damaged files that are no longer needed.
+    /// - Parameter index: entries up to this index aren't needed.
+    /// - Returns: nil if none of it can be read.
+    fileprivate func log(
+        of node: NodeIdentity, after index: LogIndex
+    ) throws(StartError) -> LogReader<PosixDisk>? {
+        let read = { (old: SegmentNumber?) throws(WALError) in
+            try LogReader(
+                disk: PosixDisk(for: .reading), directory: logDirectory, identity: node,
+                after: old)
+        }
+        var log: LogReader<PosixDisk>?
+        var damage: WALError?
+        do throws(WALError) {
+            log = try read(nil)
+            damage = log?.damage
+        } catch {
+            damage = error
+        }
+        if case .damaged(let segment, _, let reason)? = damage {
+            let isMissing = reason == .previousSegmentMissing
+            let last = isMissing ? SegmentNumber(segment.rawValue - 1) : segment
+            guard let newer = try? read(last), newer.base.index <= index else { return log }
+            return newer
+        }
+        if log == nil, let damage, damage != .missing {
+            throw .log(directory: logDirectory, damage)
+        }
+        return log
+    }
+}
+
+// The entries that a restoration has left out. Both functions throw if they can't read to the end.
+
+extension StoppedNode {
+    package func forEachEntry(after index: LogIndex, _ body: (Entry) throws -> Void) throws {
+        guard var log = try layout.log(of: try identity().node, after: index) else { return }
+        defer { log.close() }
+        var next = index.next
+        while case let entries = try log.read(from: next, bytesMax: 4 << 20),
+            let last = entries.last
+        {
+            try entries.forEach(body)
+            next = last.index.next
+        }
+        if let damage = log.damage { throw damage }
+    }
+}
+
+extension BackupFolder {
+    package func forEachEntry(after index: LogIndex, _ body: (Entry) throws -> Void) throws {
+        var next = index.next
+        while case let entries = try entries(from: next), let last = entries.last {
+            try entries.forEach(body)
+            next = last.index.next
+        }
+    }
+}

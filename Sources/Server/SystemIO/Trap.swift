@@ -1,0 +1,53 @@
+import Glibc
+
+/// Lets a thread say what it was doing when it trapped.
+package enum Trap {
+    private static let signals = [SIGILL, SIGTRAP, SIGSEGV, SIGBUS, SIGFPE]
+    /// A bad pointer may have struck inside malloc, and then the last words would wait for ever.
+    private static let patienceSeconds: UInt32 = 5
+    private static let stackBytes = 256 * 1_024
+
+    // Proof: one thread sets them before it installs the handler, and only that thread runs them.
+    nonisolated(unsafe) private static var watched: (thread: pthread_t, lastWords: () -> Void)?
+    nonisolated(unsafe) private static var formerActions: [Int32: sigaction] = [:]
+
+    /// Runs `lastWords` if the calling thread traps or touches bad memory, but not if somebody
+    /// sends the process such a signal. Afterwards the process ends as it would have, with its
+    /// backtrace. A later call replaces this one.
+    package static func watch(_ lastWords: @escaping () -> Void) {
+        let isInstalled = watched != nil
+        watched = (pthread_self(), lastWords)
+        guard !isInstalled else { return }
+        provideStack()
+        for signal in signals {
+            var former = sigaction()
+            sigaction(signal, nil, &former)
+            formerActions[signal] = former
+        }
+        var action = sigaction()
+        action.sa_flags = SA_SIGINFO | SA_ONSTACK
+        action.__sigaction_handler.sa_sigaction = { signal, details, _ in
+            // The kernel's own codes are positive (sigaction(2)).
+            Trap.handle(signal, wasSent: (details?.pointee.si_code ?? 0) <= 0)
+        }
+        for signal in signals { sigaction(signal, &action, nil) }
+    }
+
+    /// A thread whose stack has overflowed needs another one for the handler (sigaltstack(2)).
+    private static func provideStack() {
+        var stack = stack_t()
+        guard sigaltstack(nil, &stack) == 0, stack.ss_sp == nil else { return }
+        stack = stack_t(ss_sp: malloc(stackBytes), ss_flags: 0, ss_size: stackBytes)
+        sigaltstack(&stack, nil)
+    }
+
+    /// On return, the instruction traps again, and the former handler takes over.
+    private static func handle(_ signal: Int32, wasSent: Bool) {
+        for case (let signal, var former) in formerActions { sigaction(signal, &former, nil) }
+        guard !wasSent else { return _ = raise(signal) }
+        guard let watched, pthread_equal(watched.thread, pthread_self()) != 0 else { return }
+        alarm(patienceSeconds)
+        watched.lastWords()
+        alarm(0)
+    }
+}

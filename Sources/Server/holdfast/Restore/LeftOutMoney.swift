@@ -1,0 +1,90 @@
+import Inventory
+import NodeCore
+import NodeDirectory
+import Organizer
+import Primitives
+import Raft
+import SystemIO
+
+/// Lists the payments and refunds in the entries that a restoration has left out. A command doesn't
+/// say what it costs, so the entries are applied to a copy of the state, in memory.
+final class LeftOutMoney {
+    private var inventory: Inventory
+    /// Money that moved before this time is in the restored state.
+    private var since: WallTime?
+    private var listed: Set<String> = []
+    private var totals: [String: (paid: Int64, refunded: Int64)] = [:]
+    private var applying: LogIndex?
+
+    init(after state: consuming Inventory) { inventory = state }
+
+    /// Prints the list. If an entry traps, the list ends there, and so does the process, with 0.
+    /// - Parameter read: passes the left-out entries to its argument, in order.
+    func list(_ read: (_ take: (Entry) throws -> Void) throws -> Void) {
+        writeToStandardOutput("The money in the entries that were left out:\n")
+        Trap.watch { [weak self] in
+            guard let self, let applying else { return }
+            finish("Entry \(applying.rawValue) traps, so no money has moved from there on.")
+            exitAtOnce(ExitCode.success)
+        }
+        do {
+            try read(take)
+            finish(nil)
+        } catch {
+            finish("The list is INCOMPLETE: \(error)")
+        }
+    }
+
+    private func take(_ entry: Entry) throws {
+        applying = entry.index
+        defer { applying = nil }
+        try inventory.replay(entry)
+        guard entry.kind == .commands else { return }
+        let since = since ?? inventory.clock
+        self.since = since
+        for shard in inventory.shards {
+            guard let changes = inventory.takeDelta(of: shard, idle: .skip)?.changes else {
+                continue
+            }
+            for row in changes.payments
+            where row.status == .succeeded && row.settledAt ?? .zero >= since {
+                note("paid", row.amount, row.id.text, of: row.id, in: entry) { $0.paid += $1 }
+            }
+            // A refund that is due may have reached the provider, whatever the log says later.
+            for row in changes.refunds where row.createdAt >= since {
+                guard let payment = inventory.refund(row.id)?.payment else { continue }
+                note("refunded", row.amount, row.id.text, of: payment, in: entry) {
+                    $0.refunded += $1
+                }
+            }
+        }
+    }
+
+    private func note(
+        _ verb: String, _ amount: Int64, _ id: String, of paymentID: PaymentID, in entry: Entry,
+        add: (inout (paid: Int64, refunded: Int64), Int64) -> Void
+    ) {
+        // Money that pays for an exchange between events stays where it is.
+        guard amount > 0, let payment = inventory.payment(paymentID),
+            payment.provider != PaymentRow.moved, listed.insert(id).inserted
+        else { return }
+        let currency = Currency(payment.currency)
+        add(&totals[currency.code, default: (0, 0)], amount)
+        let words = [
+            "entry \(entry.index.rawValue)", inventory.clock.text,
+            "\(verb) \(currency.text(amount)) \(currency.code)", id, payment.order.text,
+            payment.provider, payment.reference.lineForTerminal,
+        ]
+        writeToStandardOutput("  \(words.filter { !$0.isEmpty }.joined(separator: "  "))\n")
+    }
+
+    private func finish(_ caveat: String?) {
+        var lines = totals.sorted { $0.key < $1.key }.map { code, total in
+            let currency = Currency(code)
+            return "in all, \(currency.text(total.paid)) \(code) paid and "
+                + "\(currency.text(total.refunded)) \(code) refunded"
+        }
+        if lines.isEmpty { lines = ["none"] }
+        writeToStandardOutput(lines.map { "  \($0)\n" }.joined() + (caveat.map { "\($0)\n" } ?? ""))
+    }
+}

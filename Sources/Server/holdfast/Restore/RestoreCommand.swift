@@ -1,0 +1,144 @@
+import CommandSupport
+import NodeDirectory
+import Organizer
+import Primitives
+import Raft
+import SystemIO
+
+/// `holdfast restore SOURCE --config CONFIG`.
+enum RestoreCommand {
+    private static let help = """
+        USAGE: holdfast restore SOURCE --config CONFIG [--until TIME | --before INDEX] [--open]
+
+        Creates a node of a new cluster. Use it instead of `holdfast init`. Run it with the same
+        SOURCE and options for every member in CONFIG's `members`, then start them all. It changes
+        nothing in SOURCE, and never overwrites data. If it is interrupted, run it again.
+
+        SOURCE is a folder of `holdfast backup --follow`, a file of `holdfast backup --to`, or the
+        `data_dir` of a stopped node of the old cluster.
+
+        CONFIG is the new cluster's configuration. It needs a `cluster_id` that was never used, its
+        own members, and as many `shards` as before.
+
+        STOP THE OLD CLUSTER'S NODES FOR GOOD BEFORE YOU START THE NEW ONES. Otherwise both clusters
+        sell the same seats.
+
+        Seats that were sold after the restored moment are free again. So every event that was on
+        sale starts paused, and no event is cancelled at its `cancel_at`. Find out who has paid
+        (`holdfast order compare`), then resume each event (`holdfast event resume`).
+
+        OPTIONS
+          --until TIME     stop at this time, such as 2027-01-16T14:59:30+01:00
+          --before INDEX   stop before this entry of the log
+          --open           don't pause events. Use this if nothing was sold later, or only to look
+                           at the data
+
+        --until and --before list the payments and refunds that they leave out, and always clear
+        `cancel_at`. A node's directory goes back only as far as its SQLite files, which are a few
+        seconds behind its log.
+
+        """
+
+    private static let progressInterval = Milliseconds.seconds(2)
+
+    static var command: Subcommand {
+        Subcommand(
+            "restore", "create a new node's data directory from a backup or an old node",
+            help: help,
+            CommandSyntax(
+                words: ["SOURCE"], options: ["--config", "--until", "--before"], flags: ["--open"])
+        ) { arguments in
+            try run(arguments)
+            return ExitCode.success
+        }
+    }
+
+    private static func run(_ arguments: ParsedArguments) throws {
+        let (path, replay) = (arguments.words[0], replay(to: try point(arguments)))
+        let configuration = try arguments.configuration
+        let directory = DataDirectory(of: configuration)
+        let sales: SalesAfterRestoration = arguments.has("--open") ? .unchanged : .paused
+        if BackupFolder.isAt(path) {
+            let folder = try BackupFolder(path)
+            var made = try directory.restore(from: folder, sales: sales, replay)
+            tell(made, configuration)
+            guard let state = made.stateBeforeLeftOutEntries.take() else { return }
+            LeftOutMoney(after: state).list { try folder.forEachEntry(after: made.index, $0) }
+        } else if FileSystem.isDirectory(path) {
+            let node = try StoppedNode(directory: path)
+            var made = try directory.restore(from: node, sales: sales, replay)
+            tell(made, configuration)
+            guard let state = made.stateBeforeLeftOutEntries.take() else { return }
+            LeftOutMoney(after: state).list { try node.forEachEntry(after: made.index, $0) }
+        } else {
+            let file = try BackupFile(path)
+            guard replay.point == .end else {
+                throw CommandFailure.misused("--until and --before need a folder, not a file")
+            }
+            tell(try directory.restore(from: file, sales: sales), configuration)
+        }
+    }
+
+    private static func point(_ arguments: ParsedArguments) throws -> RestorePoint {
+        let index = try arguments.integer("--before", in: 1...UInt64(Int64.max))
+        switch (index, arguments.value("--until")) {
+        case (nil, nil): return .end
+        case (let index?, nil): return .before(LogIndex(index))
+        case (nil, let text?): return .until(try WallTime(typed: text, for: "--until"))
+        case (_?, _?): throw CommandFailure.misused("use either --until or --before")
+        }
+    }
+
+    /// A replay that reports its progress, and the entry at which it traps.
+    private static func replay(to point: RestorePoint) -> Replay {
+        var reportsAt = SystemClock.monotonicNow()
+        let replay = Replay(to: point) { index, last in
+            let now = SystemClock.monotonicNow()
+            guard now >= reportsAt else { return }
+            reportsAt = now + progressInterval
+            writeToStandardError(
+                "holdfast restore: applying entry \(index.rawValue) of \(last.rawValue)\n")
+        }
+        Trap.watch {
+            guard let index = replay.applying?.rawValue else { return }
+            writeToStandardError(
+                "holdfast restore: entry \(index) traps when it is applied. Restore with --before "
+                    + "\(index); see \(TrappedEntry.runbook)\n")
+            exitAtOnce(ExitCode.failure)
+        }
+        return replay
+    }
+
+    /// - Parameter made: nil if the node already existed.
+    private static func tell(_ made: Restoration?, _ configuration: NodeConfiguration) {
+        let place = "node \(configuration.nodeID) in \(configuration.dataDirectory)"
+        guard let made else {
+            return writeToStandardOutput("\(place) was already restored from this backup\n")
+        }
+        writeToStandardOutput(
+            "restored \(place): \(made.summary)\nMake sure that the old cluster has stopped selling.\n"
+                + (made.clockLead.map(note(onClockLead:)) ?? "")
+                + made.sparedEvents.map {
+                    "\($0.id) (\($0.name.lineForTerminal)) is no longer going to be cancelled: its "
+                        + "cancel_at is cleared, and its sale stays stopped.\n"
+                }.joined()
+                + advice(on: made.pausedEvents, at: configuration.httpURL))
+    }
+
+    private static func note(onClockLead lead: Milliseconds) -> String {
+        "The old cluster's clock was \(lead.rawValue / 1_000) s ahead of this machine's. The new "
+            + "cluster begins at this machine's time.\n"
+    }
+
+    /// The commands that reopen the sale, for the operator to keep and paste.
+    private static func advice(on paused: [NamedEvent], at url: String) -> String {
+        guard !paused.isEmpty else { return "" }
+        let options = "--url \(url) --key-file admin-key"
+        return
+            "Sales are paused. Once you know who has paid since (`holdfast order compare`), run\n"
+            + "these commands where your `admin-key` is:\n"
+            + paused.map {
+                "  holdfast event resume \($0.id) \(options)   # \($0.name.lineForTerminal)\n"
+            }.joined()
+    }
+}

@@ -1,0 +1,86 @@
+import CommandSupport
+import HTTPProtocol
+import NodeDirectory
+import Primitives
+import SystemIO
+
+/// Asks a cluster's nodes for their log, one after the other. Every node has the committed entries,
+/// so it doesn't matter which one leads, and a node that is behind or cut off costs only its turn.
+final class LogNodes {
+    private struct Node {
+        let url: String
+        let client: ClusterClient
+        var restsUntil = MonotonicTime.zero
+        /// Why the last request failed. Nil if it didn't.
+        var failure: String?
+        var isForeign = false
+    }
+
+    private var nodes: [Node] = []
+    /// How long a node may be silent. It grows on a slow network.
+    private var patience = patienceMin
+
+    private static let patienceMin = Milliseconds(300)
+    private static let patienceMax = Milliseconds.seconds(10)
+    private static let pageBytesMax = 1 << 20
+
+    init(_ urls: [String], keyFile: String?) throws(CommandFailure) {
+        for url in urls {
+            nodes.append(Node(url: url, client: try ClusterClient(keyFile: keyFile)))
+        }
+    }
+
+    var count: Int { nodes.count }
+
+    /// Asks the next node. Throws only if asking again can't help.
+    /// - Parameter source: the log that the page must belong to, if that is known yet.
+    /// - Returns: nil if the node has failed.
+    func page(
+        _ query: String, of source: LogSource?
+    ) throws(CommandFailure) -> (page: LogFile, url: String)? {
+        let start = SystemClock.monotonicNow()
+        var node = nodes.remove(at: nodes.firstIndex { $0.restsUntil <= start } ?? 0)
+        defer { nodes.append(node) }
+        var elapsed: Int64 { SystemClock.monotonicNow().milliseconds(since: start).rawValue }
+        do throws(CommandFailure) {
+            let page = try fetch(query, from: node)
+            node.isForeign = page.source != source ?? page.source
+            guard !node.isForeign else {
+                throw CommandFailure(
+                    "\(node.url) has another log than the folder, because its cluster is another "
+                        + "one, or was restored. Use an empty folder for it")
+            }
+            if node.failure.take() != nil { report("\(node.url) answers again") }
+            patience = min(max(Self.patienceMin, Milliseconds(2 * elapsed)), Self.patienceMax)
+            return (page, node.url)
+        } catch {
+            if error.isAboutKey || node.isForeign && nodes.allSatisfy(\.isForeign) { throw error }
+            if node.failure == nil { report(error.reason) }
+            node.failure = error.reason
+            guard nodes.contains(where: { $0.failure == nil }) else {
+                patience = min(patience + patience, Self.patienceMax)
+                for other in nodes.indices { nodes[other].restsUntil = .zero }
+                return nil
+            }
+            // A silent node must not take more than a tenth of the time.
+            node.restsUntil = start + Milliseconds(max(500, min(10 * elapsed, 30_000)))
+            return nil
+        }
+    }
+
+    private func fetch(_ query: String, from node: Node) throws(CommandFailure) -> LogFile {
+        var bytes: [UInt8] = []
+        do throws(CommandFailure) {
+            try node.client.stream("\(node.url)/cluster/log?\(query)", silence: patience) {
+                bytes += $1
+                return bytes.count <= Self.pageBytesMax ? .more : .enough
+            }
+        } catch  where error.problem == "not_found" {
+            throw CommandFailure("\(node.url) runs a version that can't be followed; upgrade it")
+        }
+        guard let page = LogFile(bytes), page.ending == .complete else {
+            throw CommandFailure("\(node.url) didn't answer with a page of its log")
+        }
+        return page
+    }
+}

@@ -1,0 +1,239 @@
+"""Disasters on real nodes: `holdfast backup --follow`, lost disks, and an entry that traps."""
+
+import contextlib
+import itertools
+import json
+import random
+import re
+import shutil
+import signal
+import subprocess
+import threading
+import time
+import uuid
+
+import pytest
+from cluster import Cluster, wait_until
+from commands import PROGRAMS, attempt, run, running
+from holdfast import Client, HoldfastError
+
+HOLDFAST = PROGRAMS / "holdfast"
+HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 20000}}]}]
+
+
+@pytest.fixture
+def shop(tmp_path):
+    with Cluster(tmp_path / "cluster") as cluster:
+        cluster.event = cluster.make_event("Show", HALL, {"S": 1000})
+        cluster.seats = itertools.count(1)
+        yield cluster
+
+
+def hold(shop, user="ann", client=None):
+    seat = next(shop.seats)
+    body = {"client_reservation_id": f"h{seat}", "user_id": user, "seat_ids": [f"S-A-{seat}"]}
+    return (client or shop.client()).call("POST", f"/events/{shop.event}/reservations", body).json
+
+
+def buy(shop):
+    """Returns the id of an order that was paid in cash."""
+    held = hold(shop)["hold_id"]
+    paid = {"method": "cash", "reference": "till", "amount": 1000, "currency": "EUR"}
+    body = {"idempotency_key": held, "paid": paid}
+    return shop.ask("POST", f"/reservations/{held}/commit", body)["order_id"]
+
+
+def state(shop, node=None):
+    digest = shop.ask("GET", "/cluster/status", at=node)["state_digest"]
+    return digest["index"], digest["value"]
+
+
+@contextlib.contextmanager
+def following(shop, folder):
+    with (folder.with_suffix(".log").open("a") as log,
+          running(HOLDFAST, "backup", ",".join(shop.nodes), "--follow", folder,
+                  "--key-file", shop.folder / "admin-key", stderr=log) as process):
+        yield process
+
+
+def spans(folder):
+    done = attempt(HOLDFAST, "verify", folder, "--json")
+    return [] if done.returncode else json.loads(done.stdout)["spans"]
+
+
+def await_backup(shop, folder):
+    goal = max(state(shop, node)[0] for node in shop.nodes)
+    wait_until(lambda: any(span["last_index"] >= goal for span in spans(folder)), "the backup")
+
+
+def restore(shop, source, *options):
+    """Restores a node of a new cluster. Returns its directory and what the command printed."""
+    data = shop.folder / f"restored-{uuid.uuid4().hex}"
+    config = shop.folder / "node-1/restored.json"
+    text = (shop.folder / "node-1/config.json").read_text()
+    config.write_text(with_new_id(re.sub(r'("data_dir": ")[^"]*', rf"\g<1>{data}", text)))
+    return data, attempt(HOLDFAST, "restore", source, "--config", config, *options)
+
+
+def with_new_id(config):
+    return re.sub(r'("cluster_id": ")\w+', r"\g<1>" + "5" * 32, config)
+
+
+def restore_cluster(shop, source, *options):
+    """Deletes every node's data, and starts a new cluster in the old one's place."""
+    for number in shop.numbers:
+        shop.attempt("kill", str(number))
+    for number in shop.numbers:
+        node = shop.folder / f"node-{number}"
+        for name in ["wal", "shards"]:
+            shutil.rmtree(node / name)
+        (node / "identity").unlink()
+        (node / "config.json").write_text(with_new_id((node / "config.json").read_text()))
+        output = run(HOLDFAST, "restore", source, "--config", node / "config.json", *options)
+    for number in shop.numbers:
+        shop.do("start", str(number))
+    return output
+
+
+def test_a_lost_site_loses_no_order_that_the_folder_had_caught_up_with(shop, tmp_path):
+    folder, orders, is_over = tmp_path / "backup", [], threading.Event()
+
+    def sell():
+        while not is_over.is_set():
+            orders.append(buy(shop))
+
+    sellers = [threading.Thread(target=sell) for _ in range(2)]
+    for seller in sellers:
+        seller.start()
+    try:
+        for _ in range(3):
+            with following(shop, folder):
+                leader = shop.nodes.index(wait_until(lambda: leader_of(shop), "a leader")) + 1
+                shop.do("kill", str(leader))
+                time.sleep(random.random())
+                shop.do("start", str(leader))
+    finally:
+        is_over.set()
+        for seller in sellers:
+            seller.join()
+    tickets = shop.ask("GET", f"/orders/{orders[0]}")
+    with following(shop, folder):
+        await_backup(shop, folder)
+    restore_cluster(shop, folder)
+    assert {shop.ask("GET", f"/orders/{order}")["status"] for order in orders} == {"confirmed"}
+    assert shop.ask("GET", f"/orders/{orders[0]}") == tickets
+    assert shop.ask("GET", f"/events/{shop.event}")["status"] == "paused"
+    for number in shop.numbers:
+        shop.await_ready(number)
+    refused = attempt(HOLDFAST, "backup", ",".join(shop.nodes), "--follow", folder,
+                      "--key-file", shop.folder / "admin-key", timeout=120)
+    assert (refused.returncode, "has another log" in refused.stdout) == (1, True)
+
+
+def leader_of(shop):
+    for node in shop.nodes:
+        with contextlib.suppress(HoldfastError):
+            status = Client([node], shop.key, timeout=1).call("GET", "/cluster/status").json
+            if status["role"] == "leader":
+                return node
+    return None
+
+
+def test_a_restore_to_a_moment_equals_the_state_at_that_moment(shop, tmp_path):
+    folder, states = tmp_path / "backup", {}
+    with following(shop, folder):
+        await_backup(shop, folder)
+        first = spans(folder)[0]["first_index"]
+        while len(states) < 40:
+            order = buy(shop)
+            if random.random() < 0.3:
+                shop.ask("POST", f"/orders/{order}/cancel", {})
+            index, digest = state(shop)
+            if index >= first:
+                states[index] = digest
+        await_backup(shop, folder)
+    for index in random.sample(sorted(states), 20):
+        data, done = restore(shop, folder, "--before", index + 1, "--open")
+        assert done.returncode == 0, done.stdout
+        assert f"state_digest {states[index]} at entry {index}" in run(HOLDFAST, "verify", data)
+        shutil.rmtree(data)
+
+
+def test_an_early_restore_lists_the_money_and_clears_a_cancellation(shop, tmp_path):
+    folder = tmp_path / "backup"
+    with following(shop, folder):
+        await_backup(shop, folder)
+        kept = buy(shop)
+        shop.ask("PATCH", f"/events/{shop.event}", {"cancel_at": "2030-01-01T00:00:00Z"})
+        await_backup(shop, folder)
+        moment = spans(folder)[0]["until"]
+        shop.ask("PATCH", f"/events/{shop.event}", {"cancel_at": None, "status": "on_sale"})
+        lost = buy(shop)
+        shop.ask("POST", f"/orders/{kept}/cancel", {"refund": 800})
+        await_backup(shop, folder)
+    output = restore_cluster(shop, folder, "--until", moment, "--open")
+    assert re.search(rf"paid 10.00 EUR .*{lost}", output)
+    assert re.search(rf"refunded 8.00 EUR .*{kept}", output)
+    assert "in all, 10.00 EUR paid and 8.00 EUR refunded" in output
+    event = shop.ask("GET", f"/events/{shop.event}")
+    assert (event["status"], event.get("cancel_at")) == ("paused", None)
+    assert shop.ask("GET", f"/orders/{kept}")["status"] == "confirmed"
+
+
+def test_a_backup_that_fell_behind_takes_a_new_snapshot(shop, tmp_path):
+    folder = tmp_path / "backup"
+    shop.reconfigure(
+        '"data_dir"', '"log_segment_bytes": 65536, "log_retention_seconds": 0, "data_dir"')
+    with following(shop, folder) as program:
+        await_backup(shop, folder)
+        program.send_signal(signal.SIGSTOP)
+        end = max(state(shop, node)[0] for node in shop.nodes)
+
+        def is_cut():
+            for _ in range(50):
+                buy(shop)
+            return all(metric(node, "wal_first_index") > end + 1 for node in shop.nodes)
+
+        wait_until(is_cut, "the nodes to cut their logs")
+        program.send_signal(signal.SIGCONT)
+        await_backup(shop, folder)
+        wait_until(lambda: metric(shop.nodes[0], "backup_complete_timestamp_seconds"), "a metric")
+    before, after = spans(folder)
+    data, done = restore(shop, folder, "--before", after["first_index"])
+    assert (done.returncode, "has a gap" in done.stdout, data.exists()) == (1, True, False)
+    for options in [[], ["--before", before["last_index"] + 1]]:
+        assert restore(shop, folder, *options)[1].returncode == 0
+
+
+def metric(node, name):
+    text = subprocess.check_output(["curl", "-sS", f"{node}/metrics"], text=True)
+    return float(re.search(rf"^holdfast_{name} (\S+)", text, re.MULTILINE)[1])
+
+
+def test_an_entry_that_traps_is_named_and_left_out(shop, tmp_path):
+    logs = [shop.folder / f"node-{number}/node.log" for number in shop.numbers]
+    orders = [buy(shop) for _ in range(5)]
+    shop.do("kill", "1")
+    shop.do("start", "1")
+    shop.await_ready(1)
+    assert not any("trapped" in log.read_text() for log in logs)
+    with pytest.raises(HoldfastError):
+        # Only the programs that scripts/test builds have this bug.
+        hold(shop, "planted-trap", Client(shop.nodes, shop.key, timeout=3))
+
+    def notes():
+        for number in shop.numbers:
+            shop.attempt("start", str(number))
+        found = [re.findall(r".*the last run trapped.*", log.read_text()) for log in logs]
+        return all(found) and [json.loads(lines[0]) for lines in found]
+
+    (named,) = {(note["index"], note["command"], note["runbook"]) for note in wait_until(notes)}
+    assert named[1] == "hold"
+    assert named[2].endswith("Restore.md#an-entry-that-stops-every-node")
+    shop.attempt("kill", "1")
+    source = shutil.copytree(shop.folder / "node-1", tmp_path / "old")
+    done = restore(shop, source)[1]
+    assert (done.returncode, f"--before {named[0]}" in done.stdout) == (1, True)
+    restore_cluster(shop, source, "--before", named[0], "--open")
+    orders.append(buy(shop))
+    assert {shop.ask("GET", f"/orders/{order}")["status"] for order in orders} == {"confirmed"}

@@ -1,0 +1,168 @@
+import Foundation
+import Inventory
+import Primitives
+import Raft
+import Testing
+import Wire
+
+@testable import NodeDirectory
+
+private let source = LogSource(cluster: ClusterID(0xC1), history: HistoryID(0xA1))
+
+/// Entry `n` is made at second `n`.
+private func entries(_ indexes: ClosedRange<UInt64>) -> [Entry] {
+    indexes.map { index in
+        let batch = CommandBatch(stamp: WallTime(Int64(index) * 1_000), level: .first, commands: [])
+        return Entry(index: LogIndex(index), term: Term(2), kind: .commands, data: batch.encoded())
+    }
+}
+
+private func bytes(_ indexes: ClosedRange<UInt64>, from source: LogSource = source) -> [UInt8] {
+    LogFile.head(of: source, first: LogIndex(indexes.lowerBound))
+        + LogFile.records(of: entries(indexes), from: source)
+}
+
+@Suite struct LogFileTests {
+    /// Later versions must read these bytes.
+    @Test func formatOneIsUnchanged() {
+        #expect(Hex.encode(bytes(7...7)) == "GOLDEN")
+    }
+
+    @Test func aCutAnywhereIsATornTail() throws {
+        let whole = bytes(1...3)
+        let recordBytes = (whole.count - LogFile.headBytes) / 3
+        for count in LogFile.headBytes...whole.count {
+            let (complete, rest) = (count - LogFile.headBytes)
+                .quotientAndRemainder(dividingBy: recordBytes)
+            let file = try #require(LogFile(Array(whole.prefix(count))))
+            #expect(file.entries == Array(entries(1...3).prefix(complete)))
+            #expect(file.ending == (rest == 0 ? .complete : .torn))
+            let padded = try #require(LogFile(whole.prefix(count) + Array(repeating: 0, count: 99)))
+            #expect(padded.entries == file.entries && padded.ending == .torn)
+        }
+    }
+
+    @Test func aChangedByteBeforeTheLastEntryIsDamage() {
+        let whole = bytes(1...3)
+        for place in 0..<bytes(1...2).count {
+            var changed = whole
+            changed[place] ^= 0x10
+            #expect(LogFile(changed)?.ending == (place < LogFile.headBytes ? nil : .damaged))
+        }
+    }
+
+    @Test func anotherHistorysEntriesAreNotRead() {
+        let other = LogSource(cluster: source.cluster, history: HistoryID(0xA2))
+        let mixed = bytes(1...1) + LogFile.records(of: entries(2...3), from: other)
+        #expect(LogFile(mixed)?.entries == entries(1...1))
+    }
+}
+
+@Suite final class BackupFolderTests {
+    private let url = FileManager.default.temporaryDirectory
+        .appending(path: "holdfast-test-\(UUID().uuidString)")
+    private var folder: BackupFolder { get throws { try BackupFolder(url.path) } }
+
+    init() throws {
+        try FileManager.default.createDirectory(at: url, withIntermediateDirectories: true)
+    }
+
+    deinit { try? FileManager.default.removeItem(at: url) }
+
+    private func addLog(
+        _ indexes: ClosedRange<UInt64>, from source: LogSource = source,
+        change: (inout [UInt8]) -> Void = { _ in }
+    ) throws {
+        var bytes = bytes(indexes, from: source)
+        change(&bytes)
+        let name = BackupFolder.name(ofLogFrom: LogIndex(indexes.lowerBound))
+        try Data(bytes).write(to: url.appending(path: name))
+    }
+
+    private func addSnapshot(_ index: UInt64, from source: LogSource = source) throws {
+        let manifest = SnapshotManifest(
+            cluster: source.cluster, position: LogPosition(term: Term(2), index: LogIndex(index)),
+            clock: WallTime(Int64(index) * 1_000), digest: index,
+            files: [ShardID(0), .system].map {
+                SnapshotManifest.File(
+                    shard: $0, bytes: 1, checksum: CRC32C.checksum([7] as [UInt8]))
+            })
+        let archive = BackupArchive(manifest).pieces.flatMap { piece -> [UInt8] in
+            if case .bytes(let bytes) = piece { bytes } else { [7] }
+        }
+        try Data(archive).write(
+            to: url.appending(path: BackupFolder.name(of: manifest, from: source)))
+    }
+
+    /// The indexes of the snapshot and the last entry that a restore would use.
+    private func reach(_ point: RestorePoint) throws -> [UInt64] {
+        let snapshot = try folder.snapshot(for: point)
+        var end = snapshot.moment
+        try folder.walk(from: snapshot, to: point, end: &end)
+        try point.require(end)
+        return [snapshot.moment.index.rawValue, end.index.rawValue]
+    }
+
+    private func spans() throws -> [[UInt64]] {
+        try folder.check().map { [$0.first.index.rawValue, $0.last.index.rawValue] }
+    }
+
+    @Test func aRestoreBeginsWithTheNewestSnapshotBeforeItsPoint() throws {
+        try addSnapshot(3)
+        try addSnapshot(8)
+        try addLog(2...6) { $0.removeLast(3) }
+        try addLog(6...12) { $0.removeLast(3) }
+        #expect(try reach(.end) == [8, 11])
+        #expect(try reach(.before(LogIndex(8))) == [3, 7])
+        #expect(try reach(.before(LogIndex(9))) == [8, 8])
+        #expect(try reach(.until(WallTime(6_999))) == [3, 6])
+        #expect(try reach(.until(WallTime(99_000))) == [8, 11])
+        #expect(try spans() == [[3, 11]])
+        for point in [RestorePoint.before(LogIndex(3)), .until(.zero), .before(LogIndex(13))] {
+            #expect(throws: BackupError.self) { try self.reach(point) }
+        }
+    }
+
+    @Test func aGapStopsEveryRestoreThatWouldCrossIt() throws {
+        try addSnapshot(3)
+        try addLog(4...6)
+        try addLog(10...12)
+        let gap = BackupError.gap(folder: url.path, LogIndex(7)...LogIndex(9))
+        #expect(throws: gap) { try self.reach(.end) }
+        #expect(throws: gap) { try self.spans() }
+        #expect(try reach(.before(LogIndex(7))) == [3, 6])
+        try addSnapshot(11)
+        #expect(try spans() == [[3, 6], [11, 12]])
+        #expect(throws: gap) { try self.reach(.until(WallTime(8_000))) }
+    }
+
+    @Test func damageIsNotMistakenForTheEnd() throws {
+        try addSnapshot(3)
+        try addLog(4...9) { $0[bytes(4...6).count + 2] ^= 1 }
+        let damage = BackupError.damagedLog(file: try folder.logs[0].path, at: LogIndex(7))
+        #expect(throws: damage) { try self.reach(.end) }
+        #expect(try reach(.before(LogIndex(7))) == [3, 6])
+        try addLog(7...10)
+        #expect(try reach(.end) == [3, 10])
+    }
+
+    @Test(arguments: [true, false])
+    func aFileOfAnotherHistoryIsRefused(isSnapshot: Bool) throws {
+        let other = LogSource(cluster: source.cluster, history: HistoryID(0xA2))
+        try addSnapshot(3)
+        try isSnapshot ? addSnapshot(5, from: other) : addLog(4...6, from: other)
+        let error = #expect(throws: BackupError.self) { try BackupFolder(self.url.path) }
+        #expect("\(try #require(error))".contains("different clusters"))
+    }
+
+    @Test func oldFilesGoOnlyIfNoLaterMomentNeedsThem() throws {
+        for index: UInt64 in [3, 8, 12] { try addSnapshot(index) }
+        for indexes: ClosedRange<UInt64> in [4...6, 7...9, 10...12] { try addLog(indexes) }
+        let (snapshots, logs) = (try folder.snapshots.map(\.path), try folder.logs.map(\.path))
+        #expect(try folder.files(before: WallTime(7_999), next: nil) == [])
+        #expect(try folder.files(before: WallTime(8_000), next: nil) == [snapshots[0], logs[0]])
+        let late = WallTime(99_000)
+        #expect(try folder.files(before: late, next: nil) == Array(snapshots[..<2] + logs[..<2]))
+        #expect(try folder.files(before: late, next: LogIndex(13)) == snapshots.dropLast() + logs)
+    }
+}
