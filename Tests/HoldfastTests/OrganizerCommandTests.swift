@@ -127,6 +127,26 @@ struct OrganizerCommandTests {
         #expect(shell.requests.last == #"POST /orders/o/cancel {"seat_ids":["S-A-1"]}"#)
     }
 
+    @Test func cancellationIsScheduledAndTakenBackWithoutAQuestion() throws {
+        let shell = try Shell { _ in .json(.ok, #"{"cancel_at":"2999-01-01T00:00:00.000Z"}"#) }
+        #expect(try shell.type("event", "cancel", "e", "--at", "2999-01-01T01:00+01:00") == 0)
+        #expect(try shell.type("event", "cancel", "e", "--undo") == 0)
+        #expect(try shell.type("event", "cancel", "e", "--in", "10") == 0)
+        for wrong in [["--in", "0"], ["--in", "\(Int64.max)"], ["--in", "1", "--undo"]] {
+            #expect(try shell.type(["event", "cancel", "e", "--yes"] + wrong) == 2)
+        }
+        try #require(shell.requests.count == 3)
+        #expect(shell.requests[0] == #"PATCH /events/e {"cancel_at":"2999-01-01T00:00:00.000Z"}"#)
+        #expect(shell.requests[1] == #"PATCH /events/e {"cancel_at":null}"#)
+        #expect(shell.requests[2].hasPrefix(#"PATCH /events/e {"cancel_at":""#))
+    }
+
+    @Test(arguments: [("on_sale", ["--in", "10"]), ("cancelled", ["--undo"])])
+    func cancelAtThatAnOlderLeaderIgnoresIsAFailure(status: String, options: [String]) throws {
+        let shell = try Shell { _ in .json(.ok, #"{"status":"\#(status)"}"#) }
+        #expect(try shell.type(["event", "cancel", "e"] + options) == 1)
+    }
+
     @Test func orderGiveTransfersTheOrder() throws {
         let shell = try Shell { _ in .json(.ok, "{}") }
         #expect(try shell.type("order", "give", "ord_1", "u-2") == 0)

@@ -68,7 +68,7 @@ extension ClusterTests {
                     + #""hold_ttl_seconds":{"min":1,"default":600,"max":900},"#
                     + #""max_seats_per_user":null,"off_sale_at":null,"status":"on_sale","#
                     + #""listed":true,"revision":0,"waiting_room":false,"#
-                    + #""ends_at":null,"ticket_types":[]}"#
+                    + #""ends_at":null,"ticket_types":[],"cancel_at":null}"#
                 #expect(made.text == text)
                 let read = try cluster.send(.get("/events/\(id)"), to: 1)
                 #expect(read.text == text)

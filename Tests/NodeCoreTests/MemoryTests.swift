@@ -62,6 +62,17 @@ import Testing
         #expect(cluster.answer(to: purchase).word == "order confirmed")
     }
 
+    @Test func fullMemoryAllowsACancellationToBeScheduledAndTakenBack() {
+        var (cluster, sale) = Self.cluster()
+        Self.use(1_500_000, at: NodeID(1), &cluster)
+        var change = AmendEvent(event: sale.event)
+        let words = [NodeCluster.epoch + .seconds(600), nil, nil].enumerated().map { step, time in
+            (change.cancelAt, change.name) = (.some(time), "Show \(step)")
+            return cluster.answer(to: .amendEvent(change)).word
+        }
+        #expect(words == ["event", "event", "memoryFull"])
+    }
+
     @Test func openHoldsKeepRoomForTheirOrders() {
         var (cluster, sale) = Self.cluster()
         Self.use(1_199_999, at: NodeID(1), &cluster)

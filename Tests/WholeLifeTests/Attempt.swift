@@ -134,6 +134,15 @@ extension Attempt {
         change("to on sale") { change, _ in change.status = .onSale },
         change("to ended") { change, _ in change.status = .ended },
         change("to cancelled") { change, _ in change.status = .cancelled },
+        change("to cancelled later") { change, sale in change.cancelAt = sale.now + .seconds(60) },
+        Attempt("to cancelled later, and back") { show, sale in
+            guard sale.level >= .recoveries else { return [] }
+            return [sale.now + .seconds(60), nil].map { time in
+                var command = AmendEvent(event: show.event)
+                command.cancelAt = .some(time)
+                return .amendEvent(command)
+            }
+        },
     ]
 
     private static func block(

@@ -5,7 +5,7 @@ import Testing
 /// Every command of the log, used in every way, at events in every phase and setting, with buyers
 /// in every role.
 @Suite struct EveryCommandTests {
-    /// Runs at the last release's level and at the current one.
+    /// Runs at the current level, and at the last one before most rules changed.
     @Test(arguments: [FeatureLevel.chosenSeats, .current])
     func everyCommandKeepsEveryPromiseInEveryState(level: FeatureLevel) throws {
         let stage = try Stage(level: level)

@@ -265,11 +265,12 @@ extension EventShard {
     /// When work is due that no command asks for.
     mutating func nextWorkDue() -> WallTime? {
         if hasCancellations() { return .zero }
-        return nextWishWork
+        return [nextWishWork, nextCancellation?.at].compactMap(\.self).min()
     }
 
     /// - Returns: refunds that have become due.
     mutating func doWorkDue(_ budget: StepBudget, at now: WallTime) -> [RefundID] {
+        cancelDueEvent(at: now)
         advanceWishes(WishBudget(budget), at: now)
         return windUpEvents(budget, at: now)
     }

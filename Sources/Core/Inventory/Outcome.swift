@@ -199,6 +199,8 @@ package final class EventContent: Sendable {
     package let status: EventStatus
     package let offSaleAt: WallTime?
     package let isListed: Bool
+    /// When the event will be cancelled, unless its organizer takes that back.
+    package let cancelAt: WallTime?
     /// The event's revision when this part was last changed.
     package let changedAt: Revision
     let prices: SeatPrices
@@ -209,8 +211,9 @@ package final class EventContent: Sendable {
     /// - Parameter before: the event until now. Parts that have not changed are reused.
     package init(
         event: CreateEvent, layout: Layout, createdAt: WallTime, terms: EventTerms? = nil,
-        before: EventContent? = nil
+        cancelAt: WallTime? = nil, before: EventContent? = nil
     ) {
+        self.cancelAt = cancelAt
         self.event = event
         self.layout = layout
         self.createdAt = createdAt

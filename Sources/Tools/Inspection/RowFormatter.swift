@@ -32,6 +32,7 @@ struct RowFormatter {
             .with("created_at", row.createdAt).with("revision", row.revision.rawValue)
             .with("status", row.terms?.status.text)
             .with("off_sale_at", row.terms?.offSaleAt).with("ends_at", content.endsAt)
+            .with("cancel_at", row.scheduledCancellation?.at)
             .with("ticket_types", types.isEmpty ? nil : types)
             .with("listed", row.terms.map { $0.isListed ? "yes" : "no" })
             .with("forgotten", row.isForgotten ? "yes" : nil)

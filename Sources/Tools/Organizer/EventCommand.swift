@@ -16,7 +16,7 @@ package enum EventCommand {
           resume ID               continue the sale
           end ID                  like `pause`, but permanent
           cancel ID               cancel permanently: release all holds, cancel and refund all
-                                  orders
+                                  orders. This happens at once, unless you add --in or --at
           block ID SEAT…          take free seats off sale
           unblock ID SEAT…        put them back on sale
           allot ID NAME SEAT…     keep seats for buyers who name the allotment, such as a presale.
@@ -41,6 +41,11 @@ package enum EventCommand {
           --key WORD              `add`: create another event with the same details
           --yes                   `end`, `cancel`: don't ask for confirmation
 
+        OPTIONS TO CANCEL
+          --in MINUTES            pause the sale now, and cancel the event after so many minutes
+          --at TIME               the same, at this time
+          --undo                  take that back before its time, and leave the sale as it was
+
         OPTIONS
 
         """ + Subcommand.clientOptions
@@ -64,9 +69,9 @@ package enum EventCommand {
                 .init("end", ["ID"], flags: ["--yes"]) {
                     try end("ended", $0) { "End the sale of \($0)?" }
                 },
-                .init("cancel", ["ID"], flags: ["--yes"]) {
-                    try end("cancelled", $0) { "Cancel \($0) and refund all orders?" }
-                },
+                .init(
+                    "cancel", ["ID"], options: ["--in", "--at"], flags: ["--yes", "--undo"],
+                    EventCancellation.run),
                 .init("block", ["ID", "SEAT…"]) { try SeatBlocks(blocked: true).send($0) },
                 .init("unblock", ["ID", "SEAT…"]) { try SeatBlocks(blocked: false).send($0) },
                 .init(
@@ -121,13 +126,15 @@ package enum EventCommand {
         printEvent(answer, arguments)
     }
 
-    /// This can't be undone, so it first asks a question that names the event.
-    private static func end(
+    /// This can't be undone, so it first asks a question that names the event and its date.
+    static func end(
         _ status: String, _ arguments: ParsedArguments, _ question: (String) -> String
     ) throws {
         let event = try OrganizerClient(arguments).read(path("/events", arguments.words[0]))
         let name = event.document?["name"]?.text ?? ""
-        try confirm(question("\"\(name)\""), arguments)
+        let start = EventSummary.withLocalTime(
+            event.document?["starts_at"]?.text ?? "", in: event.document?["time_zone"]?.text)
+        try confirm(question("\"\(name)\" of \(start)"), arguments)
         try setStatus(status, arguments)
     }
 }

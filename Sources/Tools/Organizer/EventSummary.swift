@@ -22,6 +22,9 @@ struct EventSummary {
             ("off sale", time("off_sale_at", "no end")),
         ]
         if event["ends_at"]?.text != nil { lines.insert(("ends", time("ends_at", "")), at: 5) }
+        if event["cancel_at"]?.text != nil {
+            lines.insert(("cancel at", time("cancel_at", "")), at: 4)
+        }
         if let zone { lines.insert(("time zone", zone), at: 3) }
         func addPrices(of owner: JSONValue) {
             for price in owner["prices"]?.members ?? [] {
@@ -49,7 +52,7 @@ struct EventSummary {
         text = factList(lines)
     }
 
-    private static func withLocalTime(_ text: String, in zone: String?) -> String {
+    static func withLocalTime(_ text: String, in zone: String?) -> String {
         guard let zone, let time = WallTime(rfc3339: Array(text.utf8)),
             let local = localTime(time, in: zone)
         else { return text }

@@ -457,126 +457,130 @@ static const unsigned char page_107[] = {
 };
 
 static const unsigned char page_108[] = {
-#embed "../organizer/change.js"
+#embed "../organizer/cancel.js"
 };
 
 static const unsigned char page_109[] = {
-#embed "../organizer/controls.js"
+#embed "../organizer/change.js"
 };
 
 static const unsigned char page_110[] = {
-#embed "../organizer/details.js"
+#embed "../organizer/controls.js"
 };
 
 static const unsigned char page_111[] = {
-#embed "../organizer/fields.js"
+#embed "../organizer/details.js"
 };
 
 static const unsigned char page_112[] = {
-#embed "../organizer/figures.js"
+#embed "../organizer/fields.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "../organizer/halls.js"
+#embed "../organizer/figures.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "../organizer/index.html"
+#embed "../organizer/halls.js"
 };
 
 static const unsigned char page_115[] = {
-#embed "../organizer/lists.js"
+#embed "../organizer/index.html"
 };
 
 static const unsigned char page_116[] = {
-#embed "../organizer/order.js"
+#embed "../organizer/lists.js"
 };
 
 static const unsigned char page_117[] = {
-#embed "../organizer/orders.js"
+#embed "../organizer/order.js"
 };
 
 static const unsigned char page_118[] = {
-#embed "../organizer/payouts.js"
+#embed "../organizer/orders.js"
 };
 
 static const unsigned char page_119[] = {
-#embed "../organizer/presales.js"
+#embed "../organizer/payouts.js"
 };
 
 static const unsigned char page_120[] = {
-#embed "../organizer/prices.js"
+#embed "../organizer/presales.js"
 };
 
 static const unsigned char page_121[] = {
-#embed "../organizer/queue.js"
+#embed "../organizer/prices.js"
 };
 
 static const unsigned char page_122[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_123[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_124[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_125[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_126[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_127[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_128[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/signin.js"
 };
 
 static const unsigned char page_129[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/status.js"
 };
 
 static const unsigned char page_130[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/style.css"
 };
 
 static const unsigned char page_131[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/till.js"
 };
 
 static const unsigned char page_132[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/types.js"
 };
 
 static const unsigned char page_133[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/wishes.js"
 };
 
 static const unsigned char page_134[] = {
-#embed "../payment/form.js"
+#embed "../organizer/zones.js"
 };
 
 static const unsigned char page_135[] = {
-#embed "../payment/razorpay.js"
+#embed "../payment/form.js"
 };
 
 static const unsigned char page_136[] = {
-#embed "../payment/script.js"
+#embed "../payment/razorpay.js"
 };
 
 static const unsigned char page_137[] = {
-#embed "../payment/simulated.js"
+#embed "../payment/script.js"
 };
 
 static const unsigned char page_138[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_139[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -689,37 +693,38 @@ static const struct holdfast_page pages[] = {
     {"organizer/amounts.js", page_105, sizeof page_105},
     {"organizer/app.js", page_106, sizeof page_106},
     {"organizer/booking.js", page_107, sizeof page_107},
-    {"organizer/change.js", page_108, sizeof page_108},
-    {"organizer/controls.js", page_109, sizeof page_109},
-    {"organizer/details.js", page_110, sizeof page_110},
-    {"organizer/fields.js", page_111, sizeof page_111},
-    {"organizer/figures.js", page_112, sizeof page_112},
-    {"organizer/halls.js", page_113, sizeof page_113},
-    {"organizer/index.html", page_114, sizeof page_114},
-    {"organizer/lists.js", page_115, sizeof page_115},
-    {"organizer/order.js", page_116, sizeof page_116},
-    {"organizer/orders.js", page_117, sizeof page_117},
-    {"organizer/payouts.js", page_118, sizeof page_118},
-    {"organizer/presales.js", page_119, sizeof page_119},
-    {"organizer/prices.js", page_120, sizeof page_120},
-    {"organizer/queue.js", page_121, sizeof page_121},
-    {"organizer/sales.js", page_122, sizeof page_122},
-    {"organizer/seating.js", page_123, sizeof page_123},
-    {"organizer/session.js", page_124, sizeof page_124},
-    {"organizer/show.js", page_125, sizeof page_125},
-    {"organizer/shows.js", page_126, sizeof page_126},
-    {"organizer/signin.js", page_127, sizeof page_127},
-    {"organizer/status.js", page_128, sizeof page_128},
-    {"organizer/style.css", page_129, sizeof page_129},
-    {"organizer/till.js", page_130, sizeof page_130},
-    {"organizer/types.js", page_131, sizeof page_131},
-    {"organizer/wishes.js", page_132, sizeof page_132},
-    {"organizer/zones.js", page_133, sizeof page_133},
-    {"payment/form.js", page_134, sizeof page_134},
-    {"payment/razorpay.js", page_135, sizeof page_135},
-    {"payment/script.js", page_136, sizeof page_136},
-    {"payment/simulated.js", page_137, sizeof page_137},
-    {"payment/stripe.js", page_138, sizeof page_138},
+    {"organizer/cancel.js", page_108, sizeof page_108},
+    {"organizer/change.js", page_109, sizeof page_109},
+    {"organizer/controls.js", page_110, sizeof page_110},
+    {"organizer/details.js", page_111, sizeof page_111},
+    {"organizer/fields.js", page_112, sizeof page_112},
+    {"organizer/figures.js", page_113, sizeof page_113},
+    {"organizer/halls.js", page_114, sizeof page_114},
+    {"organizer/index.html", page_115, sizeof page_115},
+    {"organizer/lists.js", page_116, sizeof page_116},
+    {"organizer/order.js", page_117, sizeof page_117},
+    {"organizer/orders.js", page_118, sizeof page_118},
+    {"organizer/payouts.js", page_119, sizeof page_119},
+    {"organizer/presales.js", page_120, sizeof page_120},
+    {"organizer/prices.js", page_121, sizeof page_121},
+    {"organizer/queue.js", page_122, sizeof page_122},
+    {"organizer/sales.js", page_123, sizeof page_123},
+    {"organizer/seating.js", page_124, sizeof page_124},
+    {"organizer/session.js", page_125, sizeof page_125},
+    {"organizer/show.js", page_126, sizeof page_126},
+    {"organizer/shows.js", page_127, sizeof page_127},
+    {"organizer/signin.js", page_128, sizeof page_128},
+    {"organizer/status.js", page_129, sizeof page_129},
+    {"organizer/style.css", page_130, sizeof page_130},
+    {"organizer/till.js", page_131, sizeof page_131},
+    {"organizer/types.js", page_132, sizeof page_132},
+    {"organizer/wishes.js", page_133, sizeof page_133},
+    {"organizer/zones.js", page_134, sizeof page_134},
+    {"payment/form.js", page_135, sizeof page_135},
+    {"payment/razorpay.js", page_136, sizeof page_136},
+    {"payment/script.js", page_137, sizeof page_137},
+    {"payment/simulated.js", page_138, sizeof page_138},
+    {"payment/stripe.js", page_139, sizeof page_139},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

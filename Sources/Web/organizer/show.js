@@ -1,6 +1,7 @@
 // The frame around one show: its name, its state, and the tabs.
 import { fill, make } from "../common/dom.js";
 import { showAdmissions } from "./admissions.js";
+import { cancellationNotice } from "./cancel.js";
 import { explain, hint, link, note, title } from "./controls.js";
 import { showDetails } from "./details.js";
 import { showLists } from "./lists.js";
@@ -64,6 +65,7 @@ export async function showShow(main, [id, wanted, part], signal) {
           ? make("span.badge", {}, "Archived") : badge(show),
         ` ${when(show.starts_at, show.time_zone)} · ${hall.name}`))),
       current === "sales" && actions),
+    cancellationNotice(opened, signal),
     make("nav.tabs.screen", { "aria-label": "This show" }, offered.map((name) =>
       make("a", { href: `#show/${id}/${name}`, ariaCurrent: name === current ? "page" : null },
         tabs.get(name)?.[0]))),

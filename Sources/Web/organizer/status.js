@@ -1,9 +1,8 @@
 // Whether a show is on sale, and the buttons that change it.
-import { money } from "../buyer/words.js";
 import { make } from "../common/dom.js";
-import { total } from "./amounts.js";
+import { cancelButton } from "./cancel.js";
 import { changeShow } from "./change.js";
-import { button, choice, counted, input, question, toast } from "./controls.js";
+import { button, choice, input, question, toast } from "./controls.js";
 import { readAll, refresh } from "./session.js";
 import { when } from "./zones.js";
 
@@ -16,7 +15,7 @@ import { when } from "./zones.js";
 const usualLengthMs = 6 * 3_600_000;
 
 /** @param {Show} show */
-export const isDraft = (show) => show.status === "paused" && !show.listed;
+export const isDraft = (show) => show.status === "paused" && !show.listed && !show.cancel_at;
 
 /** @param {Show} show */
 export const isOver = (show) => show.status === "ended" || show.status === "cancelled";
@@ -29,6 +28,7 @@ export function badge(show) {
   /** @param {string} text */
   const sign = (text, kind = "") => make(`span.badge${kind}`, {}, text);
   if (show.status === "cancelled") return sign("Cancelled", ".bad");
+  if (show.cancel_at) return sign("About to be cancelled", ".bad");
   if (show.status === "ended") return sign("Sales ended");
   if (show.status === "paused") return sign(isDraft(show) ? "Draft" : "Paused", ".waiting");
   if (isAhead(show.on_sale_at)) return sign("Scheduled", ".waiting");
@@ -41,8 +41,8 @@ export function badge(show) {
 /** @param {Opened} opened */
 export function statusButtons(opened) {
   const { show } = opened;
-  if (show.status === "cancelled") return [];
-  const cancel = button("Cancel show", () => askToCancel(opened), ".danger");
+  if (show.status === "cancelled" || show.cancel_at) return [];
+  const cancel = cancelButton(opened);
   if (show.status === "ended") return [cancel];
   if (isDraft(show)) return [cancel, button("Put on sale", () => askToSell(opened), ".primary")];
   return [
@@ -83,23 +83,4 @@ function askToEnd(opened) {
     label: "End sales for good", kind: ".danger",
     work: () => set(opened, { status: "ended" }, "Sales have ended."),
   });
-}
-
-/** @param {Opened} opened */
-async function askToCancel(opened) {
-  const { event_id: id, name, currency } = opened.show;
-  /** @type {import("./types.js").Order[]} */
-  const orders = await readAll(`/events/${id}/orders`, undefined, { status: "confirmed" });
-  const seats = orders.flatMap((order) => order.seats);
-  const consequences = orders.length === 0 ? ["No tickets are sold, so nothing is refunded."] : [
-    `This cancels ${counted(orders.length, "order")} with ${counted(seats.length, "ticket")}, `
-      + `and refunds ${money(total(seats), currency)}.`,
-    "Online payments go back automatically. Money that you took yourself is listed under Sales, "
-      + "for you to pay out. Holdfast doesn’t write to the buyers.",
-  ];
-  question(`Cancel ${name}?`,
-    [...consequences, "You can’t undo this."].map((text) => make("p", {}, text)), {
-      label: orders.length ? "Cancel show and refund" : "Cancel this show", kind: ".danger",
-      work: () => set(opened, { status: "cancelled" }, `${name} is cancelled.`),
-    });
 }

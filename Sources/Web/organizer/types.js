@@ -19,6 +19,7 @@
  * @property {{min: number, default: number, max: number}} hold_ttl_seconds
  * @property {number | null} max_seats_per_user
  * @property {"on_sale" | "paused" | "ended" | "cancelled"} status
+ * @property {string | null} [cancel_at] an older node leaves it out
  * @property {boolean} listed
  * @property {boolean} waiting_room
  * @property {{due: number, done: number}} [refunds]

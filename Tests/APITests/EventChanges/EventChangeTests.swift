@@ -82,8 +82,44 @@ func invalidEventPatchIsRefused(_ body: String, _ status: Int, _ field: String) 
     for none in ["null", "[]"] {
         let removal = try change(#"{"ends_at":null,"ticket_types":\#(none)}"#)
         #expect(removal?.endsAt == .some(nil) && removal?.ticketTypes == [])
-        #expect(removal?.withoutIdleRemovals == AmendEvent(event: Sample.event))
+        #expect(removal?.withoutIdleRemovals(at: .chosenSeats) == AmendEvent(event: Sample.event))
+        #expect(removal?.withoutIdleRemovals(at: .wholeLives) == removal)
     }
+}
+
+@Test func aCancellationIsScheduledAndTakenBack() throws {
+    #expect(try change(#"{"cancel_at":"1970-01-01T00:00:01Z"}"#)?.cancelAt == WallTime(1_000))
+    #expect(try change(#"{"cancel_at":null}"#)?.cancelAt == .some(nil))
+    #expect(try change(#"{"cancel_at":null,"status":"cancelled"}"#)?.kind == .amendEvent)
+}
+
+@Test(arguments: [
+    #""cancel_at":"tomorrow""#, #""cancel_at":1795343400"#, #""cancel_at":"1969-01-01T00:00:00Z""#,
+    #""cancel_at":"2999-01-01T00:00:00Z","status":"cancelled""#,
+])
+func cancelAtThatDoesNotFitIsIgnoredUnlessHandlingIsStrict(fields: String) throws {
+    #expect(try change("{\(fields)}")?.kind == .amendEvent)
+    let warning = try OpenCall.eventChange.answer(fields)["holdfast-warning"]
+    #expect(warning?.hasPrefix(#"ignored field "cancel_at""#) == true)
+    let strict = try OpenCall.eventChange.answer(fields, prefer: ["handling=strict"])
+    #expect(strict.blamed == ["cancel_at"])
+}
+
+@Test func cancelAtInThePastIsIgnoredOnlyBesideOtherChanges() throws {
+    let field = #""cancel_at":"2020-01-01T00:00:00Z""#
+    let refusal = Answer.outcome(.refused(.eventInvalid(.cancellationInThePast)))
+    func again(_ call: OpenCall) throws -> Decision {
+        var exchange = try #require(try call.decode(field).0.reconsidered(after: refusal))
+        return RequestDecoder(Client.configuration)
+            .decode(&exchange, body: call.body(field), at: Sample.now) { 1 }
+    }
+    guard case .submit(.write(.amendEvent(let rest, _))) = try again(.eventChange),
+        case .respond(let alone) = try again(OpenCall(method: "PATCH", path: path))
+    else { throw UnreadableResponse() }
+    #expect(rest.name == "N" && rest.cancelAt == nil)
+    #expect(try Client.receive(alone).status == 422)
+    let (strict, _) = try OpenCall.eventChange.decode(field, prefer: ["handling=strict"])
+    #expect(strict.reconsidered(after: refusal) == nil)
 }
 
 @Test func anEventShowsItsEndAndTicketTypes() throws {
@@ -95,7 +131,7 @@ func invalidEventPatchIsRefused(_ body: String, _ status: Int, _ field: String) 
     ]
     let tail =
         #""ends_at":"\#(Sample.nowText)","ticket_types":[{"id":"a","name":"A"},"#
-        + #"{"id":"c","name":"C","prices":{"P":2}}]}"#
+        + #"{"id":"c","name":"C","prices":{"P":2}}],"cancel_at":null}"#
     var bytes: [UInt8] = []
     bytes.appendJSONObject { Sample.eventView(content).writeEvent(to: &$0) }
     #expect(String(decoding: bytes, as: UTF8.self).hasSuffix(tail))

@@ -298,14 +298,25 @@ def watch_door(page, cluster, event):
     see(page, "The scanner asks for a door key")
 
 
-def cancel_show(page, _cluster, _event):
+def cancel_show(page, cluster, event):
     follow(page, "Sales")
+    press(page, "Cancel show")
+    expect(page.get_by_role("dialog")).to_contain_text(re.compile(r"Cancel .+ on .+\d{4}.+\?"))
+    press(page, "Cancel show and refund")
+    see(page, "This show will be cancelled on")
+    assert cluster.ask("GET", f"/events/{event}?consistency=linearizable")["status"] == "paused"
+    look(page, "a show that is about to be cancelled")
+    press(page, "Keep the show")
+    see(page, "Sales have resumed.")
     for action in ("Pause sales", "Resume sales", "End sales", "End sales for good"):
         press(page, action)
     see(page, "Sales ended")
     press(page, "Cancel show")
     see(page, "This cancels 3 orders with 3 tickets, and refunds €120.30.")
     press(page, "Cancel show and refund")
+    see(page, "About to be cancelled")
+    press(page, "Cancel now")
+    press(page, "Cancel now, for good")
     see(page, "Refunds for you to pay out")
     figure(page, "Sold", "0")
 

@@ -22,6 +22,7 @@ extension SampleSale {
         #"amendOrder $order {"user_id":"bob"}"#,
         #"cancelOrder $order {"seat_ids":["STALLS-A-1"],"refund":100}"#,
         #"amendEvent $event {"prices":{"*":4000},"ends_at":"2027-01-16T22:00:00Z"}"#,
+        #"amendEvent $queued {"cancel_at":"2999-01-01T00:00:00Z"}"#,
         #"amendEvent $queued {"status":"cancelled"}"#,
         #"readSeatingPlan {"text":"Section,Row,Seat\nStalls,A,1-24"}"#,
         webhook("payment", #""status":"succeeded","amount_refunded":0"#),

@@ -63,6 +63,7 @@ enum CommandSeeds {
         change.maxSeatsPerUser = .some(2)
         change.isListed = false
         change.status = .paused
+        change.cancelAt = WallTime(70)
         return change
     }
 

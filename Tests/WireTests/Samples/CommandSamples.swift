@@ -10,7 +10,7 @@ enum CommandSamples {
         let command: Command
     }
 
-    static let samples = Release.first + Release.second + third
+    static let samples = Release.first + Release.second + third + scheduledCancellations
     static let all = samples.map(\.command)
 
     static let shard = ShardID(5)

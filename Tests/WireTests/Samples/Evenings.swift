@@ -25,6 +25,13 @@ extension CommandSamples {
         ]),
     ]
 
+    static let scheduledCancellations =
+        CommandForms("unreleased", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
+        .only([
+            "cancel_at": { $0.cancelAt = WallTime(10) },
+            "no cancel_at": { ($0.endsAt, $0.cancelAt) = (.some(nil), .some(nil)) },
+        ])
+
     private static let ticketTypes = [
         TicketType(id: "a", name: "A"),
         TicketType(id: "c", name: "C", prices: [SectionPrice(section: "*", amount: 7)]),

@@ -16,7 +16,7 @@ struct BodyNotes: Sendable {
 }
 
 extension Exchange {
-    /// Ignores an added field whose value has the right form, but doesn't fit the request's seats.
+    /// Ignores an added field whose value has the right form, but doesn't fit the request.
     /// - Returns: false if the client wants nothing to be ignored.
     mutating func ignore(_ name: String, for problem: Problem) -> Bool {
         guard !head.fields.prefersStrictHandling, notes.ignored.misfit(name) == nil else {
@@ -41,6 +41,9 @@ extension Exchange {
             return ignoringFares(for: fault.problem)
         case .unknownSeats(let positions, .key(let field)):
             return ignoringFares(for: unknownSeats(positions, .key(field)))
+        case .outcome(.refused(.eventInvalid(.cancellationInThePast))):
+            var exchange = self
+            return exchange.ignore("cancel_at", for: .cancellationInThePast) ? exchange : nil
         default: return nil
         }
     }

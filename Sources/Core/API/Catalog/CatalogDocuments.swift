@@ -47,6 +47,7 @@ extension NamedSchema {
             .always("revision", .count), .always("waiting_room", .flag),
             .always("ends_at", .time.orNull),
             .always("ticket_types", .list(of: .named(.ticketType))),
+            .always("cancel_at", .time.orNull),
         ])
 
     static let refundCounts = NamedSchema(
@@ -113,6 +114,7 @@ extension EventView {
         object.array("ticket_types") { types in
             for type in event.ticketTypes { types.object { type.writeType(to: &$0) } }
         }
+        object.field("cancel_at", content.cancelAt.map(Timestamp.init))
     }
 }
 

@@ -28,6 +28,7 @@ struct EventChangeBody: RequestBody {
         fields.settable("max_seats_per_user", &change.maxSeatsPerUser, IntegerKind(1...UInt32.max))
         fields.optional("listed", &change.isListed, .flag)
         fields.optional("status", &change.status, .status)
+        fields.added { $0.settable("cancel_at", &change.cancelAt, .time) }
     }
 
     /// The command for the state of the event that the client has seen.
@@ -37,6 +38,7 @@ struct EventChangeBody: RequestBody {
         command.ttl = ttl?.value
         command.ticketTypes = ticketTypes.map { $0 ?? [] }
         command.seen = revision
+        if change.status == .cancelled { command.cancelAt = nil }
         return command
     }
 }
@@ -47,6 +49,12 @@ extension FieldKind where Self == ChoiceKind<EventStatus> {
         return .choice(
             Array(zip(words, EventStatus.allCases)),
             "must be one of \(words.joined(separator: ", "))")
+    }
+}
+
+extension Problem {
+    static var cancellationInThePast: Problem {
+        .unprocessable("cancel_at", "must be in the future")
     }
 }
 
@@ -65,7 +73,14 @@ extension Request {
         let event: EventID = try id(.event)
         // Repeating the request changes nothing, with or without a key.
         _ = try exchange.idempotencyKey()
+        // Set if the core has refused the time, and the request is read again without it.
+        let refusal = exchange.notes.ignored.misfit("cancel_at")
         let change = try body(EventChangeBody(of: event, bounds: configuration.holdTTL))
+        if let refusal, change.command(seen: nil) == AmendEvent(event: event) { throw refusal }
+        if change.change.status == .cancelled, case .some(.some) = change.change.cancelAt {
+            let problem = Problem.unprocessable("cancel_at", "can't delay the status cancelled")
+            guard exchange.ignore("cancel_at", for: problem) else { throw problem }
+        }
         let (revision, history) = try exchange.expectedState()
         return .amendEvent(change.command(seen: revision), seenIn: history)
     }

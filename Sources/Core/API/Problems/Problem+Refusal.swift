@@ -204,6 +204,11 @@ extension EventFault {
             .unprocessable("starts_at", "must be before ends_at; to move the event, send both")
         case .pricesOfType(let place, let fault):
             fault.problem(in: "ticket_types[\(place)].prices")
+        case .cancellationScheduled:
+            Problem(
+                .notOnSale,
+                "The event is about to be cancelled. To take that back, set cancel_at to null.")
+        case .cancellationInThePast: .cancellationInThePast
         }
     }
 }

@@ -24,6 +24,7 @@ extension EventShard {
             switch stage(ofEvent: index) {
             case .live:
                 events[index].counts.held == 0 && events[index].awaitedCount == 0
+                    && events[index].row.scheduledCancellation == nil
             case .archiving: true
             case .archived: false
             }

@@ -93,6 +93,8 @@ package enum CommandKind: UInt8, Sendable {
     /// `setDraw` that says whether users may join again.
     case setRejoin = 89
     case issueCertificate = 90
+    /// `amendShow` that also schedules the event's cancellation, or takes it back.
+    case scheduleCancellation = 100
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 
@@ -118,6 +120,7 @@ package enum CommandKind: UInt8, Sendable {
             .pledgeSeats, .releasePledge, .finishMove, .refundMove, .admitGuests, .letOut,
             .setWishes, .makeWish, .withdrawWish, .setRejoin, .issueCertificate:
             .wholeLives
+        case .scheduleCancellation: .recoveries
         }
     }
 }

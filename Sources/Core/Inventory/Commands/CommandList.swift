@@ -76,7 +76,8 @@ extension FieldVisitor {
         case .revokeKey: .system(.keys(.revoke(try read(kind))))
         case .expireSystem: .system(.expireDue(try read(kind, isOwnKind: false)))
         case .createEvent, .createEventWithTerms: .shard(shard, .createEvent(try read(kind)))
-        case .amendEvent, .amendShow: .shard(shard, .amendEvent(try read(kind)))
+        case .amendEvent, .amendShow, .scheduleCancellation:
+            .shard(shard, .amendEvent(try read(kind)))
         case .setBlocked, .allotSeats: .shard(shard, .setBlocked(try read(kind)))
         case .setAllotment: .shard(shard, .feature(.allotments(try read(kind))))
         case .admitGuests: .shard(shard, .feature(.door(.admit(try read(kind)))))

@@ -59,12 +59,16 @@ package struct AmendEvent: Hashable, Sendable {
     package var endsAt: WallTime??
     /// Replaces all types.
     package var ticketTypes: [TicketType]?
+    /// Pauses the sale now, and cancels the event at this time. Removing it takes both back.
+    package var cancelAt: WallTime??
     package init(event: EventID) { self.event = event }
 
-    /// The same change for an event that has neither an end nor ticket types. A client that sends
-    /// back the whole event asks to remove both, and older members couldn't read that.
-    package var withoutIdleRemovals: AmendEvent {
+    /// The same change without the removal of fields that no event has at this level. A client that
+    /// sends back the whole event asks to remove them, and older members couldn't read that.
+    package func withoutIdleRemovals(at level: FeatureLevel) -> AmendEvent {
         var change = self
+        if level < .recoveries, cancelAt == .some(nil) { change.cancelAt = nil }
+        guard level < .wholeLives else { return change }
         if endsAt == .some(nil) { change.endsAt = nil }
         if ticketTypes == [] { change.ticketTypes = nil }
         return change
@@ -72,7 +76,10 @@ package struct AmendEvent: Hashable, Sendable {
 }
 
 extension AmendEvent: CommandRecord {
-    package var kind: CommandKind { endsAt == nil && ticketTypes == nil ? .amendEvent : .amendShow }
+    package var kind: CommandKind {
+        if cancelAt != nil { return .scheduleCancellation }
+        return endsAt == nil && ticketTypes == nil ? .amendEvent : .amendShow
+    }
     package static var blank: Self { AmendEvent(event: .blank) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
@@ -81,7 +88,7 @@ extension AmendEvent: CommandRecord {
         var changes = NumberedFields([
             seen != nil, name != nil, startsAt != nil, onSaleAt != nil, offSaleAt != nil,
             prices != nil, ttl != nil, maxSeatsPerUser != nil, isListed != nil, status != nil,
-            endsAt != nil, ticketTypes != nil,
+            endsAt != nil, ticketTypes != nil, cancelAt != nil,
         ])
         try changes.visitNext(&visitor)
         try changes.visit(1, "seen_revision", &seen, &visitor)
@@ -96,6 +103,7 @@ extension AmendEvent: CommandRecord {
         try changes.visit(10, "status", &status, &visitor)
         try changes.visit(11, "ends_at", &endsAt, &visitor)
         try changes.visit(12, "ticket_types", &ticketTypes, &visitor)
+        try changes.visit(13, "cancel_at", &cancelAt, &visitor)
         try visitor.require(changes.next == 0)
     }
 }
@@ -146,4 +154,8 @@ package enum EventFault: Hashable, Sendable {
     case startAfterEnd
     /// An error in the prices of the ticket type at this place.
     case pricesOfType(UInt8, PriceFault)
+    /// The sale would go on although the event is about to be cancelled.
+    case cancellationScheduled
+    /// The cancellation would leave no time to take it back.
+    case cancellationInThePast
 }

@@ -18,23 +18,25 @@ extension EventShard {
         let terms = before.terms
         var row = before
         command.apply(to: &row, lastHold: holds.lastNumber)
-        // `==` treats two names that look the same as equal, even if their bytes differ.
-        let isSame =
-            level.storesLookalikes
-            ? RowHash.event(row) == RowHash.event(before) : row.content == before.content
-        guard !isSame || row.terms?.isOther(than: terms) == true else {
+        let isBeyondRecall = before.isBeyondRecall(at: now)
+        // An organizer who comes too late must not be told that the cancellation is taken back.
+        if isBeyondRecall, command.cancelAt == .some(nil), command.status != .cancelled {
+            return .refuse(.eventInvalid(.final(.cancelled)))
+        }
+        let changesSale = row.hasOtherSale(than: before, level)
+        guard changesSale || row.scheduledCancellation != before.scheduledCancellation else {
             return .answer(.event(view, .replayed))
         }
         if let seen = command.seen, let changedAt = terms?.revision, seen < changedAt {
             return .refuse(.eventInvalid(.changedSince))
         }
-        if let status = terms?.status, status.isFinal, command.status != .cancelled {
-            return .refuse(.eventInvalid(.final(status)))
+        if terms?.status == .cancelled || isBeyondRecall && command.status != .cancelled {
+            return .refuse(.eventInvalid(.final(.cancelled)))
         }
-        if let status = terms?.status, status == .cancelled {
-            return .refuse(.eventInvalid(.final(status)))
+        if terms?.status == .ended, changesSale, command.status != .cancelled {
+            return .refuse(.eventInvalid(.final(.ended)))
         }
-        if let fault = command.timeFault(in: row, level)
+        if let fault = row.cancellationFault(at: now) ?? command.timeFault(in: row, level)
             ?? command.ticketTypes?.fault(in: view.content.layout)
         {
             return .refuse(.eventInvalid(fault))
@@ -44,8 +46,6 @@ extension EventShard {
         {
             return .refuse(.pricesInvalid(fault))
         }
-        row.revision = row.revision.next
-        row.terms?.revision = row.revision
         return .perform(EventPlan(index: index, row: row))
     }
 
@@ -55,20 +55,24 @@ extension EventShard {
         let index = plan.index
         prepareChange(ofEvent: index, at: now, level)
         let before = events[index].row
+        var row = plan.row
+        row.revision = row.revision.next
+        row.terms?.revision = row.revision
         digest &-= events[index].contentHash
         digest &-= RowHash.revision(eventNumber: before.number, before.revision)
-        events[index].amend(plan.row)
+        events[index].amend(row)
         digest &+= events[index].contentHash
-        digest &+= RowHash.revision(eventNumber: before.number, plan.row.revision)
+        digest &+= RowHash.revision(eventNumber: before.number, row.revision)
         markEvent(index)
         recordLimit(ofEvent: index, at: now)
         if before.content.maxSeatsPerUser != nil {
             // Keep the users' claims, because rebuilding them is slow for an event with many
             // buyers.
             events[index].findsHolds = true
-        } else if plan.row.content.maxSeatsPerUser != nil, !events[index].findsHolds {
+        } else if row.content.maxSeatsPerUser != nil, !events[index].findsHolds {
             findClaims(ofEvent: index)
         }
+        noteSchedule(ofEvent: index)
         if events[index].isCancelled { noteCancellation(ofEvent: index) }
         noteChange(ofEvent: index, at: now)
         return view(ofEvent: index).map { .event($0, .first) } ?? .refused(.notFound(.event))
@@ -82,6 +86,19 @@ extension EventStatus {
         case .onSale, .paused: false
         case .ended, .cancelled: true
         }
+    }
+}
+
+extension EventRow {
+    /// Whether clients see a difference, apart from a scheduled cancellation.
+    fileprivate func hasOtherSale(than before: EventRow, _ level: FeatureLevel) -> Bool {
+        var row = self
+        row.scheduledCancellation = before.scheduledCancellation
+        // `==` treats two names that look the same as equal, even if their bytes differ.
+        let isSame =
+            level.storesLookalikes
+            ? RowHash.event(row) == RowHash.event(before) : content == before.content
+        return !isSame || terms?.isOther(than: before.terms) == true
     }
 }
 
@@ -115,6 +132,7 @@ extension AmendEvent {
         row.content.onSaleAt = onSaleAt ?? row.content.onSaleAt
         row.content.ttl = ttl ?? row.content.ttl
         row.content.maxSeatsPerUser = maxSeatsPerUser ?? row.content.maxSeatsPerUser
+        applyCancellation(to: &row)
     }
 
     /// Checks the times only if one of them changes, because an event may have been created with

@@ -64,5 +64,6 @@ extension EventRow: ExtensibleRow {
         try visitor.added("ends_at", &content.endsAt)
         try visitor.added("ticket_types", &content.ticketTypes)
         try visitor.added("record", &record)
+        try visitor.added("scheduled_cancellation", &scheduledCancellation)
     }
 }

@@ -22,8 +22,9 @@ extension EventShard {
 
     /// Called once all rows are loaded.
     mutating func noteCancellations() {
-        for index in events.places where events[index].isCancelled {
-            noteCancellation(ofEvent: index)
+        for index in events.places {
+            noteSchedule(ofEvent: index)
+            if events[index].isCancelled { noteCancellation(ofEvent: index) }
         }
         _ = hasCancellations()
     }

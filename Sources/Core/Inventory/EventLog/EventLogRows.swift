@@ -25,7 +25,7 @@ package struct EventLogRow: Hashable, Sendable {
     /// Counts from 1 within the event.
     package var number: UInt64 = 0
     package var at: WallTime
-    /// The key, as `Owner` writes it. Nil if a buyer did it.
+    /// The key, as `Owner` writes it. Nil if a buyer did it, or if a scheduled time has come.
     package var owner: String?
     package var action: LoggedAction
     /// For a change of the event: the command in the Raft log's encoding, which never changes.

@@ -153,7 +153,7 @@ extension EventShard {
         log(row)
     }
 
-    private mutating func log(
+    mutating func log(
         _ action: LoggedAction, _ command: ShardCommand, of event: EventID, at now: WallTime
     ) {
         guard let index = place(of: event) else { return }

@@ -65,6 +65,7 @@ package struct EventRow: Hashable, Sendable {
     package var terms: EventTerms?
     /// Whether only the feed still mentions the event. Another event may have its id.
     package var isForgotten: Bool
+    package var scheduledCancellation: ScheduledCancellation?
     var record: SaleRecord?
     package init(
         number: UInt32, content: CreateEvent, seatCount: UInt32, createdAt: WallTime,

@@ -58,6 +58,8 @@ struct EventShard: Sendable {
     var doors: [UInt32: Door] = [:]
     /// By rising event number.
     var cancellations: [Cancellation] = []
+    /// Numbers of events with a scheduled cancellation.
+    var eventsToCancel = SortedNumbers()
     /// The number of `events`, without purged ones.
     var eventCounts = EventCounts()
     /// Numbers of open payments and of due refunds, rising.
@@ -181,7 +183,7 @@ struct EventShard: Sendable {
         }
     }
 
-    private mutating func begin(_ scope: EntryScope) {
+    mutating func begin(_ scope: EntryScope) {
         rules = scope.level
         feed.openEntry = scope.level.keepsFeed ? scope.index : nil
     }

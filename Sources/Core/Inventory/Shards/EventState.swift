@@ -82,7 +82,7 @@ struct EventState: Sendable {
         let before = content
         content = EventContent(
             event: row.content, layout: layout, createdAt: row.createdAt, terms: row.terms,
-            before: before)
+            cancelAt: row.scheduledCancellation?.at, before: before)
         noteDescription(after: before)
     }
 

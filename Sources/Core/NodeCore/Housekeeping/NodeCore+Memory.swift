@@ -119,7 +119,11 @@ extension NodeCore {
                 && inventory.paymentCount(ofHold: payment.hold) < Self.lastAttemptsMax
         case .shard(_, .bookPaid(let payment)):
             !memory.ofCluster.isAtLimit && payment.annotations?.metadata == nil
-        case .shard(_, .amendEvent(let change)): change.status.map { $0 != .onSale } ?? false
+        case .shard(_, .amendEvent(let change)):
+            // A full memory must not keep an organizer from taking a cancellation back.
+            change.status.map { $0 != .onSale } == true
+                || change.cancelAt.map { $0 != inventory.event(change.event)?.content.cancelAt }
+                    == true
         case .shard(_, .feature(let command)): command.traits.isUrgent
         case .system(.importVenuePart), .system(.publishVenue), .system(.keys(.issue)),
             .system(.drawingPart), .system(.amendVenue), .system(.keepWebhook),

@@ -66,8 +66,8 @@ extension NodeCore {
 
     /// The change in the venue's spelling, and in a form that older members can read if it has one.
     func resolve(_ change: AmendEvent) -> AmendEvent {
-        let hasOlderMembers = members.featureLevel < .wholeLives && knowsAllCommitted
-        let change = hasOlderMembers ? change.withoutIdleRemovals : change
+        let change =
+            knowsAllCommitted ? change.withoutIdleRemovals(at: members.featureLevel) : change
         return inventory.event(change.event).map { change.spelled(as: $0.content.layout) } ?? change
     }
 

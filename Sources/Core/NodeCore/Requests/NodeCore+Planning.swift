@@ -152,6 +152,8 @@ extension NodeCore {
         if members.featureLevel < command.featureLevel, let outcome = judge(command) {
             switch outcome {
             case .order(_, .replayed), .event(_, .replayed): return .answer(.outcome(outcome))
+            // The request may go on without this field.
+            case .refused(.eventInvalid(.cancellationInThePast)): return .answer(.outcome(outcome))
             case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .payment, .order,
                 .feature, .refused:
                 break

@@ -25,6 +25,8 @@ struct EntryFacts {
     var atTills: Set<HoldID> = []
     /// Whether seats that are added to a hold need a turn, and a presale's don't.
     var keepsTurns = false
+    /// Events that a command cancels at once.
+    var cancelled: Set<EventID> = []
     var wishing = WishFacts()
 
     /// Whether the hold is new, although no command asked for it.

@@ -40,6 +40,8 @@ package struct SaleAudit {
             case .shard(_, .observePayment(let word)): words.observed.append(word)
             case .shard(_, .settlePayment(let word)): words.settled.append(word.payment)
             case .shard(_, .expireDue(let step)): words.window = step.replayWindow
+            case .shard(_, .amendEvent(let change)) where change.status == .cancelled:
+                words.cancelled.insert(change.event)
             case .shard(_, .hold(let hold)):
                 words.asked.insert(hold.hold)
                 words.options[hold.hold] = hold.options

@@ -56,6 +56,9 @@ package struct ShardAudit {
     mutating func take(_ delta: ShardDelta, _ words: EntryFacts) -> [Violation] {
         violations = []
         let changes = delta.changes
+        for row in changes.events {
+            violations += row.cancellationFlaws(after: events[row.number], at: delta.clock, words)
+        }
         noteEventChanges(changes, at: delta.clock)
         checkRevisions(changes)
         for row in changes.events where row.number > lastEvent {

@@ -3,8 +3,8 @@ import NodeCore
 import Primitives
 
 /// Changes events during their sale: names, prices, limits and times. It also pauses events, and
-/// occasionally ends or cancels one. It never touches the first event, which the run needs until
-/// the end.
+/// occasionally ends or cancels one, at once or after a moment in which it may take that back. It
+/// never touches the first event, which the run needs until the end.
 struct Organizer: Participant {
     let interval = Milliseconds(130)
     private static let salesMax = 4
@@ -21,16 +21,20 @@ struct Organizer: Participant {
         else { return }
         let any = NodeID(UInt16(random.next(in: 1...cluster.machines.count)))
         let node = random.next(below: 4) == 0 ? any : cluster.leader ?? any
-        cluster.submit(.amendEvent(change(of: sale.event, at: cluster.time)), to: node)
+        // Uses the log's clock, which may be far from true time.
+        let now = cluster.safety.sale.inventory.clock
+        cluster.submit(.amendEvent(change(of: sale.event, at: now)), to: node)
     }
 
-    private mutating func change(of event: EventID, at time: UInt64) -> AmendEvent {
+    private mutating func change(of event: EventID, at now: WallTime) -> AmendEvent {
         var change = AmendEvent(event: event)
         switch random.next(below: 16) {
         case 0...3:
             change.prices = [SectionPrice(section: "*", amount: [0, 1_000, 3_000].pick(&random))]
-        case 4...6: change.status = .paused
-        case 7...10: change.status = .onSale
+        case 4...5: change.status = .paused
+        case 6: change.cancelAt = now + Milliseconds(Int64(random.next(in: 0...2_000)))
+        case 7...8: change.status = .onSale
+        case 9...10: (change.cancelAt, change.status) = (.some(nil), [nil, .onSale].pick(&random))
         case 11: change.maxSeatsPerUser = .some([nil, 2, 6].pick(&random))
         case 12:
             let number = random.next(below: 9)

@@ -363,8 +363,9 @@ package struct SimulationRun {
             let inventory = cluster.safety.sale.inventory
             let waiting = sales.first { sale in
                 guard inventory.stage(of: sale.event) == .live else { return false }
-                let isCancelled = inventory.event(sale.event)?.content.status == .cancelled
-                return isRetiring
+                let content = inventory.event(sale.event)?.content
+                let isCancelled = content?.status == .cancelled
+                return isRetiring || content?.cancelAt != nil
                     || inventory.counts(of: sale.event).map { $0.held > 0 } ?? false
                     || isCancelled && inventory.money(of: sale.event)?.sold ?? 0 > 0
             }

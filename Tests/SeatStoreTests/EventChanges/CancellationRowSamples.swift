@@ -1,0 +1,13 @@
+import Inventory
+import Primitives
+
+extension RowSample {
+    static let scheduledCancellations = others(
+        "unreleased event", \.events, event(1, seats: 5),
+        [
+            "to be cancelled": {
+                $0.scheduledCancellation = ScheduledCancellation(at: WallTime(7), resumesSale: true)
+            }
+        ]
+    )
+}
