@@ -30,19 +30,14 @@ extension DataDirectory {
     package func restore(
         from folder: BackupFolder, sales: SalesAfterRestoration, _ replay: Replay = Replay()
     ) throws(StartError) -> Restoration {
-        let file: BackupFile
-        let goal: LogPosition
-        do throws(BackupError) {
+        let (path, goal) = try failing(as: StartError.backup) { () throws(BackupError) in
             let snapshot = try folder.snapshot(for: replay.point)
             var end = snapshot.moment
             let term = try folder.walk(from: snapshot, to: replay.point, end: &end)
             try replay.point.require(end)
-            goal = LogPosition(term: term, index: end.index)
-            file = try BackupFile(snapshot.path)
-            try file.check()
-        } catch {
-            throw .backup(error)
+            return (snapshot.path, LogPosition(term: term, index: end.index))
         }
+        let file = try Self.checkedFile(path)
         let first = file.manifest
         try checkPurpose(first.cluster, first.shardCount)
         let damage = BackupError.damaged(file: file.path, part: "the state's digest")
@@ -90,6 +85,16 @@ extension DataDirectory {
         }
         restoration.summary += caveat
         return restoration
+    }
+
+    private static func checkedFile(_ path: String) throws(StartError) -> BackupFile {
+        do throws(BackupError) {
+            let file = try BackupFile(path)
+            try file.check()
+            return file
+        } catch {
+            throw .backup(error)
+        }
     }
 
     private func unpack(

@@ -23,8 +23,7 @@ extension Node {
             let entry = tail.first { $0.index == trapped.index }
             let batch = entry.flatMap { try? CommandBatch(decoding: $0.data) }
             logger.error(
-                "the last run trapped while it applied this entry; if every node does, see the "
-                    + "runbook",
+                "the last run trapped while it applied this entry; see the runbook",
                 [
                     "index": .integer(Int64(trapped.index.rawValue)),
                     "command": batch?.commands.dropFirst(trapped.command).first

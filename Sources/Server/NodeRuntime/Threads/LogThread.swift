@@ -1,3 +1,4 @@
+import API
 import NodeCore
 import Primitives
 import Raft
