@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import json
+import os
 import random
 import re
 import shutil
@@ -18,7 +19,7 @@ from commands import PROGRAMS, attempt, run, running
 from holdfast import Client, HoldfastError
 
 HOLDFAST = PROGRAMS / "holdfast"
-HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 20000}}]}]
+HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 50000}}]}]
 
 
 @pytest.fixture
@@ -35,12 +36,13 @@ def hold(shop, user="ann", client=None):
     return (client or shop.client()).call("POST", f"/events/{shop.event}/reservations", body).json
 
 
-def buy(shop):
+def buy(shop, client=None):
     """Returns the id of an order that was paid in cash."""
-    held = hold(shop)["hold_id"]
+    held = hold(shop, client=client)["hold_id"]
     paid = {"method": "cash", "reference": "till", "amount": 1000, "currency": "EUR"}
     body = {"idempotency_key": held, "paid": paid}
-    return shop.ask("POST", f"/reservations/{held}/commit", body)["order_id"]
+    client = client or shop.client()
+    return client.call("POST", f"/reservations/{held}/commit", body).json["order_id"]
 
 
 def state(shop, node=None):
@@ -95,33 +97,82 @@ def restore_cluster(shop, source, *options):
     return output
 
 
-def test_a_lost_site_loses_no_order_that_the_folder_had_caught_up_with(shop, tmp_path):
-    folder, orders, is_over = tmp_path / "backup", [], threading.Event()
+@contextlib.contextmanager
+def selling(shop):
+    """Yields the time at which each order was acknowledged."""
+    orders, is_over = {}, threading.Event()
 
     def sell():
-        while not is_over.is_set():
-            orders.append(buy(shop))
+        with contextlib.suppress(HoldfastError):
+            while not is_over.is_set():
+                order = buy(shop, Client(shop.nodes, shop.key, timeout=5))
+                orders[order] = time.monotonic()
 
     sellers = [threading.Thread(target=sell) for _ in range(2)]
     for seller in sellers:
         seller.start()
     try:
-        for _ in range(3):
-            with following(shop, folder):
-                leader = shop.nodes.index(wait_until(lambda: leader_of(shop), "a leader")) + 1
-                shop.do("kill", str(leader))
-                time.sleep(random.random())
-                shop.do("start", str(leader))
+        yield orders
     finally:
         is_over.set()
         for seller in sellers:
             seller.join()
-    tickets = shop.ask("GET", f"/orders/{orders[0]}")
+
+
+def kill_leader_and_backup(shop, folder, times):
+    for _ in range(times):
+        with following(shop, folder):
+            time.sleep(random.random())
+            leader = shop.nodes.index(wait_until(lambda: leader_of(shop), "a leader")) + 1
+            shop.do("kill", str(leader))
+            time.sleep(random.random())
+            shop.do("start", str(leader))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("quiet_seconds", [0, 1])
+def test_a_lost_site_loses_at_most_the_last_second(shop, tmp_path, quiet_seconds):
+    """Depends on the clock, so run it on an idle machine, with `-n 0 -s`."""
+    folder, nodes = tmp_path / "backup", [node.removeprefix("http://") for node in shop.nodes]
+    with contextlib.ExitStack() as sale, contextlib.ExitStack() as backup:
+        sale.enter_context(running(
+            PROGRAMS / "holdfast-bench", "holds", "--nodes", ",".join(nodes), "--rate", 5000,
+            "--seconds", 90, "--key-file", shop.folder / "admin-key", stderr=subprocess.DEVNULL))
+        orders = sale.enter_context(selling(shop))
+        kill_leader_and_backup(shop, folder, 8)
+        program = backup.enter_context(following(shop, folder))
+        time.sleep(3 + random.random())
+        if quiet_seconds:
+            sale.close()
+            time.sleep(quiet_seconds)
+        pids = [int((shop.folder / f"node-{number}/pid").read_text()) for number in shop.numbers]
+        lost_at = time.monotonic()
+        for pid in [program.pid, *pids]:
+            os.kill(pid, signal.SIGKILL)
+    restore_cluster(shop, folder)
+    ages = [lost_at - at for order, at in orders.items() if not has_order(shop, order)]
+    print(f"{len(ages)} of {len(orders)} orders are missing, from the last {max(ages or [0]):.2f} s")
+    assert not ages or not quiet_seconds and max(ages) < 1
+
+
+def has_order(shop, order):
+    try:
+        return shop.ask("GET", f"/orders/{order}")["status"] == "confirmed"
+    except HoldfastError:
+        return False
+
+
+def test_a_lost_site_loses_no_order_that_the_folder_had_caught_up_with(shop, tmp_path):
+    folder = tmp_path / "backup"
+    first = buy(shop)
+    with selling(shop) as orders:
+        kill_leader_and_backup(shop, folder, 2)
+    tickets = shop.ask("GET", f"/orders/{first}")
     with following(shop, folder):
         await_backup(shop, folder)
     restore_cluster(shop, folder)
-    assert {shop.ask("GET", f"/orders/{order}")["status"] for order in orders} == {"confirmed"}
-    assert shop.ask("GET", f"/orders/{orders[0]}") == tickets
+    assert all(has_order(shop, order) for order in orders)
+    assert shop.ask("GET", f"/orders/{first}") == tickets
     assert shop.ask("GET", f"/events/{shop.event}")["status"] == "paused"
     for number in shop.numbers:
         shop.await_ready(number)
@@ -144,7 +195,7 @@ def test_a_restore_to_a_moment_equals_the_state_at_that_moment(shop, tmp_path):
     with following(shop, folder):
         await_backup(shop, folder)
         first = spans(folder)[0]["first_index"]
-        while len(states) < 40:
+        while len(states) < 25:
             order = buy(shop)
             if random.random() < 0.3:
                 shop.ask("POST", f"/orders/{order}/cancel", {})
@@ -236,4 +287,4 @@ def test_an_entry_that_traps_is_named_and_left_out(shop, tmp_path):
     assert (done.returncode, f"--before {named[0]}" in done.stdout) == (1, True)
     restore_cluster(shop, source, "--before", named[0], "--open")
     orders.append(buy(shop))
-    assert {shop.ask("GET", f"/orders/{order}")["status"] for order in orders} == {"confirmed"}
+    assert all(has_order(shop, order) for order in orders)

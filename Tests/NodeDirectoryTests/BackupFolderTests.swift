@@ -25,7 +25,11 @@ private func bytes(_ indexes: ClosedRange<UInt64>, from source: LogSource = sour
 @Suite struct LogFileTests {
     /// Later versions must read these bytes.
     @Test func formatOneIsUnchanged() {
-        #expect(Hex.encode(bytes(7...7)) == "GOLDEN")
+        let head =
+            "48464241434b555001c1000000000000000000000000000000a100000007000000000000003dd69bbf"
+        let entry =
+            "07000000000000000200000000000000010b000000b1924010010100581b000000000000d405c58b0a"
+        #expect(Hex.encode(bytes(7...7)) == head + entry)
     }
 
     @Test func aCutAnywhereIsATornTail() throws {

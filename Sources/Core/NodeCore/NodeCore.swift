@@ -19,7 +19,7 @@ package struct NodeCore: Sendable {
     package internal(set) var inventory: Inventory
     /// The last entry whose commands are in `inventory`.
     package internal(set) var appliedIndex: LogIndex
-    /// The entry that is being applied, and the place of its command. The host reads it after a trap.
+    /// The entry that is being applied, and its command's place. The host reads it after a trap.
     package internal(set) var applying: (index: LogIndex, command: Int)?
     /// Raft's effects, until `emitRaftEffects` passes them on.
     var raftEffects = RaftEffects()

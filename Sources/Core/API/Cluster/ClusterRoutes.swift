@@ -63,7 +63,7 @@ extension RouteGroup {
                     DescribedParameter(
                         "saved",
                         Schema.integer(LogQuery.indexes)
-                            .saying("The last entry that you can restore, for the node's metrics.")),
+                            .saying("The last entry that you can restore, for the metrics.")),
                 ],
                 answers: [.other("application/octet-stream", .bytes)],
                 refusals: [.notReady, .overloaded]

@@ -18,7 +18,7 @@ package struct LogSource: Hashable, Sendable {
 /// | | |
 /// |---|---|
 /// | head | `HFBACKUP`, format u8, cluster u128, history u32, first index u64, CRC-32C u32 |
-/// | each entry | index u64, term u64, kind u8, length u32, CRC-32C u32; the data, its CRC-32C, LF |
+/// | each entry | index u64, term u64, kind u8, length u32, CRC-32C u32; data, its CRC-32C, LF |
 ///
 /// An entry's checksums begin with the history, so that another cluster's bytes don't pass.
 package struct LogFile {

@@ -37,7 +37,7 @@ extension DataDirectory {
     /// file exists, everything here is left over from one.
     static let restorationDraftName = "\(DirectoryLayout.identityName).restoring"
 
-    /// Creates the node from the shards' files that `fill` puts in place. After an error, nothing of
+    /// Creates the node from the shards' files that `fill` puts in place. After an error, none of
     /// them is left.
     /// - Parameter mismatch: the error if the files don't have the digest that `fill` returns.
     func restore(

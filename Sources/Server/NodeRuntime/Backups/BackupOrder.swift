@@ -56,7 +56,7 @@ struct AwaitedBackups {
     }
 
     /// Returns nil if the request handler has no room for another backup.
-    mutating func order(_ id: RequestID, _ query: LogQuery?) -> BackupOrder? {
+    mutating func order(_ id: RequestID, _ query: LogQuery? = nil) -> BackupOrder? {
         guard awaited < Self.awaitedMax, let pipe = pipe() else { return nil }
         awaited += 1
         return BackupOrder(id: id, query: query, pipe: pipe, news: news)

@@ -116,7 +116,8 @@ enum RestoreCommand {
             return writeToStandardOutput("\(place) was already restored from this backup\n")
         }
         writeToStandardOutput(
-            "restored \(place): \(made.summary)\nMake sure that the old cluster has stopped selling.\n"
+            "restored \(place): \(made.summary)\n"
+                + "Make sure that the old cluster has stopped selling.\n"
                 + (made.clockLead.map(note(onClockLead:)) ?? "")
                 + made.sparedEvents.map {
                     "\($0.id) (\($0.name.lineForTerminal)) is no longer going to be cancelled: its "

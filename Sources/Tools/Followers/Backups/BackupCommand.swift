@@ -20,7 +20,7 @@ package enum BackupCommand {
 
         OPTIONS
           --follow DIR       the backup folder, which is created if necessary
-          --keep-days DAYS   how far back DIR can be restored, 30 by default. Older files are removed
+          --keep-days DAYS   how far back DIR can be restored, 30 by default. Older files go
           --to FILE          the backup file. It appears once the backup is complete, checked and
                              on disk. Until then its name ends in .part. You can delete a .part
                              file that a killed command has left behind

@@ -88,7 +88,7 @@ package enum VerifyCommand {
             }
         case .text:
             writeToStandardOutput(
-                "\(folder.path) is sound. It can restore cluster \(folder.source?.cluster.hex ?? "")\n"
+                "\(folder.path) is sound. It can restore\n"
                     + spans.map { "  from \($0.first), to \($0.last)\n" }
                     .joined(separator: "  and, after a gap,\n"))
         }
