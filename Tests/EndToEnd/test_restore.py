@@ -151,7 +151,7 @@ def test_a_lost_site_loses_at_most_the_last_second(shop, tmp_path, quiet_seconds
             os.kill(pid, signal.SIGKILL)
     restore_cluster(shop, folder)
     ages = [lost_at - at for order, at in orders.items() if not has_order(shop, order)]
-    print(f"{len(ages)} of {len(orders)} orders are missing, from the last {max(ages or [0]):.2f} s")
+    print(f"{len(ages)} of {len(orders)} orders are lost, from the last {max(ages or [0]):.2f} s")
     assert not ages or not quiet_seconds and max(ages) < 1
 
 
@@ -170,7 +170,7 @@ def test_a_lost_site_loses_no_order_that_the_folder_had_caught_up_with(shop, tmp
     tickets = shop.ask("GET", f"/orders/{first}")
     with following(shop, folder):
         await_backup(shop, folder)
-    restore_cluster(shop, folder)
+    assert f"holdfast event resume {shop.event} " in restore_cluster(shop, folder)
     assert all(has_order(shop, order) for order in orders)
     assert shop.ask("GET", f"/orders/{first}") == tickets
     assert shop.ask("GET", f"/events/{shop.event}")["status"] == "paused"
@@ -218,10 +218,13 @@ def test_an_early_restore_lists_the_money_and_clears_a_cancellation(shop, tmp_pa
         shop.ask("PATCH", f"/events/{shop.event}", {"cancel_at": "2030-01-01T00:00:00Z"})
         await_backup(shop, folder)
         moment = spans(folder)[0]["until"]
+        run(HOLDFAST, "backup", shop.nodes[0], "--to", tmp_path / "file",
+            "--key-file", shop.folder / "admin-key")
         shop.ask("PATCH", f"/events/{shop.event}", {"cancel_at": None, "status": "on_sale"})
         lost = buy(shop)
         shop.ask("POST", f"/orders/{kept}/cancel", {"refund": 800})
         await_backup(shop, folder)
+    assert "cancel_at is cleared" in restore(shop, tmp_path / "file", "--open")[1].stdout
     output = restore_cluster(shop, folder, "--until", moment, "--open")
     assert re.search(rf"paid 10.00 EUR .*{lost}", output)
     assert re.search(rf"refunded 8.00 EUR .*{kept}", output)
@@ -254,6 +257,19 @@ def test_a_backup_that_fell_behind_takes_a_new_snapshot(shop, tmp_path):
     assert (done.returncode, "has a gap" in done.stdout, data.exists()) == (1, True, False)
     for options in [[], ["--before", before["last_index"] + 1]]:
         assert restore(shop, folder, *options)[1].returncode == 0
+
+
+def test_a_backup_whose_files_are_removed_begins_again(shop, tmp_path):
+    folder = tmp_path / "backup"
+    with following(shop, folder):
+        await_backup(shop, folder)
+        buy(shop)
+        await_backup(shop, folder)
+        for file in folder.glob("0*"):
+            file.unlink()
+        buy(shop)
+        await_backup(shop, folder)
+    assert "has disappeared" in folder.with_suffix(".log").read_text()
 
 
 def metric(node, name):

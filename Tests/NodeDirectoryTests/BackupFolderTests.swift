@@ -55,6 +55,11 @@ private func bytes(_ indexes: ClosedRange<UInt64>, from source: LogSource = sour
         }
     }
 
+    @Test func moreGarbageThanASectorIsDamage() {
+        #expect(LogFile(bytes(1...1) + Array(repeating: 9, count: 512))?.ending == .torn)
+        #expect(LogFile(bytes(1...1) + Array(repeating: 9, count: 513))?.ending == .damaged)
+    }
+
     @Test func anotherHistorysEntriesAreNotRead() {
         let other = LogSource(cluster: source.cluster, history: HistoryID(0xA2))
         let mixed = bytes(1...1) + LogFile.records(of: entries(2...3), from: other)
@@ -138,6 +143,24 @@ private func bytes(_ indexes: ClosedRange<UInt64>, from source: LogSource = sour
         try addSnapshot(11)
         #expect(try spans() == [[3, 6], [11, 12]])
         #expect(throws: gap) { try self.reach(.until(WallTime(8_000))) }
+    }
+
+    @Test func aSnapshotMayBeAheadOfTheLog() throws {
+        try addSnapshot(3)
+        try addLog(4...6)
+        try addSnapshot(20)
+        #expect(try reach(.end) == [20, 20])
+        #expect(try spans() == [[3, 6], [20, 20]])
+    }
+
+    @Test func aBrokenSnapshotStopsOnlyARestoreThatNeedsIt() throws {
+        for index: UInt64 in [3, 8] { try addSnapshot(index) }
+        try addLog(4...6)
+        try Data([1]).write(to: URL(filePath: try folder.snapshots[1].path))
+        #expect(throws: BackupError.self) { try self.reach(.end) }
+        try addLog(7...9)
+        #expect(try reach(.end) == [3, 9])
+        #expect(throws: BackupError.self) { try self.spans() }
     }
 
     @Test func damageIsNotMistakenForTheEnd() throws {

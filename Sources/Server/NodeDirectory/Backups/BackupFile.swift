@@ -20,15 +20,18 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     case beginsLater(LogMoment)
     case endsEarlier(LogMoment)
 
+    private static let advice =
+        "Use another backup. In a backup folder, move the file away, so that an older one is used"
+
     package var description: String {
         switch self {
         case .notABackup(let file):
             "\(file) is not a backup, is damaged at its start, or was written by another version "
                 + "of holdfast"
         case .wrongLength(let file, let bytes, let expected):
-            "\(file) is incomplete: it has \(bytes) of \(expected) bytes. Use another backup"
+            "\(file) is incomplete: it has \(bytes) of \(expected) bytes. \(Self.advice)"
         case .damaged(let file, let part):
-            "\(file) is damaged: \(part) doesn't match its checksum. Use another backup"
+            "\(file) is damaged: \(part) doesn't match its checksum. \(Self.advice)"
         case .disk(let error): "\(error)"
         case .mixed(let file, let other):
             "\(file) and \(other) are from different clusters, or from before and after a restore. "

@@ -29,6 +29,9 @@ package struct BackupFolder: Sendable {
     package private(set) var snapshots: [Snapshot] = []
     package private(set) var logs: [(path: String, first: LogIndex)] = []
 
+    /// Snapshots that can't be opened. They stop only a restore that can't do without them.
+    private var unreadable: [(path: String, index: LogIndex, error: BackupError)] = []
+
     private static let indexDigits = 20
 
     package static func name(ofLogFrom first: LogIndex) -> String { "\(digits(first)).log" }
@@ -54,7 +57,10 @@ package struct BackupFolder: Sendable {
     }
 
     /// Whether the path is such a folder, and not a node's directory or a file.
-    package static func isAt(_ path: String) -> Bool { (try? names(in: path))?.isEmpty == false }
+    package static func isAt(_ path: String) -> Bool {
+        !FileSystem.exists(DirectoryLayout(path).identityFile)
+            && (try? names(in: path))?.isEmpty == false
+    }
 
     /// Reads the beginning of each file, and checks that they all belong to one log.
     package init(_ path: String) throws(BackupError) {
@@ -73,19 +79,25 @@ package struct BackupFolder: Sendable {
 
     private mutating func add(_ name: String, at file: String) throws(BackupError) -> LogSource? {
         let rest = name.dropFirst(Self.indexDigits)
-        if rest == ".log" {
+        guard let number = UInt64(name.prefix(Self.indexDigits)), number < 1 << 62 else {
+            return nil
+        }
+        if rest == ".log", number > 0 {
             let head = try Self.read(file, count: LogFile.headBytes)
             // A copy of the folder may have only the first bytes of the newest file.
             guard head.count == LogFile.headBytes else { return nil }
-            guard let log = LogFile(head), name == Self.name(ofLogFrom: log.first) else {
-                throw .notABackup(file: file)
-            }
-            logs.append((file, log.first))
-            return log.source
+            logs.append((file, LogIndex(number)))
+            return LogFile(head)?.source
         }
         guard rest.hasSuffix(".tar"), let tag = UInt32(rest.dropFirst().dropLast(4), radix: 16)
         else { return nil }
-        let manifest = try BackupFile(file).manifest
+        let manifest: SnapshotManifest
+        do throws(BackupError) {
+            manifest = try BackupFile(file).manifest
+        } catch {
+            unreadable.append((file, LogIndex(number), error))
+            return nil
+        }
         snapshots.append(Snapshot(path: file, manifest: manifest))
         let history = HistoryID(tag ^ UInt32(truncatingIfNeeded: manifest.digest))
         let found = LogSource(cluster: manifest.cluster, history: history)
@@ -98,7 +110,7 @@ package struct BackupFolder: Sendable {
         let file = logs[place].path
         guard let log = LogFile(try Self.read(file, count: 2 * LogFile.fullBytes)),
             log.first == logs[place].first
-        else { throw .notABackup(file: file) }
+        else { throw .damagedLog(file: file, at: logs[place].first) }
         return log
     }
 
@@ -117,12 +129,14 @@ package struct BackupFolder: Sendable {
         let later = logs.first { $0.first > index }?.first
         if let place = logs.lastIndex(where: { $0.first <= index }) {
             let file = try log(at: place)
-            let entries = file.entries.filter { index..<(later ?? file.next) ~= $0.index }
+            let entries = file.entries.filter { $0.index >= index && $0.index < later ?? file.next }
             guard entries.isEmpty else { return entries }
             if file.ending == .damaged { throw .damagedLog(file: logs[place].path, at: file.next) }
         }
-        let snapshot = snapshots.first { $0.moment.index >= index }?.moment.index.next
-        guard let resumed = [later, snapshot].compactMap(\.self).min() else { return [] }
+        let reached = snapshots.map(\.moment.index) + unreadable.map(\.index)
+        let resumptions = reached.filter { $0 >= index }.map(\.next) + [later].compactMap(\.self)
+        guard let resumed = resumptions.min() else { return [] }
+        if let broken = unreadable.last, broken.index >= index { throw broken.error }
         throw .gap(folder: path, index...resumed.previous)
     }
 
@@ -149,7 +163,9 @@ package struct BackupFolder: Sendable {
 
     /// The newest snapshot from which `point` can be reached.
     package func snapshot(for point: RestorePoint) throws(BackupError) -> Snapshot {
-        guard let oldest = snapshots.first else { throw .noSnapshot(folder: path) }
+        guard let oldest = snapshots.first else {
+            throw unreadable.first?.error ?? .noSnapshot(folder: path)
+        }
         guard let found = snapshots.last(where: { point.includes($0.moment) }) else {
             throw .beginsLater(oldest.moment)
         }
@@ -160,6 +176,7 @@ package struct BackupFolder: Sendable {
     /// program once fell too far behind.
     /// - Returns: the moments that can be restored, oldest first.
     package func check() throws(BackupError) -> [(first: LogMoment, last: LogMoment)] {
+        if let broken = unreadable.first { throw broken.error }
         let newest = try snapshot(for: .end).moment
         var spans: [(first: LogMoment, last: LogMoment)] = []
         for snapshot in snapshots {
@@ -184,7 +201,7 @@ package struct BackupFolder: Sendable {
         let kept = snapshots.lastIndex { $0.moment.time <= time } ?? 0
         let needed = snapshots[kept].moment.index.next
         let ends = logs.dropFirst().map(\.first) + [next ?? LogIndex(.max)]
-        return snapshots[..<kept].map(\.path)
+        return snapshots[..<kept].map(\.path) + unreadable.filter { $0.index < needed }.map(\.path)
             + zip(logs, ends).filter { $0.1 <= needed }.map(\.0.path)
     }
 }

@@ -40,6 +40,8 @@ package struct LogFile {
     package static let fullBytes = 16 << 20
     private static let magic = Array("HFBACKUP".utf8) + [1]
     private static let entryHeadBytes = 25
+    /// A disk may leave anything in the sector that it was writing when it lost power.
+    private static let sectorBytes = 512
     private static let lineFeed: UInt8 = 0x0A
     /// Indexes and terms above this can't be real, and would overflow later.
     private static let numberMax = UInt64(1) << 62
@@ -99,7 +101,8 @@ package struct LogFile {
     private func isTorn(_ bytes: [UInt8], at offset: Int) -> Bool {
         let written = (bytes.lastIndex { $0 != 0 } ?? 0) + 1
         if let (_, data) = head(in: bytes, at: offset) { return written < data.upperBound + 5 }
-        return !(offset..<max(offset, written)).contains { head(in: bytes, at: $0) != nil }
+        return written - offset <= Self.sectorBytes
+            && !(offset..<max(offset, written)).contains { head(in: bytes, at: $0) != nil }
     }
 
     /// The beginning of a file whose first entry will be `first`.

@@ -39,9 +39,10 @@ extension DataDirectory {
 
     /// Creates the node from the shards' files that `fill` puts in place. After an error, none of
     /// them is left.
+    /// - Parameter point: nil if the source is a file, after which anything may have happened.
     /// - Parameter mismatch: the error if the files don't have the digest that `fill` returns.
     func restore(
-        _ sales: SalesAfterRestoration, to point: RestorePoint, else mismatch: StartError,
+        _ sales: SalesAfterRestoration, to point: RestorePoint?, else mismatch: StartError,
         fill: (inout PosixDisk) throws(StartError) -> SnapshotManifest
     ) throws(StartError) -> Restoration {
         var disk = PosixDisk()
@@ -49,7 +50,7 @@ extension DataDirectory {
         let restoration: Restoration
         do throws(StartError) {
             let manifest = try fill(&disk)
-            guard let made = try begin(with: manifest, sales, isEarly: point != .end, &disk)
+            guard let made = try begin(with: manifest, sales, at: point, &disk)
             else { throw mismatch }
             restoration = made
         } catch {
@@ -148,7 +149,7 @@ extension DataDirectory {
     /// Assigns the shards to this node, begins its log where they end, and writes its identity.
     /// - Returns: nil if the state doesn't match the manifest's digest. No node is created then.
     private func begin(
-        with manifest: SnapshotManifest, _ sales: SalesAfterRestoration, isEarly: Bool,
+        with manifest: SnapshotManifest, _ sales: SalesAfterRestoration, at point: RestorePoint?,
         _ disk: inout PosixDisk
     ) throws(StartError) -> Restoration? {
         var identity = newIdentity(.none)
@@ -160,12 +161,13 @@ extension DataDirectory {
         var restoration = Restoration(summary: manifest.summary, index: position.index)
         if manifest.clock - now > LogClock.leadMax { restoration.clockLead = manifest.clock - now }
         if sales == .paused { try checkLevelForPausing() }
-        if sales == .paused || isEarly || restoration.clockLead != nil {
+        let mayLackEntries = sales == .paused || point != .end
+        if mayLackEntries || restoration.clockLead != nil {
             let amended = try amendFiles(identity, digest) { inventory in
-                if isEarly { restoration.stateBeforeLeftOutEntries = inventory }
+                if let point, point != .end { restoration.stateBeforeLeftOutEntries = inventory }
                 // These come first, because every member must make them at the same time. A
                 // cancellation may have been taken back later, and its refunds would be final.
-                if sales == .paused || isEarly {
+                if mayLackEntries {
                     restoration.sparedEvents = inventory.clearScheduledCancellations()
                 }
                 if sales == .paused { restoration.pausedEvents = inventory.pauseSales() }

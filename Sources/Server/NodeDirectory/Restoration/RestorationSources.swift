@@ -19,7 +19,7 @@ extension DataDirectory {
         if try isRestored(from: state, sales) { return nil }
         do throws(BackupError) { try file.check() } catch { throw .backup(error) }
         let damage = BackupError.damaged(file: file.path, part: "the state's digest")
-        return try restore(sales, to: .end, else: .backup(damage)) { (disk) throws(StartError) in
+        return try restore(sales, to: nil, else: .backup(damage)) { (disk) throws(StartError) in
             try unpack(file, &disk)
             try note(source: state, sales, &disk)
             return manifest
@@ -28,7 +28,7 @@ extension DataDirectory {
 
     /// Checks every byte that it needs before it writes anything.
     package func restore(
-        from folder: BackupFolder, sales: SalesAfterRestoration, _ replay: Replay = Replay()
+        from folder: BackupFolder, sales: SalesAfterRestoration, _ replay: LogReplay = LogReplay()
     ) throws(StartError) -> Restoration {
         let (path, goal) = try failing(as: StartError.backup) { () throws(BackupError) in
             let snapshot = try folder.snapshot(for: replay.point)
@@ -63,7 +63,8 @@ extension DataDirectory {
     /// Takes a stopped node's files, and everything readable in its log. The directory is only
     /// read. Equal directories give equal bootstrap members.
     package func restore(
-        from node: borrowing StoppedNode, sales: SalesAfterRestoration, _ replay: Replay = Replay()
+        from node: borrowing StoppedNode, sales: SalesAfterRestoration,
+        _ replay: LogReplay = LogReplay()
     ) throws(StartError) -> Restoration {
         let source: DirectoryIdentity
         do throws(StoppedNodeError) {
@@ -116,7 +117,7 @@ extension DataDirectory {
 
     /// Copies a stopped node's files and brings the copies to the end of its log.
     private func copyState(
-        from stopped: DirectoryLayout, _ source: DirectoryIdentity, _ replay: Replay,
+        from stopped: DirectoryLayout, _ source: DirectoryIdentity, _ replay: LogReplay,
         _ disk: inout PosixDisk
     ) throws(StartError) -> Salvage {
         try failing(as: StartError.disk) { () throws(DiskError) in
@@ -186,11 +187,13 @@ extension StoppedNode {
     package func forEachEntry(after index: LogIndex, _ body: (Entry) throws -> Void) throws {
         guard var log = try layout.log(of: try identity().node, after: index) else { return }
         defer { log.close() }
+        // No node has applied the entry that traps, or any later one.
+        let end = TrappedEntry(in: layout)?.index ?? LogIndex(.max)
         var next = index.next
         while case let entries = try log.read(from: next, bytesMax: 4 << 20),
             let last = entries.last
         {
-            try entries.forEach(body)
+            for entry in entries where entry.index < end { try body(entry) }
             next = last.index.next
         }
         if let damage = log.damage { throw damage }

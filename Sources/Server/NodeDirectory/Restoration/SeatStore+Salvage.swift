@@ -36,7 +36,7 @@ extension SeatStore {
     /// - Parameter node: the owner of the files and the log.
     package func salvage(
         _ log: inout some EntrySource, upTo end: LogPosition, of node: NodeID,
-        _ replay: Replay = Replay()
+        _ replay: LogReplay = LogReplay()
     ) throws(StoreError) -> Salvage {
         var inventory = try restoredInventory()
         let committed = inventory.largestAppliedIndex

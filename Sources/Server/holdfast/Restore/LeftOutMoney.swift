@@ -14,6 +14,8 @@ final class LeftOutMoney {
     private var since: WallTime?
     private var listed: Set<String> = []
     private var totals: [String: (paid: Int64, refunded: Int64)] = [:]
+    /// The lines for payments whose outcome only the provider knows.
+    private var unsettled: [PaymentID: String] = [:]
     private var applying: LogIndex?
 
     init(after state: consuming Inventory) { inventory = state }
@@ -46,8 +48,15 @@ final class LeftOutMoney {
             guard let changes = inventory.takeDelta(of: shard, idle: .skip)?.changes else {
                 continue
             }
+            // The new cluster asks the provider about payments that had begun before its end.
             for row in changes.payments
-            where row.status == .succeeded && row.settledAt ?? .zero >= since {
+            where row.createdAt >= since
+                || row.provider == PaymentRow.external && row.settledAt ?? .zero >= since
+            {
+                unsettled[row.id] =
+                    row.status.isOpen && row.provider != PaymentRow.external
+                    ? line("MAY HAVE PAID", row.amount, row.id.text, of: row.id, in: entry) : nil
+                guard row.status == .succeeded else { continue }
                 note("paid", row.amount, row.id.text, of: row.id, in: entry) { $0.paid += $1 }
             }
             // A refund that is due may have reached the provider, whatever the log says later.
@@ -68,14 +77,20 @@ final class LeftOutMoney {
         guard amount > 0, let payment = inventory.payment(paymentID),
             payment.provider != PaymentRow.moved, listed.insert(id).inserted
         else { return }
+        add(&totals[Currency(payment.currency).code, default: (0, 0)], amount)
+        writeToStandardOutput("  \(line(verb, amount, id, of: paymentID, in: entry) ?? id)\n")
+    }
+
+    private func line(
+        _ verb: String, _ amount: Int64, _ id: String, of paymentID: PaymentID, in entry: Entry
+    ) -> String? {
+        guard let payment = inventory.payment(paymentID) else { return nil }
         let currency = Currency(payment.currency)
-        add(&totals[currency.code, default: (0, 0)], amount)
-        let words = [
+        return [
             "entry \(entry.index.rawValue)", inventory.clock.text,
             "\(verb) \(currency.text(amount)) \(currency.code)", id, payment.order.text,
             payment.provider, payment.reference.lineForTerminal,
-        ]
-        writeToStandardOutput("  \(words.filter { !$0.isEmpty }.joined(separator: "  "))\n")
+        ].filter { !$0.isEmpty }.joined(separator: "  ")
     }
 
     private func finish(_ caveat: String?) {
@@ -84,6 +99,7 @@ final class LeftOutMoney {
             return "in all, \(currency.text(total.paid)) \(code) paid and "
                 + "\(currency.text(total.refunded)) \(code) refunded"
         }
+        lines = unsettled.values.sorted() + lines
         if lines.isEmpty { lines = ["none"] }
         writeToStandardOutput(lines.map { "  \($0)\n" }.joined() + (caveat.map { "\($0)\n" } ?? ""))
     }

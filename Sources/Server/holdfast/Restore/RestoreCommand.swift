@@ -1,4 +1,5 @@
 import CommandSupport
+import Inventory
 import NodeDirectory
 import Organizer
 import Primitives
@@ -24,8 +25,8 @@ enum RestoreCommand {
         sell the same seats.
 
         Seats that were sold after the restored moment are free again. So every event that was on
-        sale starts paused, and no event is cancelled at its `cancel_at`. Find out who has paid
-        (`holdfast order compare`), then resume each event (`holdfast event resume`).
+        sale starts paused. Find out who has paid (`holdfast order compare`), then resume each event
+        (`holdfast event resume`).
 
         OPTIONS
           --until TIME     stop at this time, such as 2027-01-16T14:59:30+01:00
@@ -33,9 +34,11 @@ enum RestoreCommand {
           --open           don't pause events. Use this if nothing was sold later, or only to look
                            at the data
 
-        --until and --before list the payments and refunds that they leave out, and always clear
-        `cancel_at`. A node's directory goes back only as far as its SQLite files, which are a few
-        seconds behind its log.
+        --until and --before list the payments and refunds that they leave out. A node's directory
+        goes back only as far as its SQLite files, which are a few seconds behind its log.
+
+        A scheduled cancellation may have been taken back later. So `cancel_at` is cleared, unless
+        you restore a folder or directory to its end, with --open.
 
         """
 
@@ -90,9 +93,9 @@ enum RestoreCommand {
     }
 
     /// A replay that reports its progress, and the entry at which it traps.
-    private static func replay(to point: RestorePoint) -> Replay {
+    private static func replay(to point: RestorePoint) -> LogReplay {
         var reportsAt = SystemClock.monotonicNow()
-        let replay = Replay(to: point) { index, last in
+        let replay = LogReplay(to: point) { index, last in
             let now = SystemClock.monotonicNow()
             guard now >= reportsAt else { return }
             reportsAt = now + progressInterval
@@ -120,7 +123,7 @@ enum RestoreCommand {
                 + "Make sure that the old cluster has stopped selling.\n"
                 + (made.clockLead.map(note(onClockLead:)) ?? "")
                 + made.sparedEvents.map {
-                    "\($0.id) (\($0.name.lineForTerminal)) is no longer going to be cancelled: its "
+                    "\($0.id.text) (\($0.name.lineForTerminal)) is no longer going to be cancelled: its "
                         + "cancel_at is cleared, and its sale stays stopped.\n"
                 }.joined()
                 + advice(on: made.pausedEvents, at: configuration.httpURL))
@@ -139,7 +142,7 @@ enum RestoreCommand {
             "Sales are paused. Once you know who has paid since (`holdfast order compare`), run\n"
             + "these commands where your `admin-key` is:\n"
             + paused.map {
-                "  holdfast event resume \($0.id) \(options)   # \($0.name.lineForTerminal)\n"
+                "  holdfast event resume \($0.id.text) \(options)   # \($0.name.lineForTerminal)\n"
             }.joined()
     }
 }

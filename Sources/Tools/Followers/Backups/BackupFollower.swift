@@ -14,7 +14,8 @@ struct BackupFollower: ~Copyable {
     private let bytesPerSecond: Int?
     private let kept: Milliseconds
     /// The thread that downloads a snapshot, so that the log is copied meanwhile.
-    private var download: (thread: Thread, result: Mailbox<Download>)?
+    private var download: (url: String, file: String, thread: Thread, result: Mailbox<Download>)?
+    private var downloadCount = 0
     /// Why a snapshot is wanted, apart from a log that waits for one.
     private var snapshotReason: String?
     private var mayDownloadAt = MonotonicTime.zero
@@ -86,7 +87,7 @@ struct BackupFollower: ~Copyable {
             // Another node may still have the entry, so each one gets its turn first.
             goneCount += 1
             guard goneCount >= nodes.count else { return 0 }
-            report("the nodes no longer have entry \(next.rawValue), so the folder will have a gap")
+            report("the nodes no longer have entry \(next.rawValue), so the folder has a gap")
             goneCount = 0
             try folder.skipAhead()
             return 0
@@ -101,12 +102,15 @@ struct BackupFollower: ~Copyable {
 
     /// - Parameter url: a node that has just shown that it has the folder's log.
     private mutating func beginDownload(from url: String) throws {
+        // A node may be silent for long while it copies its files, but it then still sends its log.
+        if let download, nodes.isLost(download.url) { self.download = nil }
         guard download == nil, SystemClock.monotonicNow() >= mayDownloadAt,
             let reason = folder.needsSnapshot ? "the log needs one to begin with" : snapshotReason
         else { return }
         report("taking a snapshot from \(url): \(reason)")
         let result = Mailbox<Download>(capacity: 1, wakeup: try Wakeup())
-        let (file, keyFile, rate) = (folder.snapshotDraft, keyFile, bytesPerSecond)
+        downloadCount += 1
+        let (file, keyFile, rate) = (folder.snapshotDraft(downloadCount), keyFile, bytesPerSecond)
         let cluster = folder.source?.cluster
         let thread = try Thread.start(name: "holdfast-snap") {
             do throws(CommandFailure) {
@@ -122,17 +126,18 @@ struct BackupFollower: ~Copyable {
                 _ = result.offer(.failure(error))
             }
         }
-        download = (thread, result)
+        download = (url, file, thread, result)
     }
 
     private mutating func finishDownload() throws {
         var results: [Download] = []
         download?.result.drain(into: &results)
-        guard let result = results.first, let source = folder.source else { return }
-        download.take()?.thread.join()
+        guard let result = results.first, let source = folder.source, let done = download.take()
+        else { return }
+        done.thread.join()
         switch result {
         case .success(let manifest):
-            try folder.addSnapshot(manifest, from: source)
+            try folder.addSnapshot(done.file, manifest, from: source)
             report("saved a snapshot of \(manifest.summary)")
             (snapshotReason, failedDownloads) = (nil, 0)
             (snapshotAt, tidiesAt) = (SystemClock.wallNow(), .zero)
@@ -144,10 +149,10 @@ struct BackupFollower: ~Copyable {
         }
     }
 
-    /// Once a minute, removes old files and decides whether the daily snapshot is due.
+    /// Every ten seconds, removes old files and decides whether the daily snapshot is due.
     private mutating func tidy() throws {
         guard SystemClock.monotonicNow() >= tidiesAt else { return }
-        tidiesAt = SystemClock.monotonicNow() + .seconds(60)
+        tidiesAt = SystemClock.monotonicNow() + .seconds(10)
         let now = SystemClock.wallNow()
         let newest = try folder.removeFiles(before: now + (.zero - kept)).snapshots.last?.moment
         guard let newest, folder.saved > newest.index,

@@ -18,10 +18,15 @@ struct FolderWriter: ~Copyable {
     /// The first index of each draft. Nil if the log continues from a snapshot.
     private var drafts: [LogIndex]?
     private var file: (handle: FileHandle, bytes: Int)?
+    /// The entry after the snapshot that was newest at the start. The log may end before it.
+    private let afterSnapshot: LogIndex?
+    /// The files that must be there, unless somebody else has removed them.
+    private var known: Set<String> = []
     private var disk = PosixDisk()
     private let lock: DirectoryLock
 
     private static let draftSuffix = ".part"
+    private static let snapshotDraftPrefix = String(repeating: "0", count: 20) + "."
 
     /// Creates the folder if necessary, and finds its end.
     init(_ path: String) throws {
@@ -36,21 +41,24 @@ struct FolderWriter: ~Copyable {
             try disk.remove("\(path)/\(name)")
         }
         let folder = try BackupFolder(path)
-        let next =
-            folder.logs.isEmpty
-            ? folder.snapshots.last?.moment.index.next
-            : try folder.log(at: folder.logs.count - 1).next
         self.path = path
         self.lock = lock
-        self.next = next
+        afterSnapshot = folder.snapshots.last?.moment.index.next
+        // If the last file can't be read at all, it is written again.
+        next =
+            folder.logs.indices.last.map { (try? folder.log(at: $0).next) ?? folder.logs[$0].first }
+            ?? afterSnapshot
         source = folder.source
     }
 
     /// The last entry that the folder can restore. Zero while it waits for a snapshot.
     var saved: LogIndex { drafts == nil ? next?.previous ?? .zero : .zero }
     var needsSnapshot: Bool { drafts != nil }
-    /// Where a snapshot is downloaded to.
-    var snapshotDraft: String { "\(path)/\(String(repeating: "0", count: 20)).tar.part" }
+
+    /// The name for a snapshot while it is downloaded.
+    func snapshotDraft(_ number: Int) -> String {
+        "\(path)/\(Self.snapshotDraftPrefix)\(number)\(Self.draftSuffix)"
+    }
 
     private func name(ofLogFrom first: LogIndex) -> String {
         BackupFolder.name(ofLogFrom: first) + (drafts == nil ? "" : Self.draftSuffix)
@@ -73,6 +81,7 @@ struct FolderWriter: ~Copyable {
         let name = name(ofLogFrom: page.first)
         try disk.writeFile(name, in: path, LogFile.head(of: page.source, first: page.first))
         drafts?.append(page.first)
+        if drafts == nil { known.insert("\(path)/\(name)") }
         return (try disk.open("\(path)/\(name)", mode: .existing), LogFile.headBytes)
     }
 
@@ -84,17 +93,23 @@ struct FolderWriter: ~Copyable {
     mutating func skipAhead() throws(DiskError) {
         closeFile()
         for first in drafts ?? [] { try disk.remove("\(path)/\(name(ofLogFrom: first))") }
-        (next, drafts) = (nil, drafts.map { _ in [] })
+        drafts = drafts.map { _ in [] }
+        next = afterSnapshot.flatMap { $0 > next ?? $0 ? $0 : nil }
     }
 
-    /// Gives the downloaded snapshot its name, and also the drafts if they continue it.
-    mutating func addSnapshot(_ manifest: SnapshotManifest, from source: LogSource)
+    /// Gives the downloaded snapshot its name, and also the drafts if they continue it. Removes
+    /// what is left of failed downloads.
+    mutating func addSnapshot(_ draft: String, _ manifest: SnapshotManifest, from source: LogSource)
         throws(DiskError)
     {
         // A file that spans two snapshots would outlive the older one.
         closeFile()
         try disk.rename(
-            snapshotDraft, to: "\(path)/\(BackupFolder.name(of: manifest, from: source))")
+            draft, to: "\(path)/\(BackupFolder.name(of: manifest, from: source))")
+        for name in try BackupFolder.names(in: path) where name.hasPrefix(Self.snapshotDraftPrefix)
+        {
+            try? disk.remove("\(path)/\(name)")
+        }
         try disk.sync(directory: path)
         guard let firsts = drafts, let first = firsts.first ?? next,
             first <= manifest.position.index.next
@@ -107,11 +122,20 @@ struct FolderWriter: ~Copyable {
         drafts = nil
     }
 
-    /// Removes what no restore to `time` or later needs.
+    /// Removes what no restore to `time` or later needs. If a file has gone missing, the log waits
+    /// for a new snapshot.
     /// - Returns: the folder as it was before.
     mutating func removeFiles(before time: WallTime) throws -> BackupFolder {
         let folder = try BackupFolder(path)
+        let present = Set(try BackupFolder.names(in: path).map { "\(path)/\($0)" })
+        if drafts == nil, let missing = known.subtracting(present).min() {
+            report("\(missing) has disappeared")
+            closeFile()
+            drafts = []
+        }
+        known = Set(folder.snapshots.map(\.path) + folder.logs.map(\.path))
         for old in folder.files(before: time, next: file == nil ? next : nil) {
+            known.remove(old)
             try disk.remove(old)
             try disk.sync(directory: path)
         }

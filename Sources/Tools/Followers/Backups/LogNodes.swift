@@ -13,6 +13,7 @@ final class LogNodes {
         var restsUntil = MonotonicTime.zero
         /// Why the last request failed. Nil if it didn't.
         var failure: String?
+        var answeredAt = MonotonicTime.zero
         var isForeign = false
     }
 
@@ -31,6 +32,14 @@ final class LogNodes {
     }
 
     var count: Int { nodes.count }
+
+    /// Whether the node has been failing for a long time.
+    func isLost(_ url: String) -> Bool {
+        let now = SystemClock.monotonicNow()
+        return nodes.contains {
+            $0.url == url && $0.failure != nil && now > $0.answeredAt + Self.patienceMax
+        }
+    }
 
     /// Asks the next node. Throws only if asking again can't help.
     /// - Parameter source: the log that the page must belong to, if that is known yet.
@@ -52,6 +61,7 @@ final class LogNodes {
             }
             if node.failure.take() != nil { report("\(node.url) answers again") }
             patience = min(max(Self.patienceMin, Milliseconds(2 * elapsed)), Self.patienceMax)
+            node.answeredAt = start
             return (page, node.url)
         } catch {
             if error.isAboutKey || node.isForeign && nodes.allSatisfy(\.isForeign) { throw error }

@@ -44,7 +44,7 @@ package enum RestorePoint: Hashable, Sendable {
 }
 
 /// Stops a replay of the log at its point, and tells its owner how far it is.
-package final class Replay {
+package final class LogReplay {
     package let point: RestorePoint
     /// The entry that is being applied, so that a trap can be blamed on it.
     package private(set) var applying: LogIndex?
