@@ -172,6 +172,9 @@ struct ScheduledCancellationTests {
         send(time)
         world.now = world.now + .seconds(seconds)
         _ = world.apply(world.newEvent("other"))
+        // In a backup, all shards are at the same entry.
+        let position = world.inventory.takeDelta(of: event.shard, idle: .writePosition)
+        world.tables.apply(try #require(position))
         var member = try world.tables.restarted()
         let told = world.feed.count
         let cleared = world.inventory.clearScheduledCancellations()
@@ -180,7 +183,7 @@ struct ScheduledCancellationTests {
         #expect(world.nextDue(event) == nil && world.feed.count == told + 1)
         #expect(world.inventory.clearScheduledCancellations().isEmpty)
         _ = member.clearScheduledCancellations()
-        #expect(member.digest == world.inventory.digest as UInt64)
+        #expect(member.digest == world.inventory.digest)
         let delta = world.inventory.takeDelta(of: event.shard, idle: .skip)
         world.tables.apply(try #require(delta))
         try world.expectSameAfterRestart()
