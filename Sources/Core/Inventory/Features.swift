@@ -240,9 +240,10 @@ extension EventShard {
         waitingRooms.areNeeded(atEvent: index)
     }
 
-    /// A restore is about to release all holds.
-    mutating func prepareRestore() {
-        takeOffersBack()
+    /// A restore is about to release holds.
+    /// - Returns: the holds that stay.
+    mutating func prepareRestore() -> Set<HoldID> {
+        keepOffers()
     }
 
     /// The hold has been paid.

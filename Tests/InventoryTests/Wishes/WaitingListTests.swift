@@ -1,6 +1,7 @@
-import Inventory
 import Primitives
 import Testing
+
+@testable import Inventory
 
 /// The show is sold out. Seats 0…4 and 5…9 are the stalls, and 10…12 the more expensive terrace.
 @Suite struct WaitingListTests {
@@ -176,15 +177,20 @@ import Testing
         #expect(try world.words(wishes, event) == ["offer_ended", "sale_over"])
     }
 
-    @Test mutating func offersAreMadeAgainAfterARestore() throws {
+    @Test(arguments: [WishListState.open, .off])
+    mutating func offersKeepTheirTermsThroughARestore(list: WishListState) throws {
         let wishes = try line(two, two)
         _ = world.cancel(orders[0])
-        let lost = try #require(try world.offer(of: wishes[0], event))
-        _ = world.inventory.pauseSales()
-        #expect(try world.words(wishes, event) == ["waiting 1", "waiting 2"])
-        resume()
         let offer = try #require(try world.offer(of: wishes[0], event))
-        #expect(offer.seats == lost.seats && offer.hold != lost.hold)
+        _ = world.change(event) { $0.prices = [SectionPrice(section: "*", amount: 9_000)] }
+        world.setWishes(event, list)
+        #expect(!world.inventory.isUncheckedOffer(offer.hold))
+        for _ in 1...2 { _ = world.inventory.pauseSales() }
+        #expect(world.inventory.isUncheckedOffer(offer.hold))
+        resume()
+        #expect(!world.inventory.isUncheckedOffer(offer.hold))
+        #expect(try world.offer(of: wishes[0], event) == offer)
+        #expect(world.inventory.hold(offer.hold)?.amount == 1_000)
     }
 
     /// Bypasses the world's audit, which doesn't expect the changes that a restore makes.
@@ -209,14 +215,24 @@ import Testing
         #expect(try world.words(wishes, event) == before)
     }
 
-    @Test mutating func restoredOfferEndsIfItsSeatsAreKeptForALostOrder() throws {
-        let wishes = try line(two, three)
+    /// An earlier release's restore released the holds of offers, and let their wishes wait again.
+    @Test mutating func offersThatAnEarlierReleaseTookBackAreMadeAgain() throws {
+        let wishes = try line(SeatPick(quantity: 5), two, three)
         _ = world.cancel(orders[0])
         _ = world.cancel(orders[1])
+        let offers = try wishes.compactMap { try world.offer(of: $0, event) }
         _ = world.inventory.pauseSales()
+        let shard = Int(event.shard.rawValue)
+        world.inventory.eventShards[shard].changeWishes(0) { list, changes in
+            for place in list.interrupted {
+                list.update(wish: place, &changes) { $0.status = .waiting }
+            }
+        }
         let kept = SetBlocked(event: event, seats: [SeatIndex(0), SeatIndex(1)], target: .blocked)
-        resume(after: [.setBlocked(kept)])
-        #expect(try world.words(wishes, event) == ["offer_ended", "offered [2, 3, 4]"])
+        resume(after: offers.map { .releaseHold($0.hold) } + [.setBlocked(kept)])
+        #expect(
+            try world.words(wishes, event) == ["waiting 1", "offer_ended", "offered [2, 3, 4]"])
+        #expect(try world.offer(of: wishes[2], event)?.hold != offers[1].hold)
     }
 
     /// Each of these wishes has to be tried, because nothing simple rules it out.

@@ -7,7 +7,7 @@ extension Inventory {
     /// Pauses every event that is on sale, by the same rules as an organizer's request but without
     /// a log entry. Readers of `/changes` who have read up to the last change are notified. Also
     /// releases the holds that are still `held`, because others may have paid for their seats
-    /// since. Payments that have begun continue.
+    /// since. Offers stay, and payments that have begun continue.
     ///
     /// Use this only on shards that are saved and reloaded before they answer any request.
     package mutating func pauseSales() -> [(id: EventID, name: String)] {
@@ -26,10 +26,10 @@ extension Inventory {
                     .amendEvent(change), at: eventShards[index].clock, scope)
                 paused.append((change.event, event.row.content.name))
             }
-            eventShards[index].prepareRestore()
+            let kept = eventShards[index].prepareRestore()
             for slot in 0..<eventShards[index].holds.slotCount {
                 let hold = eventShards[index].holds[slot].row
-                guard hold.status == .held else { continue }
+                guard hold.status == .held, !kept.contains(hold.id) else { continue }
                 _ = eventShards[index].apply(
                     .releaseHold(hold.id), at: eventShards[index].clock, scope)
             }

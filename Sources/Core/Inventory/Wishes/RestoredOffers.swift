@@ -1,33 +1,35 @@
 import Primitives
 
-/// A restore releases all holds, because their seats may have been sold after the backup. Offers
-/// are made again when the sale resumes, before any other wish can have their seats.
+/// A restore keeps the holds of offers, and with them their seats, prices and ticket types. An
+/// offer may have been paid for or declined after the backup, so it can't be paid until the sale
+/// resumes.
 extension EventShard {
-    /// Called before a restore releases all holds.
-    mutating func takeOffersBack() {
+    /// Marks the open offers by their `formerSeats`.
+    /// - Returns: their holds.
+    mutating func keepOffers() -> Set<HoldID> {
+        var kept: Set<HoldID> = []
         for list in wishes.lists.indices {
             for place in 0..<wishes.lists[list].wishes.count {
                 let wish = wishes.lists[list].wishes[place]
-                guard wish.status == .offered, !wish.hasLapsed,
-                    let slot = holds.place(ofID: wish.hold),
+                guard wish.status == .offered, let slot = holds.place(ofID: wish.hold),
                     status(ofHold: slot, at: clock) == .held
                 else { continue }
+                kept.insert(wish.hold)
+                guard wish.formerSeats.isEmpty else { continue }
                 let seats = holds.row(at: slot).seats
                 changeWishes(list) { list, changes in
-                    list.update(wish: place, &changes) {
-                        ($0.status, $0.formerSeats) = (.waiting, seats)
-                    }
+                    list.update(wish: place, &changes) { $0.formerSeats = seats }
                     list.interrupted.append(place)
                 }
             }
             wishes.lists[list].interrupted.sort()
-            beginSearch(list, WishSearch(rank: 0))
         }
+        return kept
     }
 
-    /// Offers each interrupted wish its former seats. If they aren't free, they are being kept for
-    /// an order that the backup lacks. The offer was then paid for or had ended, so the wish is
-    /// over. Other seats would be another winner's.
+    /// Removes the marks. Earlier releases let a marked wish wait again, and released its hold.
+    /// Such a wish is offered its former seats. If they aren't free, they are being kept for an
+    /// order that the backup lacks, so the wish is over.
     mutating func renewOffers(_ list: Int, _ budget: inout WishBudget, at now: WallTime) {
         let index = wishes.lists[list].eventIndex
         while !budget.isSpent, let place = wishes.lists[list].interrupted.popLast() {
@@ -43,5 +45,22 @@ extension EventShard {
             guard admit(wish: place, list, &budget, at: now) else { continue }
             offer(seats, to: place, list, &budget, at: now)
         }
+    }
+}
+
+extension Inventory {
+    /// Whether the hold is an offer that a restore has kept, and its sale is paused.
+    package func isUncheckedOffer(_ id: HoldID) -> Bool {
+        read(id.shard) { shard -> Bool? in
+            guard !shard.wishes.lists.isEmpty, let slot = shard.holdPlace(id) else { return nil }
+            let hold = shard.holds.row(at: slot)
+            let event = Int(hold.eventNumber) - 1
+            guard shard.events[event].row.terms?.status == .paused,
+                let list = shard.wishes.place(ofEvent: event),
+                let place = shard.wishes.lists[list].place(ofUser: hold.user)
+            else { return nil }
+            let wish = shard.wishes.lists[list].wishes[place]
+            return wish.hold == id && !wish.formerSeats.isEmpty
+        } ?? false
     }
 }

@@ -79,9 +79,9 @@ package struct WishRow: Hashable, Sendable {
     /// Whether a step has seen `validUntil` pass.
     package var hasLapsed = false
     package var status = Status.waiting
-    /// More than one only if a restore has taken an offer back.
+    /// More than one only if an earlier release's restore has taken an offer back.
     package var offerCount: UInt32 = 0
-    /// The seats of the offer that a restore has taken back, until the sale resumes.
+    /// The seats of an offer that was open at a restore, until the next search.
     package var formerSeats: [SeatIndex] = []
     /// The seats that the ballot gave it.
     package var won: [SeatIndex] = []
