@@ -110,7 +110,7 @@ let tests: [Target] = [
     // Tests that span layers.
     test("Golden", "RaftClusters", exclude: ["Scripts"]),
     test("WholeLife", "Inspection SaleChecks"),
-    test("Crash", "Inspection Simulation"),
+    test("Crash", "Inspection Simulation ProviderStandIns"),
     test("Fuzzing", "Fuzzing"),
     test("CallCosts", "Fuzzing"),
     test("Integration", "NodeDirectory", exclude: ["Releases"]),

@@ -13,6 +13,7 @@ enum Effort {
     static let powerCutsOneIn: UInt64 = 4
     static let killSeeds = seeds(2)
     static let killsPerSeed: UInt64 = 4
+    static let restoreSeeds = seeds(20)
     static let damageSeeds = seeds(1)
     static let damagesPerFile = 12
 

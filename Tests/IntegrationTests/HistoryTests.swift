@@ -128,8 +128,8 @@ extension ClusterTests {
             }
         }
 
-        /// The provider must not mistake a refund of the second history for one of the first.
-        @Test func eachHistoryMakesItsOwnRefunds() throws {
+        /// The first history has refunded 1,000 of the 1,300 that the second one owes.
+        @Test func refundsOfALostHistoryCount() throws {
             try withCluster(.one) { old in
                 try old.startProvider()
                 let sale = try Sale(in: old)
@@ -142,7 +142,7 @@ extension ClusterTests {
                 try awaitRefunds(1_000, old)
                 try old.kill([1])
                 let new = Sale(sale, in: try restored(file, payingAt: old.files.providerPort))
-                try exchange(order, for: "S-A-2", costing: Sale.price - 300, new)
+                try exchange(order, for: "S-A-2", costing: Sale.price - 1_300, new)
                 try awaitRefunds(1_300, old)
             }
         }

@@ -38,12 +38,12 @@ final class ClientFixture {
     }
 
     @discardableResult
-    func start(_ request: ProviderCall.Request) -> ProviderCallID {
+    func start(_ request: ProviderCall.Request, settled: [SettledRefund]? = nil) -> ProviderCallID {
         lastCall += 1
         let id = ProviderCallID(lastCall)
-        client.perform(ProviderCall(id: id, request: request)) { [unowned self] call, result in
-            results.append((call, result))
-        }
+        var call = ProviderCall(id: id, request: request)
+        call.settledRefunds = settled
+        client.perform(call) { [unowned self] call, result in results.append((call, result)) }
         return id
     }
 
@@ -51,8 +51,10 @@ final class ClientFixture {
         try TestSupport.turn(turn) { results.count >= count }
     }
 
-    func call(_ request: ProviderCall.Request) throws -> ProviderResult {
-        let id = start(request)
+    func call(
+        _ request: ProviderCall.Request, settled: [SettledRefund]? = nil
+    ) throws -> ProviderResult {
+        let id = start(request, settled: settled)
         try TestSupport.turn(turn) { results.contains { $0.call == id } }
         guard let result = results.first(where: { $0.call == id })?.result else {
             throw NeverHappened()

@@ -164,6 +164,21 @@ struct RazorpayTests {
         #expect(driver.charges.map(\.amountRefunded) == [450_000])
     }
 
+    /// The forgotten refund has paid for another one, and a part of this one.
+    @Test mutating func restoredClustersRefundTopsUpAForgottenOne() throws {
+        let order = try paid()
+        let lost = try #require(driver.ask(refund("ref_0000001", order, 50_000)).refund)
+        let other = SettledRefund(id: "ref_0000002", reference: lost.reference, amount: 30_000)
+        let terms = RefundTerms(
+            id: lost.id, paymentReference: order, amount: 50_000, currency: "INR", settled: [other])
+        for status: ProviderRefund.Status in [.pending, .succeeded, .succeeded] {
+            driver.now = driver.now + .seconds(2 * 86_400)
+            let made = driver.ask(.refund(terms)).refund
+            #expect(made?.status == status && made?.amount == 50_000)
+            #expect(driver.charges.map(\.amountRefunded) == [80_000])
+        }
+    }
+
     /// The seats of an order are cancelled one by one, and the buyer had a discount. Once
     /// everything they paid is refunded, the last refund counts as made too.
     @Test mutating func refundsStopAtWhatTheBuyerPaid() throws {

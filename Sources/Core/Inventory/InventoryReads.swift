@@ -108,6 +108,15 @@ extension Inventory {
         read(id.shard) { shard in shard.refundIndex(id).map { shard.view(ofRefund: $0) } }
     }
 
+    /// The payment's refunds, oldest first.
+    package func refunds(ofPayment id: PaymentID) -> [RefundView] {
+        read(id.shard) { shard in
+            shard.paymentIndex(id).map { index in
+                shard.payments[index].refunds.map { shard.view(ofRefund: Int($0) - 1) }
+            }
+        } ?? []
+    }
+
     /// Payments whose outcome the provider has not reported yet, by shard and age.
     package func openPayments() -> [PaymentDetails] {
         eventShards.indices.flatMap { place in

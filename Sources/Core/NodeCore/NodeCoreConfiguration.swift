@@ -11,6 +11,8 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// Whether this node was there when the cluster began, without any data. If so, no other
     /// history has ever had its revisions.
     package var beganEmpty = true
+    /// Whether this node was restored. The state doesn't show that if its backup is very old.
+    package var beganWithBackup = false
     /// One Raft tick.
     package static let tick = Milliseconds(10)
     /// Requests that may be in progress at once. Further requests are answered with a 503

@@ -18,6 +18,9 @@ package enum PaymentRequest: Hashable, Sendable {
     /// Refund part or all of a payment that has succeeded.
     case refund(RefundTerms)
 
+    /// The limit for a body. The longest is that of a refund with all its `settled` refunds.
+    package static let bodyBytesMax = 64 * 1_024
+
     /// In minor units. Enough for 100 seats at the highest price. Ninety thousand such amounts can
     /// be added up without overflow.
     private static let amountMax: Int64 = 100_000_000_000_000
@@ -120,7 +123,13 @@ package struct RefundTerms: Hashable, Sendable {
     package var amount: Int64
     /// Empty if the node doesn't say.
     package var currency: String
-    package init(id: String, paymentReference: String, amount: Int64, currency: String = "") {
+    /// The payment's other refunds. Nil unless the node's cluster was restored from a backup.
+    package var settled: [SettledRefund]?
+    package init(
+        id: String, paymentReference: String, amount: Int64, currency: String = "",
+        settled: [SettledRefund]? = nil
+    ) {
+        self.settled = settled
         self.id = id
         self.paymentReference = paymentReference
         self.amount = amount
@@ -180,6 +189,16 @@ extension PaymentRequest {
                 body.field("payment_id", terms.paymentReference)
                 body.field("amount", terms.amount)
                 body.field("currency", terms.currency)
+                guard let settled = terms.settled else { return }
+                body.array("settled_refunds") { list in
+                    for refund in settled {
+                        list.object { object in
+                            object.field("refund_id", refund.id)
+                            object.field("refund_reference", refund.reference)
+                            object.field("amount", refund.amount)
+                        }
+                    }
+                }
             }
         }
     }
@@ -248,7 +267,8 @@ extension PaymentRequest {
                     id: try body.text("refund_id", bytes: 1...128),
                     paymentReference: try body.text("payment_id", bytes: 1...128),
                     amount: try body.amount(),
-                    currency: try body.optionalText("currency") ?? ""))
+                    currency: try body.optionalText("currency") ?? "",
+                    settled: try body.settledRefunds()))
         case (false, _):
             return nil
         }
@@ -292,6 +312,24 @@ extension PaymentRequest {
                     .badRequest, "amount must be an integer from 0 to \(amountMax)")
             }
             return amount
+        }
+
+        func settledRefunds() throws(ProviderProblem) -> [SettledRefund]? {
+            guard let list = value["settled_refunds"] else { return nil }
+            let problem = ProviderProblem(
+                .badRequest,
+                "settled_refunds must list at most \(SettledRefund.countMax) refunds, each with "
+                    + "refund_id, refund_reference and amount")
+            guard case .array(let refunds) = list, refunds.count <= SettledRefund.countMax else {
+                throw problem
+            }
+            return try refunds.map { refund throws(ProviderProblem) in
+                guard let id = refund["refund_id"]?.text,
+                    let reference = refund["refund_reference"]?.text,
+                    let amount = refund["amount"]?.integer, 0...amountMax ~= amount
+                else { throw problem }
+                return SettledRefund(id: id, reference: reference, amount: amount)
+            }
         }
 
         /// A description may have 300 bytes, like an event's name.

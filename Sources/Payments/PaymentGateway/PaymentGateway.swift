@@ -62,7 +62,6 @@ package final class PaymentGateway {
     /// Razorpay waits for five seconds, and disables an endpoint that fails for a day
     /// (razorpay.com/docs/webhooks/best-practices).
     private static let webhookTimeout = Milliseconds(4_000)
-    private static let requestBytesMax = 16 * 1_024
     /// A provider's event embeds a whole object.
     private static let webhookBytesMax = 512 * 1_024
 
@@ -284,8 +283,7 @@ package final class PaymentGateway {
 
     private func respond(_ finding: Finding, at place: ResponsePlace) {
         switch finding {
-        case .payment(let payment):
-            respond(.json { payment.writeProviderPayment(to: &$0) }, at: place)
+        case .payment(let payment): respond(payment.response, at: place)
         case .refund(let refund): respond(.json { refund.writeProviderRefund(to: &$0) }, at: place)
         case .dispute(let dispute): respond(.json { dispute.writeDispute(to: &$0) }, at: place)
         case .problem(let problem): respond(problem.response, at: place)
@@ -367,7 +365,7 @@ package final class PaymentGateway {
 extension PaymentGateway: HTTPService {
     package func screen(_ head: RequestHead, on _: ConnectionID) -> Screening {
         let isWebhook = PathSegments(head.path).segment(0, is: "webhooks")
-        return .accept(bodyBytesMax: isWebhook ? Self.webhookBytesMax : Self.requestBytesMax)
+        return .accept(bodyBytesMax: isWebhook ? Self.webhookBytesMax : PaymentRequest.bodyBytesMax)
     }
 
     package func respond(to request: IncomingRequest, at place: ResponsePlace) {

@@ -52,7 +52,7 @@ struct ActionTests {
         var next = try DiskProvider(disk.copy)
         next.settleDue(at: .at(500))
         #expect(next.book.refund(id: "ref_1")?.status == .succeeded)
-        _ = try next.refund(refund, at: .at(500))
+        _ = try next.refund(refund, as: "re_2", at: .at(500))
         #expect(next.book.totals.map(\.amountRefunded) == [4_500])
     }
 
@@ -74,12 +74,11 @@ extension SimulatedProvider where Store == SharedDisk {
     /// Makes a payment with this token and requests a full refund.
     fileprivate mutating func refundOfPayment(
         token: String
-    ) throws(ProviderProblem) -> ProviderRefund {
+    ) throws(ProviderProblem) -> RefundTerms {
         let reference = try make("pay_1", token: token)
         _ = try confirm(reference, at: .at(0))
-        let refund = ProviderRefund(
-            id: "ref_1", reference: "re_1", paymentReference: reference, amount: 4_500)
-        _ = try self.refund(refund, at: .at(0))
+        let refund = RefundTerms(id: "ref_1", paymentReference: reference, amount: 4_500)
+        _ = try self.refund(refund, as: "re_1", at: .at(0))
         return refund
     }
 }

@@ -20,8 +20,7 @@ struct ChargeTests {
         _ = try provider.make("pay_4")
         _ = try provider.cancel(try provider.make("pay_5"))
         _ = try provider.refund(
-            ProviderRefund(
-                id: "ref_1", reference: "re_1", paymentReference: "pi_pay_3", amount: 250),
+            RefundTerms(id: "ref_1", paymentReference: "pi_pay_3", amount: 250), as: "re_1",
             at: .at(0))
         return provider
     }

@@ -19,8 +19,7 @@ struct LedgerTests {
         _ = try provider.make("pay_\"2\"\n", token: "tok_slow_7\u{1F3AB}")
         _ = try provider.commit()
         _ = try provider.refund(
-            ProviderRefund(id: "ref_1", reference: "re_1", paymentReference: id, amount: 400),
-            at: .at(0))
+            RefundTerms(id: "ref_1", paymentReference: id, amount: 400), as: "re_1", at: .at(0))
         _ = try provider.commit()
         return disk
     }

@@ -131,6 +131,24 @@ struct PaymentTests {
             try provider.charges() == [Charge(id: "pay_1", amount: 700, refunded: 700)])
     }
 
+    @Test func restoredClustersRefundTopsUpAForgottenOne() throws {
+        let id = try provider.createID("pay_1", amount: 700)
+        _ = try provider.confirm(id)
+        let lost = try provider.refund("ref_1", of: id, amount: 300)["refund_reference"]?.text ?? ""
+        let other = #"{"refund_id":"ref_2","refund_reference":"\#(lost)","amount":200}"#
+        for _ in 1...2 {
+            let made = try provider.refund(
+                "ref_1", of: id, amount: 300, #","settled_refunds":[\#(other)]"#)
+            #expect(made["refund_id"]?.text == "ref_1" && made["amount"]?.integer == 300)
+            #expect(try provider.charges() == [Charge(id: "pay_1", amount: 700, refunded: 500)])
+        }
+        let tooMany = Array(repeating: other, count: 101).joined(separator: ",")
+        for list in ["7", "[{}]", "[\(other.replacing(":200", with: ":-1"))]", "[\(tooMany)]"] {
+            let more = #","settled_refunds":\#(list)"#
+            #expect(try provider.refund("ref_3", of: id, amount: 1, more).status == 400)
+        }
+    }
+
     @Test func theSameRefundWithOtherTermsIsRefused() throws {
         let id = try provider.createID("pay_1", amount: 700)
         let other = try provider.createID("pay_2", amount: 700)

@@ -77,9 +77,8 @@ struct PowerLossTests {
             case (let reference?, 1):
                 let refund = "ref_\(random.next(in: 0...9))"
                 _ = try provider.refund(
-                    ProviderRefund(
-                        id: refund, reference: "re_\(random.next())",
-                        paymentReference: reference, amount: 100), at: .at(0))
+                    RefundTerms(id: refund, paymentReference: reference, amount: 100),
+                    as: "re_\(random.next())", at: .at(0))
                 refunded.append(refund)
             case (let reference?, _):
                 _ = try provider.confirm(reference, at: now)

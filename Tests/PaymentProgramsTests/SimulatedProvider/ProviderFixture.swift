@@ -91,11 +91,14 @@ final class ProviderFixture {
         try call(.post, "/v1/payments/\(payment)/cancel")
     }
 
-    func refund(_ refund: String, of payment: String, amount: Int) throws -> Reply {
+    /// - Parameter more: further members, each after a comma.
+    func refund(
+        _ refund: String, of payment: String, amount: Int, _ more: String = ""
+    ) throws -> Reply {
         try call(
             .post, "/v1/refunds",
             """
-            {"refund_id":"\(refund)","payment_id":"\(payment)","amount":\(amount)}
+            {"refund_id":"\(refund)","payment_id":"\(payment)","amount":\(amount)\(more)}
             """)
     }
 

@@ -77,7 +77,7 @@ struct ResourceTests {
     }
 
     @Test func aLongBodyIs413() throws {
-        let padding = String(repeating: " ", count: 20_000)
+        let padding = String(repeating: " ", count: 70_000)
         #expect(try provider.call(.post, "/v1/payments", padding).status == 413)
     }
 

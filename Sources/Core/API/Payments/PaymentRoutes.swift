@@ -17,6 +17,7 @@ extension RouteGroup {
                     .idempotencyKeyMissing, .paymentDeclined, .paymentRefused, .forbidden,
                     .idempotencyInProgress, .holdCommitted, .holdExpired, .holdReleased,
                     .eventArchived, .idempotencyKeyReused, .limitExceeded, .amountMismatch,
+                    .notOnSale,
                 ]
             ) { request, draw throws(Problem) in .write(try request.newPayment(draw)) },
             Route(

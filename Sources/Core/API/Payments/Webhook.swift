@@ -34,7 +34,7 @@ extension ProviderNotice.Subject {
             self = PaymentID(payment.id).map { .payment($0, payment) } ?? .unmatched
         case .refund(let refund, _, _)?:
             self =
-                RefundID(refund.id).map {
+                RefundID(String(refund.id.prefix { $0 != RefundTerms.totalMark })).map {
                     .refund(
                         $0, reference: refund.reference, amount: refund.amount,
                         hasFailed: refund.status == .failed)

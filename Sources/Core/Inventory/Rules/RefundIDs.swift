@@ -12,7 +12,8 @@ struct ReturnedSeats {
 /// Providers identify refunds by their ids, and make each refund only once. If a cluster was
 /// restored from a backup, the provider also knows refunds that the cluster has forgotten. So the
 /// id is derived from what is refunded. The same refund gets the same id again and isn't paid
-/// twice, and no other refund can be mistaken for it.
+/// twice, and no other refund can be mistaken for it. `ForgottenRefunds.swift` deals with a
+/// cancellation that is repeated in another way.
 extension EventShard {
     /// - Parameter id: the id in the command, which an earlier rule uses.
     func refundID(of fund: Fund, for returned: ReturnedSeats, as id: RefundID?) -> RefundID {

@@ -159,6 +159,11 @@ extension NodeCore {
     mutating func heed(_ operation: WriteOperation) {
         switch operation {
         case .webhook(let notice):
+            if isRestored, case .refund(let id, _, _, false) = notice.subject, isOurs(id),
+                let refund = inventory.refund(id), refund.awaitsProvider, !refund.isPassedOn
+            {
+                drive(refund)
+            }
             guard case .payment(let id, let found) = notice.subject, !found.status.isFinal else {
                 return
             }

@@ -258,18 +258,16 @@ package struct PaymentDriver: Sendable {
     }
 
     /// The call to make now. Nil if there is nothing left to ask.
+    /// - Parameter isRestored: whether the provider may have refunds that the inventory lacks.
     package mutating func request(
-        of call: ProviderCallID, in inventory: Inventory
+        of call: ProviderCallID, in inventory: Inventory, isRestored: Bool = false
     ) -> ProviderCall? {
         let asked: ProviderCall?
         switch calls[call] {
         case .payment(let id): asked = request(of: call, for: id, in: inventory)
         case .refund(let id):
-            let refund = inventory.refund(id).flatMap { refund in
-                refund.status == .due && !refund.isByHand ? refund : nil
-            }
-            if refund == nil { refunds.drop(id) }
-            asked = refund.map { ProviderCall(id: call, request: .refund($0)) }
+            asked = ProviderCall(call, for: id, in: inventory, isRestored: isRestored)
+            if asked == nil { refunds.drop(id) }
         case nil: asked = nil
         }
         if asked == nil { calls[call] = nil }

@@ -36,6 +36,8 @@ package struct ProviderCall: Sendable {
     package var request: Request
     /// For a `confirm`, the proof that the buyer has brought from the provider's window.
     package var proof: PaymentProof?
+    /// For a `refund` of a restored cluster, the payment's refunds that the provider has confirmed.
+    package var settledRefunds: [SettledRefund]?
     package init(
         id: ProviderCallID, term: Term = .zero, request: Request, proof: PaymentProof? = nil
     ) {
@@ -43,6 +45,14 @@ package struct ProviderCall: Sendable {
         self.term = term
         self.request = request
         self.proof = proof
+    }
+}
+
+extension RefundTerms {
+    package init(_ refund: RefundView, settled: [SettledRefund]? = nil) {
+        self.init(
+            id: refund.id.text, paymentReference: refund.paymentReference, amount: refund.amount,
+            currency: refund.currency, settled: settled)
     }
 }
 

@@ -223,6 +223,11 @@ extension NodeCore {
         {
             return .refuse(.limitExceeded(.payments(max: UInt32(Self.paymentsMax))))
         }
+        if isRestored, isOurs(payment.hold), inventory.isUncheckedOffer(payment.hold),
+            judge(.shard(shard, command)) == nil
+        {
+            return .refuse(.saleClosed(.paused))
+        }
         let plan =
             pledge(before: .shard(shard, command), of: payment.hold)
             ?? proposal(command, of: payment.hold, .hold)
@@ -312,6 +317,10 @@ extension NodeCore {
             let word = observation.readable(at: members.featureLevel)
             return proposal(.observePayment(word), of: id, .payment)
         case .refund(let refund, let reference, let amount, let hasFailed):
+            // A refund with this id may have paid only a part, so the provider is asked (`heed`).
+            if isRestored, !hasFailed, isOurs(refund), inventory.refund(refund) != nil {
+                return .answer(.outcome(.done))
+            }
             // If part of a refund failed, it is treated like a failure of the whole refund, because
             // a person has to look at it.
             guard isOurs(refund), let due = inventory.refund(refund),

@@ -40,7 +40,7 @@ extension NodeCore {
         case .plan(let request, let operation):
             submitConfirmed(operation, from: request, &effects)
         case .providerCall(let id):
-            if var call = payments.request(of: id, in: inventory) {
+            if var call = payments.request(of: id, in: inventory, isRestored: isRestored) {
                 call.term = raft.term
                 call.history = inventory.history
                 effects.providerCalls.append(call)

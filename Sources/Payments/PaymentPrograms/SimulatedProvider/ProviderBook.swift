@@ -36,6 +36,8 @@ struct ProviderBook {
     /// By currency, in the order of their first charges.
     private(set) var totals: [Totals] = []
     private(set) var refunds: [String: ProviderRefund] = [:]
+    /// By the payment's reference.
+    private var refundIDs: [String: [String]] = [:]
     private var slotByReference: [String: Int] = [:]
     private var slotByID: [String: Int] = [:]
     private var totalsByCurrency: [String: Int] = [:]
@@ -43,6 +45,9 @@ struct ProviderBook {
     func payment(reference: String) -> Payment? { slotByReference[reference].map { payments[$0] } }
     func payment(id: String) -> Payment? { slotByID[id].map { payments[$0] } }
     func refund(id: String) -> ProviderRefund? { refunds[id] }
+    func refunds(of payment: String) -> [ProviderRefund] {
+        refundIDs[payment]?.compactMap { refunds[$0] } ?? []
+    }
 
     /// Every payment that took money, in order of capture.
     var charges: some Sequence<ProviderPayment> { charged.lazy.map { payments[$0].shown } }
@@ -70,6 +75,7 @@ struct ProviderBook {
         case .refunded(let refund):
             invariant(refunds[refund.id] == nil, "INV-60: \(refund) is given twice")
             refunds[refund.id] = refund
+            refundIDs[refund.paymentReference, default: []].append(refund.id)
             giveBack(refund.amount, of: refund)
         case .refundMoved(let id, let status):
             guard let refund = refunds[id] else {
@@ -105,5 +111,17 @@ struct ProviderBook {
         totalsByCurrency[currency] = totals.count
         totals.append(Totals(currency: currency))
         return totals.count - 1
+    }
+}
+
+extension ProviderRefund {
+    /// In the book, a further part of a refund has the refund's id, this mark and its number.
+    static let partMark: Character = "\t"
+
+    /// The refund with the id that nodes know.
+    var shown: ProviderRefund {
+        var refund = self
+        refund.id = String(id.prefix { $0 != Self.partMark })
+        return refund
     }
 }

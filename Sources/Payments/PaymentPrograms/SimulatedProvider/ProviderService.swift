@@ -34,8 +34,6 @@ package final class ProviderService {
     private var answers: [(ResponsePlace, ProviderAnswer)] = []
     private var waiting = PendingConfirms(countMax: 4_096)
 
-    private static let bodyBytesMax = 16 * 1_024
-
     /// Locks the directory, reads the ledger, resumes late payments, and listens.
     package init(
         loop: EventLoop, configuration: ProviderConfiguration
@@ -174,10 +172,7 @@ package final class ProviderService {
         case .cancel(_, let reference):
             return try provider.cancel(reference)
         case .refund(let terms):
-            return try provider.refund(
-                ProviderRefund(
-                    id: terms.id, reference: newID("re"), paymentReference: terms.paymentReference,
-                    amount: terms.amount), at: loop.instant)
+            return try provider.refund(terms, as: newID("re"), at: loop.instant)
         }
     }
 
@@ -188,7 +183,7 @@ package final class ProviderService {
 
 extension ProviderService: HTTPService {
     package func screen(_ head: RequestHead, on _: ConnectionID) -> Screening {
-        .accept(bodyBytesMax: Self.bodyBytesMax)
+        .accept(bodyBytesMax: PaymentRequest.bodyBytesMax)
     }
 
     package func respond(to request: IncomingRequest, at place: ResponsePlace) {

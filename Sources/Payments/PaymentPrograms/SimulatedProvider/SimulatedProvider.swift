@@ -120,19 +120,36 @@ struct SimulatedProvider<Store: Disk> {
         return .payment(payment.status.isFinal ? payment : settle(reference, .cancelled))
     }
 
-    /// - Parameter new: the refund to create, unless one with its id exists.
+    /// - Parameter reference: the provider's id for the refund, if it is new.
     mutating func refund(
-        _ new: ProviderRefund, at now: Instant
+        _ terms: RefundTerms, as reference: String, at now: Instant
     ) throws(ProviderProblem) -> ProviderAnswer {
-        if let known = book.refund(id: new.id) {
-            guard known.paymentReference == new.paymentReference, known.amount == new.amount
-            else {
-                throw ProviderProblem(
-                    .unprocessableContent,
-                    "this refund id was used for \(known.amount) of \(known.paymentReference)"
-                )
-            }
-            return .refund(known)
+        if let known = book.refund(id: terms.id),
+            known.paymentReference != terms.paymentReference
+                || known.amount != terms.amount && terms.settled == nil
+        {
+            throw ProviderProblem(
+                .unprocessableContent,
+                "this refund id was used for \(known.amount) of \(known.paymentReference)")
+        }
+        switch terms.step(after: book.refunds(of: terms.paymentReference).map(\.shown)) {
+        case .answer(let refund): return .refund(refund)
+        case .make(let amount, let part):
+            var made = try make(
+                ProviderRefund(
+                    id: part == 0 ? terms.id : "\(terms.id)\(ProviderRefund.partMark)\(part)",
+                    reference: reference, paymentReference: terms.paymentReference, amount: amount),
+                at: now)
+            (made.id, made.amount) = (terms.id, terms.amount)
+            return .refund(made)
+        }
+    }
+
+    private mutating func make(
+        _ new: ProviderRefund, at now: Instant
+    ) throws(ProviderProblem) -> ProviderRefund {
+        guard book.refund(id: new.id) == nil else {
+            throw ProviderProblem(.unprocessableContent, "this refund id was used")
         }
         let token = PaymentToken(try payment(new.paymentReference).token)
         let payment = try payment(new.paymentReference).shown
@@ -149,12 +166,12 @@ struct SimulatedProvider<Store: Disk> {
         persistRecord(.refunded(new))
         if new.status == .succeeded { tell(new) }
         schedule(new, at: now)
-        return .refund(new)
+        return new
     }
 
     private mutating func tell(_ refund: ProviderRefund) {
         guard let payment = book.payment(reference: refund.paymentReference)?.shown else { return }
-        events.append(.refund(refund, of: payment.id, currency: payment.currency))
+        events.append(.refund(refund.shown, of: payment.id, currency: payment.currency))
     }
 
     /// Schedules a refund's completion, if its payment's token asks for a delay.
@@ -249,9 +266,7 @@ enum ProviderAnswer: Hashable {
     /// The answer is lost.
     case never
 
-    static func payment(_ payment: ProviderPayment) -> Self {
-        .now(.json { payment.writeProviderPayment(to: &$0) })
-    }
+    static func payment(_ payment: ProviderPayment) -> Self { .now(payment.response) }
     static func refund(_ refund: ProviderRefund) -> Self {
         .now(.json { refund.writeProviderRefund(to: &$0) })
     }

@@ -92,33 +92,38 @@ struct RazorpayRefund: Conversation {
         _ refunds: [RazorpayRefundObject], _ terms: RefundTerms, _ taken: RazorpayPaymentObject,
         _ refusal: String?
     ) -> ConversationStep {
-        let isEmpty = taken.amountRefunded >= taken.amount
-        let refund =
-            refunds.first { $0.ourID == terms.id }
-            ?? refunds.first { isEmpty && $0.status != .failed }
-        if let refund {
-            return .end(.refund(refund.refund(for: terms, order: terms.paymentReference)))
+        let order = terms.paymentReference
+        switch terms.step(after: refunds.map { $0.refund(order: order) }) {
+        case .answer(var refund):
+            refund.amount = terms.amount
+            return .end(.refund(refund))
+        case .make(let amount, let part):
+            if taken.amountRefunded >= taken.amount,
+                let refund = refunds.first(where: { $0.status != .failed })
+            {
+                return .end(.refund(refund.refund(for: terms, order: order)))
+            }
+            guard let refusal else { return create(terms, taken, amount, part: part) }
+            return .problem(.refused, "Razorpay rejected the refund: \(refusal)")
         }
-        guard let refusal else { return create(terms, taken) }
-        return .problem(.refused, "Razorpay rejected the refund: \(refusal)")
     }
 
     private mutating func create(
-        _ terms: RefundTerms, _ taken: RazorpayPaymentObject
+        _ terms: RefundTerms, _ taken: RazorpayPaymentObject, _ missing: Int64, part: Int
     ) -> ConversationStep {
-        guard let amount = MinorUnits.razorpay.sent(terms.amount, taken.currency) else {
+        guard let amount = MinorUnits.razorpay.sent(missing, taken.currency) else {
             return .problem(.refused, "Razorpay can't refund this amount")
         }
         state = .creating(terms, taken)
         return .call(
             adapter.send(
                 .createRefund, "/v1/payments/\(percentEncoded(taken.id))/refund",
-                refundKey: terms.id
+                refundKey: part == 0 ? terms.id : "\(terms.id)-\(part)"
             ) { refund in
                 refund.field("amount", min(amount, taken.amount - taken.amountRefunded))
                 refund.object("notes") { notes in
                     notes.field(key: RazorpayRefundObject.ourIDField, terms.id)
-                    notes.field(key: RazorpayRefundObject.ourAmountField, "\(terms.amount)")
+                    notes.field(key: RazorpayRefundObject.ourAmountField, "\(missing)")
                 }
             })
     }

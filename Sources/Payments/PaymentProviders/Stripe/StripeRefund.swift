@@ -33,6 +33,8 @@ struct StripeRefund: Conversation {
     private let key: String
     /// How many keys have replayed an old answer.
     private var usedKeys = 0
+    /// What to create, according to the last list.
+    private var missing: (amount: Int64, part: Int) = (0, 0)
     private(set) var rejection: ProviderRejection?
 
     /// A refund is rejected some 30 times a day, and by then Stripe forgets its first key.
@@ -64,13 +66,15 @@ struct StripeRefund: Conversation {
         switch (state, reply) {
         case (.listing(let terms), .success(let value, _)):
             guard let refunds = Self.refunds(value) else { return .unreadable }
-            if let ours = refunds.first(where: { $0.ourID == terms.id }) {
-                return .end(.refund(ours.refund()))
+            switch terms.step(after: refunds.map { $0.refund() }) {
+            case .answer(let refund): return .end(.refund(refund))
+            case .make(let amount, let part):
+                missing = (amount, part)
+                return create(terms)
             }
-            return create(terms)
         case (.creating, .success(let value, let isReplay)):
             guard let refund = StripeRefundObject(value) else { return .unreadable }
-            return isReplay ? fetch(refund.id) : .end(.refund(refund.refund()))
+            return isReplay ? fetch(refund.id) : end(with: refund)
         case (.creating(let terms), .refused(_, isReplay: true)) where usedKeys < Self.keysMax:
             usedKeys += 1
             return create(terms)
@@ -87,10 +91,18 @@ struct StripeRefund: Conversation {
             return found(refunds, terms, rejection)
         case (.fetching, .success(let value, _)):
             guard let refund = StripeRefundObject(value) else { return .unreadable }
-            return .end(.refund(refund.refund()))
+            return end(with: refund)
         case (.begun, _), (.listing, _), (.creating, _), (.listingAgain, _), (.fetching, _):
             return reply.problem
         }
+    }
+
+    /// A refund that tops up forgotten ones stands for the whole amount.
+    private func end(with refund: StripeRefundObject) -> ConversationStep {
+        guard case .make(let terms) = aim, terms.settled != nil else {
+            return .end(.refund(refund.refund()))
+        }
+        return .end(.refund(refund.refund(for: terms)))
     }
 
     /// A person may have refunded money in Stripe's dashboard. If nothing is left, the buyer is
@@ -98,11 +110,15 @@ struct StripeRefund: Conversation {
     private mutating func found(
         _ refunds: [StripeRefundObject], _ terms: RefundTerms, _ rejection: ProviderRejection
     ) -> ConversationStep {
-        let isEmpty = rejection.code == "charge_already_refunded"
-        let refund =
-            refunds.first { $0.ourID == terms.id }
-            ?? refunds.first { isEmpty && $0.status != .failed }
-        if let refund { return .end(.refund(refund.refund(for: terms))) }
+        if case .answer(var refund) = terms.step(after: refunds.map { $0.refund() }) {
+            refund.amount = terms.amount
+            return .end(.refund(refund))
+        }
+        if rejection.code == "charge_already_refunded",
+            let refund = refunds.first(where: { $0.status != .failed })
+        {
+            return .end(.refund(refund.refund(for: terms)))
+        }
         self.rejection = rejection
         return .problem(
             rejection.code == "balance_insufficient" ? .balanceTooLow : .refused,
@@ -110,10 +126,11 @@ struct StripeRefund: Conversation {
     }
 
     private mutating func create(_ terms: RefundTerms) -> ConversationStep {
-        guard let amount = MinorUnits.stripe.sent(terms.amount, terms.currency) else {
+        guard let amount = MinorUnits.stripe.sent(missing.amount, terms.currency) else {
             return .problem(.refused, "Stripe can't refund this amount")
         }
         state = .creating(terms)
+        let key = missing.part == 0 ? key : "\(key)+\(missing.part)"
         return .call(
             adapter.post(
                 .createRefund, "/v1/refunds",

@@ -7,14 +7,18 @@ package import Primitives
 package import SystemIO
 
 /// Makes the core's calls to the payment provider over HTTP, on the given loop. Every call
-/// completes once, within twice the timeout. Anything but the provider's clear answer about the
-/// requested payment is `unknown`.
+/// completes once, within twice the timeout for each of its requests. Anything but the provider's
+/// clear answer about the requested payment is `unknown`.
 package final class PaymentClient {
     private let payments: HTTPClient
     /// A separate pool, so that refunds, which nobody waits for, never delay a payment.
     private let refunds: HTTPClient
     private let host: HTTPHost
     private let timeout: Milliseconds
+    /// What a restored cluster has asked for, until the answer is final. Otherwise a refund that is
+    /// pending would count as a forgotten one.
+    private var openRefunds: [RefundID: RefundTerms] = [:]
+    private static let openRefundsMax = 100_000
 
     /// - Parameters:
     ///   - addresses: empty until they are known. Meanwhile, calls are `notTaken`.
@@ -47,9 +51,57 @@ package final class PaymentClient {
     package func perform(
         _ call: ProviderCall, completion: @escaping (ProviderCallID, ProviderResult) -> Void
     ) {
+        if case .refund(let refund) = call.request, let settled = call.settledRefunds {
+            return reconcile(refund, with: settled) { completion(call.id, $0) }
+        }
         let client = if case .refund = call.request { refunds } else { payments }
         client.send(call.http(to: host), timeout: timeout) { answer in
             completion(call.id, call.request.result(of: answer))
+        }
+    }
+
+    /// A restored cluster's refund. The payment shows whether the program counts forgotten refunds.
+    private func reconcile(
+        _ refund: RefundView, with settled: [SettledRefund],
+        completion: @escaping (ProviderResult) -> Void
+    ) {
+        if let terms = openRefunds[refund.id] { return send(terms, for: refund, completion) }
+        let fetch = PaymentRequest.fetch(
+            id: refund.payment.text, reference: refund.paymentReference)
+        refunds.send(fetch.http(to: host, serial: ""), timeout: timeout) { [weak self] answer in
+            guard let self else { return }
+            guard case .success(let response) = answer, [200, 404].contains(response.status) else {
+                return completion(.unknown(reason: "the payment can't be read"))
+            }
+            let whole = RefundTerms(refund, settled: settled)
+            guard let body = try? JSONValue(parsing: response.body),
+                body[RefundTerms.supportField] != .boolean(true),
+                let payment = ProviderPayment(body)
+            else { return send(whole, for: refund, completion) }
+            guard let rest = whole.remainder(afterTotal: payment.amountRefunded) else {
+                return completion(.refunded(reference: RefundTerms.totalReference))
+            }
+            send(rest, for: refund, completion)
+        }
+    }
+
+    private func send(
+        _ terms: RefundTerms, for refund: RefundView,
+        _ completion: @escaping (ProviderResult) -> Void
+    ) {
+        if openRefunds.count >= Self.openRefundsMax { openRefunds = [:] }
+        openRefunds[refund.id] = terms
+        let request = PaymentRequest.refund(terms).http(to: host, serial: "")
+        refunds.send(request, timeout: timeout) { [weak self] answer in
+            var result = ProviderCall.Request.refund(refund).result(of: answer, to: terms)
+            switch result {
+            case .refunded, .refundFailed, .refused: self?.openRefunds[refund.id] = nil
+            case .payment, .absent, .refundPending, .notTaken, .unknown: break
+            }
+            if case .refunded(let reference) = result, terms.id != refund.id.text {
+                result = .refunded(reference: "\(RefundTerms.totalReference) and \(reference)")
+            }
+            completion(result)
         }
     }
 
@@ -122,18 +174,15 @@ extension ProviderCall.Request {
                     reference: payment.reference, id: subject, token: payment.token,
                     receiptAddress: payment.receiptAddress))
         case .cancel(let payment): .cancel(id: subject, reference: payment.reference)
-        case .refund(let refund):
-            .refund(
-                RefundTerms(
-                    id: subject, paymentReference: refund.paymentReference, amount: refund.amount,
-                    currency: refund.currency))
+        case .refund(let refund): .refund(RefundTerms(refund))
         }
     }
 
     /// The call's result. A refusal frees seats, so it must really come from the provider. So must
     /// the answer that the payment is unknown.
+    /// - Parameter terms: what was sent for a refund, if that may differ from the refund.
     fileprivate func result(
-        of answer: Result<ClientResponse, HTTPClientError>
+        of answer: Result<ClientResponse, HTTPClientError>, to terms: RefundTerms? = nil
     ) -> ProviderResult {
         let response: ClientResponse
         switch answer {
@@ -144,7 +193,7 @@ extension ProviderCall.Request {
         }
         let body = try? JSONValue(parsing: response.body)
         if response.status == 200 {
-            return body.flatMap(success) ?? .unknown(reason: "unexpected response")
+            return body.flatMap { success($0, terms) } ?? .unknown(reason: "unexpected response")
         }
         let (isProvidersWord, detail) = ProviderProblem.read(body, status: response.status)
         let reason = "status \(response.status): \(detail.prefix(200))"
@@ -162,13 +211,14 @@ extension ProviderCall.Request {
     }
 
     /// Nil unless the body is about the requested payment, or the whole refund.
-    private func success(_ body: JSONValue) -> ProviderResult? {
+    private func success(_ body: JSONValue, _ terms: RefundTerms?) -> ProviderResult? {
         switch self {
         case .create, .confirm, .cancel, .fetch:
             ProviderPayment(body).flatMap { $0.id == subject ? .payment($0) : nil }
-        case .refund(let asked):
+        case .refund(let view):
             ProviderRefund(body).flatMap { refund in
-                guard refund.id == subject, refund.amount == asked.amount else { return nil }
+                let asked = terms ?? RefundTerms(view)
+                guard refund.id == asked.id, refund.amount == asked.amount else { return nil }
                 return switch refund.status {
                 case .succeeded: .refunded(reference: refund.reference)
                 case .pending: .refundPending

@@ -127,6 +127,7 @@ extension DirectoryIdentity {
         core.raft.incarnation = node.incarnation
         core.bootstrapIndex = bootstrapIndex
         core.beganEmpty = bootstrap != .none && bootstrap.state == nil
+        core.beganWithBackup = bootstrap.state != nil
         // A joining node learns the members from the log.
         if bootstrap == .none { core.raft.bootstrap = .unknown }
         return core
