@@ -27,12 +27,40 @@ struct OrderComparisonTests {
             + #""currency":"EUR","amount_refunded":\#(refunded)}"#
     }
 
+    private static func unclear(_ sum: String, of order: Int) -> String {
+        "unclear: \(sum) EUR of ord_\(order) was refunded. For which seats, if any? If Holdfast "
+            + "refunded them, cancel them with --refund \(sum)"
+    }
+
+    /// An order with its amount, and what has been refunded.
+    private static func order(
+        _ number: Int, _ seats: [String], _ amount: Int, refunded: Int, _ more: String = "",
+        status: String = "confirmed"
+    ) -> String {
+        order(number, "ann", seats, #","currency":"EUR","refunded":\#(refunded)\#(more)"#)
+            .replacing(#""confirmed","amount":900"#, with: #""\#(status)","amount":\#(amount)"#)
+    }
+
+    /// The rest of a change that reports a refund.
+    private static func refund(
+        _ amount: Int, of payment: Int, _ status: String = "due", by provider: String = "stripe"
+    ) -> String {
+        #","refund":{"refund_id":"ref_\#(payment)","payment_id":"pay_\#(payment)","#
+            + #""provider":"\#(provider)","status":"\#(status)","reason":"order_cancelled","#
+            + #""amount":\#(amount),"reference":"R-1"}"#
+    }
+
+    private static func exchange(_ seat: String, of order: Int) -> String {
+        #","exchange":{"order_id":"ord_\#(order)","seat_ids":["\#(seat)"]}"#
+    }
+
     private static let exchange = #","exchange":{"order_id":"ord_0","seat_ids":["E-2"]}"#
 
     /// The cluster knows the orders 1 and 2, the sellers' order 9, and one that was exchanged.
     private static let orders = [
         order(1, "ann", ["A-1", "A-2"]), order(2, "bob", ["B-1", "B-2", "B-3"]),
         order(9, "joe", ["C-1"], by: "external"), order(11, "ann", ["E-1"], exchange),
+        order(13, "eve", ["F-1"], status: "failed"),
     ]
     private static let payments =
         [1, 2].map {
@@ -55,6 +83,7 @@ struct OrderComparisonTests {
             case "/events/evt_1/payments", "/events/evt_1/orders":
                 let rows = request.path.hasSuffix("/orders") ? Self.orders : Self.payments
                 return .json(.ok, #"{"data":[\#(rows.joined(separator: ","))]}"#)
+            case "/events/evt_1": return .json(.ok, #"{"status":"on_sale"}"#)
             case let path where path.contains("/allotments"): return .json(.ok, #"{"data":[]}"#)
             case "/events/evt_2/payments": return .json(.forbidden, "{}")
             case let path where path.hasPrefix("/events/"):
@@ -64,7 +93,8 @@ struct OrderComparisonTests {
         }
     }
 
-    /// - Parameter changes: the orders in the shop's records, in order.
+    /// - Parameter changes: the orders in the shop's records, in order. Further members of a change
+    ///   may follow its order.
     /// - Returns: each piece of advice, or why there is none.
     private func advice(
         _ charges: [String], changes: [String] = [], in shell: Shell
@@ -80,7 +110,7 @@ struct OrderComparisonTests {
         return try shell.run { () -> [String] in
             do {
                 let arguments = try ParsedArguments(words, OrderComparison.verb.syntax)
-                return try OrderComparison.findings(in: try ChargeFile(file), arguments)
+                return try OrderComparison.compare(try ChargeFile(file), arguments).findings
                     .map(\.advice)
             } catch {
                 return ["error: \(error)"]
@@ -96,7 +126,7 @@ struct OrderComparisonTests {
             try advice([Self.charge(1, refunded: 900), Self.charge(2, refunded: 300)], in: shell)
                 == [
                     "cancel ord_1; its money was refunded",
-                    "unclear: 3.00 EUR of ord_2 was refunded. For which seats, if any?",
+                    Self.unclear("3.00", of: 2),
                 ])
     }
 
@@ -119,7 +149,7 @@ struct OrderComparisonTests {
         #expect(
             try advice(
                 [Self.charge(2, refunded: 900)], changes: Array(changes.prefix(1)), in: shell)
-                == ["unclear: 9.00 EUR of ord_2 was refunded. For which seats, if any?"])
+                == [Self.unclear("9.00", of: 2)])
     }
 
     @Test func comparisonAdvisesRepeatingALostExchange() throws {
@@ -131,6 +161,64 @@ struct OrderComparisonTests {
             try advice([Self.charge(1), Self.charge(3)], changes: changes, in: shell()) == [
                 "honour: the seats are kept, in exchange for A-1 of ord_1"
             ])
+    }
+
+    @Test func repeatedCancellationsKeepTheirFees() throws {
+        let changes = [
+            Self.order(2, ["B-1", "B-3"], 600, refunded: 300),
+            Self.order(2, ["B-1"], 300, refunded: 500),
+            Self.order(2, ["B-1"], 300, refunded: 500, status: "cancelled"),
+        ]
+        #expect(
+            try advice([Self.charge(2, refunded: 500)], changes: changes, in: shell()) == [
+                "cancel B-2 of ord_2 again, then cancel B-3 of ord_2 again with --refund 2.00, "
+                    + "then cancel B-1 of ord_2 again with --refund 0.00"
+            ])
+    }
+
+    /// A seat of 450 became one of 1,350, and then one of 400. The second payment refunded 900.
+    @Test func seatThatWasExchangedTwiceIsCancelled() throws {
+        let first = Self.exchange("A-1", of: 1)
+        let changes = [
+            Self.order(1, ["A-2"], 450, refunded: 0),
+            Self.order(3, ["D-1"], 1_350, refunded: 0, first),
+            Self.order(3, ["D-1"], 1_350, refunded: 900, first) + Self.refund(900, of: 3),
+            Self.order(3, [], 0, refunded: 950, first, status: "cancelled"),
+            Self.order(4, ["D-2"], 400, refunded: 0, Self.exchange("D-1", of: 3)),
+        ]
+        let charges = [Self.charge(1, refunded: 50), Self.charge(3, refunded: 900)]
+        #expect(
+            try advice(charges, changes: changes, in: shell()) == [
+                "cancel A-1 of ord_1 again with --refund 0.50",
+                "honour: the seats are kept, after the cancellation of ord_1",
+            ])
+    }
+
+    @Test func lostOrderThatWasCancelledGetsOnlyWhatWasDue() throws {
+        let order = Self.order(3, ["D-1"], 900, refunded: 800, status: "cancelled")
+        let changes = [order + Self.refund(800, of: 3), order]
+        let shell = try shell()
+        #expect(try advice([Self.charge(3, refunded: 800)], changes: changes, in: shell) == [])
+        #expect(
+            try advice([Self.charge(3)], changes: changes, in: shell) == [
+                "refund 8.00 EUR: it was still due"
+            ])
+        let kept = Self.order(3, ["D-1"], 900, refunded: 0, status: "cancelled")
+        #expect(try advice([Self.charge(3)], changes: [kept], in: shell) == [])
+    }
+
+    @Test func cashThatWasPaidOutIsNotPaidAgain() throws {
+        let order = Self.order(9, ["C-1"], 900, refunded: 900, status: "cancelled")
+        let changes = [order, order + Self.refund(900, of: 9, "succeeded", by: "external")]
+        let advice = try advice([], changes: changes, in: shell())
+        #expect(advice.count == 2 && advice.first == "cancel ord_9 again")
+        #expect(advice.last?.hasPrefix("confirm the refund of 9.00 EUR for ord_9") == true)
+    }
+
+    @Test func orderThatWasPaidAtTheSecondTryIsLost() throws {
+        #expect(
+            try advice([Self.charge(13)], changes: [Self.order(13, "eve", ["F-1"])], in: shell())
+                == ["honour: the seats are kept"])
     }
 
     @Test func aLostOrderIsHonouredIfItsSeatsAreFree() throws {

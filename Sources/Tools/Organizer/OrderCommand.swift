@@ -21,12 +21,15 @@ package enum OrderCommand {
           --status WORD      `list`: only pending, confirmed, failed or cancelled orders
           --csv              `list`: print CSV with a line for each seat. For the list at the door,
                              add --status confirmed
+          --refund AMOUNT    `cancel`: refund only this much, such as 8.00, and keep the rest
           --yes              `cancel`: don't ask for confirmation
           --changes FILE     `compare`: the shop's copy of `GET /changes`, a JSON document or one
                              per line. It adds buyers, seats, and orders that no payment provider
                              knows
           --keep-for NAME    `compare`: keep the seats of lost orders in an allotment with a code,
                              so that nobody else gets them, and report seats that are taken
+          --honour           `compare`: sell the kept seats to their buyers again, and list whom to
+                             send new tickets. The events must be on sale
           --event ID         `compare`: include an event that isn't listed
 
         """ + Subcommand.clientOptions
@@ -41,7 +44,8 @@ package enum OrderCommand {
                     let order = path("/orders", arguments.words[0])
                     printOrder(try OrganizerClient(arguments).read(order), arguments)
                 },
-                .init("cancel", ["ID", "[SEAT…]"], flags: ["--yes"], cancel),
+                .init(
+                    "cancel", ["ID", "[SEAT…]"], options: ["--refund"], flags: ["--yes"], cancel),
                 .init("give", ["ID", "USER"]) { arguments in
                     let body = jsonBody { $0.field("user_id", arguments.words[1]) }
                     let order = path("/orders", arguments.words[0])
@@ -74,14 +78,18 @@ package enum OrderCommand {
         let client = try OrganizerClient(arguments)
         let order = path("/orders", arguments.words[0])
         let seats = arguments.words.dropFirst()
-        if seats.isEmpty, !arguments.has("--yes") {
-            let found = try client.read(order).document
-            let amount = found.map { money("amount", of: $0) } ?? ""
+        let (asks, given) = (seats.isEmpty && !arguments.has("--yes"), arguments.value("--refund"))
+        let found = asks || given != nil ? try client.read(order).document : nil
+        let currency = Currency(found?["currency"]?.text ?? "")
+        let refund = try given.map { try currency.minorUnits(of: $0) }
+        if asks {
+            let amount = currency.text(refund ?? found?["amount"]?.integer ?? 0)
             try confirm(
-                "Cancel the order of \(found?["user_id"]?.text ?? "") and refund \(amount)?",
-                arguments)
+                "Cancel the order of \(found?["user_id"]?.text ?? "") and refund \(amount) "
+                    + "\(currency.code)?", arguments)
         }
         let body = jsonBody { object in
+            if let refund { object.field("refund", refund) }
             guard !seats.isEmpty else { return }
             object.array("seat_ids") { array in for seat in seats { array.element(seat) } }
         }

@@ -9,6 +9,8 @@ struct ClusterBooks {
         /// Whether a seller took the money.
         var isExternal: Bool
         var refunded: Int64 = 0
+        /// The references of the refunds that have succeeded, by their ids.
+        var settledRefunds: [String: String] = [:]
     }
 
     struct Order {
@@ -16,6 +18,8 @@ struct ClusterBooks {
         var user: String
         /// The seats that its buyer has now.
         var seats: [String]
+        var amount: Int64
+        var refunded: Int64
         /// Whether a seller took the money.
         var isExternal: Bool
         /// Whether a single payment paid for the whole order.
@@ -28,6 +32,7 @@ struct ClusterBooks {
             user = order["user_id"]?.text ?? ""
             let isConfirmed = order["status"]?.text == "confirmed"
             seats = isConfirmed ? order.list("seat_ids").compactMap(\.text) : []
+            (amount, refunded) = (order.money("amount") ?? 0, order.money("refunded") ?? 0)
             isExternal = order["payment"]?["provider"]?.text == "external"
             origin = ShopRecords.Exchange(order)?.order
             let paid = order.list("payments").count { $0["status"]?.text == "succeeded" }
@@ -40,10 +45,11 @@ struct ClusterBooks {
         private var orders: [String: Order] = [:]
         private var owners: [String: String] = [:]
         /// For each order, the orders that its seats were exchanged for.
-        private var successors: [String: [String]] = [:]
+        fileprivate var successors: [String: [String]] = [:]
 
         fileprivate init(_ list: [JSONValue]) {
-            for order in list.map(Order.init) {
+            // A failed order may have been paid at the second try, after the backup.
+            for order in list.filter({ $0["status"]?.text != "failed" }).map(Order.init) {
                 orders[order.id] = order
                 for seat in order.seats { owners[seat] = order.id }
                 if let origin = order.origin { successors[origin, default: []].append(order.id) }
@@ -55,25 +61,16 @@ struct ClusterBooks {
         func owners(of seats: [String]) -> [Order] {
             Set(seats.compactMap { owners[$0] }).sorted().compactMap { orders[$0] }
         }
-
-        /// An order, and those that its seats were exchanged for.
-        func orders(from first: String) -> [Order] {
-            var ids = [first]
-            var place = 0
-            while place < ids.count {
-                ids += successors[ids[place]] ?? []
-                place += 1
-            }
-            return ids.compactMap { orders[$0] }
-        }
     }
 
     private let client: OrganizerClient
     /// By the cluster's own id, and by the provider's or the seller's.
     private var payments: [String: Payment] = [:]
     private var sales: [String: Sale] = [:]
+    private let events: [String]
+    private let listed: [JSONValue]
 
-    /// Reads the payments of all listed events, and of these further ones.
+    /// Reads the payments of all events that the cluster lists, and of these further ones.
     /// - Parameters:
     ///   - named: events that the user named. A missing one is an error.
     ///   - others: events that may have been lost.
@@ -82,9 +79,9 @@ struct ClusterBooks {
     ) throws(CommandFailure) {
         self.client = client
         for event in named { _ = try client.read(path("/events", event)) }
-        let listed = try client.list("/events", [("limit", "200")])
-        let events = others.union(named).union(listed.compactMap { $0["event_id"]?.text })
-        for event in events.sorted() {
+        listed = try client.list("/events", [("limit", "200"), ("listed", "any")])
+        events = others.union(named).union(listed.compactMap { $0["event_id"]?.text }).sorted()
+        for event in events {
             note(try client.listIfKnown(path("/events", event, "/payments")) ?? [], of: event)
         }
     }
@@ -94,6 +91,9 @@ struct ClusterBooks {
             guard let id = row["payment_id"]?.text else { continue }
             if row["type"]?.text == "refund" {
                 payments[id]?.refunded += row["amount"]?.integer ?? 0
+                if row["status"]?.text == "succeeded", let refund = row["refund_id"]?.text {
+                    payments[id]?.settledRefunds[refund] = row["reference"]?.text ?? ""
+                }
             } else {
                 payments[id] = Payment(
                     event: event, order: row["order_id"]?.text ?? "",
@@ -111,8 +111,38 @@ struct ClusterBooks {
         charge.names.lazy.compactMap { payments[$0] }.first
     }
 
-    /// - Parameter reference: the reference of a payment that a seller took.
-    func hasPayment(_ reference: String) -> Bool { payments[reference]?.isExternal == true }
+    /// - Parameter name: the cluster's id of the payment, or its reference.
+    func payment(_ name: String) -> Payment? { payments[name] }
+
+    /// An order, and those that its seats were exchanged for, at any event.
+    mutating func orders(from first: String) throws(CommandFailure) -> [Order] {
+        var all: [Sale] = []
+        for event in events {
+            if let sale = try sale(of: event) { all.append(sale) }
+        }
+        var ids = [first]
+        var place = 0
+        while place < ids.count {
+            ids += all.flatMap { $0.successors[ids[place]] ?? [] }
+            place += 1
+        }
+        return ids.compactMap { id in all.lazy.compactMap { $0[id] }.first }
+    }
+
+    /// The event that somebody has created in place of a lost one. It has the same name and start,
+    /// and the same venue unless that was lost too.
+    func replacement(of lost: JSONValue) throws(CommandFailure) -> String? {
+        var alike = listed.filter { event in
+            ["name", "starts_at"].allSatisfy { event[$0]?.text == lost[$0]?.text }
+        }
+        let venue = lost["venue_id"]?.text ?? ""
+        if alike.contains(where: { $0["venue_id"]?.text != venue }),
+            try client.listIfKnown(path("/venues", venue)) != nil
+        {
+            alike.removeAll { $0["venue_id"]?.text != venue }
+        }
+        return alike.count == 1 ? alike[0]["event_id"]?.text : nil
+    }
 
     /// Nil if the cluster doesn't have the event.
     mutating func sale(of event: String) throws(CommandFailure) -> Sale? {

@@ -1,7 +1,5 @@
 import CommandSupport
 import HTTPProtocol
-import Primitives
-import SystemIO
 
 /// Compares a restored cluster's records with those of the shop and the payment provider. Refunds
 /// and freed seats can't be undone, so when in doubt, it reports the uncertainty.
@@ -15,107 +13,160 @@ struct Comparison {
         var advice: String
         /// The code that unlocks the seats' allotment.
         var code: String?
+        /// The order that honours a lost one.
+        var newOrder: String?
+
+        /// Whom to write to.
+        var contact: String {
+            [order?.contact, charge?.payer].compactMap(\.self).first { !$0.isEmpty } ?? ""
+        }
     }
 
-    private let client: OrganizerClient
     private let shop: ShopRecords
     private var books: ClusterBooks
     private let charges: [Charge]
-    /// The allotment in which seats are kept for the buyers who paid for them.
-    private let allotment: String?
-    /// The allotment's codes, by event.
-    private var codes: [String: String] = [:]
-    private var findings: [Finding] = []
+    /// Nil if the comparison only reads.
+    private var keeper: SeatKeeper?
+    /// Seats to free come first, then the orders that should get them.
+    private(set) var findings: [Finding] = []
+    /// The lost orders that have been sold again. Their buyers need the new tickets.
+    private(set) var honoured: [Finding] = []
+    /// Whether this run has booked seats, which may have freed others.
+    private(set) var hasBooked = false
     /// The cluster's orders that must lose seats, or may have to.
     private var unsettled: Set<String> = []
+    /// Those among them that must lose seats by a cancellation.
+    private var uncancelled: Set<String> = []
 
     init(
-        _ client: OrganizerClient, _ shop: ShopRecords, _ books: ClusterBooks, _ charges: [Charge],
-        keptFor allotment: String?
+        _ shop: ShopRecords, _ books: ClusterBooks, _ charges: [Charge], keeper: SeatKeeper?
     ) {
-        self.client = client
         self.shop = shop
         self.books = books
         self.charges = charges
-        self.allotment = allotment
+        self.keeper = keeper
     }
 
-    /// Reports the seats to free first, then the orders that should get them.
-    mutating func run() throws(CommandFailure) -> [Finding] {
+    mutating func run() throws(CommandFailure) {
         let events = shop.events.sorted { $0.key < $1.key }
-        for (event, orders) in events {
-            if let sale = try books.sale(of: event) { repeatSeatReturns(orders, in: sale) }
+        for order in events.flatMap(\.value) { try repeatCancellations(of: order) }
+        for refund in shop.refunds where refund.isByHand { judgePayout(refund) }
+        let lost = charges.filter { charge in
+            books.payment(of: charge).map { $0.isExternal && shop.order(paidBy: charge) != nil }
+                ?? true
         }
-        for charge in charges { try judgeRefundedCharge(charge) }
+        let lostIDs = Set(lost.map(\.id))
+        for charge in charges where !lostIDs.contains(charge.id) { try judgeRefundedCharge(charge) }
         let payers = Dictionary(
-            charges.filter { books.payment(of: $0)?.isExternal ?? true }.compactMap { charge in
-                shop.order(paidBy: charge).map { ($0.id, charge) }
-            }
+            lost.compactMap { charge in shop.order(paidBy: charge).map { ($0.id, charge) } }
         ) { first, _ in first }
         for (event, orders) in events {
             let paid = orders.filter { $0.isConfirmed && !$0.seats.isEmpty }
-            if try books.sale(of: event) != nil {
-                for order in paid { try judgeLost(order, payers[order.id]) }
-            } else if !paid.isEmpty {
-                add(
-                    event,
-                    "create this event again with the same Idempotency-Key, then compare again; "
-                        + "\(paid.count) orders were lost with it")
+            guard !paid.isEmpty else { continue }
+            let present = try presentID(of: event, with: paid.count)
+            for var order in paid {
+                order.event = present ?? event
+                try judgeLost(order, payers[order.id])
             }
         }
-        for charge in charges where books.payment(of: charge) == nil { judgeUnknown(charge) }
-        return findings
+        for charge in lost { judgeUnknown(charge) }
+    }
+
+    /// Nil if the event was lost, and nobody has created it again.
+    private mutating func presentID(
+        of event: String, with count: Int
+    ) throws(CommandFailure) -> String? {
+        if try books.sale(of: event) != nil { return event }
+        guard let lost = shop.eventDocuments[event] else {
+            add(event, "create this event again, and sell its \(count) lost orders there")
+            return nil
+        }
+        if let id = try books.replacement(of: lost) { return id }
+        add(
+            event,
+            "create this event again as a draft, with the name \"\(lost["name"]?.text ?? "")\" and "
+                + "the start \(lost["starts_at"]?.text ?? ""), then compare again; \(count) orders "
+                + "were lost with it")
+        return nil
     }
 
     private mutating func add(
         _ id: String, _ advice: String, _ charge: Charge? = nil, _ order: ShopRecords.Order? = nil
     ) {
-        let code = order.flatMap { codes[$0.event] }
+        let code = order.flatMap { keeper?.codes[$0.event] }
         findings.append(Finding(id: id, charge: charge, order: order, advice: advice, code: code))
     }
 
     // MARK: orders that the cluster has
 
     /// Repeats the returns that buyers made after the backup. Seats that they got in exchange count
-    /// as a lost order.
-    private mutating func repeatSeatReturns(
-        _ orders: [ShopRecords.Order], in sale: ClusterBooks.Sale
-    ) {
-        for order in orders {
-            let seats = sale[order.id]?.seats ?? []
-            let losses = shop.losses(of: order.id, having: seats)
-            guard !losses.isEmpty else { continue }
+    /// as a lost order, which repeats the exchange. If that order has lost seats too, the old seats
+    /// are cancelled instead, for the money that has gone back since.
+    private mutating func repeatCancellations(of order: ShopRecords.Order) throws(CommandFailure) {
+        guard let known = try books.sale(of: order.event)?[order.id] else { return }
+        var steps: [String] = []
+        for var loss in shop.losses(of: known) {
             unsettled.insert(order.id)
-            let steps = losses.filter { !shop.wereExchanged($0, of: order.id) }.map { lost in
-                lost.count == seats.count
-                    ? "cancel \(order.id) again"
-                    : "cancel \(lost.joined(separator: " ")) of \(order.id) again"
+            if let next = shop.successor(of: loss.seats, in: order.id) {
+                guard !next.isIntact, try books.sale(of: next.event)?[next.id] == nil else {
+                    continue
+                }
+                loss.refunded = (loss.refunded ?? 0) &+ shop.creditRefunded(since: next)
             }
-            guard !steps.isEmpty else { continue }
-            add(order.id, steps.joined(separator: ", then "), nil, order)
+            let seats = loss.seats.joined(separator: " ")
+            var step = "cancel \(loss.seats == known.seats ? "" : "\(seats) of ")\(order.id) again"
+            if let refunded = loss.refunded, refunded < loss.worth {
+                step += " with --refund \(order.currency.text(max(0, refunded)))"
+            }
+            steps.append(step)
+        }
+        guard !steps.isEmpty else { return }
+        uncancelled.insert(order.id)
+        add(order.id, steps.joined(separator: ", then "), nil, order)
+    }
+
+    /// No provider remembers the refunds that a person pays out.
+    private mutating func judgePayout(_ refund: ShopRecords.Refund) {
+        guard let settled = books.payment(refund.payment)?.settledRefunds,
+            let order = shop.orders[refund.order]
+        else { return }
+        // A repeated cancellation may give the refund another id.
+        let isRepeated = settled.contains { id, reference in
+            reference == refund.reference && !shop.knows(refund: id, of: order.id)
+        }
+        let sum = "\(order.currency.text(refund.amount)) \(order.currency.code)"
+        if refund.status == "failed", settled[refund.id] != nil {
+            add(refund.id, "unclear: this refund of \(sum) failed. Was it paid out?", nil, order)
+        } else if refund.status == "succeeded", settled[refund.id] == nil, !isRepeated {
+            add(
+                refund.id,
+                "confirm the refund of \(sum) for \(order.id) with the reference "
+                    + "\"\(refund.reference)\" once it is due. It was paid out, so don't pay again",
+                nil, order)
         }
     }
 
     /// Handles a refund for which neither the cluster nor the shop's records show a returned seat.
     private mutating func judgeRefundedCharge(_ charge: Charge) throws(CommandFailure) {
-        guard let payment = books.payment(of: charge), charge.refunded > payment.refunded,
-            let sale = try books.sale(of: payment.event)
-        else { return }
-        let orders = sale.orders(from: payment.order)
+        guard let payment = books.payment(of: charge), charge.refunded > payment.refunded else {
+            return
+        }
+        let orders = try books.orders(from: payment.order)
         let holders = orders.filter { !$0.seats.isEmpty }
         guard let holder = holders.first, unsettled.isDisjoint(with: orders.map(\.id)) else {
             return
         }
         unsettled.formUnion(holders.map(\.id))
         if charge.refunded == charge.amount, holders.count == 1, holder.id == payment.order,
-            holder.hasOnePayment, !shop.knows(holder.id)
+            holder.hasOnePayment, shop.orders[holder.id] == nil
         {
             return add(charge.id, "cancel \(holder.id); its money was refunded", charge)
         }
-        let currency = charge.currency
-        let sum = "\(currency.text(charge.refunded - payment.refunded)) \(currency.code)"
+        let sum = charge.currency.text(charge.refunded - payment.refunded)
         add(
-            charge.id, "unclear: \(sum) of \(holder.id) was refunded. For which seats, if any?",
+            charge.id,
+            "unclear: \(sum) \(charge.currency.code) of \(holder.id) was refunded. For which "
+                + "seats, if any? If Holdfast refunded them, cancel them with --refund \(sum)",
             charge)
     }
 
@@ -125,13 +176,22 @@ struct Comparison {
     private mutating func judgeLost(
         _ order: ShopRecords.Order, _ charge: Charge?
     ) throws(CommandFailure) {
-        guard let sale = try books.sale(of: order.event), sale[order.id] == nil else { return }
+        let sale = try books.sale(of: order.event)
         let id = charge?.id ?? order.id
-        let hasMoney = charge.map { $0.amount > $0.refunded } ?? true
-        guard hasMoney, !books.hasPayment(id), !books.hasPayment(order.id) else { return }
+        let hasMoney = order.exchange != nil || charge.map { $0.amount > $0.refunded } ?? true
+        guard sale?[order.id] == nil, hasMoney else { return }
+        var finding = Finding(id: id, charge: charge, order: order, advice: "")
+        let receipt = [id, order.id].compactMap(books.payment).first(where: \.isExternal)
         do throws(CommandFailure) {
-            guard let advice = try advice(on: order, in: sale) else { return }
-            add(id, advice, charge, order)
+            let verdict: Verdict =
+                if let receipt { .honoured(receipt.order) } else { try judge(order, id, in: sale) }
+            switch verdict {
+            case .open(let advice): add(id, advice, charge, order)
+            case .honoured(let new):
+                finding.newOrder = new
+                finding.advice = "tell the buyer: only /#order/\(new) and its ticket codes work"
+                honoured.append(finding)
+            }
         } catch {
             var failure = error
             failure.reason +=
@@ -141,92 +201,96 @@ struct Comparison {
         }
     }
 
-    private mutating func advice(
-        on order: ShopRecords.Order, in sale: ClusterBooks.Sale
-    ) throws(CommandFailure) -> String? {
-        switch claim(on: order, in: sale) {
-        case .none: break
-        case .honoured: return nil
-        case .doubtful(let advice): return advice
+    private enum Verdict {
+        case open(advice: String)
+        /// The buyer has their seats in this order.
+        case honoured(String)
+    }
+
+    /// - Parameter sale: nil if the event was lost.
+    private mutating func judge(
+        _ order: ShopRecords.Order, _ id: String, in sale: ClusterBooks.Sale?
+    ) throws(CommandFailure) -> Verdict {
+        if let verdict = sale.flatMap({ claim(on: order, in: $0) }) { return verdict }
+        let former = try formerOrder(of: order)
+        let exchange = order.isIntact && order.exchange?.order == former?.id ? order.exchange : nil
+        let waits = exchange == nil && former.map { uncancelled.contains($0.id) } ?? false
+        var terms = waits ? ", after the cancellation of \(former?.id ?? "")" : ""
+        if let exchange {
+            let seats = "\(exchange.seats.joined(separator: " ")) of \(exchange.order)"
+            guard Set(exchange.seats).isSubset(of: former?.seats ?? []) else {
+                return .open(advice: "unclear: these seats replace \(seats), which are gone")
+            }
+            terms = ", in exchange for \(seats)"
         }
-        guard let allotment else { return "honour or refund" }
+        guard sale != nil else { return .open(advice: "honour once the event exists\(terms)") }
+        guard keeper != nil else { return .open(advice: "honour or refund\(terms)") }
+        if let verdict = try keep(order) { return verdict }
+        let advice = "honour: the seats are kept\(terms)"
+        guard let keeper, keeper.books, !waits else { return .open(advice: advice) }
         do throws(CommandFailure) {
-            try keep(order, for: allotment)
+            let new = try keeper.book(order, for: exchange, reference: id)
+            hasBooked = true
+            return .honoured(new)
+        } catch {
+            guard error.problem != nil else { throw error }
+            return .open(advice: "\(advice). They can't be booked now: \(error.reason)")
+        }
+    }
+
+    /// The cluster's order whose seats became this order's, by one exchange or by several.
+    private mutating func formerOrder(
+        of order: ShopRecords.Order
+    ) throws(CommandFailure) -> ClusterBooks.Order? {
+        var (next, seen) = (order.exchange?.order, Set<String>())
+        while let id = next, seen.insert(id).inserted {
+            let former = shop.orders[id]
+            if let known = try books.sale(of: former?.event ?? order.event)?[id] { return known }
+            next = former?.exchange?.order
+        }
+        return nil
+    }
+
+    /// - Returns: nil if the seats are kept.
+    private mutating func keep(_ order: ShopRecords.Order) throws(CommandFailure) -> Verdict? {
+        do throws(CommandFailure) {
+            try keeper?.keep(order)
+            return nil
         } catch {
             switch error.problem {
-            case "event_archived": return "unclear: the event is archived"
+            case "event_archived": return .open(advice: "unclear: the event is archived")
             case "seats_unavailable": break
             default: throw error
             }
-            // Somebody has bought the seats in the meantime, or is about to.
-            books.forgetSale(of: order.event)
-            if let sale = try books.sale(of: order.event),
-                case .doubtful(let advice) = claim(on: order, in: sale)
-            {
-                return advice
-            }
-            return "unclear: somebody is buying the seats. Compare again later"
         }
-        guard let exchange = order.exchange, sale[exchange.order] != nil else {
-            return "honour: the seats are kept"
-        }
-        return "honour: the seats are kept, in exchange for "
-            + "\(exchange.seats.joined(separator: " ")) of \(exchange.order)"
+        // Somebody has bought the seats in the meantime, or is about to.
+        books.forgetSale(of: order.event)
+        let sale = try books.sale(of: order.event)
+        return sale.flatMap { claim(on: order, in: $0) }
+            ?? .open(advice: "unclear: somebody is buying the seats. Compare again later")
     }
 
-    private enum Claim {
-        case none
-        /// The buyer has their seats.
-        case honoured
-        case doubtful(String)
-    }
-
-    /// Classifies the current owner of an order's seats.
-    private func claim(on order: ShopRecords.Order, in sale: ClusterBooks.Sale) -> Claim {
+    /// Classifies the current owner of an order's seats. Nil if they have none.
+    private func claim(on order: ShopRecords.Order, in sale: ClusterBooks.Sale) -> Verdict? {
         let wanted = Set(order.seats)
         let owners = sale.owners(of: order.seats)
         if let former = owners.first(where: { unsettled.contains($0.id) }) {
-            return .doubtful("unclear: settle \(former.id) first, then compare again")
+            return .open(advice: "unclear: settle \(former.id) first, then compare again")
         }
         // Money that a seller took may be this order's, regardless of who has the seats now.
         guard let owner = owners.first(where: { $0.isExternal || $0.user == order.user }) else {
-            return owners.isEmpty ? .none : .doubtful("refund: somebody else has the seats")
+            return owners.isEmpty ? nil : .open(advice: "refund: somebody else has the seats")
         }
         let isExchanged = owner.origin != nil && owner.origin == order.exchange?.order
         if owner.user == order.user, owner.isExternal || order.amount == 0 || isExchanged,
             wanted.isSubset(of: owner.seats)
         {
-            return .honoured
+            return .honoured(owner.id)
         }
         let seats = owner.seats.filter(wanted.contains).joined(separator: " ")
-        return .doubtful(
-            "unclear: \(owner.user) has \(seats) from \(owner.id). Does that honour this order?")
-    }
-
-    /// Idempotent.
-    private mutating func keep(
-        _ order: ShopRecords.Order, for allotment: String
-    ) throws(CommandFailure) {
-        try lock(allotment, of: order.event)
-        let body = jsonBody { object in
-            object.array("seat_ids") { array in for seat in order.seats { array.element(seat) } }
-            object.field("allotment", allotment)
-        }
-        _ = try client.sendWrite(.post, path("/events", order.event, "/blocks"), body)
-    }
-
-    /// Buyers may guess an allotment's name, so it needs a code.
-    private mutating func lock(_ allotment: String, of event: String) throws(CommandFailure) {
-        guard codes[event] == nil else { return }
-        let known = try client.list(path("/events", event, "/allotments"))
-        let present = known.first { $0["allotment"]?.text == allotment }?["code"]?.text
-        let code = present ?? Hex.encode(SecureRandom.bytes(count: 8))
-        if present == nil {
-            let body = jsonBody { $0.field("code", code) }
-            _ = try client.sendWrite(
-                .put, path("/events", event, path("/allotments", allotment)), body)
-        }
-        codes[event] = code
+        return .open(
+            advice: "unclear: \(owner.user) has \(seats) from \(owner.id). Does that honour this "
+                + "order?")
     }
 
     // MARK: money without an order
@@ -240,7 +304,17 @@ struct Comparison {
                     ? "unclear: no order is known. Ask the buyer for the seats"
                     : "unclear: is it for an order in this list, or another shop's?", charge)
         }
-        guard order.seats.isEmpty else { return }
+        let refunds = shop.refunds(of: charge)
+        let owed = refunds.filter { !$0.isByHand || $0.status != "succeeded" }
+            .reduce(0) { min(charge.amount, $0 + $1.amount) }
+        if owed > charge.refunded {
+            let sum = "\(charge.currency.text(owed - charge.refunded)) \(charge.currency.code)"
+            return add(charge.id, "refund \(sum): it was still due", charge, order)
+        }
+        // The seller may have kept all of the money as a fee.
+        guard order.seats.isEmpty, refunds.isEmpty, order.hasFailed || order.refunded != 0 else {
+            return
+        }
         let advice =
             order.amount == charge.amount
             ? "refund: the order was cancelled"

@@ -8,21 +8,33 @@ enum OrderComparison {
     static var verb: Subcommand.Verb {
         .init(
             "compare", ["CHARGES"], options: ["--changes", "--keep-for"], repeatable: ["--event"],
-            run)
+            flags: ["--honour"], run)
     }
 
     private static func run(_ arguments: ParsedArguments) throws {
         let file = try ChargeFile(arguments.words[0])
-        let findings = try findings(in: file, arguments)
-        guard arguments.form == .text else { return writeList(findings.map(json)) }
-        if !findings.isEmpty {
-            let head = ["PAYMENT", "AMOUNT", "PAID", "BUYER", "EVENT", "SEATS", "DO"]
-            writeToStandardOutput(textTable(head, findings.map(row)))
+        let comparison = try compare(file, arguments)
+        let (findings, honoured) = (comparison.findings, comparison.honoured)
+        guard arguments.form == .text else {
+            return writeList((findings + (arguments.has("--honour") ? honoured : [])).map(json))
         }
+        let head = ["PAYMENT", "AMOUNT", "PAID", "BUYER", "EVENT", "SEATS", "CONTACT", "DO"]
+        if !findings.isEmpty { writeToStandardOutput(textTable(head, findings.map(row))) }
         let foreign = file.foreignCount > 0 ? ", \(file.foreignCount) of other shops ignored" : ""
         writeToStandardOutput(
             "\(file.charges.count) charges\(foreign); \(findings.count) lines need your attention\n"
         )
+        printCodes(of: findings)
+        guard !honoured.isEmpty else { return }
+        let rows = honoured.map {
+            [$0.order?.user ?? "", $0.contact, $0.order?.id ?? "", "/#order/\($0.newOrder ?? "")"]
+        }
+        writeToStandardOutput(
+            "Write to these buyers. Their old links and ticket codes no longer work:\n"
+                + textTable(["BUYER", "CONTACT", "OLD ORDER", "NEW LINK"], rows))
+    }
+
+    private static func printCodes(of findings: [Comparison.Finding]) {
         let codes = Dictionary(
             findings.compactMap { finding in
                 finding.code.map { (finding.order?.event ?? "", $0) }
@@ -31,8 +43,9 @@ enum OrderComparison {
         guard !codes.isEmpty else { return }
         writeToStandardOutput(
             """
-            To honour an order, hold its seats with the allotment and its code, and commit with
-            `paid` and the first column as its `reference`. The codes:
+            To honour the orders, resume their events and add --honour. To do it yourself, hold the
+            seats with the allotment and its code, and commit with `paid` and the first column as
+            its `reference`. Then send each buyer the new order's link. The codes:
 
             """)
         for (event, code) in codes.sorted(by: { $0.key < $1.key }) {
@@ -40,16 +53,23 @@ enum OrderComparison {
         }
     }
 
-    static func findings(
-        in file: ChargeFile, _ arguments: ParsedArguments
-    ) throws -> [Comparison.Finding] {
+    static func compare(_ file: ChargeFile, _ arguments: ParsedArguments) throws -> Comparison {
         let client = try OrganizerClient(arguments)
         let shop = try arguments.value("--changes").map { try ShopRecords($0) } ?? ShopRecords()
-        let books = try ClusterBooks(
-            client, named: arguments.values("--event"), others: Set(shop.events.keys))
-        var comparison = Comparison(
-            client, shop, books, file.charges, keptFor: arguments.value("--keep-for"))
-        return try comparison.run()
+        let keeper = arguments.value("--keep-for").map {
+            SeatKeeper(client, allotment: $0, books: arguments.has("--honour"))
+        }
+        guard keeper != nil || !arguments.has("--honour") else {
+            throw CommandFailure.misused("--honour needs --keep-for")
+        }
+        // An exchange frees seats that another lost order may wait for.
+        while true {
+            let books = try ClusterBooks(
+                client, named: arguments.values("--event"), others: Set(shop.events.keys))
+            var comparison = Comparison(shop, books, file.charges, keeper: keeper)
+            try comparison.run()
+            if !comparison.hasBooked || comparison.findings.isEmpty { return comparison }
+        }
     }
 
     private static func row(_ finding: Comparison.Finding) -> [String] {
@@ -60,7 +80,7 @@ enum OrderComparison {
         return [
             finding.id, money ?? "", charge?.paidAt ?? order?.payment ?? "",
             order?.user ?? charge?.payer ?? "", order?.event ?? "",
-            order?.seats.joined(separator: " ") ?? "", finding.advice,
+            order?.seats.joined(separator: " ") ?? "", finding.contact, finding.advice,
         ]
     }
 
@@ -79,6 +99,8 @@ enum OrderComparison {
                 for seat in order?.seats ?? [] { array.element(seat) }
             }
             object.field("code", finding.code)
+            object.field("contact", finding.contact.isEmpty ? nil : finding.contact)
+            object.field("new_order_id", finding.newOrder)
             object.field("advice", finding.advice)
         }
         return (try? JSONValue(parsing: bytes)) ?? .null

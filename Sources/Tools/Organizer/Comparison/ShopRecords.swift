@@ -8,35 +8,59 @@ struct ShopRecords {
     /// An order as of its last change.
     struct Order {
         let id: String
-        let event: String
-        var user = ""
-        var isConfirmed = false
-        var amount: Int64 = 0
-        var currency = Currency("")
-        /// Such as `cash R-17`.
-        var payment = ""
+        var event: String
+        var document = JSONValue.null
         /// The seats that the buyer has now. Empty after a cancellation.
         var seats: [String] = []
         /// The seats that were exchanged for these.
         var exchange: Exchange?
-        /// The buyer's seats after each change. Each set is smaller than the one before.
-        fileprivate var holdings: [Set<String>] = []
+        /// Each set of seats is smaller than the one before.
+        fileprivate var holdings: [Holding] = []
 
-        fileprivate mutating func note(_ order: JSONValue) {
-            let status = order["status"]?.text
-            user = order["user_id"]?.text ?? ""
-            isConfirmed = status == "confirmed"
-            amount = order["amount"]?.integer ?? 0
-            currency = Currency(order["currency"]?.text ?? "")
-            payment = ["method", "reference"].compactMap { order["payment"]?[$0]?.text }
-                .joined(separator: " ")
+        var user: String { document["user_id"]?.text ?? "" }
+        var isConfirmed: Bool { document["status"]?.text == "confirmed" }
+        var hasFailed: Bool { document["status"]?.text == "failed" }
+        var amount: Int64 { document.money("amount") ?? 0 }
+        var refunded: Int64? { document.money("refunded") }
+        var currency: Currency { Currency(document["currency"]?.text ?? "") }
+        /// Such as `cash R-17`.
+        var payment: String { document.words(["method", "reference"], of: "payment") }
+        /// The holder's name and email address.
+        var contact: String { document.words(["name", "email"], of: "holder") }
+        /// Whether it has all the seats that it was booked with.
+        var isIntact: Bool { isConfirmed && holdings.count == 1 }
+
+        /// - Parameter isFinal: false for the changes that report a refund, because they can come
+        ///   before the order loses the seats.
+        fileprivate mutating func note(_ order: JSONValue, isFinal: Bool) {
+            document = order
             exchange = Exchange(order)
-            let isOver = status == "cancelled" || status == "failed"
+            let isOver = order["status"]?.text == "cancelled" || hasFailed
             seats = isOver ? [] : order.list("seat_ids").compactMap(\.text)
             // A late payment may have brought them back.
-            if let last = holdings.last, !last.isSuperset(of: seats) { holdings = [] }
-            holdings.append(Set(seats))
+            if let last = holdings.last, !last.seats.isSuperset(of: seats) { holdings = [] }
+            if holdings.last?.seats != Set(seats) {
+                holdings.append(Holding(seats: Set(seats), amount: isOver ? 0 : amount))
+            }
+            if isFinal, holdings.last?.refunded == nil {
+                holdings[holdings.count - 1].refunded = refunded
+            }
         }
+    }
+
+    /// An order between two losses of seats.
+    fileprivate struct Holding {
+        var seats: Set<String>
+        var amount: Int64
+        var refunded: Int64?
+    }
+
+    /// Seats that a buyer returned in one step.
+    struct Loss {
+        var seats: [String]
+        var worth: Int64
+        /// Nil if the records don't say.
+        var refunded: Int64?
     }
 
     /// An order's seats that were exchanged for others.
@@ -53,9 +77,27 @@ struct ShopRecords {
         }
     }
 
-    private var orders: [String: Order] = [:]
+    /// A refund as of its last change.
+    struct Refund {
+        var id: String
+        var payment: String
+        /// The order that the payment was made for.
+        var order: String
+        var amount: Int64
+        var status: String
+        var reference: String
+        var isForSeats: Bool
+        /// Whether a person has to return the money, because no provider can.
+        var isByHand: Bool
+    }
+
+    private(set) var orders: [String: Order] = [:]
+    /// The events that were created or changed, as `GET /events/{id}` shows them.
+    private(set) var eventDocuments: [String: JSONValue] = [:]
+    /// By the order that the payment was made for.
+    private var refundsByOrder: [String: [Refund]] = [:]
     /// By Holdfast's payment id, and by the provider's.
-    private var ordersByPayment: [String: String] = [:]
+    private var payments: [String: (id: String, order: String)] = [:]
     /// For each order, the orders that its seats were exchanged for.
     private var successors: [String: Set<String>] = [:]
 
@@ -83,17 +125,40 @@ struct ShopRecords {
     }
 
     private mutating func note(_ change: JSONValue) {
+        if let event = change["event"], let id = event["event_id"]?.text {
+            eventDocuments[id] = event
+        }
         guard let document = change["order"], let id = document["order_id"]?.text,
             let event = document["event_id"]?.text
         else { return }
-        orders[id, default: Order(id: id, event: event)].note(document)
-        if let former = orders[id]?.exchange?.order { successors[former, default: []].insert(id) }
+        orders[id, default: Order(id: id, event: event)]
+            .note(document, isFinal: change["refund"] == nil)
+        if let order = orders[id], order.isConfirmed, let former = order.exchange?.order {
+            successors[former, default: []].insert(id)
+        }
         for payment in document.list("payments") + [document["payment"]].compactMap(\.self)
         where payment["provider"]?.text != "external" {
             for name in ["payment_id", "reference"].compactMap({ payment[$0]?.text }) {
-                ordersByPayment[name] = id
+                payments[name] = (payment["payment_id"]?.text ?? "", id)
             }
         }
+        if let refund = change["refund"] { note(refund: refund, of: id) }
+    }
+
+    private mutating func note(refund: JSONValue, of order: String) {
+        guard let id = refund["refund_id"]?.text, let status = refund["status"]?.text else {
+            return
+        }
+        let wasByHand = refundsByOrder[order]?.contains { $0.id == id && $0.isByHand } ?? false
+        refundsByOrder[order]?.removeAll { $0.id == id }
+        refundsByOrder[order, default: []].append(
+            Refund(
+                id: id, payment: refund["payment_id"]?.text ?? "", order: order,
+                amount: refund.money("amount") ?? 0, status: status,
+                reference: refund["reference"]?.text ?? "",
+                isForSeats: refund["reason"]?.text == "order_cancelled",
+                isByHand: wasByHand || status == "failed" || refund["provider"]?.text == "external")
+        )
     }
 
     /// The orders of each event, in the order of their ids.
@@ -101,14 +166,25 @@ struct ShopRecords {
         Dictionary(grouping: orders.values.sorted { $0.id < $1.id }, by: \.event)
     }
 
-    func knows(_ order: String) -> Bool { orders[order] != nil }
+    var refunds: [Refund] { refundsByOrder.sorted { $0.key < $1.key }.flatMap(\.value) }
+
+    func knows(refund id: String, of order: String) -> Bool {
+        refundsByOrder[order]?.contains { $0.id == id } ?? false
+    }
+
+    func refunds(of charge: Charge) -> [Refund] {
+        guard let payment = payment(of: charge) else { return [] }
+        return refundsByOrder[payment.order]?.filter { $0.payment == payment.id } ?? []
+    }
+
+    private func payment(of charge: Charge) -> (id: String, order: String)? {
+        charge.names.lazy.compactMap { payments[$0] }.first
+    }
 
     /// The order that this charge paid for. If the buyer exchanged all its seats, the last
     /// successor.
     func order(paidBy charge: Charge) -> Order? {
-        guard var id = charge.names.lazy.compactMap({ ordersByPayment[$0] }).first else {
-            return nil
-        }
+        guard var id = payment(of: charge)?.order else { return nil }
         var former: Set = [id]
         while let order = orders[id], order.seats.isEmpty, let next = successors[id],
             next.count == 1, let only = next.first, former.insert(only).inserted
@@ -118,21 +194,52 @@ struct ShopRecords {
         return orders[id]
     }
 
-    /// The seats that the buyer returned, step by step. A cancellation must be repeated in the same
-    /// steps, because the provider uses them to recognize refunds that it has already made.
-    func losses(of order: String, having seats: [String]) -> [[String]] {
-        var left = seats
-        return (orders[order]?.holdings ?? []).compactMap { held in
-            let lost = left.filter { !held.contains($0) }
-            left.removeAll { !held.contains($0) }
-            return lost.isEmpty ? nil : lost
+    /// The seats that the buyer has returned and the cluster's order still has, step by step. The
+    /// same steps give refunds the same ids, which even an older payment program recognizes.
+    func losses(of order: ClusterBooks.Order) -> [Loss] {
+        var left = order.seats
+        let now = Holding(seats: Set(left), amount: order.amount, refunded: order.refunded)
+        var previous = now
+        return (orders[order.id]?.holdings ?? []).compactMap { held in
+            defer { previous = held }
+            let lost = left.filter { !held.seats.contains($0) }
+            guard !lost.isEmpty else { return nil }
+            left.removeAll { !held.seats.contains($0) }
+            let isOneStep = previous.seats.subtracting(held.seats) == Set(lost)
+            let before = isOneStep && previous.refunded != nil ? previous : now
+            return Loss(
+                seats: lost, worth: before.amount - held.amount,
+                refunded: held.refunded.map { $0 - (before.refunded ?? 0) })
         }
     }
 
-    /// Whether these seats were exchanged for others.
-    func wereExchanged(_ seats: [String], of order: String) -> Bool {
-        (successors[order] ?? []).contains { id in
-            orders[id]?.exchange.map { Set($0.seats) } == Set(seats)
+    /// The order that these seats were exchanged for.
+    func successor(of seats: [String], in order: String) -> Order? {
+        (successors[order] ?? []).sorted().lazy.compactMap { orders[$0] }
+            .first { $0.exchange.map { Set($0.seats) } == Set(seats) }
+    }
+
+    /// How much of the money that an exchange brought to the order has been refunded since, by the
+    /// order or by its successors.
+    func creditRefunded(since first: Order) -> Int64 {
+        var (open, seen) = ([first.id], Set([first.id]))
+        var sum: Int64 = 0
+        while let id = open.popLast() {
+            let own = refundsByOrder[id]?.filter(\.isForSeats).reduce(0) { $0 &+ $1.amount } ?? 0
+            sum &+= (orders[id]?.refunded ?? 0) &- own
+            open += (successors[id] ?? []).filter { seen.insert($0).inserted }
         }
+        return sum
+    }
+}
+
+extension JSONValue {
+    /// A member that is an amount. Nil if it is missing, or beyond what a cluster can take.
+    func money(_ key: String) -> Int64? {
+        self[key]?.integer.flatMap { 0...100_000_000_000_000 ~= $0 ? $0 : nil }
+    }
+
+    fileprivate func words(_ keys: [String], of member: String) -> String {
+        keys.compactMap { self[member]?[$0]?.text }.joined(separator: " ")
     }
 }
