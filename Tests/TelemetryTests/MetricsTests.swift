@@ -161,7 +161,8 @@ import Testing
         let names = try Exposition(metrics.prometheusText()).blocks.map(\.name).sorted()
         #expect(
             names == [
-                "holdfast_active_holds", "holdfast_backups_total", "holdfast_ballots_pending",
+                "holdfast_active_holds", "holdfast_backup_complete_timestamp_seconds",
+                "holdfast_backups_total", "holdfast_ballots_pending",
                 "holdfast_build_info",
                 "holdfast_clock_offset_seconds", "holdfast_commits_total",
                 "holdfast_disk_free_bytes",

@@ -25,7 +25,7 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package static let chosenSeats = FeatureLevel(rawValue: 8)
     /// Rules apply for an event's whole life.
     package static let wholeLives = FeatureLevel(rawValue: 9)
-    /// A cancellation can be scheduled and taken back, and a restore keeps offers.
+    /// A cancellation can be scheduled and taken back.
     package static let recoveries = FeatureLevel(rawValue: 10)
     /// The level of the first released version.
     package static let released = replayWindow

@@ -123,7 +123,7 @@ enum RestoreCommand {
                 + "Make sure that the old cluster has stopped selling.\n"
                 + (made.clockLead.map(note(onClockLead:)) ?? "")
                 + made.sparedEvents.map {
-                    "\($0.id.text) (\($0.name.lineForTerminal)) is no longer going to be cancelled: its "
+                    "\($0.id.text) (\($0.name.lineForTerminal)) won't be cancelled: its "
                         + "cancel_at is cleared, and its sale stays stopped.\n"
                 }.joined()
                 + advice(on: made.pausedEvents, at: configuration.httpURL))
