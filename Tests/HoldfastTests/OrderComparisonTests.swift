@@ -67,7 +67,10 @@ struct OrderComparisonTests {
             #"{"type":"payment","order_id":"ord_\#($0)","payment_id":"pay_\#($0)"}"#
         } + [
             #"{"type":"payment","order_id":"ord_9","payment_id":"pay_9","provider":"external","#
-                + #""reference":"pi_12"}"#
+                + #""reference":"pi_12"}"#,
+            #"{"type":"payment","order_id":"ord_14","payment_id":"pay_14","provider":"external"}"#,
+            #"{"type":"refund","payment_id":"pay_14","refund_id":"ref_new","amount":900,"#
+                + #""status":"succeeded","reference":"R-1"}"#,
         ]
 
     /// - Parameter blocks: answers each request to block seats, by its number from 1.
@@ -215,6 +218,18 @@ struct OrderComparisonTests {
         #expect(advice.last?.hasPrefix("confirm the refund of 9.00 EUR for ord_9") == true)
     }
 
+    /// The cluster has one refund of 9.00 in place of the two that were paid out.
+    @Test(arguments: [(300, 0), (400, 1)])
+    func cashRefundsMayHaveBecomeOne(second: Int, lineCount: Int) throws {
+        let order = Self.order(14, ["G-1"], 900, refunded: 900, status: "cancelled")
+        let other = Self.refund(second, of: 14, "succeeded", by: "external")
+            .replacing("ref_14", with: "ref_15").replacing("R-1", with: "R-2")
+        let changes = [
+            order + Self.refund(600, of: 14, "succeeded", by: "external"), order + other,
+        ]
+        #expect(try advice([], changes: changes, in: shell()).count == lineCount)
+    }
+
     @Test func orderThatWasPaidAtTheSecondTryIsLost() throws {
         #expect(
             try advice([Self.charge(13)], changes: [Self.order(13, "eve", ["F-1"])], in: shell())
@@ -303,5 +318,33 @@ struct OrderComparisonTests {
                 "honour: the seats are kept"
             ])
         #expect(shell.requests.count { $0.hasPrefix("POST") } == 2)
+    }
+
+    @Test(arguments: [("cancelled", "cancel"), ("ended", "end")])
+    func aShowThatWasStoppedForGoodIsStoppedAgain(status: String, verb: String) throws {
+        let change = #"null,"event":{"event_id":"evt_1","status":"\#(status)"}"#
+        let lines = try advice([], changes: [change], in: try shell())
+        #expect(lines.count == 1 && lines[0].hasSuffix("holdfast event \(verb) evt_1"))
+    }
+
+    @Test func aLostHandoverIsReported() throws {
+        let changes = ["ann", "zoe"].map { Self.order(1, $0, ["A-1", "A-2"]) }
+        #expect(try advice([], changes: changes, in: try shell()) == ["give ord_1 to zoe again"])
+    }
+
+    /// An earlier repair has honoured order 3 as order 4, which its buyer has cancelled since.
+    @Test func aSecondRestoreDoesNotHonourAnOrderAgain() throws {
+        let honoured = Self.order(4, "cy", ["D-1"], status: "cancelled", by: "external")
+            .replacing(
+                #""provider":"external""#, with: #""provider":"external","reference":"ord_3""#)
+        let changes = [Self.order(3, "cy", ["D-1"]), honoured]
+        #expect(try advice([], changes: changes, in: try shell()) == [])
+    }
+
+    @Test func aLostEventsAdviceNamesItsTicketTypes() throws {
+        let event = #","event":{"event_id":"evt_3","ticket_types":[{"id":"type-08a5e6"}]}"#
+        let change = Self.order(3, "cy", ["D-1"]).replacing("evt_1", with: "evt_3") + event
+        let lines = try advice([], changes: [change], in: try shell())
+        #expect(lines.first?.contains("the ticket types type-08a5e6") == true)
     }
 }

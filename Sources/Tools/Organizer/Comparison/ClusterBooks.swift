@@ -9,8 +9,8 @@ struct ClusterBooks {
         /// Whether a seller took the money.
         var isExternal: Bool
         var refunded: Int64 = 0
-        /// The references of the refunds that have succeeded, by their ids.
-        var settledRefunds: [String: String] = [:]
+        /// The refunds that have succeeded, by their ids.
+        var settledRefunds: [String: (reference: String, amount: Int64)] = [:]
     }
 
     struct Order {
@@ -92,7 +92,9 @@ struct ClusterBooks {
             if row["type"]?.text == "refund" {
                 payments[id]?.refunded += row["amount"]?.integer ?? 0
                 if row["status"]?.text == "succeeded", let refund = row["refund_id"]?.text {
-                    payments[id]?.settledRefunds[refund] = row["reference"]?.text ?? ""
+                    payments[id]?.settledRefunds[refund] = (
+                        row["reference"]?.text ?? "", row.money("amount") ?? 0
+                    )
                 }
             } else {
                 payments[id] = Payment(
@@ -149,6 +151,12 @@ struct ClusterBooks {
         if let known = sales[event] { return known }
         sales[event] = try client.listIfKnown(path("/events", event, "/orders")).map(Sale.init)
         return sales[event]
+    }
+
+    /// Nil if the cluster doesn't have the event.
+    mutating func status(of event: String) throws(CommandFailure) -> String? {
+        guard try sale(of: event) != nil else { return nil }
+        return try client.read(path("/events", event)).document?["status"]?.text
     }
 
     /// Drops the cached sale, because seats have been bought since.

@@ -49,7 +49,7 @@ struct Comparison {
 
     mutating func run() throws(CommandFailure) {
         let events = shop.events.sorted { $0.key < $1.key }
-        for order in events.flatMap(\.value) { try repeatCancellations(of: order) }
+        for order in events.flatMap(\.value) { try repeatChanges(of: order) }
         for refund in shop.refunds where refund.isByHand { judgePayout(refund) }
         let lost = charges.filter { charge in
             books.payment(of: charge).map { $0.isExternal && shop.order(paidBy: charge) != nil }
@@ -70,6 +70,22 @@ struct Comparison {
             }
         }
         for charge in lost { judgeUnknown(charge) }
+        for (id, event) in shop.eventDocuments.sorted(by: { $0.key < $1.key }) {
+            try judgeEnd(of: id, event)
+        }
+    }
+
+    /// A restore only pauses a show that was cancelled or ended later, so it would be sold again.
+    /// This comes last, because cancelling the show refunds the fees that other lines keep.
+    private mutating func judgeEnd(of id: String, _ event: JSONValue) throws(CommandFailure) {
+        guard let was = event["status"]?.text,
+            let verb = ["cancelled": "cancel", "ended": "end"][was],
+            let status = try books.status(of: id), status != was, status != "cancelled"
+        else { return }
+        add(
+            id,
+            "this event was \(was) after the backup. Unless that was a mistake, settle its other "
+                + "lines, then run: holdfast event \(verb) \(id)")
     }
 
     /// Nil if the event was lost, and nobody has created it again.
@@ -82,11 +98,13 @@ struct Comparison {
             return nil
         }
         if let id = try books.replacement(of: lost) { return id }
+        let ids = lost.list("ticket_types").compactMap { $0["id"]?.text }
+        let types = ids.isEmpty ? "" : " and the ticket types \(ids.joined(separator: " "))"
         add(
             event,
             "create this event again as a draft, with the name \"\(lost["name"]?.text ?? "")\" and "
-                + "the start \(lost["starts_at"]?.text ?? ""), then compare again; \(count) orders "
-                + "were lost with it")
+                + "the start \(lost["starts_at"]?.text ?? "")\(types), then compare again; "
+                + "\(count) orders were lost with it")
         return nil
     }
 
@@ -99,11 +117,14 @@ struct Comparison {
 
     // MARK: orders that the cluster has
 
-    /// Repeats the returns that buyers made after the backup. Seats that they got in exchange count
-    /// as a lost order, which repeats the exchange. If that order has lost seats too, the old seats
-    /// are cancelled instead, for the money that has gone back since.
-    private mutating func repeatCancellations(of order: ShopRecords.Order) throws(CommandFailure) {
+    /// Repeats the handovers and returns that came after the backup. Seats that buyers got in
+    /// exchange count as a lost order, which repeats the exchange. If that order has lost seats
+    /// too, the old seats are cancelled instead, for the money that has gone back since.
+    private mutating func repeatChanges(of order: ShopRecords.Order) throws(CommandFailure) {
         guard let known = try books.sale(of: order.event)?[order.id] else { return }
+        if !order.seats.isEmpty, !known.seats.isEmpty, order.user != known.user {
+            add(order.id, "give \(order.id) to \(order.user) again", nil, order)
+        }
         var steps: [String] = []
         for var loss in shop.losses(of: known) {
             unsettled.insert(order.id)
@@ -130,10 +151,18 @@ struct Comparison {
         guard let settled = books.payment(refund.payment)?.settledRefunds,
             let order = shop.orders[refund.order]
         else { return }
-        // A repeated cancellation may give the refund another id.
-        let isRepeated = settled.contains { id, reference in
-            reference == refund.reference && !shop.knows(refund: id, of: order.id)
+        // A repeated cancellation may give the refund another id, or merge it with others.
+        let paidOut = shop.refunds(of: order.id).filter {
+            $0.payment == refund.payment && $0.isByHand && $0.status == "succeeded"
         }
+        let repeats = settled.filter { id, known in
+            !shop.refunds(of: order.id).contains { $0.id == id }
+                && paidOut.contains { $0.reference == known.reference }
+        }
+        let lost = paidOut.filter { settled[$0.id] == nil }.reduce(0) { $0 &+ $1.amount }
+        let isRepeated =
+            repeats.values.contains { $0.reference == refund.reference }
+            || repeats.values.reduce(0) { $0 &+ $1.amount } >= lost
         let sum = "\(order.currency.text(refund.amount)) \(order.currency.code)"
         if refund.status == "failed", settled[refund.id] != nil {
             add(refund.id, "unclear: this refund of \(sum) failed. Was it paid out?", nil, order)
@@ -182,6 +211,8 @@ struct Comparison {
         guard sale?[order.id] == nil, hasMoney else { return }
         var finding = Finding(id: id, charge: charge, order: order, advice: "")
         let receipt = [id, order.id].compactMap(books.payment).first(where: \.isExternal)
+        // The repair after an earlier restore has replaced this order, so its replacement counts.
+        guard receipt != nil || shop.receipts.isDisjoint(with: [id, order.id]) else { return }
         do throws(CommandFailure) {
             let verdict: Verdict =
                 if let receipt { .honoured(receipt.order) } else { try judge(order, id, in: sale) }

@@ -94,6 +94,8 @@ struct ShopRecords {
     private(set) var orders: [String: Order] = [:]
     /// The events that were created or changed, as `GET /events/{id}` shows them.
     private(set) var eventDocuments: [String: JSONValue] = [:]
+    /// The references of the payments that sellers took.
+    private(set) var receipts: Set<String> = []
     /// By the order that the payment was made for.
     private var refundsByOrder: [String: [Refund]] = [:]
     /// By Holdfast's payment id, and by the provider's.
@@ -136,8 +138,11 @@ struct ShopRecords {
         if let order = orders[id], order.isConfirmed, let former = order.exchange?.order {
             successors[former, default: []].insert(id)
         }
-        for payment in document.list("payments") + [document["payment"]].compactMap(\.self)
-        where payment["provider"]?.text != "external" {
+        for payment in document.list("payments") + [document["payment"]].compactMap(\.self) {
+            guard payment["provider"]?.text != "external" else {
+                if let reference = payment["reference"]?.text { receipts.insert(reference) }
+                continue
+            }
             for name in ["payment_id", "reference"].compactMap({ payment[$0]?.text }) {
                 payments[name] = (payment["payment_id"]?.text ?? "", id)
             }
@@ -168,9 +173,7 @@ struct ShopRecords {
 
     var refunds: [Refund] { refundsByOrder.sorted { $0.key < $1.key }.flatMap(\.value) }
 
-    func knows(refund id: String, of order: String) -> Bool {
-        refundsByOrder[order]?.contains { $0.id == id } ?? false
-    }
+    func refunds(of order: String) -> [Refund] { refundsByOrder[order] ?? [] }
 
     func refunds(of charge: Charge) -> [Refund] {
         guard let payment = payment(of: charge) else { return [] }
