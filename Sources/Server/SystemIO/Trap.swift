@@ -7,8 +7,10 @@ package enum Trap {
     private static let patienceSeconds: UInt32 = 5
     private static let stackBytes = 256 * 1_024
 
-    // Proof: one thread sets them before it installs the handler, and only that thread runs them.
+    // Proof: a program calls `watch` from one thread only. Another thread reads this only while
+    // it traps, and then merely finds that it isn't the watched one.
     nonisolated(unsafe) private static var watched: (thread: pthread_t, lastWords: () -> Void)?
+    // Proof: complete before the handler is installed, and only read from then on.
     nonisolated(unsafe) private static var formerActions: [Int32: sigaction] = [:]
 
     /// Runs `lastWords` if the calling thread traps or touches bad memory, but not if somebody

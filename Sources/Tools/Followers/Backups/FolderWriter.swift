@@ -89,12 +89,17 @@ struct FolderWriter: ~Copyable {
         if let file = file.take() { disk.close(file.handle) }
     }
 
-    /// Gives up on the entries that the nodes no longer have.
+    /// Gives up on the entries that the nodes no longer have. The log goes on after the newest
+    /// snapshot if that is ahead of it, and otherwise with a new one.
     mutating func skipAhead() throws(DiskError) {
         closeFile()
         for first in drafts ?? [] { try disk.remove("\(path)/\(name(ofLogFrom: first))") }
         drafts = drafts.map { _ in [] }
-        next = afterSnapshot.flatMap { $0 > next ?? $0 ? $0 : nil }
+        if let afterSnapshot, let gone = next, gone < afterSnapshot {
+            next = afterSnapshot
+        } else {
+            next = nil
+        }
     }
 
     /// Gives the downloaded snapshot its name, and also the drafts if they continue it. Removes
