@@ -341,6 +341,18 @@ struct OrderComparisonTests {
         #expect(try advice([], changes: changes, in: try shell()) == [])
     }
 
+    /// As above, but order 3 was an exchange for a seat that the cluster still has in order 1.
+    @Test func aSecondRestoreFollowsTheLatestExchange() throws {
+        let exchange = Self.exchange("A-2", of: 1)
+        let honoured = ["confirmed", "cancelled"].map {
+            Self.order(4, "ann", ["D-1"], exchange, status: $0, by: "external")
+                .replacing(#""external""#, with: #""external","reference":"ord_3""#)
+        }
+        let changes = [Self.order(1, "ann", ["A-1"]), Self.order(3, "ann", ["D-1"], exchange)]
+        let lines = try advice([], changes: changes + honoured, in: try shell())
+        #expect(lines.count == 1 && lines[0].hasPrefix("cancel A-2 of ord_1 again"))
+    }
+
     @Test func aLostEventsAdviceNamesItsTicketTypes() throws {
         let event = #","event":{"event_id":"evt_3","ticket_types":[{"id":"type-08a5e6"}]}"#
         let change = Self.order(3, "cy", ["D-1"]).replacing("evt_1", with: "evt_3") + event

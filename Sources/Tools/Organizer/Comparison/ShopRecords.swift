@@ -100,8 +100,8 @@ struct ShopRecords {
     private var refundsByOrder: [String: [Refund]] = [:]
     /// By Holdfast's payment id, and by the provider's.
     private var payments: [String: (id: String, order: String)] = [:]
-    /// For each order, the orders that its seats were exchanged for.
-    private var successors: [String: Set<String>] = [:]
+    /// For each order, the orders that its seats were exchanged for, oldest first.
+    private var successors: [String: [String]] = [:]
 
     init() {}
 
@@ -135,8 +135,10 @@ struct ShopRecords {
         else { return }
         orders[id, default: Order(id: id, event: event)]
             .note(document, isFinal: change["refund"] == nil)
-        if let order = orders[id], order.isConfirmed, let former = order.exchange?.order {
-            successors[former, default: []].insert(id)
+        if let order = orders[id], order.isConfirmed, let former = order.exchange?.order,
+            successors[former]?.contains(id) != true
+        {
+            successors[former, default: []].append(id)
         }
         for payment in document.list("payments") + [document["payment"]].compactMap(\.self) {
             guard payment["provider"]?.text != "external" else {
@@ -216,9 +218,10 @@ struct ShopRecords {
         }
     }
 
-    /// The order that these seats were exchanged for.
+    /// The order that these seats were exchanged for. If a repair has repeated the exchange, its
+    /// order counts.
     func successor(of seats: [String], in order: String) -> Order? {
-        (successors[order] ?? []).sorted().lazy.compactMap { orders[$0] }
+        (successors[order] ?? []).reversed().lazy.compactMap { orders[$0] }
             .first { $0.exchange.map { Set($0.seats) } == Set(seats) }
     }
 
