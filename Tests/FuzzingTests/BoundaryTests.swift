@@ -4,7 +4,7 @@ import Testing
 struct BoundaryTests {
     /// A single node without a payment program refuses every request to these calls.
     private static let refused = [
-        "backup", "killNode", "readPaymentForm", "removeMember", "transferLeadership",
+        "backup", "killNode", "readLog", "readPaymentForm", "removeMember", "transferLeadership",
     ]
 
     @Test(arguments: BoundarySweep.calls) func noBoundaryValueCrashesANode(call: String) throws {

@@ -35,7 +35,7 @@ extension ClusterTests {
                 ("init", "--config FILE"), ("serve", "--config FILE"), ("provider", "--listen"),
                 ("verify", "DIR"), ("log", "dump DIR"), ("state", "diff DIR DIR"),
                 ("history", "DIR EVENT_ID SEAT_ID"), ("backup", "--to FILE"),
-                ("restore", "restore FILE --config CONFIG"), ("venue", "check FILE"),
+                ("restore", "restore SOURCE --config CONFIG"), ("venue", "check FILE"),
                 ("event", "--price SECTION=AMOUNT"), ("order", "--csv"),
             ], ["--help", "-h"])
         func everyCommandHasHelp(_ command: (name: String, argument: String), _ flag: String) throws
@@ -59,7 +59,7 @@ extension ClusterTests {
                 (["backup", "http://a:1"], "--to FILE"),
                 (["backup", "a", "b", "--to", "c"], "URL"),
                 (["backup", "http://a:1", "--to", "a", "--rate", "9"], "--rate"),
-                (["restore", "a"], "--config"), (["restore", "--config", "a"], "FILE"),
+                (["restore", "a"], "--config"), (["restore", "--config", "a"], "SOURCE"),
             ] as [([String], String)])
         func invalidArgumentsExitWith2(_ arguments: [String], _ reason: String) throws {
             let result = try Program.run(arguments)
