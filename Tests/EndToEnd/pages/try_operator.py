@@ -247,7 +247,8 @@ def kill_the_leader(browser, url, cluster):
         page.get_by_text(f"Node {leader} was killed").wait_for()
         page.get_by_role("heading", name=f"Node {leader} isn't responding").wait_for()
         page.get_by_text("Sales continue.").wait_for()
-        change = page.get_by_text(re.compile(r"Node \d became the leader after .* without one"))
+        # The page leaves out a gap that is too short to measure.
+        change = page.get_by_text(re.compile(r"Node \d became the leader")).first
         change.wait_for()
         print(change.text_content(), flush=True)
         page.get_by_role("button", name="Runbook: A dead node").click()
