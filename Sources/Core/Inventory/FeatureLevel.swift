@@ -25,7 +25,7 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package static let chosenSeats = FeatureLevel(rawValue: 8)
     /// Rules apply for an event's whole life.
     package static let wholeLives = FeatureLevel(rawValue: 9)
-    /// A cancellation can be scheduled and taken back.
+    /// A cancellation can be scheduled and taken back, and past orders leave memory.
     package static let recoveries = FeatureLevel(rawValue: 10)
     /// The level of the first released version.
     package static let released = replayWindow
@@ -75,6 +75,8 @@ extension FeatureLevel {
     var countsExchanges: Bool { self >= .wholeLives }
     /// Whether only an organizer can exchange one user's seats for another user's.
     var keepsHolders: Bool { self >= .wholeLives }
+    /// Whether orders of archived events may leave memory. Every member can then read such files.
+    var shelvesOrders: Bool { self >= .recoveries }
     /// Whether a text can replace another one that looks the same.
     var storesLookalikes: Bool { self >= .wholeLives }
 }

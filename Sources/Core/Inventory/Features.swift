@@ -339,7 +339,7 @@ extension EventState {
 extension EventShard {
     /// The group of the hold's buyer.
     func group(ofHold number: UInt64) -> UInt8 {
-        holdTerms.isEmpty ? 0 : holdTerms[number]?.allotment ?? 0
+        holdTerms[forRules: number]?.allotment ?? 0
     }
 
     /// When the group may hold these seats. Nil for any time.

@@ -29,6 +29,8 @@ package struct Inventory: Sendable {
     /// A level that some entry must have had, according to the restored rows. Released programs
     /// didn't store levels.
     private(set) var levelOfRows = FeatureLevel.first
+    /// Whether some orders may be only in the files. If not, nothing needs a query.
+    package internal(set) var hasPast = false
 
     private struct OpenEntry: Sendable {
         var index: LogIndex
@@ -201,6 +203,7 @@ package struct Inventory: Sendable {
         if !system.level.isStored {
             levelOfRows = max(levelOfRows, eventShards[index].levelOfRows)
         }
+        if !eventShards[index].shelf.events.isEmpty { hasPast = true }
         eventShards[index].history = history
         eventShards[index].attachLayouts(system.venues)
     }

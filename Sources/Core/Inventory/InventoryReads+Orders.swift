@@ -81,7 +81,7 @@ extension EventShard {
             .map { view(ofHold: $0, at: now) }
     }
 
-    private static let ordersScannedMax = 10_000
+    static let ordersScannedMax = 10_000
 
     /// See `Inventory.orders`.
     fileprivate func orders(

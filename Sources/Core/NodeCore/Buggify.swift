@@ -16,6 +16,8 @@ package struct Buggify: Equatable, Sendable {
         case takeRowsEarly
         /// Entries leave memory as soon as they may, and have to be fetched.
         case releaseEntriesEarly
+        /// Past orders leave memory as soon as they may.
+        case evictEarly
     }
 
     /// Always makes the usual choices.

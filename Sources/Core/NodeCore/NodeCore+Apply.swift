@@ -6,7 +6,11 @@ import Wire
 extension Inventory {
     /// Applies a committed entry whose outcomes nobody waits for. Shards that are already past the
     /// entry skip it.
-    package mutating func replay(_ entry: Entry) throws(CommandCodecError) {
+    /// - Parameter files: asked for the shelved orders that the entry needs. If they return nil,
+    ///   the entry is not applied.
+    package mutating func replay(
+        _ entry: Entry, asking files: (PastQuery) -> PastAnswer? = { _ in nil }
+    ) throws(CommandCodecError) {
         switch entry.kind {
         case .noop:
             passEntry(entry.index)
@@ -14,6 +18,7 @@ extension Inventory {
             applyMembership(entry)
         case .commands:
             let batch = try CommandBatch(decoding: entry.data)
+            guard loadPast(for: batch.commands, at: entry.index, asking: files) else { return }
             beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
             for command in batch.commands { _ = apply(command) }
             endEntry()
@@ -28,9 +33,11 @@ extension NodeCore {
     private static let entriesPerStepMax = 64
 
     /// If a follower's storage thread is behind, the follower stops applying entries but still
-    /// acknowledges them.
+    /// acknowledges them. It also stops while it loads the orders that the next entry needs. A
+    /// leader has usually loaded them before it proposed.
     var mustPauseApplying: Bool {
         !isLeading && writeBehind.backlogRows > configuration.writeBehindRowsMax
+            || !past.entryQueries.isEmpty
     }
 
     mutating func applyCommitted(_ effects: inout Effects) {
@@ -45,7 +52,7 @@ extension NodeCore {
             note(applying: (entry.index, 0))
             let isApplied = apply(entry, &effects)
             note(applying: nil)
-            guard isApplied else { return }
+            guard isApplied else { break }
             appliedIndex = entry.index
             health.digests.record(entry.index, digest: inventory.digest)
             bytes += entry.bytes
@@ -60,16 +67,23 @@ extension NodeCore {
         self.applying = applying
     }
 
-    /// - Returns: false if this version can't read the entry. The node then halts before the entry.
+    /// The requests that wait for the entry. Those that waited for another one at its index failed.
+    private mutating func takeWaiters(for entry: Entry, _ effects: inout Effects) -> [Waiter]? {
+        let waiters = proposals.takeWaiters(at: entry.position)
+        for waiter in waiters.superseded { answer(waiter, notLeading, &effects) }
+        return waiters.committed
+    }
+
+    /// - Returns: false if the entry must wait for the files, or if this version can't read it. In
+    ///   that case, the node halts before the entry.
     private mutating func apply(_ entry: Entry, _ effects: inout Effects) -> Bool {
-        let entryWaiters = proposals.takeWaiters(at: entry.position)
-        for waiter in entryWaiters.superseded { answer(waiter, notLeading, &effects) }
-        let waiters = entryWaiters.committed
         switch entry.kind {
         case .noop:
+            _ = takeWaiters(for: entry, &effects)
             inventory.passEntry(entry.index)
             return true
         case .configuration:
+            let waiters = takeWaiters(for: entry, &effects)
             inventory.applyMembership(entry)
             for waiter in waiters ?? [] { deliver(.done, to: waiter, &effects) }
             return true
@@ -89,6 +103,8 @@ extension NodeCore {
             halt(.unreadableEntry(entry.index, reason: reason), &effects)
             return false
         }
+        if inventory.hasPast, entryAwaitsPast(batch.commands) { return false }
+        let waiters = takeWaiters(for: entry, &effects)
         invariant(
             waiters.map { $0.count == batch.commands.count } ?? true,
             "INV-32: \(waiters?.count ?? 0) waiters for \(entry.position)'s \(batch.commands.count)"

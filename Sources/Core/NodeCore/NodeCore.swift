@@ -30,6 +30,7 @@ package struct NodeCore: Sendable {
     var reads = ReadBatches()
     var payments = PaymentDriver()
     var paymentWaiters = PaymentWaiters()
+    var past = PastRounds()
 
     // This node's relation to the others.
     var clocks: Clocks
@@ -135,6 +136,12 @@ package struct NodeCore: Sendable {
             receiveProviderResult(result, of: call, &effects)
         case .writeBehindBacklog(let rows):
             writeBehind.rowsBeingWritten = rows
+        case .shelved(let shard):
+            noteShelved(in: shard)
+        case .past(let answers, let failed):
+            receivePast(answers, failed: failed)
+        case .pastDamaged:
+            health.pastDamagedAt = health.pastDamagedAt ?? raft.commitIndex
         case .freeSpace(let bytes):
             noteFreeSpace(bytes: bytes, &effects)
         case .memory(let use):
@@ -160,7 +167,7 @@ package struct NodeCore: Sendable {
     /// Whether there is work that needs no further input. If so, give another `.turn` without
     /// waiting.
     package var hasWorkLeft: Bool {
-        appliedIndex < raft.commitIndex && !mustPauseApplying && halted == nil
+        (appliedIndex < raft.commitIndex && !mustPauseApplying || past.needsTurn) && halted == nil
     }
 
     /// Whether a `.turn` would now do more than tick. If the host gives turns often enough for
@@ -181,6 +188,7 @@ package struct NodeCore: Sendable {
     /// Requests that have arrived and are not answered yet.
     package var requestsUnderWay: Int {
         proposals.count + reads.count + paymentWaiters.count + members.requestedChanges.count
+            + past.count
     }
 
     /// How far a quorum's clocks were ahead of this node's at the last tick. Nil if too few were
@@ -260,6 +268,7 @@ extension NodeCore {
         watchState(&effects)
         watchSpace(&effects)
         watchMemory()
+        repairPast(&effects)
         updateEligibility()
         for _ in 0..<min(Int(ticks), Self.ticksPerTurnMax) { raft.tick(effects: &raftEffects) }
         // Everything below depends on the node's role after the ticks.
@@ -269,6 +278,7 @@ extension NodeCore {
         expireReads(&effects)
         expireTimeouts(&effects)
         expireProposals(&effects)
+        watchPast(&effects)
         proposeExpiries(&effects)
         proposeRetirement(&effects)
         proposeWorkOfFeatures(&effects)
@@ -297,6 +307,7 @@ extension NodeCore {
     /// for them.
     private mutating func endTurn(_ effects: inout Effects) {
         guard halted == nil else { return }
+        if past.needsTurn { beginPastRound(&effects) }
         if !buggify.takes(.proposeLater) { propose() }
         emitRaftEffects(&effects)
         if buggify.takes(.takeRowsEarly) { writeBehind.scheduleImmediately() }

@@ -77,6 +77,7 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// When past events are removed, and in steps of which size.
     package var retirement = Retirement(
         archiveAge: .seconds(30 * 86_400), purgeAge: .seconds(400 * 86_400), stepMax: 256)
+    package var past = PastLimits()
 
     /// The feature level that this node may use. Set it lower than the program's own if a return to
     /// an earlier version must stay possible.

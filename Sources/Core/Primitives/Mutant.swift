@@ -124,6 +124,11 @@
     /// Wishes get offers while the sale is paused.
     case offeredWhilePaused = "offered-while-paused"
 
+    /// An order of a past event leaves memory, although it has changed since it was shelved.
+    case changedOrderEvicted = "changed-order-evicted"
+    /// A node takes an order for unknown that it has loaded and evicted again.
+    case evictedOrderUnknown = "evicted-order-unknown"
+
     /// A leader refuses a request from its own state, without checking that it still leads.
     case refusalNotConfirmed = "refusal-not-confirmed"
     /// A leader's refusal is sent although another node leads by then.

@@ -4,6 +4,7 @@ package struct MemoryMetrics: Sendable {
     package let bytesMax: Gauge
     package let isFull: Gauge
     package let endedHoldsBytes: Gauge
+    package let orders: Gauge
 
     init(in registry: inout MetricsRegistry) {
         neededBytes = registry.gauge(
@@ -14,5 +15,6 @@ package struct MemoryMetrics: Sendable {
             "memory_full", "1 while new holds are refused because a member is low on memory.")
         endedHoldsBytes = registry.gauge(
             "ended_holds_bytes", "Memory used by remembered holds that ended without an order.")
+        orders = registry.gauge("orders_in_memory", "Orders that this node has in memory.")
     }
 }

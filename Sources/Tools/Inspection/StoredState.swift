@@ -96,6 +96,7 @@ struct StoredState {
     private static func named(_ error: CatchUpError, _ layout: DirectoryLayout) -> InspectionError {
         switch error {
         case .log(let error): .log(directory: layout.logDirectory, error)
+        case .store(let error): .store(error)
         case .unreadableEntry(let index, _):
             .unreadableEntry(directory: layout.logDirectory, index)
         }

@@ -97,6 +97,7 @@ private struct Verifier {
             } catch {
                 return .flawed("\(path(of: shard)): \(error)")
             }
+            try store.checkShelf()
             if let (order, money) = inventory.unbalancedOrder(in: shard) {
                 return .flawed(
                     "\(path(of: shard)): its money does not balance; \(order.text) has kept "

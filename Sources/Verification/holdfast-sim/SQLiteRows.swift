@@ -48,7 +48,16 @@ struct SQLiteRows: ShardRows {
         }
 
         /// Opens the file as a start does.
-        func image() throws(StoreError) -> ShardImage { try open(.existing).load() }
+        func image() throws(StoreError) -> ShardImage {
+            let store = try open(.existing)
+            try store.checkShelf()
+            return try store.loadPresent()
+        }
+
+        func answer(_ query: PastQuery) throws(StoreError) -> PastAnswer {
+            guard let store else { throw .interrupted }
+            return try store.answer(query)
+        }
     }
 
     private var file: File
@@ -74,7 +83,8 @@ struct SQLiteRows: ShardRows {
         file.storeDeltas(deltas)
     }
 
-    func image() throws -> ShardImage { try file.image() }
+    func imageAtStart() throws -> ShardImage { try file.image() }
+    func answer(_ query: PastQuery) throws -> PastAnswer { try file.answer(query) }
 }
 
 /// The folder for a worker's files. If the worker dies in the middle of a seed, its parent removes

@@ -17,6 +17,8 @@ final class SoleNode: NodeInterface {
         var provider = NodeProvider()
         /// The rows that the core has handed over.
         var deltas: [ShardDelta] = []
+        /// Only what shelving has written.
+        fileprivate var shelves: [RowTables]
         /// The results of a turn's effects, which the next turn takes.
         fileprivate var inputs: [Input] = []
 
@@ -25,6 +27,8 @@ final class SoleNode: NodeInterface {
             var configuration = configuration
             let index = inventory.largestAppliedIndex
             configuration.bootstrapIndex = index
+            configuration.past.cachedMax = 0
+            shelves = inventory.shards.map { RowTables($0, emptyDigest: 0) }
             let end = LogPosition(term: index > .zero ? Term(1) : .zero, index: index)
             core = NodeCore(
                 configuration, inventory: inventory,
@@ -71,6 +75,14 @@ final class SoleNode: NodeInterface {
         state.deltas += effects.deltas
         state.inputs += effects.writes.map { .durable(DurabilityReport(syncedUpTo: $0.id)) }
         state.inputs += effects.flushMarks.map { .flushed($0) }
+        for delta in effects.deltas where delta.changes.past.count > 0 {
+            state.shelves[Int(delta.shard.rawValue)].applyDelta(delta)
+            if delta.changes.past.shelves { state.inputs.append(.shelved(delta.shard)) }
+        }
+        if !effects.pastQueries.isEmpty {
+            let answers = effects.pastQueries.map { state.shelves[Int($0.shard.rawValue)].answer($0) }
+            state.inputs.append(.past(answers, failed: []))
+        }
         for call in effects.providerCalls {
             let result = state.provider.perform(call, at: loop.now.nanoseconds)
             state.inputs.append(.provider(call.id, result))

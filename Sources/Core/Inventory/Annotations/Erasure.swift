@@ -30,7 +30,7 @@ extension EventShard {
     /// The plan has the numbers of the holds to erase.
     func decideErasure(_ command: ErasePersonalData) -> Decision<[UInt64]> {
         var found: [UInt64] = []
-        for number in personalHolds[command.user]?.numbers ?? [] {
+        for number in personalHolds[command.user] {
             let event = Int(holdTerms[number]?.subjects?.eventNumber ?? 0) - 1
             guard Owner.isVisible(owner(ofEvent: event), to: command.organization) else { continue }
             found.append(number)
@@ -60,13 +60,8 @@ extension EventShard {
         ofHold number: UInt64, from old: DataSubjects?, to new: DataSubjects?
     ) {
         guard old != new else { return }
-        for user in old?.users ?? [] {
-            _ = personalHolds[user]?.remove(number)
-            if personalHolds[user]?.numbers.isEmpty == true { personalHolds[user] = nil }
-        }
-        for user in new?.users ?? [] {
-            _ = personalHolds[user, default: SortedNumbers()].insert(number)
-        }
+        for user in old?.users ?? [] { personalHolds.remove(number, for: user) }
+        for user in new?.users ?? [] { personalHolds.insert(number, for: user) }
     }
 }
 

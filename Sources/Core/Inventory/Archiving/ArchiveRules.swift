@@ -50,6 +50,7 @@ extension EventShard {
             archiveHold(ofOrder: Int(events[index].orders[place]) - 1, event: index)
         }
         events[index].archivedOrderCount = last
+        if stage(ofEvent: index) == .archived { noteArchived(event: index) }
         return .done
     }
 
@@ -58,6 +59,7 @@ extension EventShard {
         let hold = holds[slot].row
         if !events[index].claimsByUser.isEmpty {
             events[index].claimsByUser[KeyHash.of(.user, hold.user)] = nil
+            events[index].claimsByUser.shrinkIfSparse()
         }
         retire { $0.hold = max($0.hold, hold.number) }
         forgetHold(slot)
@@ -108,64 +110,42 @@ extension EventShard {
         // A certificate must not be read or issued while some of its orders are gone.
         // A forgotten event can't be found anyway, and its row must not be written again.
         if !events[index].row.isForgotten { updateRecord(ofEvent: index) { $0 = nil } }
-        var users: Set<UInt128> = []
+        invariant(events[index].unlistedOrderCount == 0, "event \(index + 1) is purged unlisted")
         let numbers = events[index].orders.suffix(Int(limit))
         events[index].orders.removeLast(numbers.count)
         events[index].archivedOrderCount -= numbers.count
-        for number in numbers.reversed() {
-            users.insert(KeyHash.of(.user, orders[Int(number) - 1].row.holder))
-            purgeOrder(Int(number) - 1)
-        }
-        for user in users { forgetOrders(ofUser: user, from: numbers.first ?? 0) }
-        if events[index].orders.isEmpty { purgeEvent(index) }
+        for number in numbers.reversed() { purgeOrder(Int(number) - 1, ofEvent: index) }
+        if events[index].orders.isEmpty { return purgeEvent(index) }
+        recountFeedReferences(ofEvent: index)
     }
 
-    /// Called once for each user, however many of the orders they had. A box office has orders for
-    /// all of its events, so orders older than `oldest` are not looked at.
-    private mutating func forgetOrders(ofUser user: UInt128, from oldest: UInt64) {
-        guard var numbers = ordersByUser.removeValue(forKey: user) else { return }
-        let first = numbers.partitionIndex { $0 >= oldest }
-        let left = numbers[first...].filter { orders.contains(Int($0) - 1) }
-        numbers.replaceSubrange(first..., with: left)
-        if !numbers.isEmpty { ordersByUser[user] = numbers }
-    }
-
-    private mutating func purgeOrder(_ index: Int) {
+    private mutating func purgeOrder(_ index: Int, ofEvent event: Int) {
         let order = orders[index]
-        events[Int(order.row.eventNumber) - 1].money -= money(ofOrder: index)
-        events[Int(order.row.eventNumber) - 1].feedReferenceCount -= order.feedReferenceCount
-        for payment in order.payments { purgePayment(Int(payment) - 1, of: order.row) }
+        unshelve(hold: order.row.holdNumber)
+        events[event].money -= money(ofOrder: index)
+        events[event].firstPurgedOrder = order.row.number
+        for payment in order.payments { purge(payments[Int(payment) - 1]) }
         if order.isDirty { journal.changes.orders.append(order.row) }
         journal.changes.forgottenOrders.append(order.row.number)
         retire { $0.order = max($0.order, order.row.number) }
-        digest &-= order.hash
-        ordersByID.remove(order.row.id.bits, at: index)
+        digest &-= RowHash.order(order.row)
         forgetTermsAndPrices(ofHold: order.row.holdNumber)
-        archivedHolds.remove(order.row.hold.bits, at: index)
-        orders.remove(at: index)
+        unload(order: index)
     }
 
-    private mutating func purgePayment(_ index: Int, of order: OrderRow) {
-        let payment = payments[index]
-        for refund in payment.refunds { purgeRefund(Int(refund) - 1) }
+    private mutating func purge(_ payment: PaymentRecord) {
+        for refund in payment.refunds { purge(refunds[Int(refund) - 1]) }
         if payment.isDirty { journal.changes.payments.append(payment.row) }
         journal.changes.forgottenPayments.append(payment.row.number)
         retire { $0.payment = max($0.payment, payment.row.number) }
-        digest &-= payment.hash
-        paymentsByID.remove(payment.row.id.bits, at: index)
-        purchaseKeys.remove(purchaseKey(order, payment.row), at: index)
-        _ = spentTokens.remove(payment.row.number)
-        payments.remove(at: index)
+        digest &-= RowHash.payment(payment.row)
     }
 
-    private mutating func purgeRefund(_ index: Int) {
-        let refund = refunds[index]
+    private mutating func purge(_ refund: RefundRecord) {
         if refund.isDirty { journal.changes.refunds.append(refund.row) }
         journal.changes.forgottenRefunds.append(refund.row.number)
         retire { $0.refund = max($0.refund, refund.row.number) }
-        digest &-= refund.hash
-        refundsByID.remove(refund.row.id.bits, at: index)
-        refunds.remove(at: index)
+        digest &-= RowHash.refund(refund.row)
     }
 
     private mutating func purgeEvent(_ index: Int) {
@@ -179,6 +159,7 @@ extension EventShard {
         digest &-= RowHash.forgetting(event.row)
         if !event.row.isForgotten { removeFromLists(event: index) }
         _ = forgottenEvents.remove(UInt64(event.row.number))
+        shelf.events[event.row.number] = nil
         forgetPurged(event: index)
         events.remove(at: index)
     }

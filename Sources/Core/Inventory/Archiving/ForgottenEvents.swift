@@ -25,16 +25,23 @@ extension EventShard {
         }
     }
 
-    /// Adds a change to the counts of how often the feed mentions its order and event, or subtracts
-    /// it.
-    mutating func countFeedReferences(_ row: FeedRow, _ difference: Int) {
-        var event = Int(row.subjectNumber) - 1
-        if !row.kind.isOfEvent {
-            let order = Int(row.orderNumber) - 1
-            guard orders.contains(order) else { return }
-            orders[order].feedReferenceCount += difference
-            event = Int(orders[order].row.eventNumber) - 1
+    /// Adds a change to the count of how often the feed mentions its event, or subtracts it.
+    mutating func countFeedReferences(_ change: KeptChange, _ difference: Int) {
+        if let event = event(of: change) { events[event].feedReferenceCount += difference }
+    }
+
+    /// The index of the event that the change concerns. Nil if its order or event was purged.
+    func event(of change: KeptChange) -> Int? {
+        let index = Int(change.event) - 1
+        return events.contains(index) && change.row.orderNumber < events[index].firstPurgedOrder
+            ? index : nil
+    }
+
+    /// Earlier rules purged orders that the feed still mentioned.
+    mutating func recountFeedReferences(ofEvent index: Int) {
+        guard events[index].feedReferenceCount > 0 else { return }
+        events[index].feedReferenceCount = feed.changes.places.count {
+            event(of: feed.changes[$0]) == index
         }
-        if events.contains(event) { events[event].feedReferenceCount += difference }
     }
 }

@@ -7,7 +7,7 @@ package struct CertificatePage: Sendable {
     package var next: Int?
 
     /// The most orders that are read in one step, because the node's thread has other work, too.
-    static let ordersMax = 256
+    package static let ordersMax = 256
 }
 
 extension Inventory {

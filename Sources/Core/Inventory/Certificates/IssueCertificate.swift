@@ -63,7 +63,7 @@ extension EventShard {
             id: command.certificate, secret: command.secret, at: now, revision: row.revision,
             sold: sold, ending: ending, held: UInt32(events[index].counts.held),
             opening: record.opening, withdrawn: record.withdrawn, released: record.released,
-            limitCount: UInt32(record.limits.count), orderCount: UInt32(events[index].orders.count))
+            limitCount: UInt32(record.limits.count), orderCount: UInt32(events[index].orderCount))
         return .perform((index, certificate))
     }
 

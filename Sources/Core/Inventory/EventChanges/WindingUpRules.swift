@@ -86,7 +86,9 @@ extension EventShard {
             let numbers = events[cancellations[place].event].orders
             var search = cancellations[place].orders
             let found = search.next(upTo: numbers.count) {
-                orders[Int(numbers[$0]) - 1].row.status == .confirmed
+                // A cancelled event's confirmed orders are never shelved.
+                orders.contains(Int(numbers[$0]) - 1)
+                    && orders[Int(numbers[$0]) - 1].row.status == .confirmed
                     && !orders[Int(numbers[$0]) - 1].row.hasPledge
             }
             cancellations[place].orders = search

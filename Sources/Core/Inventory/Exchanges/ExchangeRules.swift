@@ -46,7 +46,7 @@ extension EventShard {
     /// Whether the order still has the seats that the hold should replace, and still has the same
     /// holder. Seats of another event stay pledged until the hold ends.
     func canExchange(for hold: HoldRow) -> Bool {
-        guard !holdTerms.isEmpty, let terms = holdTerms[hold.number] else { return true }
+        guard let terms = holdTerms[forRules: hold.number] else { return true }
         guard terms.exchangedOrder > 0 else {
             // The buyer must not give up seats for a show that won't take place.
             return terms.moveSource == nil
@@ -74,7 +74,7 @@ extension EventShard {
 
     /// The order whose seats a hold replaces. Nil if there is none.
     func formerOrder(ofHold number: UInt64) -> Int? {
-        guard !holdTerms.isEmpty, let terms = holdTerms[number], terms.exchangedOrder > 0 else {
+        guard let terms = holdTerms[forRules: number], terms.exchangedOrder > 0 else {
             return nil
         }
         return Int(terms.exchangedOrder) - 1
@@ -97,7 +97,7 @@ extension EventShard {
     /// The price of a hold's seats, minus the value of the seats given back for them.
     func amount(ofSeats seats: [SeatIndex], ofHold number: UInt64, event index: Int) -> Int64 {
         let price = price(of: seats, ofHold: number, event: index)
-        guard !holdTerms.isEmpty, let terms = holdTerms[number], terms.exchangedOrder > 0 else {
+        guard let terms = holdTerms[forRules: number], terms.exchangedOrder > 0 else {
             return price - (moveSource(ofHold: number)?.worth ?? 0)
         }
         return price - self.price(ofExchanged: terms, event: index)
@@ -114,7 +114,7 @@ extension EventShard {
     /// replaces, and those seats become free.
     mutating func carryOutExchange(for order: Int, at now: WallTime) {
         let hold = orders[order].row.holdNumber
-        guard !holdTerms.isEmpty, let terms = holdTerms[hold], terms.exchangedOrder > 0 else {
+        guard let terms = holdTerms[forRules: hold], terms.exchangedOrder > 0 else {
             return
         }
         let event = Int(orders[order].row.eventNumber) - 1

@@ -65,11 +65,7 @@ extension EventShard {
 
     private mutating func handOver(_ index: Int, to holder: String, at now: WallTime) {
         let number = orders[index].row.number
-        let former = KeyHash.of(.user, orders[index].row.holder)
-        if let place = ordersByUser[former]?.partitionIndex(where: { $0 >= number }) {
-            ordersByUser[former]?.remove(at: place)
-        }
-        if ordersByUser[former]?.isEmpty == true { ordersByUser[former] = nil }
+        ordersByUser.remove(number, for: KeyHash.of(.user, orders[index].row.holder))
         let moment = PastMoment(.handedOver(orders[index].row.holder), at: now)
         let past = rules.retainsOrderHistory ? [moment] : []
         updateOrder(index) { row in
@@ -79,9 +75,7 @@ extension EventShard {
                 terms.past += past
             }
         }
-        let user = KeyHash.of(.user, holder)
-        let place = ordersByUser[user, default: []].partitionIndex { $0 >= number }
-        ordersByUser[user, default: []].insert(number, at: place)
+        indexByHolder(order: index)
         noteHandover(of: orders[index].row)
         endImpossibleExchanges(ofOrder: index, at: now)
     }

@@ -106,7 +106,7 @@ extension EventShard {
 /// The side of a move that books new seats.
 extension EventShard {
     func moveSource(ofHold number: UInt64) -> MoveSource? {
-        holdTerms.isEmpty ? nil : holdTerms[number]?.moveSource
+        holdTerms[forRules: number]?.moveSource
     }
 
     /// Called when the order's hold is paid for. The money of the old seats becomes a payment of

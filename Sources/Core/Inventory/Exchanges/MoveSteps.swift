@@ -91,7 +91,10 @@ extension Inventory {
         if let settlement = settlement(ofPledgeOf: source) { return settlement }
         let step = MoveStep(
             order: source, hold: order.hold, .refund(number: number, amount: refund.amount))
-        guard let outcome = eventShards[other].decideMoveStep(step).answer else {
+        // The leader loads the old order before it proposes the step, and then looks again.
+        guard queries(for: source).isEmpty,
+            let outcome = eventShards[other].decideMoveStep(step).answer
+        else {
             return step.command
         }
         // If the other event was forgotten, a person has to return the money.
@@ -158,7 +161,7 @@ extension EventShard {
         let hold = holds.place(ofID: id).map { holds.row(at: $0) }
         let order =
             hold?.orderNumber.map { Int($0) - 1 }
-            ?? archivedHolds.place(of: id.bits) { orders[$0].row.hold.bits }
+            ?? self.order(ofArchivedHold: id)
         guard let order, orders[order].row.confirmedAt != nil else {
             return hold?.status.isLive == true ? nil : .release
         }

@@ -3,73 +3,58 @@ import Primitives
 /// A shard's part of the feed: the changes to its orders and events, in log order. Commands in the
 /// log decide how long changes are kept.
 struct ChangeFeed: Sendable {
-    /// The most changes that a shard keeps, however recent they are. They take about 100 MB.
+    /// The most changes that a shard keeps, however recent they are. They take about 30 MB.
     static let countMax = 1_000_000
 
-    /// The first rows may already be removed.
-    private var rows = RecordTable<FeedRow>()
-    private var first = 0
+    private(set) var changes = PackedChanges()
     /// The entry whose changes are being recorded. Nil while none are kept.
     var openEntry: LogIndex?
 
-    var count: Int { rows.count - first }
+    var count: Int { changes.places.count }
 
-    mutating func append(_ row: FeedRow) { rows.append(row) }
+    mutating func append(_ change: KeptChange) { changes.append(change) }
 
     /// The number of the entry's next change.
     func nextStep(in index: LogIndex) -> UInt32 {
-        guard count > 0, rows[rows.count - 1].index == index else { return 0 }
-        return rows[rows.count - 1].step + 1
+        guard let last = changes.places.last.map(changes.head), last.index == index else {
+            return 0
+        }
+        return last.step + 1
     }
 
     /// When the oldest change must be forgotten.
     func nextDue(for command: ExpireDue) -> WallTime? {
-        guard let window = command.feedSeconds, count > 0 else { return nil }
+        guard let window = command.feedSeconds, let first = changes.places.first else { return nil }
         if count > Self.countMax { return .zero }
-        return rows[first].at + .seconds(Int64(window))
+        return changes.head(at: first).at + .seconds(Int64(window))
     }
 
     /// Removes and returns the changes of the oldest entry, if they are due.
-    mutating func removeOldest(for command: ExpireDue, at now: WallTime) -> [FeedRow] {
+    mutating func removeOldest(for command: ExpireDue, at now: WallTime) -> [KeptChange] {
         guard let due = nextDue(for: command), due <= now else { return [] }
-        let index = rows[first].index
-        var removed: [FeedRow] = []
-        while first < rows.count, rows[first].index == index {
-            removed.append(rows[first])
-            rows.remove(at: first)
-            first += 1
+        let index = changes.head(at: changes.places.lowerBound).index
+        var removed: [KeptChange] = []
+        while let first = changes.places.first, changes.head(at: first).index == index {
+            removed.append(changes[first])
+            changes.removeFirst()
         }
         return removed
     }
 
     /// The index of the first change at or after this step of an entry.
     func place(of index: LogIndex, _ step: UInt32) -> Int {
-        var low = first
-        var high = rows.count
-        while low < high {
-            let middle = (low + high) / 2
-            let isBefore = (rows[middle].index, rows[middle].step) < (index, step)
-            if isBefore { low = middle + 1 } else { high = middle }
+        changes.places.partitionIndex {
+            let head = changes.head(at: $0)
+            return (head.index, head.step) >= (index, step)
         }
-        return low
     }
-
-    subscript(place: Int) -> FeedRow { rows[place] }
 
     /// The position in the whole feed of a change in this shard. Nil after the last change.
     func position(_ place: Int, in shard: Int) -> FeedPosition? {
-        guard place < rows.count else { return nil }
-        return FeedPosition(
-            index: rows[place].index, shard: ShardID(UInt8(shard)), step: rows[place].step)
+        guard place < changes.places.upperBound else { return nil }
+        let head = changes.head(at: place)
+        return FeedPosition(index: head.index, shard: ShardID(UInt8(shard)), step: head.step)
     }
-}
-
-extension FeedRow: Removable {
-    static let vacant = FeedRow(
-        index: .zero, step: 0, at: .zero, kind: .orderConfirmed, orderNumber: 0, subjectNumber: 0,
-        status: .pending, seats: [], amount: 0, refunded: 0)
-
-    var isVacant: Bool { index == .zero }
 }
 
 extension EventShard {
@@ -102,10 +87,20 @@ extension EventShard {
     }
 
     private mutating func tell(_ change: FeedRow) {
-        feed.append(change)
-        countFeedReferences(change, 1)
+        keep(change)
         digest &+= RowHash.feed(change)
         journal.changes.feed.append(change)
+    }
+
+    /// - Parameter pastEvent: the number of the order's event, if the order isn't in memory.
+    mutating func keep(_ row: FeedRow, pastEvent: UInt32 = 0) {
+        let order = Int(row.orderNumber) - 1
+        let event =
+            row.kind.isOfEvent
+            ? UInt32(clamping: row.subjectNumber)
+            : orders.contains(order) ? orders[order].row.eventNumber : pastEvent
+        feed.append((row, event))
+        countFeedReferences((row, event), 1)
     }
 
     /// The amount refunded, or due back, for cancelled seats.
@@ -126,11 +121,11 @@ extension EventShard {
         var remaining = Int(command.limit)
         while remaining > 0 {
             let removed = feed.removeOldest(for: command, at: now)
-            guard let last = removed.last else { return }
+            guard let last = removed.last?.row else { return }
             remaining -= removed.count
-            for row in removed {
-                digest &-= RowHash.feed(row)
-                countFeedReferences(row, -1)
+            for change in removed {
+                digest &-= RowHash.feed(change.row)
+                countFeedReferences(change, -1)
             }
             journal.changes.forgottenFeed = last.index
             retire { $0.feed = last.index }

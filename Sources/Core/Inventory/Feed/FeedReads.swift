@@ -63,6 +63,23 @@ extension Inventory {
     package func changes(
         after position: FeedPosition?, limit: Int, in organization: String? = nil
     ) -> (changes: [FeedChange], last: FeedPosition?, isCut: Bool)? {
+        var changes: [FeedChange] = []
+        let end = walkFeed(after: position, limit: limit, in: organization) { place, kept, at in
+            // The feed no longer shows orders that were purged.
+            guard var change = eventShards[place].view(of: kept.row, at: at) else { return 0 }
+            change.event = change.event.map(withTimeZone)
+            changes.append(change)
+            return kept.row.seats.count + (change.event?.content.event.prices.count ?? 0)
+        }
+        return end.map { (changes, $0.last, $0.isCut) }
+    }
+
+    /// Passes `take` each change of a page, with the place of its shard.
+    /// - Parameter take: returns how many parts the change adds to the answer.
+    func walkFeed(
+        after position: FeedPosition?, limit: Int, in organization: String?,
+        _ take: (Int, KeptChange, FeedPosition) -> Int
+    ) -> (last: FeedPosition?, isCut: Bool)? {
         let forgotten = eventShards.indices.reduce(LogIndex.zero) {
             max($0, eventShards[$1].retired.feed)
         }
@@ -73,47 +90,34 @@ extension Inventory {
             let (index, step) = position.map { $0.next(in: eventShards[place].id) } ?? (.zero, 0)
             return eventShards[place].feed.place(of: index, step)
         }
-        var changes: [FeedChange] = []
+        var heads = eventShards.indices.map { eventShards[$0].feed.position(next[$0], in: $0) }
         var last: FeedPosition?
         var (count, weight) = (0, 0)
-        while count < limit, weight < Self.partsShownMax {
-            var first: (position: FeedPosition, place: Int)?
-            for place in eventShards.indices {
-                guard let position = eventShards[place].feed.position(next[place], in: place),
-                    first.map({ position < $0.position }) ?? true
-                else { continue }
-                first = (position, place)
-            }
-            guard let (position, place) = first else { break }
-            let row = eventShards[place].feed[next[place]]
+        while count < limit, weight < Self.partsShownMax,
+            let position = heads.lazy.compactMap(\.self).min()
+        {
+            let place = Int(position.shard.rawValue)
+            let change = eventShards[place].feed.changes[next[place]]
             next[place] += 1
+            heads[place] = eventShards[place].feed.position(next[place], in: place)
             last = position
             if organization != nil,
-                !Owner.isVisible(eventShards[place].owner(of: row), to: organization)
+                !Owner.isVisible(eventShards[place].owner(of: change), to: organization)
             {
                 weight += Self.skippedChangeWeight
                 continue
             }
             count += 1
-            // The feed no longer shows orders that were purged.
-            guard var change = eventShards[place].view(of: row, at: position) else { continue }
-            change.event = change.event.map(withTimeZone)
-            weight += row.seats.count + (change.event?.content.event.prices.count ?? 0)
-            changes.append(change)
+            weight += take(place, change, position)
         }
-        if let entry = last?.index, !hasChange(of: entry, from: next) { last = .end(of: entry) }
-        return (changes, last, weight >= Self.partsShownMax)
+        if let entry = last?.index, !heads.contains(where: { $0?.index == entry }) {
+            last = .end(of: entry)
+        }
+        return (last, weight >= Self.partsShownMax)
     }
 
     /// Skipping a change takes about as long as writing this many seats.
     private static let skippedChangeWeight = 4
-
-    /// - Parameter places: the index of each shard's next change.
-    private func hasChange(of entry: LogIndex, from places: [Int]) -> Bool {
-        eventShards.indices.contains {
-            eventShards[$0].feed.position(places[$0], in: $0)?.index == entry
-        }
-    }
 
     /// How many changes the feed has.
     package var feedCount: Int { eventShards.indices.reduce(0) { $0 + eventShards[$1].feed.count } }

@@ -5,6 +5,10 @@ package struct OrderSearch: Sendable {
     /// An order's id and a user's id are random, so a shorter text would find them by chance.
     private static let idPrefixBytesMin = 12
 
+    /// The most orders that one page goes through.
+    package static let ordersMax = 4_000
+    fileprivate static let effortPerOrder = 10
+
     private let text: String
     private let words: [SearchableName]
     private let code: TicketCode?
@@ -21,7 +25,7 @@ package struct OrderSearch: Sendable {
         let seat: SeatIndex?
         let orderOfCode: Int?
         /// How much text may still be folded for this page, in about 50 ns.
-        var effortLeft = 40_000
+        var effortLeft = OrderSearch.ordersMax * OrderSearch.effortPerOrder
     }
 
     func pass(overEvent index: Int, in shard: borrowing EventShard) -> Pass {
@@ -45,7 +49,7 @@ package struct OrderSearch: Sendable {
 extension OrderSearch.Pass {
     mutating func finds(order index: Int, in shard: borrowing EventShard) -> Bool {
         let row = shard.orders[index].row
-        effortLeft -= 10
+        effortLeft -= OrderSearch.effortPerOrder
         if index == orderOfCode || search.names(row.holder) || search.names(row.id.text) {
             return true
         }

@@ -72,16 +72,14 @@ extension EventShard {
         orders.contains(index) ? owner(ofEvent: Int(orders[index].row.eventNumber) - 1) : nil
     }
 
-    func owner(of row: FeedRow) -> String? {
-        row.kind.isOfEvent
-            ? owner(ofEvent: Int(row.subjectNumber) - 1) : owner(ofOrder: Int(row.orderNumber) - 1)
+    func owner(of change: KeptChange) -> String? {
+        event(of: change).flatMap { owner(ofEvent: $0) }
     }
 
     fileprivate func owner(of id: HoldID) -> String? {
         if let place = holds.place(ofID: id) {
             return owner(ofEvent: Int(holds.row(at: place).eventNumber) - 1)
         }
-        return archivedHolds.place(of: id.bits) { orders[$0].row.hold.bits }
-            .flatMap { owner(ofOrder: $0) }
+        return order(ofArchivedHold: id).flatMap { owner(ofOrder: $0) }
     }
 }

@@ -47,6 +47,7 @@ extension ShardImage {
             digest &+= RowHash.revision(eventNumber: row.number, row.revision)
             digest &+= RowHash.forgetting(row)
         }
+        for row in pastEvents { digest &+= row.digest }
         try check(digest: digest, excludedDigest: sums.excluded)
     }
 

@@ -101,15 +101,15 @@ package struct OrderRow: Hashable, Sendable {
     /// Seats that were cancelled while others stayed.
     package var cancelledSeats: [SeatIndex]
     /// Nil for most orders.
-    package var terms: OrderTerms?
-    var origin = OrderOrigin()
+    @Rare package var terms: OrderTerms?
+    @Rare private var anyOrigin: OrderOrigin?
     package init(
         number: UInt64, id: OrderID, holdNumber: UInt64, hold: HoldID, eventNumber: UInt32,
         user: String, seats: [SeatIndex], status: OrderStatus, amount: Int64,
         createdAt: WallTime, confirmedAt: WallTime?, cancelledAt: WallTime?,
         cancelledSeats: [SeatIndex] = [], terms: OrderTerms? = nil
     ) {
-        self.terms = terms
+        _terms = Rare(wrappedValue: terms)
         self.number = number
         self.id = id
         self.holdNumber = holdNumber
@@ -129,6 +129,11 @@ package struct OrderRow: Hashable, Sendable {
 extension OrderRow {
     /// The user who has the order now.
     package var holder: String { terms?.holder ?? user }
+
+    var origin: OrderOrigin {
+        get { anyOrigin ?? OrderOrigin() }
+        set { anyOrigin = newValue == OrderOrigin() ? nil : newValue }
+    }
 
     /// Whether the list has seats of the order, at least one and none twice.
     func has(_ list: [SeatIndex]) -> Bool {

@@ -19,6 +19,7 @@ package struct RowTables: Sendable {
     private var feed: [FeedRow] = []
     private var terms = TermsImage()
     private var features = FeatureImage()
+    private var past = PastTables()
     private var venues: [VenueID: VenueRow] = [:]
     private var venueParts: [ImportVenuePart] = []
     private var webhooks: [UInt128: WebhookRow] = [:]
@@ -102,6 +103,7 @@ package struct RowTables: Sendable {
         seats.applySeatChanges(delta.changes)
         terms.applyTermsChanges(delta.changes)
         features.applyFeatureChanges(delta.changes)
+        past.applyPastChanges(delta.changes)
         for number in delta.changes.forgottenHolds { holds[number] = nil }
         for number in delta.changes.forgottenHoldPrices { holdPrices[number] = nil }
         if let index = delta.changes.forgottenFeed { feed.removeAll { $0.index <= index } }
@@ -141,6 +143,15 @@ package struct RowTables: Sendable {
         level = changes.level ?? level
         formerHistories += changes.formerHistories
     }
+
+    /// The rows that a start reads.
+    package func imageAtStart() -> ShardImage {
+        var image = image()
+        past.leaveOut(of: &image)
+        return image
+    }
+
+    package func answer(_ query: PastQuery) -> PastAnswer { past.answer(query) }
 
     /// All rows, in the order of their keys.
     package func image() -> ShardImage {

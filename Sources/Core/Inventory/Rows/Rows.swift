@@ -311,6 +311,7 @@ package struct RowChanges: Sendable {
     package var forgottenFeed: LogIndex?
     package var terms = TermsChanges()
     package var features = FeatureChanges()
+    package var past = PastChanges()
     /// Nil if they have not changed.
     package var retired: RetiredNumbers?
     package init() {}
@@ -322,7 +323,7 @@ package struct RowChanges: Sendable {
             + purgedCount + (retired == nil ? 0 : 1) + holdPrices.count
             + forgottenHoldPrices.count + feed.count + (forgottenFeed == nil ? 0 : 1)
             + features.count + terms.count + (level == nil ? 0 : 1)
-            + formerHistories.count
+            + formerHistories.count + past.count
     }
     /// Rows of purged events.
     package var purgedCount: Int {
@@ -371,6 +372,10 @@ package struct ShardImage: Sendable {
     package var feed: [FeedRow] = []
     package var terms = TermsImage()
     package var features = FeatureImage()
+    /// The sums of the shelved orders, if the image leaves their rows out.
+    package var pastEvents: [PastEvent] = []
+    /// For each row of `feed`, the number of its order's event if the order is left out, or zero.
+    package var pastEventsOfFeed: [UInt32] = []
     package var venues: [VenueRow] = []
     package var venueParts: [ImportVenuePart] = []
     package var webhooks: [WebhookRow] = []

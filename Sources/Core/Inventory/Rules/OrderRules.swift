@@ -92,17 +92,11 @@ extension EventShard {
         let index = refunds.count
         let number = UInt64(index + 1)
         let order = orderIndex(ofPayment: payment)
-        changeMoney(ofOrder: order) { shard in
-            shard.refunds.append(
-                RefundRecord(
-                    row: RefundRow(
-                        number: number, id: id, paymentNumber: shard.payments[payment].row.number,
-                        amount: amount, status: .due, reason: reason.rawValue, createdAt: now,
-                        settledAt: nil, reference: "")))
-            shard.refundsByID.insert(id.bits, at: index)
-            shard.payments[payment].refunds.append(number)
-        }
-        updateRefund(index) { _ in }
+        let row = RefundRow(
+            number: number, id: id, paymentNumber: payments[payment].row.number, amount: amount,
+            status: .due, reason: reason.rawValue, createdAt: now, settledAt: nil, reference: "")
+        changeMoney(ofOrder: order) { $0.insert(row) }
+        noteRefund(index)
         if needsPassingOn(refunds[index].row) { return }
         note(.refundDue, ofOrder: order, subject: number, at: now)
     }

@@ -132,14 +132,8 @@ extension EventShard {
     /// Adds the next payment.
     mutating func addPayment(_ row: PaymentRow, keyHash: UInt128) -> Int {
         let index = payments.count
-        let order = Int(row.orderNumber) - 1
-        changeMoney(ofOrder: order) { shard in
-            shard.payments.append(PaymentRecord(row: row))
-            shard.orders[order].payments.append(row.number)
-        }
-        paymentsByID.insert(row.id.bits, at: index)
-        purchaseKeys.insert(keyHash, at: index)
-        updatePayment(index) { _ in }
+        changeMoney(ofOrder: Int(row.orderNumber) - 1) { $0.insert(row, keyHash: keyHash) }
+        notePayment(index)
         schedule(payment: index)
         return index
     }
@@ -158,19 +152,14 @@ extension EventShard {
         }
         let index = orders.count
         let number = UInt64(index + 1)
-        orders.append(
-            OrderRecord(
-                row: OrderRow(
-                    number: number, id: id, holdNumber: hold.number, hold: hold.id,
-                    eventNumber: hold.eventNumber, user: hold.user, seats: hold.seats,
-                    status: .pending, amount: hold.amountToPay, createdAt: now, confirmedAt: nil,
-                    cancelledAt: nil),
-                holdSlot: slot))
-        noteOrderTime(now)
-        ordersByID.insert(id.bits, at: index)
-        ordersByUser[KeyHash.of(.user, hold.user), default: []].append(number)
+        insert(
+            OrderRow(
+                number: number, id: id, holdNumber: hold.number, hold: hold.id,
+                eventNumber: hold.eventNumber, user: hold.user, seats: hold.seats,
+                status: .pending, amount: hold.amountToPay, createdAt: now, confirmedAt: nil,
+                cancelledAt: nil), holdSlot: slot)
         events[Int(hold.eventNumber) - 1].orders.append(number)
-        updateOrder(index) { _ in }
+        noteOrder(index)
         return index
     }
 

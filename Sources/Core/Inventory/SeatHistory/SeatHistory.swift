@@ -59,10 +59,16 @@ extension Inventory {
 }
 
 extension EventShard {
+    /// An archived event's other orders don't concern the seat, if its queries are answered.
+    private func ordersInMemory(ofEvent index: Int) -> [UInt64] {
+        let numbers = events[index].orders
+        return events[index].isArchived ? numbers.filter { orders.contains(Int($0) - 1) } : numbers
+    }
+
     /// An archived event has no seats, so its orders decide whether the seat was booked at the end.
     fileprivate func lastState(of seat: SeatIndex, ofEvent index: Int) -> SeatState {
         guard events[index].isArchived else { return events[index].state(of: seat) }
-        let isBooked = events[index].orders.contains { number in
+        let isBooked = ordersInMemory(ofEvent: index).contains { number in
             let order = orders[Int(number) - 1].row
             return order.status == .confirmed && order.seats.contains(seat)
         }
@@ -78,7 +84,7 @@ extension EventShard {
                 user: holds[slot].row.user)
         }
         // Stays don't overlap, because an order gets the seat only after the previous one lost it.
-        var stays: [[SeatHistoryView.Moment]] = events[index].orders.compactMap { number in
+        var stays: [[SeatHistoryView.Moment]] = ordersInMemory(ofEvent: index).compactMap { number in
             let exchangedAt = exchanges.isEmpty ? nil : exchanges[number]
             guard exchangedAt != nil || orders[Int(number) - 1].hasHad(seat) else { return nil }
             let order = orders[Int(number) - 1].row
@@ -95,13 +101,12 @@ extension EventShard {
     /// When the seat was exchanged, by the number of the order that gave it back.
     private func exchanges(of seat: SeatIndex, ofEvent index: Int) -> [UInt64: WallTime] {
         var exchanges: [UInt64: WallTime] = [:]
-        for number in events[index].orders {
+        for number in ordersInMemory(ofEvent: index) {
             let order = orders[Int(number) - 1].row
             if let move = order.terms?.moves.first(where: { $0.seats.contains(seat) }) {
                 exchanges[number] = move.movedAt
             }
-            guard !holdTerms.isEmpty, let time = order.confirmedAt,
-                let terms = holdTerms[order.holdNumber],
+            guard let time = order.confirmedAt, let terms = holdTerms[forRules: order.holdNumber],
                 terms.exchangedSeats.contains(seat)
             else { continue }
             exchanges[terms.exchangedOrder] = time

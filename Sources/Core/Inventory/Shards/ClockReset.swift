@@ -14,11 +14,3 @@ extension Inventory {
         }
     }
 }
-
-extension EventShard {
-    /// Called for each order, by rising number.
-    mutating func noteOrderTime(_ time: WallTime) {
-        if time < lastOrderTime { areOrdersByTime = false }
-        lastOrderTime = time
-    }
-}

@@ -60,6 +60,7 @@ extension EventShard {
     /// comparing the rows before and after, whichever rule made the change.
     mutating func changeMoney(ofOrder index: Int, _ change: (inout EventShard) -> Void) {
         let event = Int(orders[index].row.eventNumber) - 1
+        if orders[index].holdSlot == nil { prepareChange(ofArchivedOrder: index) }
         events[event].money -= money(ofOrder: index)
         change(&self)
         events[event].money += money(ofOrder: index)

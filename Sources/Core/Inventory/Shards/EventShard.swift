@@ -13,29 +13,29 @@ struct EventShard: Sendable {
     /// The same sum for the rows that `digest` leaves out, which are the ended holds.
     var excludedDigest: UInt64 = 0
 
-    /// Indexed by number - 1, like orders, payments and refunds. Only a purge removes them.
+    /// Indexed by number - 1, like orders, payments and refunds. Only a purge removes events.
     var events = RecordTable<EventState>()
     var eventsByID = IDTable()
     /// Events whose layout isn't known yet.
     var unnamedEventCount = 0
     var holds = HoldSlab()
-    var orders = RecordTable<OrderRecord>()
+    var orders = SparseTable<OrderRecord>()
     var ordersByID = IDTable()
-    var payments = RecordTable<PaymentRecord>()
+    var payments = SparseTable<PaymentRecord>()
     var paymentsByID = IDTable()
     /// Payments by the `KeyHash` of their purchase.
     var purchaseKeys = IDTable()
-    var refunds = RecordTable<RefundRecord>()
+    var refunds = SparseTable<RefundRecord>()
     var refundsByID = IDTable()
     /// Order numbers by user (`KeyHash`), rising.
-    var ordersByUser: [UInt128: [UInt64]] = [:]
-    /// Whether later orders have later times. They may not after a restore has set the clock back.
+    var ordersByUser = NumbersByUser()
+    /// Whether each user's later orders have later times. A restore may set the clock back.
     var areOrdersByTime = true
-    var lastOrderTime = WallTime.zero
     /// Indices of orders by their hold's id, for holds that were removed when their event was
     /// archived.
     var archivedHolds = IDTable()
     var retired = RetiredNumbers()
+    var shelf = Shelf()
     /// By hold number.
     var holdPrices: [UInt64: HoldPricesRow] = [:]
     var holdTerms = HoldTermsTable()
@@ -43,7 +43,7 @@ struct EventShard: Sendable {
     /// slots. A slot may belong to another hold by now.
     var exchangesByOrder: [UInt64: [UInt64: Int]] = [:]
     /// The numbers of holds with personal data, by the digest of its users.
-    var personalHolds: [UInt128: SortedNumbers] = [:]
+    var personalHolds = NumbersByUser()
     /// Numbers of orders with seats that are pledged to a move, and of refunds that a payment of
     /// another event has to make.
     var pledgedOrders = SortedNumbers()

@@ -43,8 +43,7 @@ extension EventShard {
     /// Why `holdPlace` doesn't find this hold.
     func refusal(ofMissing id: HoldID) -> Refusal {
         let event =
-            archivedHolds.place(of: id.bits) { orders[$0].row.hold.bits }
-            .map { orders[$0].row.eventNumber }
+            order(ofArchivedHold: id).map { orders[$0].row.eventNumber }
             ?? holds.place(ofID: id).map { holds.row(at: $0).eventNumber }
         let isArchived = event.map { isKnown(event: Int($0) - 1) && events[Int($0) - 1].isArchived }
         return isArchived == true ? .eventArchived : .notFound(.hold)
@@ -229,7 +228,7 @@ extension EventShard {
     func orders(
         ofUser user: String, in organization: String?, after: OrderPosition?, limit: Int
     ) -> [(position: OrderPosition, index: Int)] {
-        var numbers = ordersByUser[KeyHash.of(.user, user)] ?? []
+        var numbers = ordersByUser[KeyHash.of(.user, user)]
         if !areOrdersByTime {
             numbers.sort { orders[Int($0) - 1].row.createdAt < orders[Int($1) - 1].row.createdAt }
         }

@@ -17,8 +17,12 @@ struct EventState: Sendable {
     private var claims: [UInt32]
     /// By `KeyHash` of the user. Only kept if `keepsClaims` is true.
     var claimsByUser: [UInt128: UserClaims] = [:]
-    /// Numbers of its orders, rising.
+    /// Numbers of its orders, rising. Orders that are only in the file may be left out.
     var orders: [UInt64] = []
+    /// How many are left out.
+    var unlistedOrderCount = 0
+    /// A purge begins with the newest order. Since this node started, it has reached this number.
+    var firstPurgedOrder = UInt64.max
     /// How many of `orders`, from the oldest on, have lost their hold because the event was
     /// archived.
     var archivedOrderCount = 0
@@ -93,6 +97,7 @@ struct EventState: Sendable {
         if let layout = content?.layout { describe(with: layout) }
     }
 
+    var orderCount: Int { orders.count + unlistedOrderCount }
     var isArchived: Bool { row.archivedAt != nil }
     var isCancelled: Bool { row.terms?.status == .cancelled }
 
@@ -111,6 +116,7 @@ struct EventState: Sendable {
         states = []
         versions = []
         claims = []
+        givers = []
     }
 
     /// Whether a user of this allotment may have the seat. Seats that are kept for an allotment are

@@ -42,7 +42,7 @@ extension EventShard {
 
     /// The total price of some of a hold's seats.
     func price(of seats: [SeatIndex], ofHold number: UInt64, event index: Int) -> Int64 {
-        if !holdTerms.isEmpty, let fares = holdTerms[number]?.fares, !fares.isEmpty {
+        if let fares = holdTerms[forRules: number]?.fares, !fares.isEmpty {
             return fares.price(of: seats)
         }
         guard !holdPrices.isEmpty, let own = holdPrices[number] else {

@@ -84,12 +84,13 @@ extension EventShard {
 
     /// Changes a hold's fares or annotations. The hold gets a row if it has none.
     mutating func updateTerms(ofHold number: UInt64, _ change: (inout HoldTermsRow) -> Void) {
+        unshelve(hold: number)
         let before = holdTerms[number]
         var row =
             before
             ?? HoldTermsRow(holdNumber: number, allotment: 0, exchangedOrder: 0, exchangedSeats: [])
         change(&row)
-        holdTerms[number] = row
+        holdTerms.set(row)
         indexSubjects(ofHold: number, from: before?.subjects, to: row.subjects)
         digest &+= RowHash.holdTerms(row) &- (before.map(RowHash.holdTerms) ?? 0)
         journal.changes.terms.holds.append(row)
@@ -97,7 +98,7 @@ extension EventShard {
 
     /// - Parameter slot: the hold's slot. Nil if the hold has ended.
     mutating func noteTerms(_ row: HoldTermsRow, _ slot: Int?) {
-        holdTerms[row.holdNumber] = row
+        holdTerms.set(row)
         indexSubjects(ofHold: row.holdNumber, from: nil, to: row.subjects)
         guard row.exchangedOrder > 0 else { return }
         exchangesByOrder[row.exchangedOrder, default: [:]][row.holdNumber] = slot ?? .max
@@ -106,15 +107,21 @@ extension EventShard {
     /// Called when neither the hold nor its order can be requested any more.
     mutating func forgetTermsAndPrices(ofHold number: UInt64) {
         forgetPrices(ofHold: number)
-        guard !holdTerms.isEmpty, let row = holdTerms.removeValue(forKey: number) else { return }
+        guard !holdTerms.isEmpty, let row = unloadTerms(ofHold: number) else { return }
         digest &-= RowHash.holdTerms(row)
         journal.changes.terms.forgottenHolds.append(number)
+    }
+
+    /// Undoes `noteTerms`.
+    mutating func unloadTerms(ofHold number: UInt64) -> HoldTermsRow? {
+        guard let row = holdTerms.removeValue(forKey: number) else { return nil }
         indexSubjects(ofHold: number, from: row.subjects, to: nil)
-        guard row.exchangedOrder > 0 else { return }
+        guard row.exchangedOrder > 0 else { return row }
         exchangesByOrder[row.exchangedOrder]?[number] = nil
         if exchangesByOrder[row.exchangedOrder]?.isEmpty == true {
             exchangesByOrder[row.exchangedOrder] = nil
         }
+        return row
     }
 
     /// - Parameter holder: the user who has the hold or its order now.

@@ -1,16 +1,13 @@
-/// A shard's terms by hold number.
-///
-/// The rows are boxed. A dictionary doubles in one allocation, which for rows of 216 bytes would be
-/// larger than a node's reserve of memory.
-struct HoldTermsTable: Sendable {
-    private enum Box {
-        indirect case of(HoldTermsRow)
+import Primitives
 
-        var row: HoldTermsRow {
-            switch self {
-            case .of(let row): row
-            }
-        }
+/// A shard's terms by hold number.
+struct HoldTermsTable: Sendable {
+    /// Rows are boxed. A dictionary doubles in one allocation, which for rows of 216 bytes would be
+    /// larger than a node's reserve of memory.
+    private enum Box {
+        /// Only a reference, a name and an address. This takes one allocation instead of five.
+        case plain([UInt8])
+        indirect case other(HoldTermsRow)
     }
 
     private var boxes: [UInt64: Box] = [:]
@@ -18,11 +15,59 @@ struct HoldTermsTable: Sendable {
     var isEmpty: Bool { boxes.isEmpty }
 
     subscript(number: UInt64) -> HoldTermsRow? {
-        get { boxes[number]?.row }
-        set { boxes[number] = newValue.map(Box.of) }
+        switch boxes[number] {
+        case .plain(let bytes)?: try? HoldTermsRow(holdNumber: number, plain: bytes)
+        case .other(let row)?: row
+        case nil: nil
+        }
+    }
+
+    /// Faster than the plain subscript, but may be nil for a row that only has annotations.
+    subscript(forRules number: UInt64) -> HoldTermsRow? {
+        guard !boxes.isEmpty, case .other(let row)? = boxes[number] else { return nil }
+        return row
+    }
+
+    mutating func set(_ row: HoldTermsRow) {
+        let bytes = row.plainBytes
+        let isPlain = (try? HoldTermsRow(holdNumber: row.holdNumber, plain: bytes)) == row
+        boxes[row.holdNumber] = isPlain ? .plain(bytes) : .other(row)
     }
 
     mutating func removeValue(forKey number: UInt64) -> HoldTermsRow? {
-        boxes.removeValue(forKey: number)?.row
+        guard !boxes.isEmpty, let row = self[number] else { return nil }
+        boxes[number] = nil
+        boxes.shrinkIfSparse()
+        return row
+    }
+}
+
+extension HoldTermsRow {
+    fileprivate var plainBytes: [UInt8] {
+        let texts = [annotations.reference, annotations.holder?.name, annotations.holder?.email]
+        var writer = ByteWriter(capacity: texts.reduce(32) { $0 + ($1?.utf8.count ?? 0) })
+        for text in texts { writer.string(text ?? "") }
+        writer.u64(firstAnnotations ?? 0)
+        if let subjects, let user = subjects.users.first {
+            writer.u32(subjects.eventNumber)
+            writer.u128(user)
+        }
+        return writer.bytes
+    }
+
+    fileprivate init(holdNumber: UInt64, plain bytes: [UInt8]) throws(ByteReaderError) {
+        self.init(holdNumber: holdNumber, allotment: 0, exchangedOrder: 0, exchangedSeats: [])
+        var reader = ByteReader(bytes)
+        func text() throws(ByteReaderError) -> String? {
+            let text = try reader.string(max: .max)
+            return text.isEmpty ? nil : text
+        }
+        annotations.reference = try text()
+        let holder = TicketHolder(name: try text(), email: try text())
+        annotations.holder = holder == .blank ? nil : holder
+        let digest = try reader.u64()
+        firstAnnotations = digest == 0 ? nil : digest
+        guard reader.offset < bytes.count else { return }
+        subjects = DataSubjects(eventNumber: try reader.u32(), users: [try reader.u128()])
     }
 }

@@ -163,22 +163,29 @@ extension EventShard {
 
     mutating func updateOrder(_ index: Int, _ change: (inout OrderRow) -> Void) {
         let seats = orders[index].row.soldSeats
+        digest &-= RowHash.order(orders[index].row)
         changeMoney(ofOrder: index) { change(&$0.orders[index].row) }
         keepCertified(seats, ofOrder: index)
-        let hash = RowHash.order(orders[index].row)
-        digest = digest &- orders[index].hash &+ hash
-        orders[index].hash = hash
+        noteOrder(index)
+    }
+
+    /// Adds an order's row to the digest and the journal.
+    mutating func noteOrder(_ index: Int) {
+        digest &+= RowHash.order(orders[index].row)
         guard !orders[index].isDirty else { return }
         orders[index].isDirty = true
         journal.orders.append(index)
     }
 
     mutating func updatePayment(_ index: Int, _ change: (inout PaymentRow) -> Void) {
+        digest &-= RowHash.payment(payments[index].row)
         changeMoney(ofOrder: orderIndex(ofPayment: index)) { change(&$0.payments[index].row) }
+        notePayment(index)
+    }
+
+    mutating func notePayment(_ index: Int) {
         let row = payments[index].row
-        let hash = RowHash.payment(row)
-        digest = digest &- payments[index].hash &+ hash
-        payments[index].hash = hash
+        digest &+= RowHash.payment(row)
         noteAwaited(
             row.status.isOpen ? openPayments.insert(row.number) : openPayments.remove(row.number),
             payment: index)
@@ -217,11 +224,14 @@ extension EventShard {
 
     mutating func updateRefund(_ index: Int, _ change: (inout RefundRow) -> Void) {
         let payment = Int(refunds[index].row.paymentNumber) - 1
+        digest &-= RowHash.refund(refunds[index].row)
         changeMoney(ofOrder: orderIndex(ofPayment: payment)) { change(&$0.refunds[index].row) }
+        noteRefund(index)
+    }
+
+    mutating func noteRefund(_ index: Int) {
         let row = refunds[index].row
-        let hash = RowHash.refund(row)
-        digest = digest &- refunds[index].hash &+ hash
-        refunds[index].hash = hash
+        digest &+= RowHash.refund(row)
         noteDue(row)
         guard !refunds[index].isDirty else { return }
         refunds[index].isDirty = true

@@ -10,15 +10,12 @@ struct HoldRecord: Sendable {
 
 struct OrderRecord: Sendable {
     var row: OrderRow
-    /// Nil once the hold was removed because its event was archived.
-    var holdSlot: Int?
     /// Payment numbers, rising.
     var payments: [UInt64] = []
     /// The number of the event's order that last replaced some of its seats; 0 for none.
     var successor: UInt64 = 0
-    /// The number of changes in the feed that mention the order.
-    var feedReferenceCount = 0
-    var hash: UInt64 = 0
+    /// Nil once the hold was removed because its event was archived.
+    var holdSlot: Int?
     var isDirty = false
 }
 
@@ -27,13 +24,11 @@ struct PaymentRecord: Sendable {
     /// Refund numbers, rising: one for each cancelled part of the order, or one for money that did
     /// not pay for it.
     var refunds: [UInt64] = []
-    var hash: UInt64 = 0
     var isDirty = false
 }
 
 struct RefundRecord: Sendable {
     var row: RefundRow
-    var hash: UInt64 = 0
     var isDirty = false
 }
 
@@ -115,8 +110,7 @@ struct UserClaims: Sendable {
     }
 }
 
-// Placeholders for removed records. No row has number zero.
-
+/// The placeholder for a removed event. No row has number zero.
 extension EventState: Removable {
     static let vacant = EventState(
         row: EventRow(
@@ -129,35 +123,6 @@ extension EventState: Removable {
                 maxSeatsPerUser: nil),
             seatCount: 0, createdAt: .zero, revision: .zero),
         layout: nil)
-
-    var isVacant: Bool { row.number == 0 }
-}
-
-extension OrderRecord: Removable {
-    static let vacant = OrderRecord(
-        row: OrderRow(
-            number: 0, id: OrderID(shard: .system, bits: 0), holdNumber: 0,
-            hold: HoldID(shard: .system, bits: 0), eventNumber: 0, user: "", seats: [],
-            status: .failed, amount: 0, createdAt: .zero, confirmedAt: nil, cancelledAt: nil))
-
-    var isVacant: Bool { row.number == 0 }
-}
-
-extension PaymentRecord: Removable {
-    static let vacant = PaymentRecord(
-        row: PaymentRow(
-            number: 0, id: PaymentID(shard: .system, bits: 0), orderNumber: 0, key: "", token: "",
-            provider: "", status: .cancelled, amount: 0, createdAt: .zero, deadline: .zero,
-            settledAt: nil, reference: ""))
-
-    var isVacant: Bool { row.number == 0 }
-}
-
-extension RefundRecord: Removable {
-    static let vacant = RefundRecord(
-        row: RefundRow(
-            number: 0, id: RefundID(shard: .system, bits: 0), paymentNumber: 0, amount: 0,
-            status: .confirmed, reason: "", createdAt: .zero, settledAt: nil, reference: ""))
 
     var isVacant: Bool { row.number == 0 }
 }

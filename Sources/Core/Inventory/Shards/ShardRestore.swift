@@ -20,12 +20,20 @@ extension EventShard {
         let slots = try loadHolds(pieces(.holds))
         for piece in pieces(.seats) { try loadSeats(piece.seats, slots) }
         try checkClaims()
-        for piece in pieces(.orders) { try loadOrders(piece.orders, slots) }
-        for piece in pieces(.payments) { try loadPayments(piece.payments) }
-        for piece in pieces(.refunds) { try loadRefunds(piece.refunds) }
+        // The highest numbers of the rows that were purged or left out.
+        var gone = retired
+        for row in image.pastEvents {
+            gone.order = max(gone.order, row.lastOrder)
+            gone.payment = max(gone.payment, row.lastPayment)
+            gone.refund = max(gone.refund, row.lastRefund)
+        }
+        for piece in pieces(.orders) { try loadOrders(piece.orders, slots, gone: gone.order) }
+        for piece in pieces(.payments) { try loadPayments(piece.payments, gone: gone.payment) }
+        for piece in pieces(.refunds) { try loadRefunds(piece.refunds, gone: gone.refund) }
         for piece in pieces(.holdPrices) { loadPrices(piece.holdPrices) }
         for piece in pieces(.holdTerms) { loadTerms(piece.terms, slots) }
-        for piece in pieces(.feed) { try loadFeed(piece.feed) }
+        for piece in pieces(.feed) { try loadFeed(piece.feed, piece.pastEventsOfFeed) }
+        try loadPast(image.pastEvents)
         try loadFeatures(image)
         for index in orders.places {
             events[Int(orders[index].row.eventNumber) - 1].money += money(ofOrder: index)
@@ -35,15 +43,14 @@ extension EventShard {
         noteCancellations()
         events.skip(to: Int(retired.event))
         holds.skip(to: retired.hold)
-        orders.skip(to: Int(retired.order))
-        payments.skip(to: Int(retired.payment))
-        refunds.skip(to: Int(retired.refund))
+        orders.skip(to: Int(gone.order))
+        payments.skip(to: Int(gone.payment))
+        refunds.skip(to: Int(gone.refund))
     }
 
-    /// Whether a row may come next after `count` places. Only a purge leaves gaps, and it records
-    /// how far they reach.
-    private func follows(_ number: UInt64, _ count: Int, retired: UInt64) -> Bool {
-        number > count && (number == UInt64(count) + 1 || number - 1 <= retired)
+    /// Whether a row may come next after `count` places. There are no gaps beyond `gone`.
+    private func follows(_ number: UInt64, _ count: Int, gone: UInt64) -> Bool {
+        number > count && (number == UInt64(count) + 1 || number - 1 <= gone)
     }
 
     /// Hashes only cover the own bits of ids. The rest of an id depends on where its row is.
@@ -55,7 +62,7 @@ extension EventShard {
         for row in rows.sorted(by: { $0.number < $1.number }) {
             try checkIDs(areOwn: row.content.event.isOf(id) && row.content.venue.isOf(.system))
             guard
-                follows(UInt64(row.number), events.count, retired: UInt64(retired.event))
+                follows(UInt64(row.number), events.count, gone: UInt64(retired.event))
             else { throw .inconsistent("event \(row.number) after \(events.count)") }
             events.skip(to: Int(row.number) - 1)
             let event = EventState(row: row, layout: nil)
@@ -174,51 +181,38 @@ extension EventShard {
     }
 
     private mutating func loadOrders(
-        _ rows: [OrderRow], _ slots: [UInt64: Int]
+        _ rows: [OrderRow], _ slots: [UInt64: Int], gone: UInt64
     ) throws(InventoryRestoreError) {
         for row in rows.sorted(by: { $0.number < $1.number }) {
             let event = Int(row.eventNumber) - 1
             let slot = slots[row.holdNumber]
             try checkIDs(areOwn: row.id.isOf(id) && row.hold.isOf(id))
-            guard follows(row.number, orders.count, retired: retired.order),
+            guard follows(row.number, orders.count, gone: gone),
                 events.contains(event), slot != nil || events[event].isArchived,
                 slot.map({ holds[$0].row.orderNumber == row.number }) ?? true,
                 place(of: row.id) == nil
             else { throw .inconsistent("order \(row.number) of hold \(row.holdNumber)") }
-            orders.skip(to: Int(row.number) - 1)
-            let hash = RowHash.order(row)
-            noteOrderTime(row.createdAt)
-            ordersByID.insert(row.id.bits, at: orders.count)
-            ordersByUser[KeyHash.of(.user, row.holder), default: []].append(row.number)
+            insert(row, holdSlot: slot)
             if row.terms?.holder != nil { noteHandover(of: row) }
-            if slot == nil {
-                archivedHolds.insert(row.hold.bits, at: orders.count)
-                events[event].archivedOrderCount += 1
-            }
+            if slot == nil { events[event].archivedOrderCount += 1 }
             events[event].orders.append(row.number)
-            orders.append(OrderRecord(row: row, holdSlot: slot, hash: hash))
         }
     }
 
-    private mutating func loadPayments(_ rows: [PaymentRow]) throws(InventoryRestoreError) {
+    private mutating func loadPayments(_ rows: [PaymentRow], gone: UInt64) throws(InventoryRestoreError) {
         for row in rows.sorted(by: { $0.number < $1.number }) {
             try checkIDs(areOwn: row.id.isOf(id))
-            guard follows(row.number, payments.count, retired: retired.payment),
+            guard follows(row.number, payments.count, gone: gone),
                 let place = Int(exactly: row.orderNumber), orders.contains(place - 1),
                 paymentIndex(row.id) == nil
             else { throw .inconsistent("payment \(row.number) of order \(row.orderNumber)") }
-            payments.skip(to: Int(row.number) - 1)
             let order = Int(row.orderNumber) - 1
             let key = purchaseKey(orders[order].row, row)
             guard paymentIndex(ofPurchase: key) == nil else {
                 throw .inconsistent("the key of payment \(row.number) is taken")
             }
-            let index = payments.count
-            let hash = RowHash.payment(row)
-            paymentsByID.insert(row.id.bits, at: index)
-            purchaseKeys.insert(key, at: index)
-            orders[order].payments.append(row.number)
-            payments.append(PaymentRecord(row: row, hash: hash))
+            let index = Int(row.number) - 1
+            insert(row, keyHash: key)
             if row.status.isOpen {
                 noteAwaited(openPayments.insert(row.number), payment: index)
             }
@@ -227,18 +221,14 @@ extension EventShard {
         }
     }
 
-    private mutating func loadRefunds(_ rows: [RefundRow]) throws(InventoryRestoreError) {
+    private mutating func loadRefunds(_ rows: [RefundRow], gone: UInt64) throws(InventoryRestoreError) {
         for row in rows.sorted(by: { $0.number < $1.number }) {
             try checkIDs(areOwn: row.id.isOf(id))
-            guard follows(row.number, refunds.count, retired: retired.refund),
+            guard follows(row.number, refunds.count, gone: gone),
                 let place = Int(exactly: row.paymentNumber), payments.contains(place - 1),
                 refundIndex(row.id) == nil
             else { throw .inconsistent("refund \(row.number) of payment \(row.paymentNumber)") }
-            refunds.skip(to: Int(row.number) - 1)
-            let hash = RowHash.refund(row)
-            refundsByID.insert(row.id.bits, at: refunds.count)
-            payments[Int(row.paymentNumber) - 1].refunds.append(row.number)
-            refunds.append(RefundRecord(row: row, hash: hash))
+            insert(row)
             if row.status == .due { noteDue(row) }
         }
     }
@@ -251,15 +241,14 @@ extension EventShard {
         for row in image.holds { noteTerms(row, slots[row.holdNumber]) }
     }
 
-    private mutating func loadFeed(_ rows: [FeedRow]) throws(InventoryRestoreError) {
+    private mutating func loadFeed(_ rows: [FeedRow], _ pastEvents: [UInt32]) throws(InventoryRestoreError) {
         var last: FeedRow?
-        for row in rows {
+        for (place, row) in rows.enumerated() {
             guard (last?.index ?? .zero, last?.step ?? 0) <= (row.index, row.step) else {
                 throw .inconsistent("change \(row.step) of entry \(row.index)")
             }
             last = row
-            feed.append(row)
-            countFeedReferences(row, 1)
+            keep(row, pastEvent: place < pastEvents.count ? pastEvents[place] : 0)
         }
     }
 

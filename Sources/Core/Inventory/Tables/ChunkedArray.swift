@@ -31,6 +31,20 @@ struct ChunkedArray<Element> {
         }
     }
 
+    static func chunk(repeating element: Element) -> [Element] {
+        Array(repeating: element, count: chunkSize)
+    }
+
+    /// If all elements in the index's chunk are like those of `chunk`, frees the chunk's memory
+    /// until one of them changes.
+    mutating func share(_ chunk: [Element], at index: Int, if isAlike: (Element) -> Bool) {
+        let own = chunks[Self.chunk(of: index)]
+        guard own.count == chunk.count, isAlike(own[own.count - 1]), own.allSatisfy(isAlike) else {
+            return
+        }
+        chunks[Self.chunk(of: index)] = chunk
+    }
+
     fileprivate static func chunk(of index: Int) -> Int { index &>> chunkBits }
 }
 

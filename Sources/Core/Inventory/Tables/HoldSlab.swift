@@ -101,7 +101,10 @@ struct HoldSlab: Sendable {
     mutating func remove(_ slot: Int) {
         unname(records[slot].row, at: slot)
         vacate(slot)
+        records.share(Self.vacantChunk, at: slot) { $0.row.number == 0 }
     }
+
+    private static let vacantChunk = ChunkedArray.chunk(repeating: HoldRecord(row: .vacant))
 
     private mutating func unname(_ row: HoldRow, at place: Int) {
         byID.remove(row.id.bits, at: place)

@@ -86,7 +86,8 @@ private struct Segment: Sendable {
     }
 
     mutating func insert(_ entry: Entry) {
-        if (count + 1) * 5 > entries.count * 4 { grow() }
+        // Grows by only a quarter, because a table of millions would waste much memory otherwise.
+        if (count + 1) * 5 > entries.count * 4 { resize(to: entries.count + entries.count / 4) }
         put(entry)
         count += 1
     }
@@ -125,6 +126,7 @@ private struct Segment: Sendable {
             index = next(index)
         }
         entries[hole] = .vacant
+        if entries.count > 64, count < entries.count / 8 { resize(to: entries.count / 4) }
     }
 
     /// Spreads hashes evenly over any number of entries.
@@ -136,10 +138,9 @@ private struct Segment: Sendable {
         to >= from ? to - from : to - from + entries.count
     }
 
-    /// Grows by only a quarter, because a table of millions would waste much memory otherwise.
-    private mutating func grow() {
+    private mutating func resize(to size: Int) {
         let old = entries
-        entries = [Entry](repeating: .vacant, count: max(8, old.count + old.count / 4))
+        entries = [Entry](repeating: .vacant, count: max(8, size))
         for entry in old where entry != .vacant { put(entry) }
     }
 }

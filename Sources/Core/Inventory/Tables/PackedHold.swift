@@ -53,11 +53,11 @@ extension ByteWriter {
     }
 
     /// For numbers of either sign that are usually near zero (zigzag).
-    private mutating func signed(_ value: Int64) {
+    mutating func signed(_ value: Int64) {
         varint(UInt64(bitPattern: value << 1 ^ value >> 63))
     }
 
-    private mutating func list(_ seats: UnsafeBufferPointer<SeatIndex>) {
+    mutating func list(_ seats: UnsafeBufferPointer<SeatIndex>) {
         varint(UInt64(seats.count))
         for seat in seats { varint(UInt64(seat.rawValue)) }
     }
@@ -103,12 +103,12 @@ extension ByteReader {
         try u8() == 1 ? try u128().uuidText : try string(max: .max)
     }
 
-    private mutating func signed() throws(ByteReaderError) -> Int64 {
+    mutating func signed() throws(ByteReaderError) -> Int64 {
         let value = try varint()
         return Int64(bitPattern: value >> 1 ^ (0 &- value & 1))
     }
 
-    private mutating func list() throws(ByteReaderError) -> [SeatIndex] {
+    mutating func list() throws(ByteReaderError) -> [SeatIndex] {
         let count = try varint()
         var seats: [SeatIndex] = []
         seats.reserveCapacity(Int(count))

@@ -67,7 +67,7 @@ extension EventShard {
         of hold: HoldRow, having seats: [SeatIndex], _ choices: [FareChoice]
     ) throws(Refusal) -> [Fare]? {
         guard let content = events[Int(hold.eventNumber) - 1].content else { return nil }
-        let stored = holdTerms.isEmpty ? [] : holdTerms[hold.number]?.fares ?? []
+        let stored = holdTerms[forRules: hold.number]?.fares ?? []
         let isGrowing = !seats.allSatisfy(hold.seats.contains)
         guard !choices.isEmpty || !stored.isEmpty || isGrowing && !content.ticketTypes.isEmpty
         else { return nil }
@@ -98,7 +98,7 @@ extension EventShard {
 
     /// Empty if the hold's seats cost what the event said when it was created.
     func ownFares(ofHold number: UInt64) -> [Fare] {
-        if !holdTerms.isEmpty, let fares = holdTerms[number]?.fares, !fares.isEmpty { return fares }
+        if let fares = holdTerms[forRules: number]?.fares, !fares.isEmpty { return fares }
         guard !holdPrices.isEmpty, let row = holdPrices[number] else { return [] }
         return zip(row.seats, row.amounts).map { Fare(seat: $0, amount: $1, isSetBySeller: true) }
     }

@@ -94,7 +94,7 @@ extension EventShard {
         var user: UInt128
     }
 
-    func decideJoining(_ command: JoinQueue, at now: WallTime) -> Decision<JoinPlan> {
+    func decideJoining(_ command: JoinQueue, at now: WallTime, _ level: FeatureLevel) -> Decision<JoinPlan> {
         guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
         guard waitingRooms.areNeeded(atEvent: index),
@@ -104,7 +104,7 @@ extension EventShard {
         }
         let user = QueuePlaceRow.digest(ofUser: command.user)
         if let place = waitingRooms.rooms[queue].place(ofUser: user),
-            !mayRejoin(command.user, after: place, ofEvent: index, queue, at: now),
+            !mayRejoin(command.user, after: place, ofEvent: index, queue, at: now, level),
             !Mutant.secondPlaceGiven.isPlanted
         {
             return .answer(

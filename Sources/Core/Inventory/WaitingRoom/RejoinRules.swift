@@ -8,21 +8,26 @@ extension EventShard {
 
     /// - Parameter place: the user's latest place.
     func mayRejoin(
-        _ user: String, after place: UInt32, ofEvent index: Int, _ queue: Int, at now: WallTime
+        _ user: String, after place: UInt32, ofEvent index: Int, _ queue: Int, at now: WallTime,
+        _ level: FeatureLevel
     ) -> Bool {
         waitingRooms.rooms[queue].row.allowsRejoin == true
             && turnFault(ofPlace: place, ofEvent: index, queue, at: now) == .over
-            && (!hasBought(user, atEvent: index) || Mutant.buyerRejoins.isPlanted)
+            && (!hasBought(user, atEvent: index, level) || Mutant.buyerRejoins.isPlanted)
     }
 
     /// Whether the user is paying for an order of this event or has ever completed one.
-    private func hasBought(_ user: String, atEvent index: Int) -> Bool {
+    private func hasBought(_ user: String, atEvent index: Int, _ level: FeatureLevel) -> Bool {
         let key = KeyHash.of(.user, user)
         if events[index].givers.contains(key) { return true }
-        guard let first = events[index].orders.first, let all = ordersByUser[key] else {
-            return false
+        guard let first = events[index].orders.first else { return false }
+        let all = ordersByUser[key]
+        var numbers = all[all.partitionIndex { $0 >= first }...]
+        // Orders of archived events may not be in memory, so they must not count.
+        if level.shelvesOrders {
+            let live = numbers.lazy.filter { !isArchived(order: Int($0) - 1) }
+            numbers = ArraySlice(live.prefix(Self.ordersSearchedMax + 1))
         }
-        let numbers = all[all.partitionIndex { $0 >= first }...]
         return numbers.count > Self.ordersSearchedMax
             || numbers.contains { number in
                 let order = orders[Int(number) - 1].row
@@ -33,7 +38,8 @@ extension EventShard {
 
     /// The order is no longer among its buyer's, because they have handed it over.
     mutating func noteHandedOverOrder(of order: OrderRow) {
-        events[Int(order.eventNumber) - 1].givers.insert(KeyHash.of(.user, order.user))
+        let index = Int(order.eventNumber) - 1
+        if !events[index].isArchived { events[index].givers.insert(KeyHash.of(.user, order.user)) }
     }
 
     /// Finds the rejoined places that orders have ended, after a restart.

@@ -50,7 +50,7 @@ extension NodeCore {
     }
 
     /// Whether a follower has recently heard from another member.
-    private func wasHeard(_ id: NodeID) -> Bool {
+    func wasHeard(_ id: NodeID) -> Bool {
         clocks.peers.silence(of: id, at: now.monotonic).map { $0 <= .seconds(1) } ?? false
     }
 

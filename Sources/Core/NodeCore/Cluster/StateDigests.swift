@@ -24,6 +24,7 @@ package struct StateDigests: Sendable {
         var verdict = Verdict.unheard
         /// The peer's last digest, until this node has applied the same index.
         var claim: StateDigest?
+        var appliedIndex = LogIndex.zero
     }
 
     private static let rememberedMax = 8_192
@@ -51,9 +52,14 @@ package struct StateDigests: Sendable {
     /// Takes a peer's digest of its own state. An older digest that was not compared yet is kept
     /// instead.
     package mutating func claim(_ digest: StateDigest, by peer: NodeID) {
-        guard let slot = peers.firstIndex(where: { $0.id == peer }), peers[slot].claim == nil
-        else { return }
-        peers[slot].claim = digest
+        guard let slot = peers.firstIndex(where: { $0.id == peer }) else { return }
+        peers[slot].claim = peers[slot].claim ?? digest
+        peers[slot].appliedIndex = digest.index
+    }
+
+    /// Whether the peer had applied this entry when it last sent a digest.
+    func hasReached(_ index: LogIndex, _ peer: NodeID) -> Bool {
+        peers.contains { $0.id == peer && $0.appliedIndex >= index }
     }
 
     /// Compares the peers' digests that can be compared now.

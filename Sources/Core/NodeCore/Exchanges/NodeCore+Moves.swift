@@ -34,7 +34,7 @@ extension NodeCore {
     /// The next step that the answer with this order waits for.
     mutating func moveStep(after order: OrderView) -> Command? {
         guard order.terms != nil, canMove, let step = inventory.moveStep(after: order),
-            judge(step) == nil
+            judge(step) == nil || !queries(forProposing: step).isEmpty
         else { return nil }
         return step
     }

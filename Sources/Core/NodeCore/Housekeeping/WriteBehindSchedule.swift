@@ -35,6 +35,8 @@ package struct WriteBehindSchedule: Sendable {
     package var rowsBeingWritten = 0
     private var flushes: [RequestID] = []
     private var snapshot = Snapshot.none
+    /// The position of a shard whose rows don't wait for its turn.
+    private var hurried: Int?
     private var staged = Ring<Batch>()
     private var rowsStaged = 0
     /// The index of each shard's last delta, in the order of the inventory's shards.
@@ -67,6 +69,9 @@ package struct WriteBehindSchedule: Sendable {
     /// A snapshot begins with the next batch, which brings all shards' files to the same index.
     package mutating func beginSnapshot() { snapshot = .begins }
 
+    /// Takes the shard's rows next, even if no entry has been applied since they were last taken.
+    mutating func hurry(shardAt place: Int) { hurried = place }
+
     /// Makes the next turn take all rows there are.
     package mutating func scheduleImmediately() { takenAt = .zero }
 
@@ -79,7 +84,8 @@ package struct WriteBehindSchedule: Sendable {
         }
         guard let due = due(appliedIndex, now) else { return }
         waiting = nil
-        takenAt = now
+        // Otherwise the other shards would never get their turn.
+        if hurried.take() == nil { takenAt = now }
         var batch = Batch(
             appliedIndex: appliedIndex, deltas: [], rows: 0, flushes: flushes, snapshot: snapshot)
         flushes = []
@@ -100,6 +106,7 @@ package struct WriteBehindSchedule: Sendable {
     /// The positions of the shards whose rows are due now. Nil if none are.
     private func due(_ appliedIndex: LogIndex, _ now: MonotonicTime) -> Range<Int>? {
         if !flushes.isEmpty || snapshot == .begins { return takenIndexes.indices }
+        if let hurried { return hurried..<hurried + 1 }
         guard
             now.milliseconds(since: takenAt) >= pace.interval
                 || waiting.map({ $0.rows >= pace.rowsEarly }) ?? false,

@@ -21,6 +21,12 @@ package enum Input: Sendable {
     case provider(ProviderCallID, ProviderResult)
     /// Rows handed over and not yet written.
     case writeBehindBacklog(rows: Int)
+    /// A delta that shelves orders is in this shard's file.
+    case shelved(ShardID)
+    /// Answers to the first of `Effects.pastQueries`, or to all of them.
+    case past([PastAnswer], failed: [PastQuery])
+    /// Some shelved orders are not what was written.
+    case pastDamaged
     /// The free space on the disk that the node writes to.
     case freeSpace(bytes: Int)
     case memory(MemoryUse)
@@ -56,6 +62,8 @@ package struct Effects: Sendable {
     package var deltas: [ShardDelta] = []
     /// Marks in the write-behind queue, after `deltas`.
     package var flushMarks: [RequestID] = []
+    /// The host must answer them with one `Input.past`.
+    package var pastQueries: [PastQuery] = []
     /// Once `deltas` are written, every shard's file is at this entry, and a snapshot begins there.
     package var snapshot: LogPosition?
     /// A leader whose log no longer has the entries that this node needs, so this node needs a
@@ -79,6 +87,7 @@ package struct Effects: Sendable {
         replies.clear()
         deltas.clear()
         flushMarks.clear()
+        pastQueries.clear()
         providerCalls.clear()
         events.clear()
         snapshot = nil
@@ -143,6 +152,8 @@ package enum HaltReason: Hashable, Sendable {
     case stateDiverged(LogIndex, own: UInt64, others: UInt64)
     /// This node acknowledged the entry, but no longer has it.
     case entryLost(LogIndex)
+    /// Shelved orders are damaged, and the other members can carry on without this node.
+    case pastDamaged
     /// Nothing is wrong. The node starts again from the snapshot that has arrived.
     case snapshotArrived(LogPosition)
 }

@@ -362,10 +362,12 @@ package struct PaymentDriver: Sendable {
         _ result: ProviderResult, for id: PaymentID, _ inventory: Inventory
     ) -> Verdict {
         guard case .payment(let found) = result, found.status == .succeeded,
-            let payment = inventory.payment(id),
             let observation = ObservePayment(payment: id, found: found)
         else { return .goesOn }
-        guard payment.status == .succeeded else { return .observed(observation) }
+        // By now, the payment may be only in the file.
+        guard let payment = inventory.payment(id), payment.status == .succeeded else {
+            return .observed(observation)
+        }
         return payment.reference == found.reference ? .goesOn : .mismatched(id, found: found)
     }
 

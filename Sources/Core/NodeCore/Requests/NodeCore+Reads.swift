@@ -11,6 +11,12 @@ extension NodeCore {
             answer(request, .unavailable(.stale(staleness, max: max)), &effects)
             return
         }
+        if inventory.hasPast, requestsUnderWay >= configuration.queueDepthMax,
+            !queries(for: operation).isEmpty
+        {
+            return answer(request, .unavailable(.overloaded), &effects)
+        }
+        if awaitsPast(.localRead(request, operation)) { return }
         prepare(operation)
         let found = read(operation)
         // Something that was just created may not have reached this node yet. So the leader
@@ -28,6 +34,7 @@ extension NodeCore {
     mutating func perform(_ work: ConfirmedWork, _ effects: inout Effects) {
         switch work {
         case .read(let request, let operation):
+            if awaitsPast(.read(request, operation)) { return }
             prepare(operation)
             answer(request, read(operation), &effects)
         case .answer(let waiter, let outcome, let term):

@@ -52,6 +52,9 @@ extension NodeCore {
         if operation.needsAllCommitted, !knowsAllCommitted {
             return reads.append(.plan(request, operation))
         }
+        if inventory.hasPast, !queries(for: operation).isEmpty {
+            return reads.append(.plan(request, operation))
+        }
         switch plan(operation) {
         case .propose(let command):
             let waiter = waiter(for: operation, request)
@@ -83,6 +86,7 @@ extension NodeCore {
         _ operation: WriteOperation, from request: RequestID, _ effects: inout Effects
     ) {
         guard isLeading else { return answer(request, notLeading, &effects) }
+        if awaitsPast(.write(request, operation)) { return }
         let waiter = waiter(for: operation, request)
         switch plan(operation) {
         case .propose(let command):
@@ -142,6 +146,7 @@ extension NodeCore {
             // No entry could ever carry this command, however long the client waits.
             return answer(waiter, .unavailable(.overloaded), &effects)
         }
+        if inventory.hasPast, command.mayNeedPast, awaitsPast(.command(command, waiter)) { return }
         if waiter != .nobody, let shortage = shortage(for: command) {
             return answer(waiter, .unavailable(shortage), &effects)
         }
@@ -212,7 +217,7 @@ extension NodeCore {
         }
     }
 
-    private mutating func transferLeadership(to target: NodeID?) -> Answer {
+    mutating func transferLeadership(to target: NodeID?) -> Answer {
         do throws(TransferError) {
             guard let successor = target ?? raft.bestSuccessor() else { throw .unfitTarget }
             try raft.transferLeadership(to: successor, effects: &raftEffects)

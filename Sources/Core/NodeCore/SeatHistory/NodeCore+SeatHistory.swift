@@ -1,4 +1,5 @@
 package import Inventory
+import Primitives
 
 extension ReadOperation {
     package static func seatHistory(seat: String, of event: EventID) -> Self {
@@ -11,11 +12,14 @@ extension NodeCore {
         found(event, .event) { history(ofSeat: name, at: event) }
     }
 
+    func seat(named name: String, at id: EventID) -> SeatIndex? {
+        let layout = inventory.event(id)?.content.layout
+        return layout?.index(ofSeat: name) ?? layout?.seat(lookingLike: name)
+    }
+
     private func history(ofSeat name: String, at id: EventID) -> Answer? {
-        guard let layout = inventory.event(id)?.content.layout else { return nil }
-        guard let seat = layout.index(ofSeat: name) ?? layout.seat(lookingLike: name) else {
-            return .unknownSeats([0], .path)
-        }
+        guard inventory.event(id) != nil else { return nil }
+        guard let seat = seat(named: name, at: id) else { return .unknownSeats([0], .path) }
         return inventory.history(of: seat, at: id).map { .feature(.seatHistory($0)) }
     }
 }

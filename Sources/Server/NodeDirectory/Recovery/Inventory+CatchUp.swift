@@ -8,6 +8,7 @@ package import Storage
 /// An error in bringing the shards up to the same index.
 package enum CatchUpError: Error, Hashable, Sendable {
     case log(WALError)
+    case store(StoreError)
     /// An entry that this version can't read.
     case unreadableEntry(LogIndex, CommandCodecError)
 }
@@ -16,6 +17,7 @@ extension CatchUpError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .log(let error): "\(error)"
+        case .store(let error): "\(error)"
         case .unreadableEntry(let index, let error):
             "entry \(index.rawValue) can't be read: \(error)"
         }
@@ -28,9 +30,11 @@ extension Inventory {
 
     /// Brings every shard to the entry `goal`, which must be known to be committed, or to the log's
     /// end if that comes first. Shards that are ahead stay where they are.
-    /// - Parameter wants: whether to apply the entry. If not, the replay ends before it.
+    /// - Parameters:
+    ///   - files: those that the inventory was loaded from. Nil if it has all of their rows.
+    ///   - wants: whether to apply the entry. If not, the replay ends before it.
     package mutating func catchUp(
-        to goal: LogIndex, from log: inout some EntrySource,
+        to goal: LogIndex, from log: inout some EntrySource, files: Shelves? = nil,
         while wants: (Entry) -> Bool = { _ in true }
     ) throws(CatchUpError) {
         while smallestAppliedIndex < goal {
@@ -44,12 +48,27 @@ extension Inventory {
             guard !entries.isEmpty else { return }
             for entry in entries where entry.index <= goal {
                 guard wants(entry) else { return }
-                do {
-                    try replay(entry)
-                } catch {
-                    throw .unreadableEntry(entry.index, error)
-                }
+                try replay(entry, files: files)
             }
         }
+    }
+
+    /// Applies an entry, after it has loaded the shelved orders that the entry needs.
+    package mutating func replay(_ entry: Entry, files: Shelves?) throws(CatchUpError) {
+        var failure: StoreError?
+        do throws(CommandCodecError) {
+            try replay(entry) { query in
+                guard let files else { invariantFailure("no files for \(query)") }
+                do throws(StoreError) {
+                    return try files.answer(query)
+                } catch {
+                    failure = error
+                    return nil
+                }
+            }
+        } catch {
+            throw .unreadableEntry(entry.index, error)
+        }
+        if let failure { throw .store(failure) }
     }
 }

@@ -135,10 +135,12 @@ package struct RecoveredNode<D: Disk> {
     /// them from the log at once. Later entries wait for a leader to confirm them.
     private mutating func catchUp(_ directory: DataDirectory) throws(StartError) {
         do {
-            try inventory.catchUp(to: inventory.largestAppliedIndex, from: &log)
+            let files = Shelves(directory: directory.shardDirectory)
+            try inventory.catchUp(to: inventory.largestAppliedIndex, from: &log, files: files)
         } catch {
             switch error {
             case .log(let error): throw .log(directory: directory.logDirectory, error)
+            case .store(let error): throw .store(error)
             case .unreadableEntry(let index, let error):
                 throw .unreadableEntry(index, reason: "\(error)")
             }

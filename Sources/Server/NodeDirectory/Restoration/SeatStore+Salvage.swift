@@ -42,10 +42,15 @@ extension SeatStore {
         let committed = inventory.largestAppliedIndex
         while true {
             var bytes = 0
-            // An error shows in how far the inventory gets.
-            try? inventory.catchUp(to: end.index, from: &log) { entry in
-                bytes += entry.bytes
-                return bytes <= Self.replayedBytesMax && replay.begin(entry, of: end.index)
+            do throws(CatchUpError) {
+                let files = Shelves(directory: directory)
+                try inventory.catchUp(to: end.index, from: &log, files: files) { entry in
+                    bytes += entry.bytes
+                    return bytes <= Self.replayedBytesMax && replay.begin(entry, of: end.index)
+                }
+            } catch {
+                // An error of the log shows in how far the inventory gets.
+                if case .store(let error) = error { throw error }
             }
             replay.pause()
             guard bytes > Self.replayedBytesMax else { break }

@@ -35,6 +35,7 @@ extension Node {
         guard loop.now.milliseconds(since: moneyCountedAt) >= Self.moneyInterval else { return }
         moneyCountedAt = loop.now
         countMoney(&core)
+        countOrders(&core)
     }
 
     /// Visits every event.

@@ -17,6 +17,8 @@ final class Node {
         case failed
         /// Its files differ from what it acknowledged, or from the other nodes'.
         case distrusted
+        /// The node restarts, and takes everything from the other nodes.
+        case damaged
         /// A failure that must stay visible in its metrics.
         case oversold
         /// The node restarts from a downloaded snapshot.
@@ -57,6 +59,10 @@ final class Node {
     let logInbox: Mailbox<LogTask>
     private let storageInbox: Mailbox<StorageTask>
     let snapshotInbox: Mailbox<SnapshotTask>
+    let shelfInbox: Mailbox<ShelfTask>
+    /// The most orders that were in memory since it was last trimmed.
+    var ordersAtLastTrim = 0
+    var pastLogThrottle = LogThrottle(intervalMax: .seconds(3_600))
     /// Downloaders of a snapshot need the log from this index on.
     var oldestSnapshot: LogIndex?
     /// Whether a snapshot is being created. A new request gets it, or asks again afterwards.
@@ -119,6 +125,7 @@ final class Node {
         logInbox = mailboxes.log
         storageInbox = mailboxes.storage
         snapshotInbox = mailboxes.snapshots
+        shelfInbox = mailboxes.shelf
         self.addresses = addresses
         self.provider = provider
     }
@@ -222,7 +229,7 @@ final class Node {
             handlersToDrain == 0 && core.requestsUnderWay == 0 && (isAlone || !core.isLeading)
         guard isDone || loop.now >= until else { return }
         switch ending {
-        case .stopped, .failed, .distrusted, .restart, .disowned: end(ending)
+        case .stopped, .failed, .distrusted, .damaged, .restart, .disowned: end(ending)
         case .oversold:
             phase = .quarantined(until: loop.now + Self.quarantine)
             mesh?.close()
@@ -250,6 +257,12 @@ final class Node {
             backlogRows -= rows
             metrics.queueDepth[.writeBehind].set(Int64(backlogRows))
             handle(.writeBehindBacklog(rows: backlogRows))
+        case .shelved(let shard):
+            handle(.shelved(shard))
+        case .past(let answers, let failed):
+            handle(.past(answers, failed: failed))
+        case .pastUnreadable(let error):
+            notePastUnreadable(error)
         case .freeSpace(let bytes):
             noteFreeSpace(bytes)
         case .diskFull(let file, let reason, let isOutOfRoom):
@@ -325,6 +338,7 @@ final class Node {
         if let cut = effects.logCut { post(.cut(cut)) }
         while let (query, order) = logOrders.popLast() { readLog(query, for: order) }
         handOverRows()
+        if !effects.pastQueries.isEmpty { _ = shelfInbox.offer(.read(effects.pastQueries)) }
         if let position = effects.snapshot, !isMakingSnapshot {
             isMakingSnapshot = true
             post(.copy(position))
@@ -441,35 +455,4 @@ final class Node {
     // Swift copies a class's whole property before reading from it, unless it is passed `inout`.
 
     private static func hasWorkLeft(_ core: inout NodeCore) -> Bool { core.hasWorkLeft }
-
-    private func halt(_ reason: HaltReason) {
-        switch reason {
-        case .unreadableEntry(let index, let reason):
-            logger.error(
-                "entry can't be read because a newer version wrote it",
-                ["index": .integer(Int64(index.rawValue)), "reason": "\(reason)"])
-        case .stateDiverged(let index, let own, let others):
-            logger.error(
-                "this node's data differs from the majority's",
-                [
-                    "index": .integer(Int64(index.rawValue)),
-                    "own_digest": "\(Hex.encode(own))",
-                    "others_digest": "\(Hex.encode(others))",
-                ])
-            return end(.distrusted)
-        case .entryLost(let index):
-            logger.error(
-                "this node's disk has lost an entry that the node had acknowledged",
-                ["index": .integer(Int64(index.rawValue))])
-            return end(.distrusted)
-        case .snapshotArrived(let position):
-            // The next start finds it.
-            if case .draining(_, let ending) = phase { return end(ending) }
-            if case .leaving = phase { return end(.stopped) }
-            logger.info(
-                "restarting from a snapshot", ["index": .integer(Int64(position.index.rawValue))])
-            return end(.restart)
-        }
-        end(.failed)
-    }
 }

@@ -68,6 +68,9 @@ package final class NodeProcess {
                 try SnapshotThread.start(
                     directory, recovered.identity, inbox: mailboxes.snapshots,
                     outbox: mailboxes.node, memory: mailboxes.memory),
+                try ShelfThread.start(
+                    in: DirectoryLayout(directory.path).shardDirectory,
+                    shardCount: recovered.identity.shardCount, mailboxes),
             ]
             for (place, loop) in product.loops.enumerated() {
                 threads.append(try HTTPLoop.start(place + 1, loop))
@@ -81,7 +84,7 @@ package final class NodeProcess {
     /// The descriptors that the node itself may need: connections to the payment provider and to
     /// peers, the log, each shard's files and their copies, and those of each HTTP loop.
     private static func ownFilesMax(_ configuration: NodeConfiguration) -> Int {
-        256 + 64 + 8 * (configuration.shardCount + 1) + 3 * configuration.httpLoops
+        256 + 64 + 10 * (configuration.shardCount + 1) + 3 * configuration.httpLoops
     }
 
     /// The configured number of connections, or fewer if the limit on open files requires it.
@@ -120,7 +123,7 @@ package final class NodeProcess {
     /// The process's next step after the node has ended.
     package enum Ending: Hashable, Sendable {
         case exit(Int32)
-        /// A snapshot has arrived, so the program restarts from it.
+        /// The program restarts, from a snapshot that has arrived or to fetch one.
         case restartProcess
     }
 
@@ -161,9 +164,10 @@ package final class NodeProcess {
             let reason = DataDirectory(of: configuration).disown()
             logger.error("ended", ["reason": "\(reason)"])
             return .exit(1)
-        case .distrusted:
+        case .distrusted, .damaged:
             do {
                 try DataDirectory(of: configuration).distrust()
+                if ending == .damaged { return .restartProcess }
                 logger.error("stopped; the next start gets all data from the other members")
             } catch {
                 logger.error("ended by a failure", ["reason": "\(error)"])

@@ -19,6 +19,7 @@ struct NodeMailboxes {
     let log: Mailbox<LogTask>
     let storage: Mailbox<StorageTask>
     let snapshots: Mailbox<SnapshotTask>
+    let shelf: Mailbox<ShelfTask>
     let loops: [Loop]
     /// The node updates it, and every thread takes from it.
     let memory = MemoryBudget()
@@ -36,6 +37,7 @@ struct NodeMailboxes {
         log = Mailbox(capacity: Self.capacity, wakeup: try Wakeup())
         storage = Mailbox(capacity: Self.capacity, wakeup: try Wakeup())
         snapshots = Mailbox(capacity: Self.snapshotTasksMax, wakeup: try Wakeup())
+        shelf = Mailbox(capacity: Self.capacity, wakeup: try Wakeup())
         var loops: [Loop] = []
         for _ in 0..<loopCount {
             let wakeup = try Wakeup()
@@ -50,6 +52,7 @@ struct NodeMailboxes {
         log.close()
         storage.close()
         snapshots.close()
+        shelf.close()
         for loop in loops { loop.inbox.close() }
     }
 }

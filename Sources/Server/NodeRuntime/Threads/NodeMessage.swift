@@ -1,3 +1,4 @@
+import Inventory
 import NodeCore
 import Primitives
 import Raft
@@ -21,6 +22,9 @@ enum NodeMessage: Sendable {
     case freeSpace(bytes: Int)
     /// Rows that write-behind has stored.
     case stored(rows: Int)
+    case shelved(ShardID)
+    case past([PastAnswer], failed: [PastQuery])
+    case pastUnreadable(StoreError)
     case flushed(RequestID)
     /// Every shard's file holds everything up to here durably.
     case checkpointed(LogIndex)

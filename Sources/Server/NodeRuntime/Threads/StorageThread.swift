@@ -173,10 +173,16 @@ struct StorageThread {
         guard !unwritten.isEmpty else { return }
         let before = unwrittenRows
         do throws(StoreError) {
-            try store.write(unwritten, betweenRows: pauses())
-            unwritten = []
+            let betweenRows = pauses()
+            while let shard = unwritten.first?.shard {
+                let deltas = unwritten.filter { $0.shard == shard }
+                try store[shard].write(deltas, betweenRows: betweenRows)
+                unwritten.removeAll { $0.shard == shard }
+                if deltas.contains(where: \.changes.past.shelves) {
+                    _ = mailboxes.node.offer(.shelved(shard))
+                }
+            }
         } catch {
-            unwritten.removeAll { [store] in $0.appliedIndex <= store[$0.shard].appliedIndex }
             try awaitRoom(after: error)
         }
         // If the node's mailbox is full, the node is about to end, and this isn't needed.

@@ -4,12 +4,14 @@ import NodeDirectory
 import Organizer
 import Primitives
 import Raft
+import Storage
 import SystemIO
 
 /// Lists the payments and refunds in the entries that a restoration has left out. A command doesn't
 /// say what it costs, so the entries are applied to a copy of the state, in memory.
 final class LeftOutMoney {
     private var inventory: Inventory
+    private let files: Shelves
     /// Money that moved before this time is in the restored state.
     private var since: WallTime?
     private var listed: Set<String> = []
@@ -18,7 +20,11 @@ final class LeftOutMoney {
     private var unsettled: [PaymentID: String] = [:]
     private var applying: LogIndex?
 
-    init(after state: consuming Inventory) { inventory = state }
+    /// - Parameter directory: the restored node's, which has the state's shelved orders.
+    init(after state: consuming Inventory, in directory: DataDirectory) {
+        files = Shelves(directory: DirectoryLayout(directory.path).shardDirectory)
+        inventory = state
+    }
 
     /// Prints the list. If an entry traps, the list ends there, and so does the process, with 0.
     /// - Parameter read: passes the left-out entries to its argument, in order.
@@ -40,7 +46,7 @@ final class LeftOutMoney {
     private func take(_ entry: Entry) throws {
         applying = entry.index
         defer { applying = nil }
-        try inventory.replay(entry)
+        try inventory.replay(entry, files: files)
         guard entry.kind == .commands else { return }
         let since = since ?? inventory.clock
         self.since = since

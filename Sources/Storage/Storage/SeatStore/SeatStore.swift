@@ -8,6 +8,7 @@ import Synchronization
 package final class SeatStore {
     /// The inventory shards in order, then the system shard.
     package let shards: [ShardStore]
+    package let directory: String
 
     /// Opens all files. With `.create`, it also creates missing ones. The directory must exist.
     package init(
@@ -20,7 +21,7 @@ package final class SeatStore {
                     path: "\(directory)/\(shard.name).sqlite", shard: shard, identity: identity,
                     mode: mode))
         }
-        self.shards = shards
+        (self.shards, self.directory) = (shards, directory)
     }
 
     /// The shard's store; the shard must be one of this node's.
@@ -35,8 +36,10 @@ package final class SeatStore {
         shard.isSystem ? shards.count - 1 : Int(shard.rawValue)
     }
 
-    /// Every shard's rows, in the order of `shards`.
-    package func loadAll() throws(StoreError) -> [ShardImage] { try loadAll { $0 } }
+    /// Every shard's rows, even shelved ones, in the order of `shards`.
+    package func loadAll() throws(StoreError) -> [ShardImage] {
+        try loadAll { shard throws(StoreError) in try shard.load() }
+    }
 
     /// Builds every shard, in the order of `shards`. If memory may not suffice for all their rows
     /// at once, it reads them piece by piece, which takes longer.
@@ -47,16 +50,17 @@ package final class SeatStore {
         guard sizes.reduce(0, +) <= bytesMax / 2 else {
             return try shards.map { shard throws(StoreError) in try shard.loadInPieces() }
         }
-        return try loadAll { image in
-            Result { () throws(InventoryRestoreError) in try RestoredShard(image) }
+        return try loadAll { shard throws(StoreError) in
+            let image = try shard.loadPresent()
+            return Result { () throws(InventoryRestoreError) in try RestoredShard(image) }
         }
     }
 
-    /// Loads every shard's rows and gives them to `make`; returns the results in the order of
+    /// Gives every shard to `make`, and returns the results in the order of
     /// `shards`. Loads as many shards at a time as there are processors. The largest come first, so
     /// that none of them is left alone at the end.
     private func loadAll<Made: Sendable>(
-        _ make: @Sendable (ShardImage) -> Made
+        _ make: @Sendable (ShardStore) throws(StoreError) -> Made
     ) throws(StoreError) -> [Made] {
         let sizes = try shards.map { shard throws(StoreError) in
             try shard.connection.loadingBytes(of: shard.shard)
@@ -68,7 +72,7 @@ package final class SeatStore {
         nonisolated(unsafe) let shards = shards
         DispatchQueue.concurrentPerform(iterations: places.count) { iteration in
             let place = places[iteration]
-            let result = Result { () throws(StoreError) in make(try shards[place].load()) }
+            let result = Result { () throws(StoreError) in try make(shards[place]) }
             results.withLock { $0[place] = result }
         }
         var all: [Made] = []
@@ -77,7 +81,7 @@ package final class SeatStore {
     }
 
     /// Writes deltas of any shards in the given order, in one transaction per shard. If it throws,
-    /// some shards may have been written. Their `appliedIndex` shows which.
+    /// some shards may have been written.
     /// - Parameter betweenRows: called every few rows.
     package func write(
         _ deltas: [ShardDelta], betweenRows: @escaping () -> Void = {}

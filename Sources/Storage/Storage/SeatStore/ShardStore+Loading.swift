@@ -10,13 +10,28 @@ extension ShardStore {
     /// A piece has a few megabytes.
     package static let rowsPerPiece = 4_096
 
-    /// Reads all rows at once.
-    package func load() throws(StoreError) -> ShardImage {
+    /// Reads all rows at once, even shelved ones. An inventory that is built from them knows nothing
+    /// of the shelf, so its changes must not be written to this file.
+    package func load() throws(StoreError) -> ShardImage { try load(withShelved: true) }
+
+    /// Reads the rows that a start needs, at once.
+    package func loadPresent() throws(StoreError) -> ShardImage { try load(withShelved: false) }
+
+    private func load(withShelved: Bool) throws(StoreError) -> ShardImage {
         try read { image, check throws(StoreError) in
             guard !shard.isSystem else { return image }
+            let leavesOut = hasShelf && !withShelved
             for table in GrowingTable.allCases {
-                let whole = Piece(table: table, range: KeyRange(), connection: connection)
-                try tables.load(whole, into: &image)
+                let ranges = leavesOut && table.isShelved ? try pieces(of: table, .max) : [KeyRange()]
+                for range in ranges {
+                    let piece = Piece(table: table, range: range, connection: connection)
+                    try tables.load(piece, into: &image)
+                }
+            }
+            if leavesOut {
+                image.pastEventsOfFeed = try ShelfTables.eventsOfFeed(in: KeyRange(), connection)
+            } else {
+                image.pastEvents = []
             }
             try check?.check(image)
             try check?.finish()
@@ -56,7 +71,8 @@ extension ShardStore {
     package func findDamage(rowsMax: Int = rowsPerPiece) throws(StoreError)
         -> InventoryRestoreError?
     {
-        try read { image, check throws(StoreError) in
+        try checkShelf()
+        return try read { image, check throws(StoreError) in
             let sums = try sums(of: image, rowsMax, &check)
             do throws(InventoryRestoreError) {
                 if shard.isSystem {
@@ -71,6 +87,17 @@ extension ShardStore {
         }
     }
 
+    /// Throws `damaged` unless the shelved orders are the ones that were stored.
+    package func checkShelf() throws(StoreError) {
+        if hasShelf { try ShelfReader(connection, shard: shard).checkAll() }
+    }
+
+    package func answer(_ query: PastQuery) throws(StoreError) -> PastAnswer {
+        try ShelfReader(connection, shard: shard).read(query)
+    }
+
+    private var hasShelf: Bool { !shard.isSystem && format >= ShelfTables.format }
+
     /// Passes `body` everything except the growing tables, in one transaction.
     private func read<Value>(
         _ body: (inout ShardImage, inout BookedSeatsCheck?) throws(StoreError) -> Value
@@ -83,6 +110,7 @@ extension ShardStore {
             shard: shard, appliedIndex: progress.appliedIndex, clock: progress.clock,
             digest: progress.digest, checksum: progress.checksum)
         try tables.load(into: &image, connection)
+        if hasShelf { image.pastEvents = try ShelfTables.events.load(connection) }
         var check = shard.isSystem ? nil : try BookedSeatsCheck(of: image, connection)
         let strays = check?.strays ?? []
         let value = try body(&image, &check)
@@ -118,6 +146,9 @@ extension ShardStore {
     ) throws(StoreError) -> ShardImage {
         var piece = image
         try tables.load(Piece(table: table, range: range, connection: connection), into: &piece)
+        if hasShelf, table == .feed {
+            piece.pastEventsOfFeed = try ShelfTables.eventsOfFeed(in: range, connection)
+        }
         return piece
     }
 }
@@ -134,6 +165,17 @@ extension Connection {
             : try number(
                 "SELECT CAST(total(seat_count) AS INTEGER) FROM events WHERE archived_at_ms IS NULL"
             )
-        return try number("PRAGMA page_count") * ShardFile.pageBytes * 8 + seats * 48
+        let bytes = try number("PRAGMA page_count") * ShardFile.pageBytes * 8
+        guard !shard.isSystem, try number("PRAGMA user_version") >= ShelfTables.format else {
+            return bytes + seats * 48
+        }
+        // Most of the file may be shelved, so only the tables that grow with a sale count.
+        var rows = try number("SELECT count(*) FROM hold_blocks") * Int(HoldBlock.holdCount)
+        for table in ["present_rows", "booked_seats", "feed", "events"] + Self.tablesOfCrowds {
+            rows += try number("SELECT count(*) FROM \(table)")
+        }
+        return min(bytes, rows * 1_024) + seats * 48
     }
+
+    private static let tablesOfCrowds = ["queue_places", "wishes", "check_ins", "event_log"]
 }

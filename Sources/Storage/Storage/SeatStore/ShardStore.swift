@@ -100,8 +100,10 @@ package final class ShardStore {
         for delta in deltas {
             invariant(
                 delta.shard == shard, "a delta of shard \(delta.shard.name) for \(shard.name)")
+            // Shelving needs no entry.
+            let isShelving = delta.appliedIndex == index && delta.changes.past.shelves
             invariant(
-                delta.appliedIndex > index && delta.clock >= time,
+                (delta.appliedIndex > index || isShelving) && delta.clock >= time,
                 "INV-80: \(shard.name) at \(index) \(time) got \(delta.appliedIndex) \(delta.clock)"
             )
             let foreign =

@@ -48,7 +48,8 @@ extension NodeCluster {
         case .synced(let slot, let boot), .logIdle(let slot, let boot),
             .stored(let slot, let boot, _), .checkpoint(let slot, let boot),
             .fetched(let slot, let boot, _), .cut(let slot, let boot, _),
-            .snapshot(let slot, let boot, _):
+            .snapshot(let slot, let boot, _), .asked(let slot, let boot, _),
+            .told(let slot, let boot, _):
             guard isUp(slot, boot, event) else { return }
             finish(event, slot)
         }
@@ -61,7 +62,7 @@ extension NodeCluster {
         case .logIdle: useIdleTime(slot)
         case .stored(_, _, let flushes):
             if machines[slot].isStoreStalled { return schedule(event, after: 10_000_000) }
-            machines[slot].store.writePending()
+            for shard in machines[slot].store.writePending() { feed(.shelved(shard), slot) }
             for flush in flushes { feed(.flushed(flush), slot) }
             feed(.writeBehindBacklog(rows: machines[slot].store.queuedRows), slot)
         case .checkpoint:
@@ -76,6 +77,11 @@ extension NodeCluster {
             } catch {
                 failLog(slot, error)
             }
+        case .asked(_, let boot, let queries):
+            let answered = queries.prefix(random.next(in: 1...queries.count * 2))
+            let answers = answered.map { machines[slot].store.answer($0) }
+            schedule(.told(slot: slot, boot: boot, answers), after: draw(timings.storeMicroseconds))
+        case .told(_, _, let answers): feed(.past(answers, failed: []), slot)
         case .cut(_, _, let cut): cutLog(slot, cut)
         case .snapshot(_, _, let source): takeSnapshot(slot, from: source)
         case .tick, .turn, .delivery, .requested, .called, .calledLate, .answered, .timer:
@@ -166,6 +172,11 @@ extension NodeCluster {
         // This comes last, because the messages were addressed to the previous members.
         if let membership = effects.membership { machine.membership = membership }
         if !effects.deltas.isEmpty || !effects.flushMarks.isEmpty { handOver(machine) }
+        if !effects.pastQueries.isEmpty {
+            schedule(
+                .asked(slot: slot, boot: machine.boot, effects.pastQueries),
+                after: draw(timings.storeMicroseconds))
+        }
         if effects.concernsSnapshots { carryOutSnapshots(machine) }
         for call in effects.providerCalls {
             machine.callsUnderWay += 1

@@ -22,7 +22,7 @@ extension NodeCluster {
         var inventory = Inventory(shardCount: shardCount)
         for file in machine.store.files.reversed() {
             do {
-                try inventory.restore(try file.image())
+                try inventory.restore(try file.imageAtStart())
             } catch {
                 return safety.violate(.durability, "node \(id)'s file of \(file.shard): \(error)")
             }
@@ -94,7 +94,11 @@ extension NodeCluster {
         guard inventory.smallestAppliedIndex < goal else { return }
         for entry in try machine.log.read(from: inventory.smallestAppliedIndex.next)
         where entry.index <= goal {
-            do { try inventory.replay(entry) } catch { invariantFailure("\(error)") }
+            do {
+                try inventory.replay(entry) { machine.store.answer($0) }
+            } catch {
+                invariantFailure("\(error)")
+            }
         }
     }
 

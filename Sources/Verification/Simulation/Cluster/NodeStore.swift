@@ -28,7 +28,10 @@ struct NodeStore: Sendable {
     }
 
     /// Writes everything that was handed over.
-    mutating func writePending() {
+    /// - Returns: the shards in which this has shelved orders.
+    @discardableResult
+    mutating func writePending() -> [ShardID] {
+        let shelving = queue.filter(\.changes.past.shelves).map(\.shard)
         for delta in queue {
             guard let slot = shards.firstIndex(where: { $0.durable.shard == delta.shard }) else {
                 invariantFailure("a delta of unknown \(delta.shard)")
@@ -37,6 +40,18 @@ struct NodeStore: Sendable {
         }
         queue = []
         queuedRows = 0
+        return shelving
+    }
+
+    /// Reads what has been written. That makes it durable, because only then is it in the file.
+    mutating func answer(_ query: PastQuery) -> PastAnswer {
+        let slot = Int(query.shard.rawValue)
+        checkpoint(slot)
+        do {
+            return try shards[slot].durable.answer(query)
+        } catch {
+            invariantFailure("\(query): \(error)")
+        }
     }
 
     /// Makes one shard's writes durable.

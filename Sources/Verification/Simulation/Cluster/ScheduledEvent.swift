@@ -1,3 +1,4 @@
+import Inventory
 import NodeCore
 import Primitives
 import Raft
@@ -18,6 +19,10 @@ enum ScheduledEvent: Sendable {
     /// Checkpoints one shard's file, and schedules the next.
     case checkpoint(slot: Int, boot: Int)
     indirect case fetched(slot: Int, boot: Int, LogFetch)
+    /// The shelf's thread reads the files.
+    indirect case asked(slot: Int, boot: Int, [PastQuery])
+    /// Its answers arrive, while the files may have changed again.
+    indirect case told(slot: Int, boot: Int, [PastAnswer])
     /// The log's thread removes unneeded entries.
     indirect case cut(slot: Int, boot: Int, LogCut)
     /// A snapshot arrives, if its source can still send it.
@@ -35,7 +40,7 @@ enum ScheduledEvent: Sendable {
         switch self {
         case .tick, .turn: true
         case .delivery, .requested, .synced, .logIdle, .stored, .checkpoint, .fetched, .cut,
-            .snapshot, .called, .calledLate, .answered, .timer:
+            .snapshot, .called, .calledLate, .answered, .timer, .asked, .told:
             false
         }
     }

@@ -12,7 +12,8 @@ package protocol ShardRows: Sendable {
     /// Writes the deltas in one transaction.
     mutating func storeDeltas(_ deltas: [ShardDelta])
     /// Reads the file as a start does. Throws any error that would keep the node from starting.
-    func image() throws -> ShardImage
+    func imageAtStart() throws -> ShardImage
+    func answer(_ query: PastQuery) throws -> PastAnswer
 }
 
 extension RowTables: ShardRows {

@@ -118,7 +118,7 @@ enum NodeTraceEvent {
         case .linkOpened: break
         case .gossip, .connected, .disconnected, .request, .fetched, .provider, .writeBehindBacklog,
             .freeSpace, .impaired, .flushed, .checkpointed, .logCut, .snapshotArrived, .turn,
-            .memory:
+            .memory, .shelved, .past, .pastDamaged:
             break
         }
         if before.term != after.term || before.vote != after.vote { events.append(.term) }
@@ -151,6 +151,7 @@ extension Input {
         case .snapshotArrived: 13
         case .freeSpace: 14
         case .memory: 18
+        case .shelved, .past, .pastDamaged: 19
         case .impaired: 15
         case .disconnected: 16
         }

@@ -30,6 +30,7 @@ enum LoadCommand {
                             connection sends its next request after the last answer
           --seats N         seats per hold, 1…10; default 2
           --pick            let the cluster choose the seats; with --count, until none are left
+          --named           give each hold a name, an email address and a reference
           --ttl N           seconds that a hold lasts, 1…900; default 600
           --event-seats N   approximate seats per event, 1000…1000000; default 80000
           --events N        events on sale at once, 1…10000; default 1
@@ -85,6 +86,7 @@ enum LoadCommand {
             case "--rate": options.pace = .perSecond(try arguments.integer(in: 1...100_000))
             case "--seats": options.offer.seatsPerHold = try arguments.integer(in: 1...10)
             case "--pick": options.offer.arePicked = true
+            case "--named": options.offer.areNamed = true
             case "--ttl": options.ttlSeconds = try arguments.integer(in: 1...900)
             case "--event-seats":
                 options.offer.stadium = Stadium(

@@ -11,6 +11,8 @@ struct Offer: Hashable, Sendable {
     var seatsPerHold = 2
     /// Whether the cluster picks the seats.
     var arePicked = false
+    /// Whether holds have a name, an email address and a reference.
+    var areNamed = false
 
     enum WhenSoldOut: Hashable, Sendable {
         case nextEvents
@@ -94,6 +96,14 @@ struct HoldWriter {
         appendName(number)
         body.append("\",\"user_id\":\"")
         appendName(number)
+        if offer.areNamed {
+            body.append("\",\"holder\":{\"name\":\"Alexandra Buyer ")
+            body.appendDecimal(number)
+            body.append("\",\"email\":\"buyer")
+            body.appendDecimal(number)
+            body.append("@example.com\"},\"reference\":\"order-")
+            appendName(number)
+        }
         if offer.arePicked {
             body.append("\",\"pick\":{\"quantity\":")
             body.appendDecimal(offer.seatsPerHold)

@@ -5,9 +5,8 @@ extension Table {
     func select(_ connection: Connection, in range: KeyRange? = nil) throws(StoreError) -> Statement
     {
         guard let range else { return try connection.prepare(sql.select) }
-        let rows = try connection.prepare(sql.selectRange)
-        rows.bind(range.first)
-        rows.bind(range.last)
+        let rows = try connection.prepare(sql.select(range))
+        range.bind(to: rows)
         return rows
     }
 

@@ -23,8 +23,7 @@ struct TableSQL {
     /// Like `deletes`, but also deletes rows with a lower value in the last of those columns.
     let deletesThrough: [Query]
     let select: String
-    /// Selects a range of the key's first column.
-    let selectRange: String
+    private let range: (from: String, key: String, order: String)
 
     init(
         _ schema: String, _ columns: [(name: String, role: Columns.Role)], _ conflict: Conflict,
@@ -64,7 +63,12 @@ struct TableSQL {
         let from = "SELECT \(selectsByName || loaded != targets ? list(loaded) : "*") FROM \(name)"
         let order = order ?? list(key)
         select = order.isEmpty ? from : "\(from) ORDER BY \(order)"
-        selectRange = "\(from) WHERE \(key.first ?? "rowid") BETWEEN ? AND ? ORDER BY \(order)"
+        range = (from, key.first ?? "rowid", order)
         self.name = name
+    }
+
+    /// Selects a range of the key's first column.
+    func select(_ keys: KeyRange) -> String {
+        "\(range.from) WHERE \(keys.condition(on: range.key)) ORDER BY \(range.order)"
     }
 }

@@ -25,7 +25,7 @@ package final class ShardCopy {
     private let source: Connection
 
     /// The memory that `ShardStore.findDamage` needs for it: a piece, and the small tables.
-    package var checkingBytes: Int { shard.isSystem ? loadingBytes : 8 << 20 + bytes / 4 }
+    package var checkingBytes: Int { shard.isSystem ? loadingBytes : 24 << 20 + loadingBytes / 32 }
 
     /// The number of bytes that one step copies.
     package static let bytesAtOnce = 1 << 20

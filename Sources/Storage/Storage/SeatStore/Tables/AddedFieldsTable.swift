@@ -98,11 +98,10 @@ enum AddedFieldsTable: TableGroup {
         let found = try connection.prepare(
             """
             SELECT row_no, fields FROM added_fields
-            WHERE table_name = ? AND row_no BETWEEN ? AND ? ORDER BY row_no
+            WHERE table_name = ? AND \(range.condition(on: "row_no")) ORDER BY row_no
             """)
         found.bind(word: Row.table)
-        found.bind(range.first)
-        found.bind(range.last)
+        range.bind(to: found)
         while try found.step() {
             let place = try found.place(in: rows, by: \.rowNumber) {
                 "no row \($0) in \(Row.table)"

@@ -9,7 +9,7 @@ struct ShardTables {
         RefundTable.self, RetiredTable.self, CheckoutTables.self, QueueTables.self,
         EventChangeTables.self, AllotmentTables.self, TermsTables.self, ForgottenEventsTable.self,
         AddedFieldsTable.self, EventLogTable.self, CheckInTable.self, WishTables.self,
-        ScheduledCancellationFormat.self,
+        ScheduledCancellationFormat.self, ShelfTables.self,
     ]
     static let ofSystem: [any TableGroup.Type] = [
         VenueTable.self, WebhookTable.self, MembersTable.self, AgreementTable.self,

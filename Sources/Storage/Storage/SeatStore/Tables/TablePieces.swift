@@ -5,6 +5,27 @@ import Primitives
 struct KeyRange {
     var first = Int64.min
     var last = Int64.max
+    /// If set, the other keys in the range are left out.
+    private var only: [Int64]?
+
+    init(first: Int64 = .min, last: Int64 = .max) { (self.first, self.last) = (first, last) }
+
+    /// - Parameter keys: rising.
+    init(only keys: [Int64]) {
+        self.init(first: keys.first ?? 1, last: keys.last ?? 0)
+        only = last &- first &+ 1 == keys.count ? nil : keys
+    }
+
+    /// An SQL condition, whose parameters `bind` fills.
+    func condition(on key: String) -> String {
+        only == nil ? "\(key) BETWEEN ? AND ?" : "\(key) IN (SELECT value FROM json_each(?))"
+    }
+
+    func bind(to statement: Statement) {
+        if let only { return only.bind(to: statement) }
+        statement.bind(first)
+        statement.bind(last)
+    }
 }
 
 /// A part of a growing table that is loaded at once.
@@ -15,12 +36,16 @@ struct Piece {
 }
 
 extension GrowingTable {
-    /// Ranges that cover all keys, so that stray rows in related tables are found too.
+    /// The rows that a start reads. Unless some are shelved, the ranges cover all keys, so that
+    /// stray rows in related tables are found too.
     /// - Parameter rowsMax: roughly how many rows a piece may have.
     func pieces(
         rowsMax: Int, _ connection: Connection, format: Int
     ) throws(StoreError) -> [KeyRange] {
         guard format >= firstFormat else { return [] }
+        if isShelved, format >= ShelfTables.format {
+            return try ShelfTables.presentPieces(of: self, rowsMax: rowsMax, connection)
+        }
         let (table, key, weight) = keys
         let rows = try connection.prepare("SELECT \(key), \(weight) FROM \(table) ORDER BY 1")
         var (pieces, count) = ([KeyRange()], 0)
@@ -45,7 +70,7 @@ extension GrowingTable {
     }
 
     /// The table and column of the keys, and the number of rows that each key stands for.
-    private var keys: (table: String, key: String, weight: String) {
+    var keys: (table: String, key: String, weight: String) {
         switch self {
         case .seats: ("events", "event_no", "seat_count / 16")
         case .holds: ("hold_blocks", "first_hold_no", "\(HoldBlock.holdCount)")

@@ -1,0 +1,124 @@
+import Primitives
+
+// Shelved orders enter and leave memory. Neither changes the state.
+extension Inventory {
+    /// Takes a file's answer. Nothing may have been evicted since the query was made, or the answer
+    /// could be older than what was evicted.
+    package mutating func load(_ answer: PastAnswer) {
+        eventShards[shardIndex(answer.query.shard)].load(answer)
+    }
+
+    /// About how many orders `evict` could remove from memory.
+    package var evictableCount: Int {
+        eventShards.indices.reduce(0) { $0 + eventShards[$1].shelf.cachedCount }
+    }
+
+    /// Removes the shelved orders from memory that have been there longest, in one shard.
+    package mutating func evict(atMost limit: Int) {
+        let counts = eventShards.indices.map { eventShards[$0].shelf.cachedCount }
+        guard let place = counts.indices.max(by: { counts[$0] < counts[$1] }) else { return }
+        eventShards[place].evict(atMost: limit)
+    }
+}
+
+extension EventShard {
+    /// The file lags behind memory. So it may have an order that was purged, or an older version of
+    /// an order that is in memory.
+    fileprivate mutating func load(_ answer: PastAnswer) {
+        var loaded: [Int] = []
+        for past in answer.orders where isAbsent(past.order.number, of: past.order.eventNumber) {
+            load(past)
+            loaded.append(Int(past.order.number) - 1)
+        }
+        cache(loaded)
+        switch answer.query.subject {
+        case .key: shelf.answered[answer.query.subject] = .some(answer.next)
+        case .list(let event): list(answer.numbers.filter { isAbsent($0, of: event) }, in: event)
+        case .orders: break
+        }
+    }
+
+    /// Whether an order that the event has had is only in the file.
+    func isAbsent(_ order: UInt64, of event: UInt32) -> Bool {
+        events.contains(Int(event) - 1) && order < events[Int(event) - 1].firstPurgedOrder
+            && !orders.contains(Int(order) - 1)
+    }
+
+    private mutating func load(_ past: PastOrder) {
+        let (index, hold) = (Int(past.order.number) - 1, past.order.holdNumber)
+        insert(past.order, holdSlot: nil)
+        for row in past.payments { insert(row, keyHash: purchaseKey(past.order, row)) }
+        for row in past.refunds { insert(row) }
+        if let row = past.terms { noteTerms(row, nil) }
+        if let row = past.prices { holdPrices[hold] = row }
+        noteSuccessor(index)
+        noteLink(ofOrder: index)
+        shelf.copies[hold] = Shelf.Copy(order: index, isWritten: true)
+        changeList(ofEvent: Int(past.order.eventNumber) - 1) { list in
+            let place = list.partitionIndex { $0 >= past.order.number }
+            if place == list.count || list[place] != past.order.number {
+                list.insert(past.order.number, at: place)
+            }
+        }
+    }
+
+    /// Completes the event's list of orders.
+    private mutating func list(_ absent: [UInt64], in event: UInt32) {
+        let index = Int(event) - 1
+        guard events.contains(index), events[index].unlistedOrderCount > 0 else { return }
+        let all = (events[index].orders.filter { orders.contains(Int($0) - 1) } + absent).sorted()
+        changeList(ofEvent: index) { $0 = all }
+        invariant(
+            events[index].unlistedOrderCount == 0,
+            "the file lacks \(events[index].unlistedOrderCount) orders of event \(event)")
+        shelf.cache.append(.list(event: index))
+    }
+
+    private mutating func changeList(ofEvent index: Int, _ change: (inout [UInt64]) -> Void) {
+        let count = events[index].orderCount
+        change(&events[index].orders)
+        events[index].archivedOrderCount = events[index].orders.count
+        events[index].unlistedOrderCount = count - events[index].orders.count
+        if let place = cancellations.firstIndex(where: { $0.event == index }) {
+            cancellations[place].orders.goBack(to: 0)
+        }
+    }
+
+    /// The orders leave memory first, and then their numbers leave their events' lists.
+    mutating func cache(_ indices: [Int]) {
+        for index in indices { shelf.cache.append(.order(index)) }
+        for number in Set(indices.map { orders[$0].row.eventNumber }).sorted() {
+            shelf.cache.append(.list(event: Int(number) - 1))
+        }
+    }
+
+    fileprivate mutating func evict(atMost limit: Int) {
+        if !Mutant.evictedOrderUnknown.isPlanted { shelf.answered = [:] }
+        var left = limit
+        while left > 0, let cached = shelf.cache.popFirst() {
+            left -= 1
+            switch cached {
+            case .order(let first):
+                guard orders.contains(first), mayEvict(Int(orders[first].row.eventNumber) - 1),
+                    shelf.copies[orders[first].row.holdNumber]?.isWritten == true
+                else { continue }
+                for index in withLinked(first) { unload(order: index) }
+            case .list(let event):
+                guard mayEvict(event) else { continue }
+                let present = events[event].orders.filter { orders.contains(Int($0) - 1) }
+                left -= events[event].orders.count / Self.numbersPerOrder
+                changeList(ofEvent: event) { $0 = present }
+            }
+        }
+        if shelf.cache.isEmpty { shelf.cache = Ring() }
+        shelf.copies.shrinkIfSparse()
+    }
+
+    /// Going through this many numbers takes as long as evicting an order.
+    private static let numbersPerOrder = 256
+
+    /// Any step of expiry may purge orders of a forgotten event, so they would come back at once.
+    private func mayEvict(_ event: Int) -> Bool {
+        events.contains(event) && !events[event].row.isForgotten
+    }
+}

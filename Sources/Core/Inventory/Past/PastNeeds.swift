@@ -1,0 +1,243 @@
+package import Primitives
+
+// What must be in memory before a read or a command gives the answer that it would give with all
+// orders in memory. Each function returns the next queries, and none once everything is there.
+// Answers may lead to further queries.
+extension Inventory {
+    package func queries(for id: OrderID) -> [PastQuery] {
+        queries(in: id.shard) { $0.place(of: id) == nil ? $0.query(PastKey(id)) : nil }
+    }
+
+    package func queries(for id: PaymentID) -> [PastQuery] {
+        queries(in: id.shard) { $0.paymentIndex(id) == nil ? $0.query(PastKey(id)) : nil }
+    }
+
+    package func queries(for id: RefundID) -> [PastQuery] {
+        queries(in: id.shard) { $0.refundIndex(id) == nil ? $0.query(PastKey(id)) : nil }
+    }
+
+    package func queries(for id: HoldID) -> [PastQuery] {
+        queries(in: id.shard) { shard in
+            shard.holds.place(ofID: id) == nil && shard.order(ofArchivedHold: id) == nil
+                ? shard.query(PastKey(id)) : nil
+        }
+    }
+
+    /// For the hold, and the order in another event whose seats it replaces.
+    package func queries(forChanging id: HoldID) -> [PastQuery] {
+        let source = read(id.shard) { shard -> OrderID? in
+            guard !shard.holdTerms.isEmpty, let place = shard.holdPlace(id) else { return nil }
+            return shard.moveSource(ofHold: shard.holds.row(at: place).number)?.order.id
+        }
+        return source.map { queries(for: $0) } ?? queries(for: id)
+    }
+
+    /// For `orders(ofUser:in:after:limit:)`.
+    package func queries(
+        forOrdersOf user: String, in organization: String?, after: OrderPosition?, limit: Int
+    ) -> [PastQuery] {
+        let (key, first) = (PastKey(holder: user), after?.createdAt.rawValue ?? .min)
+        return queriesInEachShard { shard in
+            shard.query(key, from: first, count: limit) { rank in
+                shard.orders(ofUser: user, in: organization, after: after, limit: limit)
+                    .count { $0.position.createdAt.rawValue < rank } >= limit
+            }
+        }
+    }
+
+    /// For a page of the event's orders, which ends at the `limit`th that matches.
+    /// - Parameter status: nil if every order matches.
+    package func queries(
+        forOrdersOf id: EventID, skipping skipped: Int, status: OrderStatus? = nil, limit: Int
+    ) -> [PastQuery] {
+        queries(in: id.shard) { shard in
+            guard let event = shard.eventIndex(id) else { return nil }
+            let count = shard.events[event].orderCount
+            let first = min(skipped, count)
+            let end = min(count, first + max(limit, EventShard.ordersScannedMax))
+            return shard.query(ofEvent: event, first..<end, status: status, limit: limit)
+        }
+    }
+
+    /// For `history(of:at:)`.
+    package func queries(forHistoryOf seat: SeatIndex, at id: EventID) -> [PastQuery] {
+        queries(in: id.shard) { shard in
+            guard let event = shard.eventIndex(id), shard.events[event].isArchived else {
+                return nil
+            }
+            return shard.query(PastKey(event: UInt32(event + 1), seat: seat))
+        }
+    }
+
+    /// For `changes(after:limit:in:)`.
+    package func queries(
+        forChangesAfter position: FeedPosition?, limit: Int, in organization: String?
+    ) -> [PastQuery] {
+        var absent = [Set<UInt64>](repeating: [], count: shardCount)
+        _ = walkFeed(after: position, limit: limit, in: organization) { place, change, _ in
+            let order = change.row.orderNumber
+            if !change.row.kind.isOfEvent, eventShards[place].isAbsent(order, of: change.event) {
+                absent[place].insert(order)
+            }
+            return 0
+        }
+        return absent.indices.filter { !absent[$0].isEmpty }.map { place in
+            let numbers = absent[place].sorted().prefix(PastQuery.ordersMax)
+            return PastQuery(eventShards[place].id, .orders(Array(numbers)))
+        }
+    }
+
+    /// For `nextStep(of:)`.
+    package func queries(for erasure: ErasePersonalData) -> [PastQuery] {
+        queriesInEachShard { $0.query(erasure, reach: 1) }
+    }
+
+    /// For applying these commands in one entry.
+    /// - Parameter index: the entry's. Shards that are past it need nothing.
+    package mutating func queries(for commands: [Command], at index: LogIndex) -> [PastQuery] {
+        var found: [PastQuery] = []
+        for command in commands where command.mayNeedPast {
+            guard case .shard(let id, let command) = command.unsigned,
+                eventShards[shardIndex(id)].appliedIndex < index
+            else { continue }
+            found += queries(for: command, in: id, among: commands)
+        }
+        return found
+    }
+
+    /// Loads what the commands need, for callers that can wait for the files.
+    /// - Returns: false if the files gave no answer.
+    package mutating func loadPast(
+        for commands: [Command], at index: LogIndex, asking files: (PastQuery) -> PastAnswer?
+    ) -> Bool {
+        while hasPast {
+            let queries = queries(for: commands, at: index)
+            if queries.isEmpty { break }
+            for query in queries {
+                guard let answer = files(query) else { return false }
+                load(answer)
+            }
+        }
+        return true
+    }
+
+    /// New ids are random or derived from those of the same order, so no command needs the file to
+    /// tell that an id is unused.
+    private func queries(
+        for command: ShardCommand, in id: ShardID, among commands: [Command]
+    ) -> [PastQuery] {
+        switch command {
+        // A hold only replaces seats of its own event, which isn't archived.
+        case .hold, .createEvent, .amendEvent, .setBlocked, .feature, .archiveEvent: []
+        case .amendHold(let command): queries(for: command.hold)
+        case .releaseHold(let hold): queries(for: hold)
+        case .beginPayment(let command): queries(for: command.hold)
+        case .bookPaid(let command): queries(for: command.hold)
+        case .trackPayment(let command): queries(for: command.payment)
+        case .observePayment(let command): queries(for: command.payment)
+        case .observeDispute(let command): queries(for: command.payment)
+        case .settlePayment(let command): queries(for: command.payment)
+        case .cancelOrder(let command): queries(for: command.order)
+        case .cancelSeats(let command): queries(for: command.order)
+        case .giveOrder(let command): queries(for: command.order)
+        case .moveStep(let step): queries(for: step.order)
+        case .observeRefund(let command): queries(for: command.refund)
+        case .erasePersonalData(let erasure):
+            queries(in: id) { $0.query(erasure, reach: commands.reach(in: id)) }
+        case .purgeEvent(let step):
+            queries(in: id) { shard in
+                shard.eventIndex(step.event).flatMap {
+                    shard.query(purging: $0, reach: commands.reach(in: id))
+                }
+            }
+        case .expireDue:
+            queries(in: id) { shard in
+                shard.forgottenEvents.numbers.compactMap {
+                    shard.query(purging: Int($0) - 1, reach: commands.reach(in: id))
+                }.first
+            }
+        }
+    }
+
+    private func queries(
+        in id: ShardID, _ subject: (EventShard) -> PastQuery.Subject?
+    ) -> [PastQuery] {
+        read(id) { $0.shelf.events.isEmpty ? nil : subject($0) }.map { [PastQuery(id, $0)] } ?? []
+    }
+
+    private func queriesInEachShard(_ subject: (EventShard) -> PastQuery.Subject?) -> [PastQuery] {
+        shards.dropLast().flatMap { queries(in: $0, subject) }
+    }
+}
+
+extension Command {
+    /// A shortcut for holds, which come by the thousand.
+    @inline(__always) package var mayNeedPast: Bool {
+        if case .shard(_, .hold) = self { false } else { true }
+    }
+}
+
+extension [Command] {
+    /// The most orders of a shard that these commands can erase or purge together. An entry can't
+    /// wait between two commands, so each of them needs the orders that the others may take first.
+    fileprivate func reach(in shard: ShardID) -> Int {
+        reduce(0) { sum, command in
+            switch command.unsigned {
+            case .shard(shard, .erasePersonalData): sum + ErasePersonalData.holdsMax
+            case .shard(shard, .purgeEvent(let step)): sum + Int(step.limit)
+            case .shard(shard, .expireDue(let step)): sum + Int(step.limit)
+            case .shard(shard, .giveOrder): sum + 1
+            case .shard, .system, .signed: sum
+            }
+        }
+    }
+}
+
+extension EventShard {
+    /// - Parameter isEnough: whether the orders below a rank suffice. They are all in memory.
+    fileprivate func query(
+        _ key: PastKey, from rank: Int64 = .min, count: Int = PastQuery.ordersMax,
+        isEnough: (Int64) -> Bool = { _ in false }
+    ) -> PastQuery.Subject? {
+        var subject = PastQuery.Subject.key(
+            key, from: PastCursor(rank: rank), count: min(count, PastQuery.ordersMax))
+        while let answer = shelf.answered[subject] {
+            guard let next = answer, !isEnough(next.rank) else { return nil }
+            subject = .key(key, from: next, count: PastQuery.ordersMax)
+        }
+        return subject
+    }
+
+    fileprivate func query(_ erasure: ErasePersonalData, reach: Int) -> PastQuery.Subject? {
+        query(PastKey(.subject, erasure.user), count: reach) { rank in
+            personalHolds[erasure.user].lazy.prefix { $0 < rank }.count { hold in
+                shelf.copies[hold].map {
+                    Owner.isVisible(owner(ofOrder: $0.order), to: erasure.organization)
+                } ?? false
+            } >= reach
+        }
+    }
+
+    /// A purge removes the newest orders first.
+    fileprivate func query(purging event: Int, reach: Int) -> PastQuery.Subject? {
+        let count = events[event].orderCount
+        return query(ofEvent: event, max(0, count - reach)..<count, status: nil, limit: reach)
+    }
+
+    fileprivate func query(
+        ofEvent event: Int, _ places: Range<Int>, status: OrderStatus?, limit: Int
+    ) -> PastQuery.Subject? {
+        guard shelf.events[UInt32(event + 1)] != nil else { return nil }
+        guard events[event].unlistedOrderCount == 0 else { return .list(event: UInt32(event + 1)) }
+        var (left, absent) = (limit, [UInt64]())
+        for number in events[event].orders[places] {
+            guard left > 0, absent.count < PastQuery.ordersMax else { break }
+            let isPresent = orders.contains(Int(number) - 1)
+            if !isPresent { absent.append(number) }
+            if status == nil || isPresent && orders[Int(number) - 1].row.status == status {
+                left -= 1
+            }
+        }
+        return absent.isEmpty ? nil : .orders(absent)
+    }
+}

@@ -1,0 +1,188 @@
+package import Primitives
+
+// What a shard's file keeps about shelved orders. None of it is part of the state, so it differs
+// between nodes. README.md describes the design.
+
+/// An order of an archived event, with all rows that belong to it.
+package struct PastOrder: Sendable {
+    package var order: OrderRow
+    package var payments: [PaymentRow] = []
+    package var refunds: [RefundRow] = []
+    package var terms: HoldTermsRow?
+    package var prices: HoldPricesRow?
+    /// The orders whose seats it has replaced, or that have replaced its seats. The rules go from
+    /// one to the other, so they leave and enter memory together.
+    package var linked: [UInt64] = []
+    package init(_ order: OrderRow) { self.order = order }
+
+    /// Its part of the shard's digest.
+    package var digest: UInt64 {
+        var sum = RowHash.order(order)
+        for row in payments { sum &+= RowHash.payment(row) }
+        for row in refunds { sum &+= RowHash.refund(row) }
+        return sum &+ (terms.map(RowHash.holdTerms) ?? 0) &+ (prices.map(RowHash.holdPrices) ?? 0)
+    }
+
+    /// The checksum that the file stores.
+    package func seal(digest: UInt64) -> UInt64 {
+        var hash = RowHash.start(81, digest)
+        for number in linked { hash.combine(number) }
+        return hash.value
+    }
+
+    /// Hashes only cover the own bits of ids, so the rest must be checked separately.
+    package func isOf(_ shard: ShardID) -> Bool {
+        order.id.isOf(shard) && order.hold.isOf(shard)
+            && payments.allSatisfy { $0.id.isOf(shard) } && refunds.allSatisfy { $0.id.isOf(shard) }
+    }
+
+    /// The keys that find the order, each with the order's rank among those that have the key.
+    package var keys: [(key: PastKey, rank: Int64)] {
+        let ids =
+            [PastKey(order.id), PastKey(order.hold), PastKey(event: order.eventNumber)]
+            + payments.map { PastKey($0.id) } + refunds.map { PastKey($0.id) }
+        let seats = order.seats + order.cancelledSeats + order.moves.flatMap(\.seats)
+        let ofSeats = Set(seats + (terms?.exchangedSeats ?? [])).map {
+            PastKey(event: order.eventNumber, seat: $0)
+        }
+        let ofSubjects = (terms?.subjects?.users ?? []).map {
+            (PastKey(.subject, $0), Int64(order.holdNumber))
+        }
+        return (ids + ofSeats).map { ($0, 0) } + ofSubjects
+            + [(PastKey(holder: order.holder), order.createdAt.rawValue)]
+    }
+}
+
+/// A key of the index of shelved orders.
+package struct PastKey: Hashable, Sendable {
+    /// Raw values are those in the database column.
+    package enum Kind: UInt8, Sendable {
+        case order = 0
+        case payment = 1
+        case refund = 2
+        case hold = 3
+        /// The user who has the order. Ranked by the order's creation.
+        case holder = 4
+        /// A user whose personal data the order may have. Ranked by the hold's number.
+        case subject = 5
+        case event = 6
+        /// A seat that the order has, had, or has replaced.
+        case seat = 7
+    }
+
+    package let kind: Kind
+    package let bits: UInt128
+
+    init(_ kind: Kind, _ bits: UInt128) { (self.kind, self.bits) = (kind, bits) }
+    init(_ id: OrderID) { self.init(.order, id.bits) }
+    init(_ id: PaymentID) { self.init(.payment, id.bits) }
+    init(_ id: RefundID) { self.init(.refund, id.bits) }
+    init(_ id: HoldID) { self.init(.hold, id.bits) }
+    init(holder: String) { self.init(.holder, KeyDigest.of(.holder, holder)) }
+    package init(event: UInt32) { self.init(.event, UInt128(event) << 32) }
+    init(event: UInt32, seat: SeatIndex) {
+        self.init(.seat, UInt128(event) << 32 | UInt128(seat.rawValue))
+    }
+}
+
+/// The sums of an event's shelved orders. A start reads these instead of the orders.
+package struct PastEvent: Hashable, Sendable {
+    package var number: UInt32
+    package var orderCount = 0
+    package var digest: UInt64 = 0
+    var money = EventMoney()
+    /// The highest numbers that were ever shelved, so that a start doesn't assign them again.
+    var lastOrder: UInt64 = 0
+    var lastPayment: UInt64 = 0
+    var lastRefund: UInt64 = 0
+    package init(number: UInt32) { self.number = number }
+
+    /// The money and the highest numbers, as the file stores them.
+    package var figures: [Int64] {
+        [
+            money.captured, money.refunded, money.due, money.sold, money.carried, money.moved,
+            money.retained, Int64(money.refunds.expected), Int64(money.refunds.due),
+            Int64(money.refunds.done),
+        ] + [lastOrder, lastPayment, lastRefund].map { Int64(bitPattern: $0) }
+    }
+
+    /// - Returns: false if the list has another length than `figures`.
+    package mutating func setFigures(_ list: [Int64]) -> Bool {
+        guard list.count == figures.count else { return false }
+        (money.captured, money.refunded, money.due, money.sold) =
+            (list[0], list[1], list[2], list[3])
+        (money.carried, money.moved, money.retained) = (list[4], list[5], list[6])
+        (money.refunds.expected, money.refunds.due, money.refunds.done) =
+            (Int(list[7]), Int(list[8]), Int(list[9]))
+        let last = list[10...].map { UInt64(bitPattern: $0) }
+        (lastOrder, lastPayment, lastRefund) = (last[0], last[1], last[2])
+        return true
+    }
+
+    /// The checksum that the file stores.
+    package var seal: UInt64 {
+        var hash = RowHash.start(82, UInt64(number))
+        hash.combine(digest)
+        for figure in figures + [Int64(orderCount)] { hash.combine(UInt64(bitPattern: figure)) }
+        return hash.value
+    }
+}
+
+/// Changes to what is shelved. They are written after the rows of the same delta.
+package struct PastChanges: Sendable {
+    package enum Change: Sendable {
+        case shelve(PastOrder)
+        /// With the rows as they were shelved.
+        case unshelve(PastOrder)
+    }
+
+    package var orders: [Change] = []
+    package var events: [PastEvent] = []
+    /// Whether the node waits for `Inventory.noteShelved`.
+    package var shelves = false
+    package init() {}
+
+    package var count: Int { orders.count + events.count }
+}
+
+/// A position among the orders that have a key.
+package struct PastCursor: Hashable, Comparable, Sendable {
+    package var rank: Int64
+    package var order: UInt64
+    package init(rank: Int64, order: UInt64 = 0) { (self.rank, self.order) = (rank, order) }
+
+    package static func < (a: Self, b: Self) -> Bool { (a.rank, a.order) < (b.rank, b.order) }
+}
+
+/// A question for a shard's file.
+package struct PastQuery: Hashable, Sendable {
+    package enum Subject: Hashable, Sendable {
+        /// The first orders with the key, from the cursor on.
+        case key(PastKey, from: PastCursor, count: Int)
+        /// These orders, which must be shelved.
+        case orders([UInt64])
+        /// The numbers of the event's shelved orders.
+        case list(event: UInt32)
+    }
+
+    package var shard: ShardID
+    package var subject: Subject
+    package init(_ shard: ShardID, _ subject: Subject) {
+        (self.shard, self.subject) = (shard, subject)
+    }
+
+    /// The most orders that one query asks for. Adding them to memory takes a few milliseconds.
+    package static let ordersMax = 512
+}
+
+/// A file's answer.
+package struct PastAnswer: Sendable {
+    package var query: PastQuery
+    /// With all orders that are linked to them, by rising number.
+    package var orders: [PastOrder] = []
+    /// For a list, rising.
+    package var numbers: [UInt64] = []
+    /// For a key, where the remaining orders begin. Nil if there are none.
+    package var next: PastCursor?
+    package init(_ query: PastQuery) { self.query = query }
+}

@@ -1,0 +1,232 @@
+package import Primitives
+
+/// Which of a shard's orders are shelved, and which of those are in memory.
+struct Shelf: Sendable {
+    /// A shelved order that is in memory.
+    struct Copy: Sendable {
+        var order: Int
+        /// Until the file has the order's keys, it can't give the order back.
+        var isWritten: Bool
+    }
+
+    /// Something in memory that the file can give back.
+    enum Cached: Sendable {
+        case order(Int)
+        /// An event's complete list of orders.
+        case list(event: Int)
+    }
+
+    /// By event number.
+    var events: [UInt32: PastEvent] = [:]
+    /// By the number of the order's hold.
+    var copies: [UInt64: Copy] = [:]
+    /// Indices of orders that may be ready to be shelved.
+    var candidates = Ring<Int>()
+    /// Holds' numbers of the orders that wait for `noteShelved`.
+    var unwritten: [UInt64] = []
+    /// Oldest first.
+    var cache = Ring<Cached>()
+    /// Queries for keys whose orders are all in memory, and where the remaining orders begin.
+    var answered: [PastQuery.Subject: PastCursor?] = [:]
+    /// For archived orders in memory, the orders that have replaced some of their seats.
+    var laterOrders: [UInt64: [UInt64]] = [:]
+
+    var cachedCount: Int { cache.count + answered.count }
+}
+
+extension Inventory {
+    /// Shelves some orders of the shard's archived events. Call `noteShelved` once the next delta
+    /// is in the file. All shards must be at the same entry.
+    /// - Returns: whether there is anything to write.
+    package mutating func shelve(in shard: ShardID, atMost limit: Int) -> Bool {
+        let place = shardIndex(shard)
+        guard !eventShards[place].shelf.candidates.isEmpty,
+            eventShards[place].shelf.unwritten.isEmpty, appliedLevel.shelvesOrders
+        else { return false }
+        let (pledgedTo, before) = (holdsWithPledges, eventShards[place].journal.count)
+        eventShards[place].shelve(atMost: limit, keeping: pledgedTo)
+        let hasShelved = eventShards[place].journal.count > before
+        if hasShelved { hasPast = true }
+        return hasShelved
+    }
+
+    /// The leader ends a pledge by looking at the hold's order, without asking a file.
+    private var holdsWithPledges: Set<HoldID> {
+        var holds: Set<HoldID> = []
+        for place in eventShards.indices {
+            for number in eventShards[place].pledgedOrders.numbers {
+                let moves = eventShards[place].orders[Int(number) - 1].row.moves
+                holds.formUnion(moves.lazy.filter(\.isPledge).map(\.hold.id))
+            }
+        }
+        return holds
+    }
+
+    /// Called when a delta that `shelves` is in the file.
+    package mutating func noteShelved(in shard: ShardID) {
+        eventShards[shardIndex(shard)].noteShelved()
+    }
+
+    /// Orders that are shelved in this node's files.
+    package var shelvedOrderCount: Int {
+        eventShards.indices.reduce(0) { count, place in
+            eventShards[place].shelf.events.values.reduce(count) { $0 + $1.orderCount }
+        }
+    }
+
+    /// Orders in memory, whether or not they are shelved.
+    package var orderCountInMemory: Int {
+        eventShards.indices.reduce(0) { $0 + eventShards[$1].orders.presentCount }
+    }
+}
+
+extension EventShard {
+    /// Called when the event has lost its last hold, and when it is loaded in that state.
+    mutating func noteArchived(event index: Int) {
+        for number in events[index].orders {
+            noteLink(ofOrder: Int(number) - 1)
+            shelf.candidates.append(Int(number) - 1)
+        }
+    }
+
+    mutating func noteLink(ofOrder index: Int) {
+        guard let former = formerOrder(ofHold: orders[index].row.holdNumber) else { return }
+        shelf.laterOrders[UInt64(former + 1), default: []].append(UInt64(index + 1))
+    }
+
+    /// Called before the rows of an archived event's order change.
+    mutating func prepareChange(ofArchivedOrder index: Int) {
+        unshelve(hold: orders[index].row.holdNumber)
+        if shelf.candidates.last != index { shelf.candidates.append(index) }
+    }
+
+    /// Makes the hold's order an ordinary one again, if it is shelved.
+    mutating func unshelve(hold number: UInt64) {
+        guard !shelf.copies.isEmpty, let copy = shelf.copies[number],
+            !Mutant.changedOrderEvicted.isPlanted
+        else { return }
+        for index in withLinked(copy.order) {
+            shelf.copies[orders[index].row.holdNumber] = nil
+            shelf.candidates.append(index)
+            record(.unshelve(pastOrder(index)), ofOrder: index)
+        }
+    }
+
+    fileprivate mutating func shelve(atMost limit: Int, keeping pledgedTo: Set<HoldID>) {
+        var left = limit
+        while left > 0, let candidate = shelf.candidates.popFirst() {
+            left -= 1
+            guard orders.contains(candidate),
+                shelf.copies[orders[candidate].row.holdNumber] == nil
+            else { continue }
+            let all = withLinked(candidate)
+            left -= all.count - 1
+            guard all.allSatisfy({ isAtRest($0) && !pledgedTo.contains(orders[$0].row.hold) })
+            else { continue }
+            for index in all {
+                let hold = orders[index].row.holdNumber
+                shelf.copies[hold] = Shelf.Copy(order: index, isWritten: false)
+                shelf.unwritten.append(hold)
+                record(.shelve(pastOrder(index)), ofOrder: index)
+                journal.changes.past.shelves = true
+            }
+        }
+        if shelf.candidates.isEmpty { shelf.candidates = Ring() }
+    }
+
+    /// Whether only a command that names the order, its user or its event can concern it. If not,
+    /// the order will change, and then becomes a candidate again.
+    private func isAtRest(_ index: Int) -> Bool {
+        let event = Int(orders[index].row.eventNumber) - 1
+        guard stage(ofEvent: event) == .archived, !events[event].row.isForgotten,
+            !orders[index].row.hasPledge,
+            !events[event].isCancelled || orders[index].row.status != .confirmed
+        else { return false }
+        return orders[index].payments.allSatisfy { number in
+            let payment = Int(number) - 1
+            return !payments[payment].row.status.isOpen && payments[payment].row.token.isEmpty
+                && payments[payment].refunds.allSatisfy { refunds[Int($0) - 1].row.status != .due }
+        }
+    }
+
+    /// The order, and all orders that a chain of exchanges connects with it.
+    func withLinked(_ first: Int) -> [Int] {
+        var (all, next) = ([first], 0)
+        guard !shelf.laterOrders.isEmpty else { return all }
+        var seen: Set = [first]
+        while next < all.count {
+            all += linked(to: all[next]).map { Int($0) - 1 }.filter { seen.insert($0).inserted }
+            next += 1
+        }
+        return all
+    }
+
+    private func linked(to index: Int) -> [UInt64] {
+        let former = formerOrder(ofHold: orders[index].row.holdNumber).map { [UInt64($0 + 1)] }
+        return ((former ?? []) + (shelf.laterOrders[UInt64(index + 1)] ?? []))
+            .filter { orders.contains(Int($0) - 1) }
+    }
+
+    private func pastOrder(_ index: Int) -> PastOrder {
+        var past = PastOrder(orders[index].row)
+        for number in orders[index].payments {
+            past.payments.append(payments[Int(number) - 1].row)
+            past.refunds += payments[Int(number) - 1].refunds.map { refunds[Int($0) - 1].row }
+        }
+        past.terms = holdTerms[past.order.holdNumber]
+        past.prices = holdPrices[past.order.holdNumber]
+        past.linked = linked(to: index)
+        return past
+    }
+
+    /// Updates the sums of the order's event, and the journal.
+    private mutating func record(_ change: PastChanges.Change, ofOrder index: Int) {
+        let number = orders[index].row.eventNumber
+        var sums = shelf.events[number] ?? PastEvent(number: number)
+        switch change {
+        case .shelve(let past):
+            sums.orderCount += 1
+            sums.digest &+= past.digest
+            sums.money += money(ofOrder: index)
+            sums.lastOrder = max(sums.lastOrder, past.order.number)
+            for row in past.payments { sums.lastPayment = max(sums.lastPayment, row.number) }
+            for row in past.refunds { sums.lastRefund = max(sums.lastRefund, row.number) }
+        case .unshelve(let past):
+            sums.orderCount -= 1
+            sums.digest &-= past.digest
+            sums.money -= money(ofOrder: index)
+        }
+        shelf.events[number] = sums
+        if journal.changes.past.events.last?.number == number {
+            journal.changes.past.events.removeLast()
+        }
+        journal.changes.past.events.append(sums)
+        journal.changes.past.orders.append(change)
+    }
+
+    /// Orders that have changed meanwhile are no longer among the copies.
+    fileprivate mutating func noteShelved() {
+        let written = shelf.unwritten.compactMap { hold in
+            shelf.copies[hold]?.isWritten = true
+            return shelf.copies[hold]?.order
+        }
+        shelf.unwritten = []
+        cache(written)
+    }
+
+    /// Takes the events' sums at a start.
+    mutating func loadPast(_ rows: [PastEvent]) throws(InventoryRestoreError) {
+        for row in rows {
+            let index = Int(row.number) - 1
+            guard events.contains(index), stage(ofEvent: index) == .archived else {
+                throw .inconsistent("shelved orders of event \(row.number)")
+            }
+            shelf.events[row.number] = row
+            events[index].money += row.money
+            events[index].unlistedOrderCount = row.orderCount
+        }
+        for index in events.places where stage(ofEvent: index) == .archived {
+            noteArchived(event: index)
+        }
+    }
+}

@@ -1,0 +1,219 @@
+import Inventory
+package import Primitives
+import Raft
+
+/// How past orders move between a node's memory and its files. Nodes may differ in this.
+package struct PastLimits: Equatable, Sendable {
+    /// The most orders that one step shelves or evicts.
+    package var stepMax = 512
+    /// The most orders that stay in memory in case they are needed again.
+    package var cachedMax = 16_384
+    /// All of them are evicted once nothing has been loaded or shelved for this long.
+    package var idleTime = Milliseconds.seconds(5)
+    /// How long a request may wait for the files.
+    package var waitMax = Milliseconds.seconds(5)
+    package init() {}
+}
+
+/// Work that needs orders which are only in the files.
+enum PastWork: Sendable {
+    case localRead(RequestID, ReadOperation)
+    case read(RequestID, ReadOperation)
+    /// Leadership was confirmed after it arrived.
+    case write(RequestID, WriteOperation)
+    case command(Command, Waiter)
+}
+
+/// The node asks its files in rounds, one at a time, and evicts only between two rounds. So no
+/// answer can be older than an order that has left memory.
+struct PastRounds: Sendable {
+    fileprivate struct Waiting: Sendable {
+        var number: Int
+        var work: PastWork
+        var since: MonotonicTime
+    }
+
+    /// Oldest first.
+    fileprivate var waiting: [Waiting] = []
+    fileprivate var lastNumber = 0
+    /// What the next entry needs. Nothing is applied meanwhile.
+    var entryQueries: [PastQuery] = []
+    fileprivate var isReading = false
+    /// Whether the end of this turn has something to do.
+    fileprivate var isDue = false
+    /// The entry and the oldest work that the last round was for.
+    fileprivate var served: (entry: LogIndex?, work: Int?)
+    fileprivate var usedAt = MonotonicTime.zero
+    /// Queries that have just failed, and when they may be repeated.
+    fileprivate var failed: (queries: Set<PastQuery>, until: MonotonicTime) = ([], .zero)
+    /// The shard whose turn it is to shelve.
+    fileprivate var shard = 0
+
+    var count: Int { waiting.count }
+    var needsTurn: Bool { isDue && !isReading }
+}
+
+extension NodeCore {
+    /// The most waiting requests that one round is for.
+    private static let worksPerRound = 64
+
+    /// Puts the work aside if it needs the files. Nothing else waits for it.
+    @inline(__always) mutating func awaitsPast(_ work: @autoclosure () -> PastWork) -> Bool {
+        inventory.hasPast && putAside(work())
+    }
+
+    private mutating func putAside(_ work: PastWork) -> Bool {
+        guard !queries(for: work).isEmpty else { return false }
+        past.lastNumber += 1
+        past.waiting.append(.init(number: past.lastNumber, work: work, since: now.monotonic))
+        past.isDue = true
+        return true
+    }
+
+    /// Whether the next entry, which has these commands, needs the files.
+    mutating func entryAwaitsPast(_ commands: [Command]) -> Bool {
+        past.entryQueries = inventory.queries(for: commands, at: appliedIndex.next)
+        guard !past.entryQueries.isEmpty else { return false }
+        past.isDue = true
+        return true
+    }
+
+    private mutating func queries(for work: PastWork) -> [PastQuery] {
+        switch work {
+        case .localRead(_, let operation), .read(_, let operation): queries(for: operation)
+        case .write(_, let operation): queries(for: operation)
+        case .command(let command, _): queries(forProposing: command)
+        }
+    }
+
+    /// - Parameter failed: queries that the files can't answer.
+    mutating func receivePast(_ answers: [PastAnswer], failed: [PastQuery]) {
+        for answer in answers { inventory.load(answer) }
+        if !failed.isEmpty {
+            past.failed = (past.failed.queries.union(failed), now.monotonic + .seconds(1))
+        }
+        (past.isReading, past.isDue, past.usedAt) = (false, true, now.monotonic)
+        past.entryQueries = []
+    }
+
+    mutating func noteShelved(in shard: ShardID) {
+        inventory.noteShelved(in: shard)
+        past.usedAt = now.monotonic
+    }
+
+    /// Called with each tick.
+    mutating func watchPast(_ effects: inout Effects) {
+        shelve()
+        guard inventory.hasPast else { return }
+        if now.monotonic >= past.failed.until { past.failed.queries = [] }
+        past.isDue = past.count > 0 || !past.entryQueries.isEmpty || inventory.evictableCount > 0
+        let (time, waitMax) = (now.monotonic, configuration.past.waitMax)
+        giveUpPast(.unavailable(.overloaded), &effects) {
+            $0.work.hasRequest && time.milliseconds(since: $0.since) > waitMax
+        }
+    }
+
+    /// Shelving only uses what the sale leaves of the storage thread.
+    private mutating func shelve() {
+        let step = configuration.past.stepMax
+        guard writeBehind.backlogRows <= step, space.own == .ample else { return }
+        for _ in 0..<inventory.shardCount {
+            past.shard = (past.shard + 1) % inventory.shardCount
+            if inventory.shelve(in: inventory.shards[past.shard], atMost: step) {
+                return writeBehind.hurry(shardAt: past.shard)
+            }
+        }
+    }
+
+    /// The next leadership has schedules of its own, and proposes its own commands.
+    mutating func dropPastCommands(_ effects: inout Effects) {
+        giveUpPast(notLeading, &effects) { if case .command = $0.work { true } else { false } }
+    }
+
+    private mutating func giveUpPast(
+        _ reply: Answer, _ effects: inout Effects, where isOver: (PastRounds.Waiting) -> Bool
+    ) {
+        let over = past.waiting.filter(isOver)
+        past.waiting.removeAll(where: isOver)
+        for waiting in over { giveUp(waiting.work, reply, &effects) }
+    }
+
+    private mutating func giveUp(_ work: PastWork, _ reply: Answer, _ effects: inout Effects) {
+        switch work {
+        case .localRead(let request, _), .read(let request, _), .write(let request, _):
+            answer(request, reply, &effects)
+        case .command(_, let waiter): answer(waiter, reply, &effects)
+        }
+    }
+
+    /// Does the work whose orders have arrived, and begins the next round.
+    mutating func beginPastRound(_ effects: inout Effects) {
+        past.isDue = false
+        let (queries, oldest) = resumePastWork(&effects)
+        let ofEntry = past.entryQueries.filter { !past.failed.queries.contains($0) }
+        let entry = ofEntry.isEmpty ? nil : appliedIndex.next
+        // Whatever is first in line may need several rounds. If its orders were evicted in between,
+        // it would never end.
+        let goesOn =
+            entry != nil && entry == past.served.entry || oldest != nil && oldest == past.served.work
+        if !goesOn, evict() { return }
+        var seen: Set<PastQuery> = []
+        effects.pastQueries = (ofEntry + queries).filter { seen.insert($0).inserted }
+        past.isReading = !seen.isEmpty
+        past.served = (entry, oldest)
+    }
+
+    /// - Returns: the queries of the work that must wait on, and the number of the oldest.
+    private mutating func resumePastWork(_ effects: inout Effects) -> ([PastQuery], Int?) {
+        let works = past.waiting.prefix(Self.worksPerRound)
+        past.waiting.removeFirst(works.count)
+        var (all, left) = ([PastQuery](), [PastRounds.Waiting]())
+        var oldest: Int?
+        for waiting in works {
+            let queries = queries(for: waiting.work)
+            if queries.isEmpty {
+                resume(waiting.work, &effects)
+            } else if past.failed.queries.isDisjoint(with: queries) {
+                all += queries
+                left.append(waiting)
+                oldest = oldest ?? waiting.number
+            } else if waiting.work.hasRequest {
+                giveUp(waiting.work, .unavailable(.overloaded), &effects)
+            } else {
+                left.append(waiting)
+            }
+        }
+        if left.count < works.count, !past.waiting.isEmpty { past.isDue = true }
+        past.waiting.insert(contentsOf: left, at: 0)
+        return (all, oldest)
+    }
+
+    private mutating func resume(_ work: PastWork, _ effects: inout Effects) {
+        switch work {
+        case .localRead(let request, let operation): readLocally(operation, for: request, &effects)
+        case .read(let request, let operation): perform(.read(request, operation), &effects)
+        case .write(let request, let operation): submitConfirmed(operation, from: request, &effects)
+        case .command(let command, let waiter): enqueue(command, waiter, &effects)
+        }
+    }
+
+    /// - Returns: whether more must be evicted before anything else is loaded.
+    private mutating func evict() -> Bool {
+        let limits = configuration.past
+        let isIdle = now.monotonic.milliseconds(since: past.usedAt) >= limits.idleTime
+        let count = inventory.evictableCount
+        guard count > limits.cachedMax || count > 0 && (isIdle || buggify.takes(.evictEarly))
+        else { return false }
+        inventory.evict(atMost: limits.stepMax)
+        let isFull = inventory.evictableCount > limits.cachedMax
+        if isFull { past.isDue = true }
+        return isFull
+    }
+}
+
+extension PastWork {
+    /// If not, a schedule waits for the command, so it is never given up.
+    fileprivate var hasRequest: Bool {
+        if case .command(_, .nobody) = self { false } else { true }
+    }
+}

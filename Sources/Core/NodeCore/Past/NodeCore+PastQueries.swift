@@ -1,0 +1,82 @@
+import Inventory
+import Primitives
+
+// What the files must give back before a request can be decided. These switches name every
+// operation, so a new operation doesn't compile until it has a line here.
+extension NodeCore {
+    mutating func queries(for operation: WriteOperation) -> [PastQuery] {
+        switch operation {
+        case .createVenue, .amendVenue, .setDrawing, .createEvent, .amendEvent, .setBlocked,
+            .feature, .keys:
+            []
+        case .hold(let hold): hold.options?.exchange.map { inventory.queries(for: $0.order) } ?? []
+        case .amendHold(let change): inventory.queries(forChanging: change.hold)
+        case .releaseHold(let hold): inventory.queries(for: hold)
+        case .purchase(let payment): inventory.queries(forChanging: payment.hold)
+        case .cancelOrder(let order, _, _, _): inventory.queries(for: order)
+        case .giveOrder(let change): inventory.queries(for: change.order)
+        case .erasePersonalData(let erasure): inventory.queries(for: erasure)
+        case .settlePayment(let settlement): inventory.queries(for: settlement.payment)
+        case .payOutRefund(let refund, _): inventory.queries(for: refund)
+        case .webhook(let notice):
+            switch notice.subject {
+            case .payment(let id, _), .dispute(let id, _): inventory.queries(for: id)
+            case .refund(let id, _, _, _): inventory.queries(for: id)
+            case .unmatched: []
+            }
+        // Both operations name the same things.
+        case .remembered(let inner, _), .by(_, let inner): queries(for: inner)
+        }
+    }
+
+    /// - Parameter organization: the requester's.
+    mutating func queries(
+        for operation: ReadOperation, in organization: String? = nil
+    ) -> [PastQuery] {
+        switch operation {
+        case .by(let requester, let inner): return queries(for: inner, in: requester.organization)
+        case .hold(let id): return inventory.queries(for: id)
+        case .order(let id): return inventory.queries(for: id)
+        case .orders(let query):
+            return inventory.queries(
+                forOrdersOf: query.user, in: organization, after: query.after,
+                limit: query.limit + 1)
+        case .eventOrders(let query):
+            return inventory.queries(
+                forOrdersOf: query.event, skipping: query.skipped, status: query.status,
+                limit: query.search == nil ? query.limit : OrderSearch.ordersMax)
+        case .changes(let query):
+            let position: FeedPosition?
+            switch query.start {
+            case .latest: return []
+            case .oldest: position = nil
+            case .after(let place): position = place.position
+            }
+            return inventory.queries(
+                forChangesAfter: position, limit: query.limit, in: organization)
+        case .feature(.certificate(_, let event, let place)):
+            return inventory.queries(
+                forOrdersOf: event, skipping: place, limit: CertificatePage.ordersMax)
+        case .feature(.seatHistory(let name, let event)):
+            return seat(named: name, at: event).map {
+                inventory.queries(forHistoryOf: $0, at: event)
+            } ?? []
+        case .venue, .event, .events, .layout, .seatMap, .followedSeats, .userHolds,
+            .feature(.allotments), .feature(.venues), .feature(.waitingRoom), .feature(.eventLog),
+            .feature(.keys), .feature(.drawing), .feature(.door), .feature(.wishes):
+            return []
+        }
+    }
+
+    /// A step of expiry may join the command's entry. If the leader didn't allow for that, it would
+    /// have to wait for its file when it applies the entry, and the sale with it.
+    mutating func queries(forProposing command: Command) -> [PastQuery] {
+        switch command.unsigned {
+        case .shard(let shard, .purgeEvent), .shard(let shard, .erasePersonalData):
+            let expiry = Command.shard(shard, .expireDue(configuration.expiryStep))
+            return inventory.queries(for: [command, expiry], at: appliedIndex.next)
+        case .shard, .system, .signed:
+            return inventory.queries(for: [command], at: appliedIndex.next)
+        }
+    }
+}

@@ -1,0 +1,133 @@
+import Inventory
+import Primitives
+
+/// Reads a shard's shelved orders, and checks each against its seal.
+final class ShelfReader {
+    let shard: ShardID
+    let connection: Connection
+    private let statements: PreparedStatements
+
+    init(_ connection: Connection, shard: ShardID) {
+        (self.connection, self.shard) = (connection, shard)
+        statements = PreparedStatements(connection)
+    }
+
+    func read(_ query: PastQuery) throws(StoreError) -> PastAnswer {
+        try inTransaction { () throws(StoreError) in try answer(query) } ?? PastAnswer(query)
+    }
+
+    /// - Returns: nil if nothing was ever shelved in the file.
+    func inTransaction<Value>(_ body: () throws(StoreError) -> Value) throws(StoreError) -> Value? {
+        try statements.prepared("BEGIN").run()
+        defer { connection.rollBack() }
+        guard try format >= ShelfTables.format else { return nil }
+        return try body()
+    }
+
+    private var format: Int {
+        get throws(StoreError) {
+            try statements.prepared("PRAGMA user_version").firstRow(Int.init(from:)) ?? 0
+        }
+    }
+}
+
+extension ShelfReader: PastFile {
+    func cursors(
+        of key: PastKey, from first: PastCursor, count: Int
+    ) throws(StoreError) -> [PastCursor] {
+        if let sql = key.ownIndex { return try order(withID: key, sql) }
+        let rows = try statements.prepared(
+            """
+            SELECT rank, order_no FROM shelved_keys
+            WHERE key = ? AND kind = ? AND (rank, order_no) >= (?, ?) ORDER BY 1, 2 LIMIT ?
+            """)
+        for value in [key.column, Int64(key.kind.rawValue), first.rank, Int64(first.order)] {
+            rows.bind(value)
+        }
+        count.bind(to: rows)
+        var found: [PastCursor] = []
+        while try rows.step() {
+            found.append(PastCursor(rank: rows.int64(), order: UInt64(clamping: rows.int64())))
+        }
+        return found
+    }
+
+    /// The table also has orders that aren't shelved. Those are in memory, or have been purged.
+    private func order(withID key: PastKey, _ sql: StaticString) throws(StoreError) -> [PastCursor] {
+        let id =
+            key.kind == .order
+            ? OrderID(shard: shard, bits: key.bits).text
+            : key.kind == .payment
+                ? PaymentID(shard: shard, bits: key.bits).text
+                : RefundID(shard: shard, bits: key.bits).text
+        guard let number: UInt64 = try statements.prepared("\(sql)").firstValue(for: id) else {
+            return []
+        }
+        let present = try statements.prepared(
+            "SELECT 1 FROM present_rows WHERE table_name = 'orders' AND row_no = ?")
+        return try present.firstValue(for: number) == 1 ? [] : [PastCursor(rank: 0, order: number)]
+    }
+
+    func numbers(ofEvent event: UInt32) throws(StoreError) -> [UInt64] {
+        let rows = try statements.prepared(
+            """
+            SELECT order_no FROM shelved_keys CROSS JOIN shelved_orders USING (order_no)
+            WHERE key = ? AND kind = ? AND rank = 0 AND event_no = ? ORDER BY 1
+            """)
+        let key = PastKey(event: event)
+        for value in [key.column, Int64(key.kind.rawValue), Int64(event)] { rows.bind(value) }
+        var numbers: [UInt64] = []
+        while try rows.step() { numbers.append(UInt64(clamping: rows.int64())) }
+        let sums = try ShelfTables.events.load(connection, in: KeyRange(only: [Int64(event)]))
+        guard numbers.count == sums.first?.orderCount ?? 0 else {
+            throw connection.damaged("event \(event) has lost shelved orders")
+        }
+        return numbers
+    }
+
+    func orders(_ numbers: [UInt64]) throws(StoreError) -> [PastOrder] {
+        try sealedOrders(numbers).map(\.past)
+    }
+
+    /// The orders with their digests.
+    func sealedOrders(_ numbers: [UInt64]) throws(StoreError) -> [(past: PastOrder, digest: UInt64)] {
+        let tables = ShardTables(of: shard, format: try format)
+        var image = ShardImage(shard: shard, appliedIndex: .zero, clock: .zero, digest: 0, checksum: 0)
+        func load(_ table: GrowingTable, _ numbers: [Int64]) throws(StoreError) {
+            guard !numbers.isEmpty else { return }
+            let range = KeyRange(only: numbers.sorted())
+            try tables.load(Piece(table: table, range: range, connection: connection), into: &image)
+        }
+        let wanted = numbers.map { Int64(clamping: $0) }
+        let rows = try ShelfTables.orders.load(connection, in: KeyRange(only: wanted))
+        try load(.orders, wanted)
+        try load(.payments, rows.flatMap(\.payments))
+        try load(.refunds, rows.flatMap(\.refunds))
+        try load(.holdTerms, image.orders.map { Int64($0.holdNumber) })
+        try load(.holdPrices, image.orders.map { Int64($0.holdNumber) })
+        guard rows.count == numbers.count, image.orders.count == numbers.count else {
+            throw connection.damaged("some of the orders \(numbers.prefix(1))… are missing")
+        }
+        return try zip(rows, image.orders).map { row, order throws(StoreError) in
+            var past = PastOrder(order)
+            past.payments = row.payments.compactMap { image.payments.row($0, by: \.number) }
+            past.refunds = row.refunds.compactMap { image.refunds.row($0, by: \.number) }
+            past.terms = image.terms.holds.row(Int64(order.holdNumber), by: \.holdNumber)
+            past.prices = image.holdPrices.row(Int64(order.holdNumber), by: \.holdNumber)
+            past.linked = row.linked.map { UInt64(bitPattern: $0) }
+            let digest = past.digest
+            guard past.seal(digest: digest) == UInt64(bitPattern: row.seal), past.isOf(shard),
+                row.event == order.eventNumber
+            else { throw connection.damaged("order \(row.number) is not what was shelved") }
+            return (past, digest)
+        }
+    }
+}
+
+extension Array {
+    /// The rows must be sorted by their numbers.
+    fileprivate func row(_ wanted: Int64, by number: (Element) -> UInt64) -> Element? {
+        let place = partitionIndex { number($0) >= wanted }
+        return place < count && number(self[place]) == wanted ? self[place] : nil
+    }
+}

@@ -1,0 +1,272 @@
+import Inventory
+import Primitives
+
+/// What a start and a query need to find rows without reading all of them. Shelved rows stay in
+/// their tables, so views and other readers of the file see no difference.
+enum ShelfTables: TableGroup {
+    static let format = 17
+    static let schema =
+        presentRows.schema + orders.schema + keys.schema + events.schema
+        + GrowingTable.allCases.filter(\.isShelved).map { table in
+            let (name, key, _) = table.keys
+            return "INSERT INTO present_rows SELECT '\(name)', \(key) FROM \(name);"
+        }.joined()
+
+    private static let presentRows = Table(
+        """
+        CREATE TABLE present_rows (
+            -- The rows that a start reads: all that don't belong to a shelved order.
+            table_name TEXT NOT NULL,
+            row_no     INTEGER NOT NULL,
+            PRIMARY KEY (table_name, row_no)
+        ) STRICT, WITHOUT ROWID;
+        """,
+        onConflict: .ignore, blank: (table: "", number: 0 as UInt64)
+    ) { row, column throws(StoreError) in
+        try column("table_name", &row.table, .key)
+        try column("row_no", &row.number, .key)
+    }
+
+    /// A row of `shelved_orders`.
+    struct Order {
+        var number: UInt64 = 0
+        var event: UInt32 = 0
+        var payments: [Int64] = []
+        var refunds: [Int64] = []
+        var linked: [Int64] = []
+        var seal: Int64 = 0
+    }
+
+    static let orders = Table(
+        """
+        CREATE TABLE shelved_orders (
+            order_no INTEGER PRIMARY KEY,
+            event_no INTEGER NOT NULL,
+            payments TEXT NOT NULL,   -- JSON list of payment_no
+            refunds  TEXT NOT NULL,   -- JSON list of refund_no
+            linked   TEXT NOT NULL,   -- JSON list of order_no: seats were exchanged with these
+            seal     INTEGER NOT NULL -- a checksum of all its rows
+        ) STRICT;
+        """,
+        onConflict: .fail, blank: Order()
+    ) { row, column throws(StoreError) in
+        try column("order_no", &row.number, .key)
+        try column("event_no", &row.event)
+        try column("payments", &row.payments)
+        try column("refunds", &row.refunds)
+        try column("linked", &row.linked)
+        try column("seal", &row.seal)
+    }
+
+    private static let keys = Table(
+        """
+        CREATE TABLE shelved_keys (
+            -- Finds shelved orders by their hold, user, event and seats.
+            key      INTEGER NOT NULL,
+            kind     INTEGER NOT NULL,
+            rank     INTEGER NOT NULL,
+            order_no INTEGER NOT NULL,
+            PRIMARY KEY (key, kind, rank, order_no)
+        ) STRICT, WITHOUT ROWID;
+        """,
+        onConflict: .ignore, blank: Key()
+    ) { row, column throws(StoreError) in
+        try column("key", &row.key, .key)
+        try column("kind", &row.kind, .key)
+        try column("rank", &row.rank, .key)
+        try column("order_no", &row.order, .key)
+    }
+
+    /// A row of `shelved_keys`.
+    struct Key {
+        var key: Int64 = 0
+        var kind: UInt8 = 0
+        var rank: Int64 = 0
+        var order: UInt64 = 0
+
+        var hash: UInt64 {
+            var hash = StableHash(seed: UInt64(kind))
+            for word in [key, rank] { hash.combine(UInt64(bitPattern: word)) }
+            hash.combine(order)
+            return hash.value
+        }
+    }
+
+    static let events = Table(
+        """
+        CREATE TABLE shelved_events (
+            -- Sums of an event's shelved orders.
+            event_no    INTEGER PRIMARY KEY,
+            order_count INTEGER NOT NULL,
+            digest      INTEGER NOT NULL,
+            figures     TEXT NOT NULL, -- JSON list: their money, and the highest numbers of rows
+            seal        INTEGER NOT NULL
+        ) STRICT;
+        """,
+        blank: PastEvent(number: 0)
+    ) { row, column throws(StoreError) in
+        var (digest, figures) = (Int64(bitPattern: row.digest), row.figures)
+        var seal = Int64(bitPattern: row.seal)
+        try column("event_no", &row.number, .key)
+        try column("order_count", &row.orderCount)
+        try column("digest", &digest)
+        try column("figures", &figures)
+        try column("seal", &seal)
+        row.digest = UInt64(bitPattern: digest)
+        let isSound = row.setFigures(figures) && row.seal == UInt64(bitPattern: seal)
+        try column.require(isSound, "the sums of event \(row.number)")
+    }
+
+    /// The order's rows in `shelved_keys`. Its other keys have indexes in their own tables.
+    static func keys(of past: PastOrder) -> [Key] {
+        past.keys.filter { $0.key.ownIndex == nil }.map {
+            Key(key: $0.key.column, kind: $0.key.kind.rawValue, rank: $0.rank, order: past.order.number)
+        }
+    }
+
+    /// The sum of the hashes of all keys.
+    static func sumKeys(_ connection: Connection) throws(StoreError) -> UInt64 {
+        var sum: UInt64 = 0
+        try keys.forEach(connection) { key, _ in sum &+= key.hash }
+        return sum
+    }
+
+    static func isNeeded(for changes: RowChanges) -> Bool { changes.past.count > 0 }
+
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        let rows = RowNumbers(
+            changes.orders.map(\.number), changes.payments.map(\.number),
+            changes.refunds.map(\.number), changes.terms.holds.map(\.holdNumber),
+            changes.holdPrices.map(\.holdNumber))
+        try mark(rows, asPresent: true, transaction)
+        for change in changes.past.orders {
+            switch change {
+            case .shelve(let past): try shelve(past, transaction)
+            case .unshelve(let past): try unshelve(past, transaction)
+            }
+            transaction.betweenRows()
+        }
+        for row in changes.past.events { try transaction.save(row, in: events) }
+    }
+
+    private static func shelve(_ past: PastOrder, _ transaction: WriteTransaction) throws(StoreError) {
+        let row = Order(
+            number: past.order.number, event: past.order.eventNumber,
+            payments: past.payments.map { Int64($0.number) },
+            refunds: past.refunds.map { Int64($0.number) }, linked: past.linked.map { Int64($0) },
+            seal: Int64(bitPattern: past.seal(digest: past.digest)))
+        try transaction.save(row, in: orders)
+        for key in keys(of: past) { try transaction.save(key, in: keys) }
+        try mark(RowNumbers(past), asPresent: false, transaction)
+    }
+
+    private static func unshelve(_ past: PastOrder, _ transaction: WriteTransaction) throws(StoreError) {
+        try transaction.delete(from: orders, past.order.number)
+        for row in keys(of: past) {
+            try transaction.delete(from: keys, row.key, row.kind, row.rank, row.order)
+        }
+        try mark(RowNumbers(past), asPresent: true, transaction)
+    }
+
+    static func forget(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        let rows = RowNumbers(
+            changes.forgottenOrders, changes.forgottenPayments, changes.forgottenRefunds,
+            changes.terms.forgottenHolds, changes.forgottenHoldPrices)
+        try mark(rows, asPresent: false, transaction)
+        for number in changes.forgottenEvents { try transaction.delete(from: events, number) }
+    }
+
+    private static func mark(
+        _ rows: RowNumbers, asPresent isPresent: Bool, _ transaction: WriteTransaction
+    ) throws(StoreError) {
+        for (table, numbers) in rows.byTable {
+            for number in numbers {
+                if isPresent {
+                    try transaction.save((table.keys.table, number), in: presentRows)
+                } else {
+                    try transaction.delete(from: presentRows, table.keys.table, number)
+                }
+            }
+        }
+    }
+
+    /// The table's rows that aren't shelved.
+    static func presentPieces(
+        of table: GrowingTable, rowsMax: Int, _ connection: Connection
+    ) throws(StoreError) -> [KeyRange] {
+        let rows = try connection.prepare(
+            "SELECT row_no FROM present_rows WHERE table_name = ? ORDER BY 1")
+        rows.bind(text: table.keys.table)
+        var (pieces, numbers) = ([KeyRange](), [Int64]())
+        while try rows.step() {
+            numbers.append(rows.int64())
+            guard numbers.count == rowsMax else { continue }
+            pieces.append(KeyRange(only: numbers))
+            numbers = []
+        }
+        return numbers.isEmpty ? pieces : pieces + [KeyRange(only: numbers)]
+    }
+
+    /// See `ShardImage.pastEventsOfFeed`.
+    static func eventsOfFeed(
+        in range: KeyRange, _ connection: Connection
+    ) throws(StoreError) -> [UInt32] {
+        let rows = try connection.prepare(
+            """
+            SELECT coalesce(o.event_no, 0) FROM feed LEFT JOIN shelved_orders o USING (order_no)
+            WHERE \(range.condition(on: "log_index")) ORDER BY log_index, step
+            """)
+        range.bind(to: rows)
+        var events: [UInt32] = []
+        while try rows.step() { events.append(try rows.read()) }
+        return events
+    }
+}
+
+/// Numbers of rows in the tables that orders are shelved with.
+struct RowNumbers {
+    let byTable: [(GrowingTable, [UInt64])]
+
+    init(
+        _ orders: [UInt64], _ payments: [UInt64], _ refunds: [UInt64], _ terms: [UInt64],
+        _ prices: [UInt64]
+    ) {
+        byTable = [
+            (.orders, orders), (.payments, payments), (.refunds, refunds), (.holdTerms, terms),
+            (.holdPrices, prices),
+        ]
+    }
+
+    init(_ past: PastOrder) {
+        let hold = [past.order.holdNumber]
+        self.init(
+            [past.order.number], past.payments.map(\.number), past.refunds.map(\.number),
+            past.terms == nil ? [] : hold, past.prices == nil ? [] : hold)
+    }
+}
+
+extension GrowingTable {
+    /// Whether its rows are shelved with their orders.
+    var isShelved: Bool {
+        switch self {
+        case .orders, .payments, .refunds, .holdPrices, .holdTerms: true
+        case .seats, .holds, .feed: false
+        }
+    }
+}
+
+extension PastKey {
+    /// Half of the bits are enough, because a wrong match only loads an order too many.
+    var column: Int64 { Int64(truncatingIfNeeded: bits) }
+
+    /// For ids that their own table has an index for: a query for the order's number.
+    var ownIndex: StaticString? {
+        switch kind {
+        case .order: "SELECT order_no FROM orders WHERE order_id = ?"
+        case .payment: "SELECT order_no FROM payments WHERE payment_id = ?"
+        case .refund:
+            "SELECT order_no FROM refunds JOIN payments USING (payment_no) WHERE refund_id = ?"
+        case .hold, .holder, .subject, .event, .seat: nil
+        }
+    }
+}
