@@ -63,13 +63,31 @@ import Testing
     #expect((0..<3_000).allSatisfy { array[$0] == ($0 == 1_500 ? 7 : $0) })
 }
 
-@Test func recordTableListsItsOccupiedPositions() {
-    var table = RecordTable<FeedRow>()
-    for number in 1...3_000 {
-        var row = FeedRow.vacant
-        row.index = LogIndex(UInt64(number))
-        table.append(row)
+private struct Numbered: Removable {
+    static let vacant = Numbered(number: 0)
+    var number: Int
+    var isVacant: Bool { number == 0 }
+}
+
+@Test func sparseTableFindsRecordsThatComeAndGoInAnyOrder() {
+    var (table, model, random) = (SparseTable<Int>(), Set<Int>(), PRNG(seed: 1))
+    for _ in 0..<5_000 {
+        let place = random.next(in: 0...300)
+        if model.insert(place).inserted {
+            table.insert(-place, at: place)
+        } else {
+            #expect(table[place] == -place)
+            table.remove(at: place)
+            model.remove(place)
+        }
     }
+    #expect(table.places == model.sorted() && table.presentCount == model.count)
+    #expect(table.count == 301 && !table.contains(-1) && !table.contains(1_000))
+}
+
+@Test func recordTableListsItsOccupiedPositions() {
+    var table = RecordTable<Numbered>()
+    for number in 1...3_000 { table.append(Numbered(number: number)) }
     for place in 0..<2_100 where place != 1_500 { table.remove(at: place) }
     table.skip(to: 9_000)
     table.append(table[1_500])
@@ -83,9 +101,9 @@ import Testing
     /// This holds in a small table too, so a test needn't purge a thousand records to notice.
     @Test func readingAVacantRecordTraps() async {
         await #expect(processExitsWith: .failure) {
-            var table = RecordTable<FeedRow>()
+            var table = RecordTable<Numbered>()
             table.append(.vacant)
-            _ = table[0].step
+            _ = table[0].number
         }
     }
 #endif

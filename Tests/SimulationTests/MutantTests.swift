@@ -78,6 +78,8 @@
             Regression(mutant: .partySplit, seed: 18),
             Regression(mutant: .offerAboveLimit, seed: 18),
             Regression(mutant: .offeredWhilePaused, seed: 18),
+            Regression(mutant: .changedOrderEvicted, seed: 2),
+            Regression(mutant: .evictedOrderUnknown, seed: 2),
             Regression(mutant: .refusalNotConfirmed, seed: 268),
             Regression(mutant: .refusalOutlivesTerm, seed: 31253),
             Regression(mutant: .readNotConfirmed, seed: 1),

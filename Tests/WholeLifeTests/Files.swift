@@ -41,9 +41,21 @@ final class Files {
     func started() throws -> Inventory {
         var inventory = Inventory(shardCount: identity.shardCount)
         // The system shard goes first, because events refer to venues.
-        for image in try images().reversed() { try inventory.restore(image) }
+        for shard in store.shards.reversed() { try inventory.restore(try shard.loadPresent()) }
         return inventory
     }
+
+    /// Shelves every order that can be shelved.
+    func shelve() throws {
+        var inventory = try started()
+        while inventory.shelve(in: Sale.shard, atMost: .max) {
+            try write([inventory.takeDelta(of: Sale.shard, idle: .skip)].compactMap(\.self))
+            inventory.noteShelved(in: Sale.shard)
+        }
+    }
+
+    var path: String { directory.path }
+    var shard: ShardStore { store[Sale.shard] }
 
     /// The flaws that `holdfast verify` finds in the files, or nil if there are none.
     func flaw() throws -> String? {

@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
 import SaleChecks
+import Storage
 
 /// One attempt at every event of a repertoire, and the violations that it causes. Every round
 /// starts from a copy of the same state.
@@ -11,6 +12,8 @@ struct Round {
     private var sale: Sale
     /// The sale's inventory, restarted before the attempt.
     private var restarted: Inventory
+    /// Past orders are only in these files until a command needs them.
+    private let shelves: Shelves
     private(set) var violations: [Violation] = []
     private(set) var hasEffect = false
 
@@ -20,6 +23,7 @@ struct Round {
         shows = stage.repertoire.shows
         sale = stage.repertoire.sale
         restarted = stage.restarted
+        shelves = Shelves(directory: stage.shelved.path)
         for show in shows {
             let written = sale.deltas.count
             carryOut(at: show)
@@ -59,6 +63,10 @@ struct Round {
             if let judged, judged.refusal != outcome.refusal || !changes.isEmpty {
                 add(.linearizability, "was to be \(judged), and is \(outcome)", at: show)
             }
+            let isLoaded = restarted.loadPast(for: [command], at: sale.index) { [shelves] in
+                try? shelves.answer($0)
+            }
+            if !isLoaded { add(.filesAreSound, "shelved orders can't be read", at: show) }
             restarted.beginEntry(sale.index, stamp: sale.now, level: sale.level)
             let other = restarted.apply(command)
             restarted.endEntry()
@@ -151,6 +159,8 @@ struct Stage {
     let repertoire: Repertoire
     let restarted: Inventory
     private let files: Files
+    /// The same state with its past orders shelved, from which `restarted` has started.
+    let shelved: Files
     /// The flaws that `holdfast verify` finds in the files before any attempt.
     let flaw: String?
 
@@ -159,7 +169,9 @@ struct Stage {
         files = try Files()
         try repertoire.writeRows(to: files)
         self.repertoire = repertoire
-        restarted = try files.started()
+        shelved = try Files(snapshotOf: files)
+        try shelved.shelve()
+        restarted = try shelved.started()
         flaw = try files.flaw()
     }
 

@@ -16,6 +16,8 @@ struct Sale {
     var now = Sale.start
     /// The deltas that aren't in the files yet.
     var deltas: [ShardDelta] = []
+    /// Every entry so far.
+    var commands: [(index: LogIndex, stamp: WallTime, Command)] = []
     /// The violations that the audit has found.
     var violations: [Violation] = []
     private var lastBits: UInt64
@@ -30,6 +32,7 @@ struct Sale {
     @discardableResult
     mutating func apply(_ command: Command) -> Outcome {
         index = index.next
+        commands.append((index, now, command))
         inventory.beginEntry(index, stamp: now, level: level)
         let outcome = inventory.apply(command)
         inventory.endEntry()

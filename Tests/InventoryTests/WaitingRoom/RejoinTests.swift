@@ -63,6 +63,30 @@ import Testing
         #expect(world.state(again, event) == "waiting 3 behind 0")
     }
 
+    /// Only some nodes may have those orders in memory.
+    @Test mutating func ordersOfArchivedEventsDoNotPreventARejoin() throws {
+        let bob = try world.joined(event, "bob")[0]
+        world.serve(event, for: 60)
+        _ = world.sell(
+            try #require(world.hold(event, 0, user: "bob", ticket: bob).hold).id, for: 500)
+        let past = try #require(
+            (0...).lazy.map { [world] in world.newEvent("past \($0)", startsAt: .zero) }
+                .first { [event] in $0.event.shard == event.shard })
+        world.apply(past)
+        for number in 0...500 {
+            let hold = try #require(world.hold(past.event, [0], user: "ann", key: "\(number)").hold)
+            _ = world.cancel(try #require(world.sell(hold.id, for: 500, key: "\(number)").order).id)
+        }
+        for refund in world.inventory.dueRefunds() {
+            let word = ObserveRefund(refund: refund.id, reference: "", word: .paidOut)
+            world.apply(.shard(event.shard, .observeRefund(word)))
+        }
+        #expect(try join() == first)
+        let step = RetireEvent(event: past.event, ageMinSeconds: 0, limit: 1_000)
+        world.apply(.shard(event.shard, .archiveEvent(step)))
+        #expect(try join() != first)
+    }
+
     @Test mutating func rejoiningWaitsForAnOpenPayment() throws {
         let payment = try world.begun(try hold())
         world.serve(event, for: 60)

@@ -6,12 +6,13 @@ extension NodeCore {
     /// Waits while there is a backlog of rows, because archiving a large event changes tens of
     /// thousands.
     mutating func proposeRetirement(_ effects: inout Effects) {
+        let isIdle = requestsUnderWay == 0
         guard let time = clocks.retirementTime(at: now.monotonic), raft.hasCommittedInTerm,
             members.featureLevel >= .retirement,
             writeBehind.backlogRows <= configuration.writeBehindRowsMax / 4,
             let command = retirement.step(
                 in: &inventory, configuration.retirement, by: time, now: now.monotonic,
-                every: configuration.expiryInterval)
+                every: configuration.expiryInterval, isIdle: isIdle)
         else { return }
         enqueue(command, &effects)
     }
@@ -26,17 +27,22 @@ struct RetirementSchedule: Sendable {
     private var isUnderWay = false
     /// The position in the catalog where the search continues.
     private var place = 0
+    /// Whether the last look has found a step.
+    private var hasFound = false
 
     /// The next step that is due by `time`. Nil if a step is already in progress.
+    /// - Parameter isIdle: whether no request could be delayed, so that steps need no pause.
     mutating func step(
         in inventory: inout Inventory, _ retirement: Retirement, by time: WallTime,
-        now: MonotonicTime, every interval: Milliseconds
+        now: MonotonicTime, every interval: Milliseconds, isIdle: Bool
     ) -> Command? {
         if isUnderWay { return nil }
-        if let lookedAt, now.milliseconds(since: lookedAt) < interval { return nil }
+        if let lookedAt, now.milliseconds(since: lookedAt) < interval, !(isIdle && hasFound) {
+            return nil
+        }
         lookedAt = now
         let command = inventory.nextRetirement(retirement, from: &place, at: time)
-        isUnderWay = command != nil
+        (isUnderWay, hasFound) = (command != nil, command != nil)
         return command
     }
 

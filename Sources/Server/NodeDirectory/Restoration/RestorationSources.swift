@@ -131,7 +131,10 @@ extension DataDirectory {
             }
         }
         let files = try failing(as: StartError.store) { () throws(StoreError) in
-            try SeatStore(directory: shardDirectory, identity: source.store, mode: .existing)
+            let files = try SeatStore(
+                directory: shardDirectory, identity: source.store, mode: .existing)
+            for shard in files.shards { try shard.checkShelf() }
+            return files
         }
         let applied = files.shards.map(\.appliedIndex).min() ?? .zero
         let found = try stopped.log(of: source.node, after: applied)

@@ -32,12 +32,15 @@ struct ShelfThread {
     ) throws(SystemError) -> Thread {
         try Thread.start(name: "holdfast-shelf", priority: .low) {
             var thread = ShelfThread(
-                shelves: Shelves(directory: directory), shardCount: shardCount, mailboxes: mailboxes)
+                shelves: Shelves(directory: directory), shardCount: shardCount, mailboxes: mailboxes
+            )
             thread.run()
         }
     }
 
     private mutating func run() {
+        // The start has freed the rows that it read.
+        trimMalloc()
         var tasks: [ShelfTask] = []
         var checkAt = SystemClock.monotonicNow() + Self.firstCheckDelay
         while true {

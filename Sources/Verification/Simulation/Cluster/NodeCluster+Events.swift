@@ -78,6 +78,7 @@ extension NodeCluster {
                 failLog(slot, error)
             }
         case .asked(_, let boot, let queries):
+            if machines[slot].isStoreStalled { return schedule(event, after: 10_000_000) }
             let answered = queries.prefix(random.next(in: 1...queries.count * 2))
             let answers = answered.map { machines[slot].store.answer($0) }
             schedule(.told(slot: slot, boot: boot, answers), after: draw(timings.storeMicroseconds))

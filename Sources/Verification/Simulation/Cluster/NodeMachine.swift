@@ -34,7 +34,7 @@ package final class NodeMachine {
     var store: NodeStore
     /// Whether its log's writes are synced automatically.
     package var logSyncing = NodeCluster.LogSyncing.delayed
-    /// While true, nothing is written to the shards' files.
+    /// While true, the shards' files are neither written nor read.
     package var isStoreStalled = false
     /// Extra time for each sync, on top of the timings.
     var syncDelayNanoseconds: UInt64 = 0

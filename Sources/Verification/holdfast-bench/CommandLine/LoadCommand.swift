@@ -31,6 +31,7 @@ enum LoadCommand {
           --seats N         seats per hold, 1…10; default 2
           --pick            let the cluster choose the seats; with --count, until none are left
           --named           give each hold a name, an email address and a reference
+          --cash            pay at the till, without a provider
           --ttl N           seconds that a hold lasts, 1…900; default 600
           --event-seats N   approximate seats per event, 1000…1000000; default 80000
           --events N        events on sale at once, 1…10000; default 1
@@ -87,6 +88,7 @@ enum LoadCommand {
             case "--seats": options.offer.seatsPerHold = try arguments.integer(in: 1...10)
             case "--pick": options.offer.arePicked = true
             case "--named": options.offer.areNamed = true
+            case "--cash": options.paysCash = true
             case "--ttl": options.ttlSeconds = try arguments.integer(in: 1...900)
             case "--event-seats":
                 options.offer.stadium = Stadium(

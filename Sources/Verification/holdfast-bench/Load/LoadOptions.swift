@@ -32,6 +32,7 @@ struct LoadOptions: Hashable, Sendable {
     var spans = 1
     var pace = Pace.asAnswered
     var offer = Offer()
+    var paysCash = false
     /// How long holds last.
     var ttlSeconds = 600
 

@@ -36,7 +36,7 @@ struct LoadSetup {
         let load: any Workload =
             switch options.kind {
             case .holds: holds
-            case .purchase, .sellout: PurchaseWorkload(holds)
+            case .purchase, .sellout: PurchaseWorkload(holds, till: options.paysCash ? key : nil)
             case .refuse: try takeSeats(of: events[0])
             case .seatmap: ReadWorkload.seatMaps(eventID: events[0], nodes: nodes)
             case .revalidate: ReadWorkload.knownSeatMaps(eventID: events[0], nodes: nodes)

@@ -5,31 +5,39 @@ final class PurchaseWorkload: Workload {
     let goal = "holds paid"
     private let holds: HoldWorkload
     /// By connection: the hold to pay for next.
-    private var holdIDs: [Int: String] = [:]
+    private var unpaid: [Int: (id: String, amount: Int64)] = [:]
+    private let till: AdminKey?
 
-    init(_ holds: HoldWorkload) { self.holds = holds }
+    /// - Parameter till: the key of a seller who takes cash. If nil, buyers pay by card.
+    init(_ holds: HoldWorkload, till: AdminKey? = nil) { (self.holds, self.till) = (holds, till) }
 
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
-        guard let holdID = holdIDs[connection] else {
+        guard let (holdID, amount) = unpaid[connection] else {
             return holds.next(on: connection, to: &bytes)
         }
         var body: [UInt8] = []
         body.appendJSONObject { object in
-            object.field("payment_token", "tok_visa")
             object.field("idempotency_key", holdID)
+            guard till != nil else { return object.field("payment_token", "tok_visa") }
+            object.object("paid") { paid in
+                paid.field("method", "cash")
+                paid.field("reference", "till")
+                paid.field("amount", amount)
+                paid.field("currency", "EUR")
+            }
         }
-        bytes.appendRequest("POST", "/reservations/\(holdID)/commit", body: body)
+        bytes.appendRequest("POST", "/reservations/\(holdID)/commit", key: till, body: body)
         return .leader
     }
 
     func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
-        if holdIDs.removeValue(forKey: connection) != nil {
+        if unpaid.removeValue(forKey: connection) != nil {
             return status == 200 ? .good : status == 402 ? .refused : .wrong
         }
-        guard status == 201,
-            let id = try? JSONValue(parsing: [UInt8](copying: body))["hold_id"]?.text
+        guard status == 201, let hold = try? JSONValue(parsing: [UInt8](copying: body)),
+            let id = hold["hold_id"]?.text
         else { return .wrong }
-        holdIDs[connection] = id
+        unpaid[connection] = (id, hold["amount"]?.integer ?? 0)
         return .preparation
     }
 }

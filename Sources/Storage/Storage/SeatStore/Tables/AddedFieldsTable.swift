@@ -102,11 +102,15 @@ enum AddedFieldsTable: TableGroup {
             """)
         found.bind(word: Row.table)
         range.bind(to: found)
+        var place = 0
         while try found.step() {
-            let place = try found.place(in: rows, by: \.rowNumber) {
-                "no row \($0) in \(Row.table)"
+            let (number, text) = (try UInt64(from: found), TextBytes(from: found))
+            while place < rows.count, rows[place].rowNumber < number { place += 1 }
+            guard place < rows.count, rows[place].rowNumber == number else {
+                found.rewind()
+                found.skip()
+                throw found.damaged("no row \(number) in \(Row.table)")
             }
-            let (number, text) = (rows[place].rowNumber, TextBytes(from: found))
             guard case .object(let members)? = try? JSONValue(parsing: text.bytes) else {
                 throw found.damaged("no fields of row \(number) in \(Row.table)")
             }

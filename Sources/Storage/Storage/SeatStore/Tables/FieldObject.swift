@@ -97,10 +97,21 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
 
     init(_ members: [JSONValue.Member]) { unread = members }
 
+    /// For an object, or for a value on its own.
+    private init(_ name: StaticString, _ json: JSONValue) {
+        unread =
+            if case .object(let members) = json { members } else {
+                [JSONValue.Member(name.description, json)]
+            }
+    }
+
     private mutating func take(_ name: StaticString) -> JSONValue? {
         last = name
-        guard let place = unread.firstIndex(where: { $0.key == "\(name)" }) else { return nil }
-        return unread.remove(at: place).value
+        let bytes = UnsafeBufferPointer(start: name.utf8Start, count: name.utf8CodeUnitCount)
+        let place = unread.firstIndex {
+            $0.key.utf8.count == bytes.count && $0.key.utf8.elementsEqual(bytes)
+        }
+        return place.map { unread.remove(at: $0).value }
     }
 
     private mutating func take<Value>(
@@ -113,8 +124,7 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
     func value<Value: FieldValue>(
         _ name: StaticString, _ json: JSONValue
     ) throws(FieldFault) -> Value {
-        var reader = FieldObjectReader([JSONValue.Member("\(name)", json)])
-        if case .object(let members) = json { reader = FieldObjectReader(members) }
+        var reader = FieldObjectReader(name, json)
         var value = Value.blank
         try value.visit(name, &reader)
         guard reader.unread.isEmpty else { throw FieldFault(name: "\(name)") }
@@ -144,10 +154,20 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
     mutating func number<Number: FixedWidthInteger>(
         _ name: StaticString, _ value: inout Number
     ) throws(FieldFault) {
-        value = try take(name) {
-            $0.integer.flatMap { Number(exactly: $0) } ?? Number($0.text ?? "")
-        }
+        let json = take(name)
+        let number =
+            if let integer = json?.integer { Number(exactly: integer) } else {
+                Self.largeNumber(json).flatMap(Number.init(exactly:))
+            }
+        guard let number else { throw FieldFault(name: "\(name)") }
+        value = number
     }
+
+    /// Parsing is ten times faster if the type isn't generic.
+    private static func largeNumber(_ json: JSONValue?) -> UInt128? {
+        json?.text.flatMap { UInt128($0) }
+    }
+
     mutating func flag(_ name: StaticString, _ value: inout Bool) throws(FieldFault) {
         value = try take(name) { $0 == .boolean(true) ? true : $0 == .boolean(false) ? false : nil }
     }

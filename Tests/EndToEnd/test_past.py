@@ -1,0 +1,89 @@
+"""Orders of an archived show, which real nodes keep only in their files."""
+
+import contextlib
+import itertools
+import sqlite3
+
+import pytest
+from cluster import Cluster, wait_until
+from holdfast import HoldfastError
+from test_restore import HALL, await_backup, following, restore_cluster
+
+USERS = ["ann", "bob", "cat"]
+
+
+def gauge(shop, node, name):
+    lines = shop.client(node=node).call("GET", "/metrics").content.decode().splitlines()
+    return next(int(line.split()[1]) for line in lines if line.startswith(f"holdfast_{name} "))
+
+
+def await_eviction(shop):
+    wait_until(lambda: not any(gauge(shop, node, "orders_in_memory") for node in shop.nodes))
+
+
+def buy(shop, seat, user):
+    body = {"client_reservation_id": f"h{seat}", "user_id": user, "seat_ids": [f"S-A-{seat}"],
+            "holder": {"name": f"Guest {seat}", "email": f"{user}@example.com"}}
+    held = shop.ask("POST", f"/events/{shop.event}/reservations", body)["hold_id"]
+    body = {"idempotency_key": held, "payment_token": "tok_visa"}
+    return shop.ask("POST", f"/reservations/{held}/commit", body)["order_id"]
+
+
+def answers(shop, node):
+    """Everything about the orders that archiving leaves as it is."""
+    def orders(path):
+        page = shop.ask("GET", path, at=node)["data"]
+        return [(one["order_id"], one["status"], one.get("holder")) for one in page]
+
+    event = f"/events/{shop.event}"
+    return (
+        [orders(f"/users/{user}/orders") for user in USERS],
+        orders(f"{event}/orders"), orders(f"{event}/orders?q=guest+7"),
+        shop.ask("GET", f"{event}/seats/S-A-3/history", at=node)["data"][-1]["order_id"],
+        [shop.ask("GET", f"/orders/{order}", at=node)["payments"] for order in shop.orders],
+    )
+
+
+@pytest.fixture
+def shop(tmp_path):
+    with Cluster(tmp_path / "cluster") as shop:
+        shop.reconfigure('"data_dir"', '"archive_after_days": 0, "data_dir"')
+        shop.event = shop.make_event("Show", HALL, {"S": 1000})
+        shop.orders = [buy(shop, *sale) for sale in zip(range(1, 31), itertools.cycle(USERS))]
+        shop.on_sale = answers(shop, None)
+        shop.ask("PATCH", f"/events/{shop.event}", {"starts_at": "2020-01-01T20:00:00Z"})
+        await_eviction(shop)
+        yield shop
+
+
+def test_past_orders_are_read_refunded_erased_and_restored(shop, tmp_path):
+    shop.do("kill", "1")
+    shop.do("start", "1")
+    shop.await_ready(1)
+    assert gauge(shop, shop.nodes[0], "orders_in_memory") == 0
+    assert [answers(shop, node) for node in shop.nodes] == [shop.on_sale] * 3
+    with following(shop, tmp_path / "backup"):
+        await_backup(shop, tmp_path / "backup")
+        assert shop.ask("POST", f"/orders/{shop.orders[0]}/cancel", {})["status"] == "cancelled"
+        shop.client().call("DELETE", "/users/bob/personal-data")
+        await_eviction(shop)
+        await_backup(shop, tmp_path / "backup")
+    changed = answers(shop, None)
+    assert [holder for _, _, holder in changed[0][1]] == [None] * 10
+    restore_cluster(shop, tmp_path / "backup", "--open")
+    assert answers(shop, None) == changed
+
+
+def test_a_node_replaces_damaged_past_orders_with_the_other_nodes(shop):
+    shop.do("stop", "2")
+    for file in (shop.folder / "node-2/shards").glob("[0-9]*.sqlite"):
+        with contextlib.closing(sqlite3.connect(file)) as rows, rows:
+            rows.execute("UPDATE orders SET amount = 1")
+    shop.do("start", "2")
+
+    def is_repaired():
+        with contextlib.suppress(HoldfastError):
+            return (shop.folder / "node-2/damaged").exists() and answers(shop, shop.nodes[1])
+
+    assert wait_until(is_repaired, "the repair") == shop.on_sale
+    assert shop.ask("GET", f"/orders/{shop.orders[0]}", at=shop.nodes[1])["amount"] == 1000

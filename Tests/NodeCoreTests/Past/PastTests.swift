@@ -1,0 +1,88 @@
+import Inventory
+import NodeCore
+import Primitives
+import Raft
+import Simulation
+import Testing
+
+/// Five orders of an archived event, which nodes evict as soon as they can.
+@Suite struct PastTests {
+    private var cluster: NodeCluster
+    private let sale: NodeSale
+    private var orders: [OrderID] = []
+    private let leader: NodeID
+
+    init() throws {
+        cluster = NodeCluster(nodes: 3) {
+            $0.retirement = Retirement(
+                archiveAge: .seconds(10), purgeAge: .seconds(1_000), stepMax: 2)
+            ($0.past.cachedMax, $0.past.stepMax) = (0, 2)
+        }
+        sale = cluster.openSale()
+        for seat in 0..<5 {
+            let hold = try #require(
+                cluster.answer(to: sale.hold([seat], user: "ann", key: "\(seat)", number: seat))?
+                    .hold)
+            let answer = cluster.answer(to: sale.purchase(hold.id, key: "\(seat)", number: seat))
+            orders.append(try #require(answer?.order).id)
+        }
+        cluster.run(for: .seconds(12))
+        leader = try #require(cluster.leader)
+    }
+
+    private var ordersInMemory: [Int] {
+        cluster.ids.map { cluster.core($0).inventory.orderCountInMemory }
+    }
+
+    @Test mutating func aRefundLoadsItsOrderOnEveryNodeAndEvictsItAgain() {
+        #expect(ordersInMemory == [0, 0, 0])
+        #expect(
+            cluster.answer(to: .cancelOrder(orders[1], refundBits: 1)).word == "order cancelled")
+        cluster.run(for: .seconds(2))
+        #expect(ordersInMemory == [0, 0, 0])
+        for node in cluster.ids {
+            let order = cluster.answer(to: .read(.order(orders[1]), .local), at: node)?.order
+            #expect(order?.status == .cancelled && order?.refunded == order?.amount)
+        }
+        #expect(cluster.safety.violations == [])
+    }
+
+    @Test mutating func aUsersOrdersArePagedFromTheFile() throws {
+        var (found, query) = ([OrderID](), OrderQuery(user: "ann", after: nil, limit: 2))
+        repeat {
+            let answer = cluster.answer(to: .read(.orders(query), .local), at: leader)
+            guard case .orders(let page)? = answer else { break }
+            found += page.orders.map(\.id)
+            query.after = page.next
+        } while query.after != nil
+        #expect(found == orders)
+    }
+
+    @Test mutating func theSaleGoesOnWhileARefundWaitsForTheFile() {
+        let live = NodeSale(shardCount: cluster.shardCount, key: "live")
+        #expect(cluster.answer(to: NodeSale.newEvent(live.event, ttlSeconds: 60)).word == "event")
+        cluster[leader].isStoreStalled = true
+        let refund = cluster.submit(.cancelOrder(orders[0], refundBits: 1), to: leader)
+        cluster.run(for: Milliseconds(100))
+        #expect(cluster.answer(to: live.hold([0], key: "k", number: 9)).word == "held")
+        #expect(cluster.replies[refund] == nil)
+        cluster.run(for: .seconds(6))
+        #expect(cluster.replies[refund]?.answer.word == "overloaded")
+        cluster[leader].isStoreStalled = false
+        let order = cluster.answer(to: .read(.order(orders[0]), .linearizable), at: leader)?.order
+        #expect(order?.status == .confirmed)
+    }
+
+    @Test mutating func aDamagedLeaderHandsOverAndStartsAgain() {
+        cluster.handle(.pastDamaged, at: leader)
+        cluster.run(for: .seconds(30))
+        #expect(cluster.ids.filter { cluster[$0].halted == .pastDamaged } == [leader])
+    }
+
+    @Test mutating func damageOnAllNodesTakesOnlyOneAway() {
+        for node in cluster.ids { cluster.handle(.pastDamaged, at: node) }
+        cluster.run(for: .seconds(60))
+        #expect(cluster.ids.count { cluster[$0].halted == .pastDamaged } == 1)
+        #expect(cluster.leader != nil)
+    }
+}
