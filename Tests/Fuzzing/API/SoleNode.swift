@@ -80,7 +80,9 @@ final class SoleNode: NodeInterface {
             if delta.changes.past.shelves { state.inputs.append(.shelved(delta.shard)) }
         }
         if !effects.pastQueries.isEmpty {
-            let answers = effects.pastQueries.map { state.shelves[Int($0.shard.rawValue)].answer($0) }
+            let answers = effects.pastQueries.map {
+                state.shelves[Int($0.shard.rawValue)].answer($0)
+            }
             state.inputs.append(.past(answers, failed: []))
         }
         for call in effects.providerCalls {

@@ -69,10 +69,9 @@ import Testing
         world.serve(event, for: 60)
         _ = world.sell(
             try #require(world.hold(event, 0, user: "bob", ticket: bob).hold).id, for: 500)
-        let past = try #require(
-            (0...).lazy.map { [world] in world.newEvent("past \($0)", startsAt: .zero) }
-                .first { [event] in $0.event.shard == event.shard })
-        world.apply(past)
+        let events = (0..<50).map { world.newEvent("past \($0)", startsAt: .zero) }
+        let past = events.filter { $0.event.shard == event.shard }[0]
+        _ = world.apply(past)
         for number in 0...500 {
             let hold = try #require(world.hold(past.event, [0], user: "ann", key: "\(number)").hold)
             _ = world.cancel(try #require(world.sell(hold.id, for: 500, key: "\(number)").order).id)

@@ -84,7 +84,8 @@ extension EventShard {
                 user: holds[slot].row.user)
         }
         // Stays don't overlap, because an order gets the seat only after the previous one lost it.
-        var stays: [[SeatHistoryView.Moment]] = ordersInMemory(ofEvent: index).compactMap { number in
+        var stays: [[SeatHistoryView.Moment]] = ordersInMemory(ofEvent: index).compactMap {
+            number in
             let exchangedAt = exchanges.isEmpty ? nil : exchanges[number]
             guard exchangedAt != nil || orders[Int(number) - 1].hasHad(seat) else { return nil }
             let order = orders[Int(number) - 1].row

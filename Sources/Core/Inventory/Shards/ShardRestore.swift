@@ -199,7 +199,9 @@ extension EventShard {
         }
     }
 
-    private mutating func loadPayments(_ rows: [PaymentRow], gone: UInt64) throws(InventoryRestoreError) {
+    private mutating func loadPayments(_ rows: [PaymentRow], gone: UInt64)
+        throws(InventoryRestoreError)
+    {
         for row in rows.sorted(by: { $0.number < $1.number }) {
             try checkIDs(areOwn: row.id.isOf(id))
             guard follows(row.number, payments.count, gone: gone),
@@ -221,7 +223,9 @@ extension EventShard {
         }
     }
 
-    private mutating func loadRefunds(_ rows: [RefundRow], gone: UInt64) throws(InventoryRestoreError) {
+    private mutating func loadRefunds(_ rows: [RefundRow], gone: UInt64)
+        throws(InventoryRestoreError)
+    {
         for row in rows.sorted(by: { $0.number < $1.number }) {
             try checkIDs(areOwn: row.id.isOf(id))
             guard follows(row.number, refunds.count, gone: gone),
@@ -241,7 +245,9 @@ extension EventShard {
         for row in image.holds { noteTerms(row, slots[row.holdNumber]) }
     }
 
-    private mutating func loadFeed(_ rows: [FeedRow], _ pastEvents: [UInt32]) throws(InventoryRestoreError) {
+    private mutating func loadFeed(_ rows: [FeedRow], _ pastEvents: [UInt32])
+        throws(InventoryRestoreError)
+    {
         var last: FeedRow?
         for (place, row) in rows.enumerated() {
             guard (last?.index ?? .zero, last?.step ?? 0) <= (row.index, row.step) else {

@@ -94,7 +94,9 @@ extension EventShard {
         var user: UInt128
     }
 
-    func decideJoining(_ command: JoinQueue, at now: WallTime, _ level: FeatureLevel) -> Decision<JoinPlan> {
+    func decideJoining(_ command: JoinQueue, at now: WallTime, _ level: FeatureLevel) -> Decision<
+        JoinPlan
+    > {
         guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
         guard waitingRooms.areNeeded(atEvent: index),

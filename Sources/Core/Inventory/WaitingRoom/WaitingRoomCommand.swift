@@ -83,7 +83,9 @@ extension EventShard {
         case .set(let command):
             perform(decideQueue(command, at: now, level)) { $0.performQueue($1, at: now, level) }
         case .join(let command):
-            perform(decideJoining(command, at: now, level)) { $0.performJoining(command, $1, at: now) }
+            perform(decideJoining(command, at: now, level)) {
+                $0.performJoining(command, $1, at: now)
+            }
         case .admit(let command):
             perform(decideAdmission(command, at: now, level)) { $0.performAdmission($1, at: now) }
         }

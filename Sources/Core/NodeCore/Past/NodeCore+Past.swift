@@ -155,7 +155,8 @@ extension NodeCore {
         // Whatever is first in line may need several rounds. If its orders were evicted in between,
         // it would never end.
         let goesOn =
-            entry != nil && entry == past.served.entry || oldest != nil && oldest == past.served.work
+            entry != nil && entry == past.served.entry
+            || oldest != nil && oldest == past.served.work
         if !goesOn, evict() { return }
         var seen: Set<PastQuery> = []
         effects.pastQueries = (ofEntry + queries).filter { seen.insert($0).inserted }

@@ -66,13 +66,17 @@ enum RestoreCommand {
             var made = try directory.restore(from: folder, sales: sales, replay)
             tell(made, configuration)
             guard let state = made.stateBeforeLeftOutEntries.take() else { return }
-            LeftOutMoney(after: state, in: directory).list { try folder.forEachEntry(after: made.index, $0) }
+            LeftOutMoney(after: state, in: directory).list {
+                try folder.forEachEntry(after: made.index, $0)
+            }
         } else if FileSystem.isDirectory(path) {
             let node = try StoppedNode(directory: path)
             var made = try directory.restore(from: node, sales: sales, replay)
             tell(made, configuration)
             guard let state = made.stateBeforeLeftOutEntries.take() else { return }
-            LeftOutMoney(after: state, in: directory).list { try node.forEachEntry(after: made.index, $0) }
+            LeftOutMoney(after: state, in: directory).list {
+                try node.forEachEntry(after: made.index, $0)
+            }
         } else {
             let file = try BackupFile(path)
             guard replay.point == .end else {

@@ -22,7 +22,9 @@ extension ShelfReader {
             }
             let next = try connection.prepare(
                 "SELECT event_no FROM shelved_events WHERE event_no > ? ORDER BY 1")
-            guard let event: UInt32 = try next.firstValue(for: check.lastEvent) else { return false }
+            guard let event: UInt32 = try next.firstValue(for: check.lastEvent) else {
+                return false
+            }
             _ = try self.numbers(ofEvent: event)
             check.lastEvent = event
             return true

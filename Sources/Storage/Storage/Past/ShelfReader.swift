@@ -53,7 +53,8 @@ extension ShelfReader: PastFile {
     }
 
     /// The table also has orders that aren't shelved. Those are in memory, or have been purged.
-    private func order(withID key: PastKey, _ sql: StaticString) throws(StoreError) -> [PastCursor] {
+    private func order(withID key: PastKey, _ sql: StaticString) throws(StoreError) -> [PastCursor]
+    {
         let id =
             key.kind == .order
             ? OrderID(shard: shard, bits: key.bits).text
@@ -90,9 +91,11 @@ extension ShelfReader: PastFile {
     }
 
     /// The orders with their digests.
-    func sealedOrders(_ numbers: [UInt64]) throws(StoreError) -> [(past: PastOrder, digest: UInt64)] {
+    func sealedOrders(_ numbers: [UInt64]) throws(StoreError) -> [(past: PastOrder, digest: UInt64)]
+    {
         let tables = ShardTables(of: shard, format: try format)
-        var image = ShardImage(shard: shard, appliedIndex: .zero, clock: .zero, digest: 0, checksum: 0)
+        var image = ShardImage(
+            shard: shard, appliedIndex: .zero, clock: .zero, digest: 0, checksum: 0)
         func load(_ table: GrowingTable, _ numbers: [Int64]) throws(StoreError) {
             guard !numbers.isEmpty else { return }
             let range = KeyRange(only: numbers.sorted())

@@ -120,7 +120,9 @@ enum ShelfTables: TableGroup {
     /// The order's rows in `shelved_keys`. Its other keys have indexes in their own tables.
     static func keys(of past: PastOrder) -> [Key] {
         past.keys.filter { $0.key.ownIndex == nil }.map {
-            Key(key: $0.key.column, kind: $0.key.kind.rawValue, rank: $0.rank, order: past.order.number)
+            Key(
+                key: $0.key.column, kind: $0.key.kind.rawValue, rank: $0.rank,
+                order: past.order.number)
         }
     }
 
@@ -149,7 +151,9 @@ enum ShelfTables: TableGroup {
         for row in changes.past.events { try transaction.save(row, in: events) }
     }
 
-    private static func shelve(_ past: PastOrder, _ transaction: WriteTransaction) throws(StoreError) {
+    private static func shelve(_ past: PastOrder, _ transaction: WriteTransaction)
+        throws(StoreError)
+    {
         let row = Order(
             number: past.order.number, event: past.order.eventNumber,
             payments: past.payments.map { Int64($0.number) },
@@ -160,7 +164,9 @@ enum ShelfTables: TableGroup {
         try mark(RowNumbers(past), asPresent: false, transaction)
     }
 
-    private static func unshelve(_ past: PastOrder, _ transaction: WriteTransaction) throws(StoreError) {
+    private static func unshelve(_ past: PastOrder, _ transaction: WriteTransaction)
+        throws(StoreError)
+    {
         try transaction.delete(from: orders, past.order.number)
         for row in keys(of: past) {
             try transaction.delete(from: keys, row.key, row.kind, row.rank, row.order)

@@ -24,7 +24,8 @@ package final class Shelves {
     private func read<Value>(
         _ shard: ShardID, _ body: (ShelfReader) throws(StoreError) -> Value
     ) throws(StoreError) -> Value {
-        let reader = if let open = readers.removeValue(forKey: shard) { open } else { try open(shard) }
+        let reader =
+            if let open = readers.removeValue(forKey: shard) { open } else { try open(shard) }
         let value = try body(reader)
         readers[shard] = reader
         return value

@@ -22,7 +22,8 @@ extension ShardStore {
             guard !shard.isSystem else { return image }
             let leavesOut = hasShelf && !withShelved
             for table in GrowingTable.allCases {
-                let ranges = leavesOut && table.isShelved ? try pieces(of: table, .max) : [KeyRange()]
+                let ranges =
+                    leavesOut && table.isShelved ? try pieces(of: table, .max) : [KeyRange()]
                 for range in ranges {
                     let piece = Piece(table: table, range: range, connection: connection)
                     try tables.load(piece, into: &image)
