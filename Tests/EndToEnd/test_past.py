@@ -74,16 +74,24 @@ def test_past_orders_are_read_refunded_erased_and_restored(shop, tmp_path):
     assert answers(shop, None) == changed
 
 
-def test_a_node_replaces_damaged_past_orders_with_the_other_nodes(shop):
-    shop.do("stop", "2")
-    for file in (shop.folder / "node-2/shards").glob("[0-9]*.sqlite"):
-        with contextlib.closing(sqlite3.connect(file)) as rows, rows:
-            rows.execute("UPDATE orders SET amount = 1")
-    shop.do("start", "2")
+def test_nodes_replace_damaged_past_orders_with_the_sound_nodes(shop):
+    """Two of three are damaged, so neither may forget its log."""
+    for number in ["2", "3"]:
+        shop.do("stop", number)
+        for file in (shop.folder / f"node-{number}/shards").glob("[0-9]*.sqlite"):
+            with contextlib.closing(sqlite3.connect(file)) as rows, rows:
+                rows.execute("UPDATE orders SET amount = 1")
+        shop.do("start", number)
+    assert shop.ask("POST", f"/orders/{shop.orders[0]}/cancel", {})["status"] == "cancelled"
 
-    def is_repaired():
+    def repaired_answers(node):
         with contextlib.suppress(HoldfastError):
-            return (shop.folder / "node-2/damaged").exists() and answers(shop, shop.nodes[1])
+            return answers(shop, node)
 
-    assert wait_until(is_repaired, "the repair") == shop.on_sale
-    assert shop.ask("GET", f"/orders/{shop.orders[0]}", at=shop.nodes[1])["amount"] == 1000
+    sound = answers(shop, shop.nodes[0])
+    for number in [2, 3]:
+        log = shop.folder / f"node-{number}/node.log"
+        wait_until(lambda log=log: "restarting to replace" in log.read_text(), "the repair")
+        node = shop.nodes[number - 1]
+        wait_until(lambda node=node: repaired_answers(node) == sound, "the same answers")
+        assert not (shop.folder / f"node-{number}/damaged").exists()

@@ -77,6 +77,8 @@ extension FeatureLevel {
     var keepsHolders: Bool { self >= .wholeLives }
     /// Whether orders of archived events may leave memory. Every member can then read such files.
     var shelvesOrders: Bool { self >= .recoveries }
+    /// Whether a step of expiry that leaves the feed alone also leaves forgotten events alone.
+    var purgesOnlyWithFeed: Bool { self >= .recoveries }
     /// Whether a text can replace another one that looks the same.
     var storesLookalikes: Bool { self >= .wholeLives }
 }

@@ -31,6 +31,7 @@ package struct NodeCore: Sendable {
     var payments = PaymentDriver()
     var paymentWaiters = PaymentWaiters()
     var past = PastRounds()
+    var repair = PastRepair()
 
     // This node's relation to the others.
     var clocks: Clocks
@@ -141,7 +142,7 @@ package struct NodeCore: Sendable {
         case .past(let answers, let failed):
             receivePast(answers, failed: failed)
         case .pastDamaged:
-            health.pastDamagedAt = health.pastDamagedAt ?? raft.commitIndex
+            repair.isDamaged = true
         case .freeSpace(let bytes):
             noteFreeSpace(bytes: bytes, &effects)
         case .memory(let use):

@@ -118,6 +118,14 @@ package struct DataDirectory {
     /// Makes the next start treat the node's files as damaged.
     package func distrust() throws(StartError) { try mark(DirectoryLayout.distrustedName) }
 
+    /// The next start takes the files of the snapshot that has arrived, and keeps the log.
+    package func requestRepair() throws(StartError) {
+        var disk = PosixDisk()
+        try failing(as: StartError.disk) { () throws(DiskError) in
+            try disk.writeFile(DirectoryLayout.repairName, in: incomingDirectory, [])
+        }
+    }
+
     func mark(_ name: String) throws(StartError) {
         var disk = PosixDisk()
         try failing(as: StartError.disk) { () throws(DiskError) in

@@ -31,6 +31,7 @@ package struct DirectoryLayout: Hashable, Sendable {
     static let trappedName = "trapped"
     /// While this file is in `incomingDirectory`, log and shards are being replaced.
     static let installationPlanName = "plan"
+    static let repairName = "repair"
 
     package var identityFile: String { "\(path)/\(Self.identityName)" }
     package var logDirectory: String { "\(path)/wal" }

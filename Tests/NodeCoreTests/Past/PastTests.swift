@@ -15,7 +15,7 @@ import Testing
     init() throws {
         cluster = NodeCluster(nodes: 3) {
             $0.retirement = Retirement(
-                archiveAge: .seconds(10), purgeAge: .seconds(1_000), stepMax: 2)
+                archiveAge: .seconds(10), purgeAge: .seconds(40), stepMax: 2)
             ($0.past.cachedMax, $0.past.stepMax) = (0, 2)
         }
         sale = cluster.openSale()
@@ -73,16 +73,38 @@ import Testing
         #expect(order?.status == .confirmed)
     }
 
-    @Test mutating func aDamagedLeaderHandsOverAndStartsAgain() {
-        cluster.handle(.pastDamaged, at: leader)
-        cluster.run(for: .seconds(30))
-        #expect(cluster.ids.filter { cluster[$0].halted == .pastDamaged } == [leader])
+    /// The sale must not stop while a healthy node and a quorum are there.
+    @Test mutating func aLeaderThatCannotLoadTheNextEntrysOrderHandsOver() throws {
+        let stuck = try #require(cluster.ids.first { $0 != leader })
+        cluster[stuck].hasUnreadableShelf = true
+        #expect(
+            cluster.answer(to: .cancelOrder(orders[0], refundBits: 1)).word == "order cancelled")
+        _ = cluster.answer(to: .administer(.transferLeadership(to: stuck)), at: leader)
+        cluster.run(for: .seconds(3))
+        #expect(
+            cluster[stuck].events.contains { if case .becameLeader = $0 { true } else { false } })
+        let live = NodeSale(shardCount: cluster.shardCount, key: "live")
+        #expect(cluster.answer(to: NodeSale.newEvent(live.event, ttlSeconds: 60)).word == "event")
     }
 
-    @Test mutating func damageOnAllNodesTakesOnlyOneAway() {
-        for node in cluster.ids { cluster.handle(.pastDamaged, at: node) }
-        cluster.run(for: .seconds(60))
-        #expect(cluster.ids.count { cluster[$0].halted == .pastDamaged } == 1)
-        #expect(cluster.leader != nil)
+    @Test mutating func anUnreadableOrderOfAForgottenEventLetsHoldsExpire() throws {
+        let event = sale.event
+        for _ in 0..<400 where cluster.core(leader).inventory.stage(of: event) != nil {
+            cluster.run(for: Milliseconds(100))
+        }
+        // A restart leaves the forgotten event's orders in the files.
+        for node in cluster.ids {
+            cluster.crash(node, .killed)
+            cluster[node].hasUnreadableShelf = true
+        }
+        for node in cluster.ids { cluster.start(node) }
+        let next = try #require(cluster.elect())
+        let sales = (0..<9).map { NodeSale(shardCount: cluster.shardCount, key: "\($0)") }
+        let live = sales.filter { $0.event.shard == event.shard }[0]
+        _ = cluster.answer(to: NodeSale.newEvent(live.event, ttlSeconds: 1))
+        #expect(cluster.answer(to: live.hold([0], key: "k", number: 9)).word == "held")
+        cluster.run(for: .seconds(3))
+        #expect(cluster.core(next).inventory.stage(of: event) == nil)
+        #expect(cluster.core(next).inventory.activeHolds == 0)
     }
 }

@@ -95,6 +95,23 @@ import Testing
         }
     }
 
+    @Test func aSearchLeavesOutOtherOrganizations() throws {
+        let user = try #require(
+            pastShows.lazy.flatMap(\.holds).first { hold in
+                !stage.restarted.queries(for: hold.hold).isEmpty
+                    && !whole.orders(ofUser: hold.user).isEmpty
+            }
+        ).user
+        func found(in organization: String?) throws -> Int {
+            try stage.restarted.queries(forOrdersOf: user, in: organization, after: nil, limit: 9)
+                .reduce(0) { $0 + (try stage.shelved.shard.answer($1)).orders.count }
+        }
+        #expect(try found(in: nil) > 0 && found(in: "b") == 0)
+        try stage.shelved.shard.connection.execute(
+            "UPDATE events SET owner = 'b' || char(31) || owner")
+        #expect(try found(in: "b") == found(in: nil) && found(in: "bb") == 0)
+    }
+
     private static let first = "(SELECT min(order_no) FROM shelved_orders)"
 
     @Test(arguments: [

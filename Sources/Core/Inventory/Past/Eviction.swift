@@ -32,7 +32,7 @@ extension EventShard {
         }
         cache(loaded)
         switch answer.query.subject {
-        case .key: shelf.answered[answer.query.subject] = .some(answer.next)
+        case .search(let search): shelf.answered[search] = .some(answer.next)
         case .list(let event): list(answer.numbers.filter { isAbsent($0, of: event) }, in: event)
         case .orders: break
         }

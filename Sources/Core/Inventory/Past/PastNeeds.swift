@@ -38,7 +38,7 @@ extension Inventory {
     ) -> [PastQuery] {
         let (key, first) = (PastKey(holder: user), after?.createdAt.rawValue ?? .min)
         return queriesInEachShard { shard in
-            shard.query(key, from: first, count: limit) { rank in
+            shard.query(key, in: organization, from: first, count: limit) { rank in
                 shard.orders(ofUser: user, in: organization, after: after, limit: limit)
                     .count { $0.position.createdAt.rawValue < rank } >= limit
             }
@@ -150,6 +150,7 @@ extension Inventory {
                     shard.query(purging: $0, reach: commands.reach(in: id))
                 }
             }
+        case .expireDue(let step) where !step.purges(at: .current): []
         case .expireDue:
             queries(in: id) { shard in
                 shard.forgottenEvents.numbers.compactMap {
@@ -196,20 +197,21 @@ extension [Command] {
 extension EventShard {
     /// - Parameter isEnough: whether the orders below a rank suffice. They are all in memory.
     fileprivate func query(
-        _ key: PastKey, from rank: Int64 = .min, count: Int = PastQuery.ordersMax,
-        isEnough: (Int64) -> Bool = { _ in false }
+        _ key: PastKey, in organization: String? = nil, from rank: Int64 = .min,
+        count: Int = PastQuery.ordersMax, isEnough: (Int64) -> Bool = { _ in false }
     ) -> PastQuery.Subject? {
-        var subject = PastQuery.Subject.key(
-            key, from: PastCursor(rank: rank), count: min(count, PastQuery.ordersMax))
-        while let answer = shelf.answered[subject] {
-            guard let next = answer, !isEnough(next.rank) else { return nil }
-            subject = .key(key, from: next, count: PastQuery.ordersMax)
+        let first = PastCursor(rank: rank)
+        var search = PastSearch(key, from: first, count: min(count, PastQuery.ordersMax))
+        search.organization = organization
+        while let answer = shelf.answered[search] {
+            guard let next = answer else { return nil }
+            (search.first, search.count) = (next, PastQuery.ordersMax)
         }
-        return subject
+        return search.first != first && isEnough(search.first.rank) ? nil : .search(search)
     }
 
     fileprivate func query(_ erasure: ErasePersonalData, reach: Int) -> PastQuery.Subject? {
-        query(PastKey(.subject, erasure.user), count: reach) { rank in
+        query(PastKey(.subject, erasure.user), in: erasure.organization, count: reach) { rank in
             personalHolds[erasure.user].lazy.prefix { $0 < rank }.count { hold in
                 shelf.copies[hold].map {
                     Owner.isVisible(owner(ofOrder: $0.order), to: erasure.organization)

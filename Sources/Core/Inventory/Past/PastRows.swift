@@ -154,11 +154,22 @@ package struct PastCursor: Hashable, Comparable, Sendable {
     package static func < (a: Self, b: Self) -> Bool { (a.rank, a.order) < (b.rank, b.order) }
 }
 
+/// Asks for `count` orders with the key, from `first` on.
+package struct PastSearch: Hashable, Sendable {
+    package var key: PastKey
+    package var first: PastCursor
+    package var count: Int
+    /// If set, a file may leave out the orders of other organizations.
+    package var organization: String?
+    package init(_ key: PastKey, from first: PastCursor, count: Int) {
+        (self.key, self.first, self.count) = (key, first, count)
+    }
+}
+
 /// A question for a shard's file.
 package struct PastQuery: Hashable, Sendable {
     package enum Subject: Hashable, Sendable {
-        /// The first orders with the key, from the cursor on.
-        case key(PastKey, from: PastCursor, count: Int)
+        case search(PastSearch)
         /// These orders, which must be shelved.
         case orders([UInt64])
         /// The numbers of the event's shelved orders.
@@ -182,7 +193,7 @@ package struct PastAnswer: Sendable {
     package var orders: [PastOrder] = []
     /// For a list, rising.
     package var numbers: [UInt64] = []
-    /// For a key, where the remaining orders begin. Nil if there are none.
+    /// For a search, where the remaining orders begin. Nil if there are none.
     package var next: PastCursor?
     package init(_ query: PastQuery) { self.query = query }
 }

@@ -34,8 +34,8 @@ struct PastTables: Sendable {
 /// A file's index and rows of shelved orders.
 package protocol PastFile {
     associatedtype Fault: Error
-    /// The first positions with the key, from the cursor on.
-    func cursors(of key: PastKey, from first: PastCursor, count: Int) throws(Fault) -> [PastCursor]
+    /// The positions of the orders that are found, rising.
+    func cursors(_ search: PastSearch) throws(Fault) -> [PastCursor]
     /// The numbers of the event's shelved orders, rising.
     func numbers(ofEvent event: UInt32) throws(Fault) -> [UInt64]
     /// - Parameter numbers: of shelved orders, rising.
@@ -49,8 +49,10 @@ extension PastFile {
         switch query.subject {
         case .list(let event): answer.numbers = try numbers(ofEvent: event)
         case .orders(let numbers): wanted = Set(numbers)
-        case .key(let key, let first, let count):
-            let found = try cursors(of: key, from: first, count: count + 1)
+        case .search(var search):
+            let count = search.count
+            search.count += 1
+            let found = try cursors(search)
             wanted = Set(found.prefix(count).map(\.order))
             answer.next = found.dropFirst(count).first
         }
@@ -67,11 +69,13 @@ extension PastFile {
 }
 
 extension PastTables: PastFile {
-    func cursors(of key: PastKey, from first: PastCursor, count: Int) -> [PastCursor] {
+    func cursors(_ search: PastSearch) -> [PastCursor] {
         let all = orders.flatMap { number, past in
-            past.keys.filter { $0.key == key }.map { PastCursor(rank: $0.rank, order: number) }
+            past.keys.filter { $0.key == search.key }.map {
+                PastCursor(rank: $0.rank, order: number)
+            }
         }
-        return Array(all.filter { $0 >= first }.sorted().prefix(count))
+        return Array(all.filter { $0 >= search.first }.sorted().prefix(search.count))
     }
 
     func numbers(ofEvent event: UInt32) -> [UInt64] {

@@ -26,8 +26,8 @@ struct Shelf: Sendable {
     var unwritten: [UInt64] = []
     /// Oldest first.
     var cache = Ring<Cached>()
-    /// Queries for keys whose orders are all in memory, and where the remaining orders begin.
-    var answered: [PastQuery.Subject: PastCursor?] = [:]
+    /// Searches whose orders are all in memory, and where the remaining orders begin.
+    var answered: [PastSearch: PastCursor?] = [:]
     /// For archived orders in memory, the orders that have replaced some of their seats.
     var laterOrders: [UInt64: [UInt64]] = [:]
 

@@ -75,7 +75,7 @@ extension EventShard {
     /// When something next ends or has to be forgotten.
     mutating func nextDue(for step: ExpireDue, by level: FeatureLevel) -> WallTime? {
         if level.forgetsTokens, !spentTokens.numbers.isEmpty { return .zero }
-        if level.retainsFeedReferences, unreferencedEvent != nil { return .zero }
+        if step.purges(at: level), unreferencedEvent != nil { return .zero }
         let forgetting = holds.oldestEnd.map { $0 + step.replayWindow }
         return [nextTimer(), nextWorkDue(), forgetting, feed.nextDue(for: step)].compactMap(\.self)
             .min()
@@ -102,7 +102,7 @@ extension EventShard {
         let refunds = doWorkDue(budget, at: now)
         forgetHolds(endedBy: now + (.zero - step.replayWindow), atMost: budget.remaining)
         forgetFeed(step, at: now)
-        if level.retainsFeedReferences, let event = unreferencedEvent {
+        if step.purges(at: level), let event = unreferencedEvent {
             purgeOrders(ofEvent: event, atMost: step.limit)
         }
         if level.forgetsTokens { forgetSpentTokens(atMost: step.limit) }
@@ -151,6 +151,13 @@ extension EventShard {
             // After a restart, the next number is derived from the newest row.
             if row.number == holds.lastNumber { retire { $0.hold = row.number } }
         }
+    }
+}
+
+extension ExpireDue {
+    /// Whether the step removes events that only the feed has kept.
+    func purges(at level: FeatureLevel) -> Bool {
+        level.retainsFeedReferences && (feedSeconds != nil || !level.purgesOnlyWithFeed)
     }
 }
 

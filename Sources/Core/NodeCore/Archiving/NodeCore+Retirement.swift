@@ -48,4 +48,7 @@ struct RetirementSchedule: Sendable {
 
     /// Called when the step has been applied.
     mutating func stepped() { isUnderWay = false }
+
+    /// Called when the step can't be proposed. Its event has to wait for the next pass.
+    mutating func skip() { (isUnderWay, hasFound, place) = (false, false, place + 1) }
 }

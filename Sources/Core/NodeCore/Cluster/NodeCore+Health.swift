@@ -10,8 +10,6 @@ struct HealthState: Sendable {
     fileprivate(set) var isLogStalled = false
     /// Members' states differ, and no majority is known to have the same state as this node.
     fileprivate(set) var isStateDisputed = false
-    /// The commit index when damage to shelved orders was found.
-    var pastDamagedAt: LogIndex?
 
     /// - Parameter peers: the other voters.
     init(peers: [NodeID]) { digests = StateDigests(peers: peers) }

@@ -57,9 +57,9 @@ package struct StateDigests: Sendable {
         peers[slot].appliedIndex = digest.index
     }
 
-    /// Whether the peer had applied this entry when it last sent a digest.
-    func hasReached(_ index: LogIndex, _ peer: NodeID) -> Bool {
-        peers.contains { $0.id == peer && $0.appliedIndex >= index }
+    /// The index of the peer's last digest.
+    func appliedIndex(of peer: NodeID) -> LogIndex {
+        peers.first { $0.id == peer }?.appliedIndex ?? .zero
     }
 
     /// Compares the peers' digests that can be compared now.

@@ -66,8 +66,8 @@ package struct Effects: Sendable {
     package var pastQueries: [PastQuery] = []
     /// Once `deltas` are written, every shard's file is at this entry, and a snapshot begins there.
     package var snapshot: LogPosition?
-    /// A leader whose log no longer has the entries that this node needs, so this node needs a
-    /// snapshot. Repeated until `snapshotArrived`.
+    /// A leader whose log no longer has the entries that this node needs, or any member if this
+    /// node's shelved orders are damaged. This node needs its snapshot. Repeated until `snapshotArrived`.
     package var snapshotSource: NodeID?
     package var logCut: LogCut?
     package var providerCalls: [ProviderCall] = []
@@ -152,8 +152,6 @@ package enum HaltReason: Hashable, Sendable {
     case stateDiverged(LogIndex, own: UInt64, others: UInt64)
     /// This node acknowledged the entry, but no longer has it.
     case entryLost(LogIndex)
-    /// Shelved orders are damaged, and the other members can carry on without this node.
-    case pastDamaged
     /// Nothing is wrong. The node starts again from the snapshot that has arrived.
     case snapshotArrived(LogPosition)
 }

@@ -78,6 +78,9 @@ extension NodeCore {
         return true
     }
 
+    /// Whether the files can't give the next entry its orders.
+    var isStuckOnPast: Bool { !past.failed.queries.isDisjoint(with: past.entryQueries) }
+
     private mutating func queries(for work: PastWork) -> [PastQuery] {
         switch work {
         case .localRead(_, let operation), .read(_, let operation): queries(for: operation)
@@ -180,13 +183,26 @@ extension NodeCore {
                 oldest = oldest ?? waiting.number
             } else if waiting.work.hasRequest {
                 giveUp(waiting.work, .unavailable(.overloaded), &effects)
-            } else {
+            } else if !workAround(waiting.work, &effects) {
                 left.append(waiting)
             }
         }
         if left.count < works.count, !past.waiting.isEmpty { past.isDue = true }
         past.waiting.insert(contentsOf: left, at: 0)
         return (all, oldest)
+    }
+
+    /// One unreadable order must not keep holds from expiring, or other events from being archived.
+    /// - Returns: false if the work has to wait for a repair.
+    private mutating func workAround(_ work: PastWork, _ effects: inout Effects) -> Bool {
+        switch work {
+        case .command(.shard(let shard, .expireDue(var step)), _):
+            step.feedSeconds = nil
+            enqueue(.shard(shard, .expireDue(step)), &effects)
+        case .command(.shard(_, .purgeEvent), _): retirement.skip()
+        case .command, .localRead, .read, .write: return false
+        }
+        return true
     }
 
     private mutating func resume(_ work: PastWork, _ effects: inout Effects) {

@@ -34,7 +34,10 @@ extension NodeCore {
         for operation: ReadOperation, in organization: String? = nil
     ) -> [PastQuery] {
         switch operation {
-        case .by(let requester, let inner): return queries(for: inner, in: requester.organization)
+        case .by(let requester, let inner):
+            // An event's owner is known without its orders, so a stranger can't have them loaded.
+            if case .eventOrders = inner, refusal(of: inner, to: requester) != nil { return [] }
+            return queries(for: inner, in: requester.organization)
         case .hold(let id): return inventory.queries(for: id)
         case .order(let id): return inventory.queries(for: id)
         case .orders(let query):

@@ -46,26 +46,42 @@ struct SnapshotInstallation {
 
     // MARK: the plan
 
-    /// Returns nil if the log already has everything in the snapshot.
+    /// Returns nil if the log already has everything in the snapshot. If a repair was asked for,
+    /// the files are then replaced without a plan, because any mix of old and new files is valid.
     private mutating func makePlan() throws(StartError) -> LogBeginning? {
         let manifest = try readManifest()
         guard manifest.cluster == identity.node.cluster else { return nil }
-        let store = try failing(as: StartError.store) { () throws(StoreError) in
+        // Closing the files empties their WALs.
+        let committed = try failing(as: StartError.store) { () throws(StoreError) in
             try SeatStore(
-                directory: directory.shardDirectory, identity: identity.store, mode: .existing)
+                directory: directory.shardDirectory, identity: identity.store, mode: .existing
+            ).shards.reduce(LogIndex.zero) { max($0, $1.appliedIndex) }
         }
-        let committed = store.shards.reduce(LogIndex.zero) { max($0, $1.appliedIndex) }
+        var isContinued = false
         let beginning = try failing(as: directory.logError) {
             () throws(WALError) -> LogBeginning? in
             let (log, _) = try WriteAheadLog.open(
                 disk: &disk, directory: directory.logDirectory, identity: identity.node,
                 options: directory.configuration.log, committed: committed)
             defer { log.close() }
+            isContinued = log.continues(manifest.position)
             return log.beginning(after: manifest.position)
         }
-        guard let beginning else { return nil }
+        let repairs = isContinued && FileSystem.exists("\(folder)/\(DirectoryLayout.repairName)")
+        guard beginning != nil || repairs else { return nil }
         try failing(as: StartError.store) { () throws(StoreError) in
             try SeatStore.adopt(directory: folder, by: identity.store)
+        }
+        guard let beginning else {
+            // If the process dies halfway, the node finds the remaining damage again.
+            try failing(as: StartError.disk) { () throws(DiskError) in
+                for name in [SnapshotDownload<PosixDisk>.wholeName, SnapshotManifest.fileName] {
+                    try disk.remove("\(folder)/\(name)")
+                    try disk.sync(directory: folder)
+                }
+            }
+            try moveFiles()
+            return nil
         }
         try failing(as: StartError.disk) { () throws(DiskError) in
             try disk.writeFile(Self.planName, in: folder, Self.text(of: beginning))
@@ -125,6 +141,10 @@ struct SnapshotInstallation {
                 disk: &disk, directory: directory.logDirectory, identity: identity.node,
                 by: plan)
         }
+        try moveFiles()
+    }
+
+    private mutating func moveFiles() throws(StartError) {
         try failing(as: StartError.disk) { () throws(DiskError) in
             let arrived = try disk.list(directory: folder)
             for shard in identity.store.shards {

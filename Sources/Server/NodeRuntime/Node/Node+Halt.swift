@@ -24,9 +24,6 @@ extension Node {
                 "this node's disk has lost an entry that the node had acknowledged",
                 ["index": .integer(Int64(index.rawValue))])
             return end(.distrusted)
-        case .pastDamaged:
-            logger.error("restarting to replace damaged orders of past events")
-            return end(isRunning ? .damaged : .distrusted)
         case .snapshotArrived(let position):
             // The next start finds it.
             if case .draining(_, let ending) = phase { return end(ending) }

@@ -24,6 +24,7 @@ extension Node: PeerReceiver {
         case .gossip(let gossip):
             handle(.gossip(gossip, from: peer, clock: clock))
         case .snapshotRequest(let part):
+            guard core.givesSnapshot(to: peer.node) else { return }
             _ = snapshotInbox.offer(.give(part, to: peer.node))
         case .snapshotPiece(let piece):
             _ = snapshotInbox.offer(.take(piece))

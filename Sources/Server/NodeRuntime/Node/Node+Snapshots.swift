@@ -30,6 +30,9 @@ extension Node {
             send(.snapshotRequest(part), to: peer)
         case .answer(let piece, let peer): send(.snapshotPiece(piece), to: peer)
         case .received(let bytes): metrics.storage.snapshotBytesReceived.add(UInt64(bytes))
+        case .arrived(let position) where core.needsFiles(of: position):
+            logger.info("restarting to replace damaged files with another member's")
+            leave(.repair, within: Self.handOverTimeout)
         case .arrived(let position):
             handle(.snapshotArrived(position))
             // The node either halts to restart from the snapshot, or no longer needs it.

@@ -17,12 +17,12 @@ final class Node {
         case failed
         /// Its files differ from what it acknowledged, or from the other nodes'.
         case distrusted
-        /// The node restarts, and takes everything from the other nodes.
-        case damaged
         /// A failure that must stay visible in its metrics.
         case oversold
         /// The node restarts from a downloaded snapshot.
         case restart
+        /// The same, but only to replace damaged files.
+        case repair
         /// The cluster that this node bootstrapped, or was about to, already exists without it.
         case disowned
     }
@@ -105,7 +105,7 @@ final class Node {
     /// How long a stop waits for requests under way.
     private static let drainTimeout = Milliseconds.seconds(3)
     /// How long a node whose rows or state can't be trusted waits for another to lead.
-    private static let handOverTimeout = Milliseconds.seconds(1)
+    static let handOverTimeout = Milliseconds.seconds(1)
     /// How long a node that has counted an oversell stays scrapeable: the usual scrape interval.
     private static let quarantine = Milliseconds.seconds(15)
 
@@ -208,7 +208,7 @@ final class Node {
         }
     }
 
-    private func leave(_ ending: Ending, within span: Milliseconds) {
+    func leave(_ ending: Ending, within span: Milliseconds) {
         if case .listening = phase { return end(ending) }
         guard isRunning else { return }
         administer(.transferLeadership(to: nil))
@@ -229,7 +229,7 @@ final class Node {
             handlersToDrain == 0 && core.requestsUnderWay == 0 && (isAlone || !core.isLeading)
         guard isDone || loop.now >= until else { return }
         switch ending {
-        case .stopped, .failed, .distrusted, .damaged, .restart, .disowned: end(ending)
+        case .stopped, .failed, .distrusted, .repair, .restart, .disowned: end(ending)
         case .oversold:
             phase = .quarantined(until: loop.now + Self.quarantine)
             mesh?.close()
@@ -343,7 +343,7 @@ final class Node {
             isMakingSnapshot = true
             post(.copy(position))
         }
-        if let leader = effects.snapshotSource {
+        if let leader = effects.snapshotSource, isRunning {
             _ = snapshotInbox.offer(.need(core.raft.commitIndex, from: leader))
         }
         if let provider {

@@ -123,7 +123,7 @@ package final class NodeProcess {
     /// The process's next step after the node has ended.
     package enum Ending: Hashable, Sendable {
         case exit(Int32)
-        /// The program restarts, from a snapshot that has arrived or to fetch one.
+        /// A snapshot has arrived, so the program restarts from it.
         case restartProcess
     }
 
@@ -164,10 +164,16 @@ package final class NodeProcess {
             let reason = DataDirectory(of: configuration).disown()
             logger.error("ended", ["reason": "\(reason)"])
             return .exit(1)
-        case .distrusted, .damaged:
+        case .repair:
+            do {
+                try DataDirectory(of: configuration).requestRepair()
+            } catch {
+                logger.error("the repair can't begin", ["reason": "\(error)"])
+            }
+            return .restartProcess
+        case .distrusted:
             do {
                 try DataDirectory(of: configuration).distrust()
-                if ending == .damaged { return .restartProcess }
                 logger.error("stopped; the next start gets all data from the other members")
             } catch {
                 logger.error("ended by a failure", ["reason": "\(error)"])

@@ -34,7 +34,7 @@ extension ShelfReader {
     private func checkKeys(of past: PastOrder) throws(StoreError) {
         for (key, rank) in past.keys {
             let cursor = PastCursor(rank: rank, order: past.order.number)
-            guard try cursors(of: key, from: cursor, count: 1) == [cursor] else {
+            guard try cursors(PastSearch(key, from: cursor, count: 1)) == [cursor] else {
                 throw connection.damaged("order \(cursor.order) has lost a key")
             }
         }

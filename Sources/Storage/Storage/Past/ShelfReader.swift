@@ -32,19 +32,22 @@ final class ShelfReader {
 }
 
 extension ShelfReader: PastFile {
-    func cursors(
-        of key: PastKey, from first: PastCursor, count: Int
-    ) throws(StoreError) -> [PastCursor] {
+    func cursors(_ search: PastSearch) throws(StoreError) -> [PastCursor] {
+        let (key, first) = (search.key, search.first)
         if let sql = key.ownIndex { return try order(withID: key, sql) }
         let rows = try statements.prepared(
             """
-            SELECT rank, order_no FROM shelved_keys
-            WHERE key = ? AND kind = ? AND (rank, order_no) >= (?, ?) ORDER BY 1, 2 LIMIT ?
+            SELECT rank, order_no FROM shelved_keys k
+            WHERE key = ? AND kind = ? AND (rank, order_no) >= (?, ?) AND (?5 IS NULL OR EXISTS (
+                SELECT 1 FROM shelved_orders o JOIN events USING (event_no)
+                WHERE o.order_no = k.order_no AND instr(owner, ?5) = 1))
+            ORDER BY 1, 2 LIMIT ?
             """)
         for value in [key.column, Int64(key.kind.rawValue), first.rank, Int64(first.order)] {
             rows.bind(value)
         }
-        count.bind(to: rows)
+        search.organization.map { Owner(name: "", organization: $0).text }.bind(to: rows)
+        search.count.bind(to: rows)
         var found: [PastCursor] = []
         while try rows.step() {
             found.append(PastCursor(rank: rows.int64(), order: UInt64(clamping: rows.int64())))

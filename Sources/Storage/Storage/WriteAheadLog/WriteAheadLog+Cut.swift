@@ -71,6 +71,11 @@ package struct LogBeginning: Hashable, Sendable {
 }
 
 extension WriteAheadLog {
+    /// Whether the log has every entry after the snapshot.
+    package func continues(_ snapshot: LogPosition) -> Bool {
+        metadata.terms.term(at: snapshot.index) == snapshot.term
+    }
+
     /// Where this log continues if a snapshot replaces all its entries. Nil if it holds the
     /// snapshot's last entry, and so needs no snapshot.
     package func beginning(after snapshot: LogPosition) -> LogBeginning? {

@@ -79,6 +79,7 @@ extension NodeCluster {
             }
         case .asked(_, let boot, let queries):
             if machines[slot].isStoreStalled { return schedule(event, after: 10_000_000) }
+            if machines[slot].hasUnreadableShelf { return feed(.past([], failed: queries), slot) }
             let answered = queries.prefix(random.next(in: 1...queries.count * 2))
             let answers = answered.map { machines[slot].store.answer($0) }
             schedule(.told(slot: slot, boot: boot, answers), after: draw(timings.storeMicroseconds))

@@ -36,6 +36,8 @@ package final class NodeMachine {
     package var logSyncing = NodeCluster.LogSyncing.delayed
     /// While true, the shards' files are neither written nor read.
     package var isStoreStalled = false
+    /// While true, every query for shelved orders fails.
+    package var hasUnreadableShelf = false
     /// Extra time for each sync, on top of the timings.
     var syncDelayNanoseconds: UInt64 = 0
     /// Events that arrived while it was paused, in order.

@@ -140,7 +140,7 @@ package struct SimulationRun {
             cluster.safety.violate(.durability, "node \(node) has lost entry \(index)")
         // The level rises once an old node is removed, but that node still gets some entries.
         case .unreadableEntry? where cluster.hasRemoved(node): break
-        case .stateDiverged?, .unreadableEntry?, .pastDamaged?:
+        case .stateDiverged?, .unreadableEntry?:
             cluster.safety.violate(
                 .equalDigests, "node \(node) ended: \(cluster[node].halted as Any)")
         case .snapshotArrived?, nil: break
