@@ -40,8 +40,10 @@ extension Inventory {
     /// - Returns: whether there is anything to write.
     package mutating func shelve(in shard: ShardID, atMost limit: Int) -> Bool {
         let place = shardIndex(shard)
-        guard !eventShards[place].shelf.candidates.isEmpty,
-            eventShards[place].shelf.unwritten.isEmpty, appliedLevel.shelvesOrders
+        // Only one delta that shelves is under way, so that `noteShelved` knows what it was.
+        guard !eventShards[place].shelf.candidates.isEmpty, appliedLevel.shelvesOrders,
+            eventShards[place].shelf.unwritten.isEmpty
+                || eventShards[place].journal.changes.past.shelves
         else { return false }
         let (pledgedTo, before) = (holdsWithPledges, eventShards[place].journal.count)
         eventShards[place].shelve(atMost: limit, keeping: pledgedTo)

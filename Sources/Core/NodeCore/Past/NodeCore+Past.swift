@@ -46,8 +46,9 @@ struct PastRounds: Sendable {
     fileprivate var usedAt = MonotonicTime.zero
     /// Queries that have just failed, and when they may be repeated.
     fileprivate var failed: (queries: Set<PastQuery>, until: MonotonicTime) = ([], .zero)
-    /// The shard whose turn it is to shelve.
-    fileprivate var shard = 0
+    /// The shard whose turn it is to shelve, the steps that it has taken, and the applied index at
+    /// the last tick.
+    fileprivate var shelving = (shard: 0, steps: 0, index: LogIndex.zero)
 
     var count: Int { waiting.count }
     var needsTurn: Bool { isDue && !isReading }
@@ -116,17 +117,25 @@ extension NodeCore {
         }
     }
 
-    /// Shelving only uses what the sale leaves of the storage thread.
+    /// Shelving only uses what the sale leaves of the storage thread. Each order changes random pages
+    /// of an index, so an idle node writes several steps at once, and each page less often.
     private mutating func shelve() {
-        let step = configuration.past.stepMax
+        let (step, isIdle) = (configuration.past.stepMax, past.shelving.index == appliedIndex)
+        past.shelving.index = appliedIndex
         guard writeBehind.backlogRows <= step, space.own == .ample else { return }
         for _ in 0..<inventory.shardCount {
-            past.shard = (past.shard + 1) % inventory.shardCount
-            if inventory.shelve(in: inventory.shards[past.shard], atMost: step) {
-                return writeBehind.hurry(shardAt: past.shard)
-            }
+            let shard = past.shelving.shard
+            let hasShelved = inventory.shelve(in: inventory.shards[shard], atMost: step)
+            if hasShelved { past.shelving.steps += 1 }
+            if hasShelved, isIdle, past.shelving.steps < Self.idleStepsMax { return }
+            past.shelving.shard = (shard + 1) % inventory.shardCount
+            guard past.shelving.steps > 0 else { continue }
+            past.shelving.steps = 0
+            return writeBehind.hurry(shardAt: shard)
         }
     }
+
+    private static let idleStepsMax = 16
 
     /// The next leadership has schedules of its own, and proposes its own commands.
     mutating func dropPastCommands(_ effects: inout Effects) {

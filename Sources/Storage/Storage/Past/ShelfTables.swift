@@ -141,14 +141,31 @@ enum ShelfTables: TableGroup {
             changes.refunds.map(\.number), changes.terms.holds.map(\.holdNumber),
             changes.holdPrices.map(\.holdNumber))
         try mark(rows, asPresent: true, transaction)
+        var newKeys: [Key] = []
         for change in changes.past.orders {
             switch change {
-            case .shelve(let past): try shelve(past, transaction)
-            case .unshelve(let past): try unshelve(past, transaction)
+            case .shelve(let past):
+                try shelve(past, transaction)
+                newKeys += keys(of: past)
+            case .unshelve(let past):
+                try insert(&newKeys, transaction)
+                try unshelve(past, transaction)
             }
             transaction.betweenRows()
         }
+        try insert(&newKeys, transaction)
         for row in changes.past.events { try transaction.save(row, in: events) }
+    }
+
+    /// In this order, each page is written once, even if the cache can't hold all of them.
+    private static func insert(_ new: inout [Key], _ transaction: WriteTransaction)
+        throws(StoreError)
+    {
+        for key in new.sorted(by: { $0.key < $1.key }) {
+            try transaction.save(key, in: keys)
+            transaction.betweenRows()
+        }
+        new = []
     }
 
     private static func shelve(_ past: PastOrder, _ transaction: WriteTransaction)
@@ -160,7 +177,6 @@ enum ShelfTables: TableGroup {
             refunds: past.refunds.map { Int64($0.number) }, linked: past.linked.map { Int64($0) },
             seal: Int64(bitPattern: past.seal(digest: past.digest)))
         try transaction.save(row, in: orders)
-        for key in keys(of: past) { try transaction.save(key, in: keys) }
         try mark(RowNumbers(past), asPresent: false, transaction)
     }
 
