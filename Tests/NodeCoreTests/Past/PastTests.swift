@@ -98,7 +98,8 @@ import Testing
             cluster[node].hasUnreadableShelf = true
         }
         for node in cluster.ids { cluster.start(node) }
-        let next = try #require(cluster.elect())
+        cluster.elect()
+        let next = try #require(cluster.leader)
         let sales = (0..<9).map { NodeSale(shardCount: cluster.shardCount, key: "\($0)") }
         let live = sales.filter { $0.event.shard == event.shard }[0]
         _ = cluster.answer(to: NodeSale.newEvent(live.event, ttlSeconds: 1))
