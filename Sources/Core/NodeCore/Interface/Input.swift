@@ -67,7 +67,8 @@ package struct Effects: Sendable {
     /// Once `deltas` are written, every shard's file is at this entry, and a snapshot begins there.
     package var snapshot: LogPosition?
     /// A leader whose log no longer has the entries that this node needs, or any member if this
-    /// node's shelved orders are damaged. This node needs its snapshot. Repeated until `snapshotArrived`.
+    /// node's shelved orders are damaged. This node needs its snapshot. Repeated until
+    /// `snapshotArrived`.
     package var snapshotSource: NodeID?
     package var logCut: LogCut?
     package var providerCalls: [ProviderCall] = []

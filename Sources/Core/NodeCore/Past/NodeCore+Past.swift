@@ -117,8 +117,8 @@ extension NodeCore {
         }
     }
 
-    /// Shelving only uses what the sale leaves of the storage thread. Each order changes random pages
-    /// of an index, so an idle node writes several steps at once, and each page less often.
+    /// Shelving only uses what the sale leaves of the storage thread. Each order changes random
+    /// pages of an index, so an idle node writes several steps at once, and each page less often.
     private mutating func shelve() {
         let (step, isIdle) = (configuration.past.stepMax, past.shelving.index == appliedIndex)
         past.shelving.index = appliedIndex

@@ -46,9 +46,9 @@ extension ShelfReader {
             var sums: [UInt32: (count: Int, digest: UInt64)] = [:]
             var (last, keySum): (UInt64, UInt64) = (0, 0)
             var counts: [GrowingTable: Int] = [:]
-            while case let numbers = try shelvedNumbers(after: last, count: ShardStore.rowsPerPiece),
-                let highest = numbers.last
-            {
+            while true {
+                let numbers = try shelvedNumbers(after: last, count: ShardStore.rowsPerPiece)
+                guard let highest = numbers.last else { break }
                 for (past, digest) in try sealedOrders(numbers) {
                     let sum = sums[past.order.eventNumber] ?? (0, 0)
                     sums[past.order.eventNumber] = (sum.count + 1, sum.digest &+ digest)

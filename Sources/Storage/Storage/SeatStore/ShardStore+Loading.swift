@@ -10,8 +10,8 @@ extension ShardStore {
     /// A piece has a few megabytes.
     package static let rowsPerPiece = 4_096
 
-    /// Reads all rows at once, even shelved ones. An inventory that is built from them knows nothing
-    /// of the shelf, so its changes must not be written to this file.
+    /// Reads all rows at once, even shelved ones. An inventory that is built from them knows
+    /// nothing of the shelf, so its changes must not be written to this file.
     package func load() throws(StoreError) -> ShardImage { try load(withShelved: true) }
 
     /// Reads the rows that a start needs, at once.
