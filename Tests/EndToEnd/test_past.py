@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import sqlite3
+from urllib.request import Request, urlopen
 
 import pytest
 from cluster import Cluster, wait_until
@@ -13,7 +14,9 @@ USERS = ["ann", "bob", "cat"]
 
 
 def gauge(shop, node, name):
-    lines = shop.client(node=node).call("GET", "/metrics").content.decode().splitlines()
+    request = Request(f"{node}/metrics", headers={"Authorization": f"Bearer {shop.key}"})
+    with urlopen(request, timeout=120) as answer:
+        lines = answer.read().decode().splitlines()
     return next(int(line.split()[1]) for line in lines if line.startswith(f"holdfast_{name} "))
 
 
@@ -52,6 +55,7 @@ def shop(tmp_path):
         shop.orders = [buy(shop, *sale) for sale in zip(range(1, 31), itertools.cycle(USERS))]
         shop.on_sale = answers(shop, None)
         shop.ask("PATCH", f"/events/{shop.event}", {"starts_at": "2020-01-01T20:00:00Z"})
+        wait_until(lambda: all(gauge(shop, node, "orders_shelved") == 30 for node in shop.nodes))
         await_eviction(shop)
         yield shop
 
