@@ -280,8 +280,8 @@ extension Inventory {
     /// Memory that isn't in use yet, but will be needed: for an order for each open hold, and for
     /// the rows that a start reads at once. It reads one shard at a time.
     package var reservedBytes: Int {
-        let start = eventShards.indices.reduce(0) {
-            max($0, eventShards[$1].holds.endedBytes + eventShards[$1].loadingBytesOfFeatures)
+        let start = shards.reduce(0) { most, id in
+            max(most, read(id) { $0.holds.endedBytes + $0.loadingBytesOfFeatures } ?? 0)
         }
         return activeHolds * Self.orderBytes + start
     }
