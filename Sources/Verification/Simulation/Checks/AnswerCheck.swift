@@ -305,11 +305,7 @@ package struct AnswerCheck {
 
     private mutating func notePurge(by command: Command) {
         guard case .shard(let shard, .purgeEvent) = command else { return }
-        for id in begun where id.shard == shard {
-            guard let payment = inventory.payment(id), let order = inventory.order(payment.order)
-            else { continue }
-            purged[id] = (payment, order)
-        }
+        for id in begun where id.shard == shard { purged[id] = account(of: id) }
     }
 
     /// The amount of a payment that staff refunded by hand, because the provider couldn't.
@@ -317,9 +313,15 @@ package struct AnswerCheck {
 
     /// The payment and its order as they are at the log's end, or were when they were purged.
     package func account(of id: PaymentID) -> (payment: PaymentDetails, order: OrderView)? {
-        guard let payment = inventory.payment(id), let order = inventory.order(payment.order)
-        else { return purged[id] }
-        return (payment, order)
+        if let payment = inventory.payment(id), let order = inventory.order(payment.order) {
+            return (payment, order)
+        }
+        guard var last = purged[id] else { return nil }
+        // A cancelled event's orders are still refunded after the event is forgotten.
+        if last.order.status == .confirmed, inventory.money(of: last.order.id)?.sold == 0 {
+            last.order.status = .cancelled
+        }
+        return last
     }
 
     /// Checks the open questions, from `first` on, against the current state.
