@@ -48,7 +48,10 @@ extension TestCluster {
     /// leads, hands over as it stops, and then restarts with the long timeout.
     func startWithALeader() throws {
         let first = nodes.lowerBound
-        try start(first, with: files.variant(of: first, settings: Succession.shortTimeout))
+        var settings = Succession.shortTimeout
+        // The first release doesn't know this setting.
+        if program != Program.holdfast { settings["disconnect_timeout_ms"] = nil }
+        try start(first, with: files.variant(of: first, settings: settings))
         for node in nodes.dropFirst() { try start(node) }
         _ = try eventually("a node leads") {
             nodes.contains { (try? status($0))?.role == "leader" } ? true : nil

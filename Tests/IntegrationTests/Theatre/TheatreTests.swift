@@ -55,8 +55,10 @@ extension ClusterTests {
             program: String, seed: UInt64, _ body: (Theatre) throws -> Void
         ) throws {
             var settings = Succession.late.settings.merging(Self.settings) { $1 }
-            // The first release doesn't know this setting.
-            if program != Program.holdfast { settings["shutdown_delay_ms"] = "" }
+            // The first release doesn't know these settings.
+            if program != Program.holdfast {
+                (settings["shutdown_delay_ms"], settings["disconnect_timeout_ms"]) = ("", "")
+            }
             let files = try ClusterFiles(.three, settings: settings)
             let cluster = try TestCluster(files, .late, program: program)
             NodeLogs.current.show(.files(cluster.nodes.map(files.log)))
