@@ -30,6 +30,12 @@ extension ClusterTests {
                 let files = cluster.files
                 let folders = cluster.nodes.map { files.dataFolder(of: $0) }
                 let manager = FileManager.default
+                // A node's storage thread writes the record, shortly after the founding or a start.
+                for node in cluster.nodes {
+                    _ = try eventually("node \(node) records the founding") {
+                        manager.contents(atPath: "\(files.config(of: node)).began")
+                    }
+                }
                 try cluster.kill(cluster.nodes)
                 for folder in folders { try manager.moveItem(atPath: folder, toPath: "\(folder)~") }
                 try cluster.initialise()
