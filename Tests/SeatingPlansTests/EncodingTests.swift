@@ -16,6 +16,8 @@ struct EncodingTests {
             "Hledi\u{9A}tì", "Gdañsk", "Ma³a", "Ulièka",
             // ISO 8859-2: Środek, Lóže, Rząd, Široká, Žlutá.
             "¦rodek", "Ló¾e", "Rz±d", "©iroká", "®lutá",
+            // Windows-1250 in Hungarian: Első, Nézőtér, Szűk.
+            "Elsõ", "Nézõtér", "Szûk",
             // Партер in Windows-1251, and Süd and Ränge in code page 850.
             "Ïàðòåð", "S\u{81}d", "R\u{84}nge",
         ])
@@ -30,7 +32,7 @@ struct EncodingTests {
         arguments: [
             "Größe", "Première", "1ère catégorie", "Fenêtre", "Côté", "Niños", "Balcão", "Balcões",
             "Første", "Højre", "Række", "Caffè", "Più", "Nº 1", "1ª Plateia", "«Loge»", "Club®",
-            "£25 seats", "Balkón", "Août", "Seção", "Scène",
+            "£25 seats", "Balkón", "Août", "Seção", "Scène", "Rõdu", "Voûte",
         ])
     func westernWordsAreRead(_ section: String) throws {
         #expect(try PlanFile(file(section)).plan.sections[0].id == section)
@@ -40,8 +42,8 @@ struct EncodingTests {
         arguments: [
             "Première", "Ñ", "Mª", "Dª", "1.ºBalcão", "Maracanã", "Poète", "Ève", "Menù", "Søen",
             "Sjøen", "Røa", "¡Hola!", "¿qué?", "Rõdu", "Þjóðleikhúsið", "Experiência", "Viêt",
-            // In Windows-1250, these are Első, Sală, Dům, Plzeň and Dół.
-            "Elsõ", "Salã", "Dùm", "Plzeò", "Dó³",
+            // In Windows-1250, these are Sală, Dům, Plzeň and Dół.
+            "Salã", "Dùm", "Plzeò", "Dó³",
         ])
     func aWordThatDependsOnTheEncodingIsShown(_ word: String) throws {
         #expect(try PlanFile(file(word)).notes.first?.contains("\"\(word)\"") == true)

@@ -20,6 +20,16 @@ struct LoneNumbers {
     /// By section and row.
     private var rows: [[String]: Row] = [:]
     private var hasLineOfSeveralSeats = false
+    /// Whether the column's name, such as `seat_number`, rules counts out.
+    private let isOfLabels: Bool
+
+    init(of header: TableHeader) {
+        let name = header.columns[.seat].map { Column.letters(of: header.cells[$0]) } ?? ""
+        isOfLabels = ["number", "nummer", "no", "nr", "num", "label"].contains {
+            name.hasSuffix($0) && Column.isName("\(name.dropLast($0.count))", of: .seat)
+                && !name.hasPrefix("seats")
+        }
+    }
 
     /// - Parameter seats: nil if the line has a fault.
     mutating func read(_ line: TableLine, seats: SeatCell?, rows keys: [[String]]) {
@@ -38,12 +48,17 @@ struct LoneNumbers {
     }
 
     /// In a table with a line for each seat, a lone number is a seat, too. If the rows' votes tie,
-    /// no number may be higher than the count of all numbers, as in `A,1`, `A,2`, `B,3`.
+    /// no number may be higher than the count of all numbers, as in `A,1`, `A,2`, `B,3`. A hall
+    /// may also be numbered straight through.
     private var areSeats: Bool {
         guard !hasLineOfSeveralSeats else { return false }
         let balance = rows.values.map(\.vote).reduce(0, +)
         let numbers = rows.values.flatMap(\.numbers)
-        return balance > 0 || balance == 0 && numbers.allSatisfy { $0 <= numbers.count }
+        let isNumberedThrough =
+            rows.values.contains { $0.numbers.count > 1 }
+            && numbers.sorted().elementsEqual(1..<numbers.count + 1)
+        return isOfLabels || isNumberedThrough || balance > 0
+            || balance == 0 && numbers.allSatisfy { $0 <= numbers.count }
     }
 
     var note: String? {

@@ -15,8 +15,9 @@ struct TableReader {
     private var heading: Heading?
     /// The first spelling of each id, by its `look`.
     private var spellings: [[String]: (text: String, line: Int)] = [:]
-    private var loneNumbers = LoneNumbers()
+    private var loneNumbers: LoneNumbers
     private var unnamed: UnnamedColumns
+    private var separating: SeparatingColumns
     /// Lines that belong to the section above them.
     private var linesBelow: [Int] = []
     /// Labels that may also be remarks, with their lines.
@@ -44,6 +45,8 @@ struct TableReader {
     private init(header: TableHeader) {
         self.header = header
         unnamed = UnnamedColumns(of: header)
+        separating = SeparatingColumns(of: header)
+        loneNumbers = LoneNumbers(of: header)
         if !header.hasSections { builder.repetitionAdvice = "; \(TableLine.sectionAdvice)" }
     }
 
@@ -98,6 +101,7 @@ struct TableReader {
         defer { loneNumbers.read(line, seats: found, rows: names.map { [section.id, $0] }) }
         let seats = try line.seats(inEachOf: names, &budget)
         found = seats
+        try separating.read(line, section: section.id, rows: names, seats: seats.places.seatCount)
         if let label = seats.doubtful {
             doubtfulLabels.append("\"\(label)\" in line \(line.number)")
         }

@@ -26,6 +26,14 @@ enum WesternText {
         garbled.contains { letters.contains($0) }
             // Czech has č, ě, ň and ů beside these accents. Western words have only one of them.
             || letters.contains(where: "èìòù".contains) && letters.contains(where: "áíýšž".contains)
+            // The Hungarian ő. Portuguese has õ only before e, and Estonian never at a word's end
+            // or beside these accents.
+            || letters.last == "õ"
+            || letters.contains("õ") && !letters.contains("õe")
+                && letters.contains(where: "áéíóú".contains)
+            // The Hungarian ű. French has û only before these letters, and in words such as dû.
+            || zip(letters, letters.dropFirst()).contains { $0 == "û" && !"celmnqrt".contains($1) }
+            || letters.last == "û" && letters.count > 3
             // Words in Cyrillic or Greek have no ASCII letter at all.
             || letters.count > 3 && !letters.contains(where: \.isASCII)
     }

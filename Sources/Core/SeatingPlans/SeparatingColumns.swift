@@ -1,0 +1,57 @@
+/// Finds an ignored column that tells parts of a hall apart. Without it, seats on two floors would
+/// become neighbours.
+struct SeparatingColumns {
+    private static let placeNames = Set(
+        ("level levels tier floor storey deck stand ebene etage stock stockwerk geschoss rang "
+            + "niveau nivel planta piso piano livello verdieping pietro poziom patro podlazi "
+            + "emelet szint").split(separator: " ").map(String.init))
+    /// Parts of the names of columns that describe seats, wherever they are.
+    private static let descriptions =
+        ("remark note comment descr info bemerk notiz hinweis koment komment pric preis prix prec "
+        + "prez prijs cena cost tarif categ kateg class klasse band group gruppe typ art status "
+        + "view sicht side seite").split(separator: " ")
+
+    private let header: TableHeader
+    private var columns: [(index: Int, namesPlaces: Bool)] = []
+    /// By column, section and row: how many seats have each value, and whether a group has one.
+    private var values: [[String]: [String: Int]] = [:]
+    private var grouped: Set<[String]> = []
+
+    init(of header: TableHeader) {
+        self.header = header
+        for (index, cell) in header.cells.enumerated() where !cell.isEmpty && columns.count < 32 {
+            let name = Column.letters(of: cell)
+            guard !header.columns.values.contains(index),
+                !Self.descriptions.contains(where: name.contains)
+            else { continue }
+            columns.append((index, Self.placeNames.contains(name)))
+        }
+    }
+
+    /// A column that names floors must have one value for each section. Any other is only suspect
+    /// if it divides a row into groups of seats, and doesn't look like prices.
+    mutating func read(
+        _ line: TableLine, section: String, rows: [String], seats: Int
+    ) throws(TableLine.Fault) {
+        for (place, (index, namesPlaces)) in columns.enumerated() where index < line.cells.count {
+            let value = line.cells[index].look
+            guard !value.isEmpty,
+                namesPlaces || value.count == 1 || value.contains(where: \.isLetter)
+            else { continue }
+            let key = ["\(index)", section] + (namesPlaces ? [] : rows.prefix(1))
+            let before = values[key]?[value] ?? 0
+            values[key, default: [:]][value] = before + seats
+            let least = namesPlaces ? 1 : 2
+            guard before < least, before + seats >= least,
+                !grouped.insert(key).inserted
+            else { continue }
+            // One fault is enough for a column.
+            columns.remove(at: place)
+            throw TableLine.Fault(
+                place: .init(line: line.number, field: header.cells[index]),
+                value: line.cells[index],
+                message: "tells seats of one section apart, but this column is ignored; make it "
+                    + "a part of the section's name, or name the column Remark")
+        }
+    }
+}
