@@ -107,6 +107,22 @@ struct ReadRulesTests {
         #expect(pauses.problem(of: terms("ref_5", 40_000), at: later) == nil)
     }
 
+    @Test func refundThatWaitsForMoneyIsRarelyRead() {
+        var pauses = RefundPauses()
+        var waiting = ProviderRefund(
+            id: "ref_1", reference: "re_1", paymentReference: "", amount: 1)
+        waiting.lacksFunds = true
+        var reads = 0
+        for step in 0..<360 {
+            let now = MonotonicTime.zero + .seconds(240 * Int64(step))
+            guard pauses.finding(of: terms("ref_1"), at: now) == nil else { continue }
+            reads += 1
+            pauses.note(.refund(waiting), of: terms("ref_1"), at: now)
+        }
+        #expect((20...30).contains(reads))
+        #expect(pauses.finding(of: terms("ref_2"), at: .zero) == nil)
+    }
+
     /// Several are under way when the first one is refused.
     @Test func refundsRefusedTogetherCountAsOne() {
         var pauses = RefundPauses()
@@ -142,5 +158,13 @@ struct ReadRulesTests {
             recent.note(payment, at: now)
         }
         #expect((50...250).contains(looks))
+    }
+}
+
+extension RefundPauses {
+    fileprivate mutating func problem(of refund: RefundTerms, at now: MonotonicTime)
+        -> ProviderProblem?
+    {
+        if case .problem(let problem)? = finding(of: refund, at: now) { problem } else { nil }
     }
 }

@@ -164,6 +164,17 @@ struct RazorpayTests {
         #expect(driver.charges.map(\.amountRefunded) == [450_000])
     }
 
+    @Test mutating func lowBalanceIsNoFinalRefusal() throws {
+        let order = try paid()
+        for (balance, problem) in [(0, HTTPStatus.paymentRequired), (50_000, nil)] {
+            let request = WebRequest(
+                "POST", "/dashboard/balance", body: Array("available=\(balance)".utf8))
+            _ = driver.standIn.respond(to: request, at: driver.now)
+            #expect(driver.ask(refund("ref_0000001", order, 50_000)).problem == problem)
+        }
+        #expect(driver.charges.map(\.amountRefunded) == [50_000])
+    }
+
     /// The forgotten refund has paid for another one, and a part of this one.
     @Test mutating func restoredClustersRefundTopsUpAForgottenOne() throws {
         let order = try paid()

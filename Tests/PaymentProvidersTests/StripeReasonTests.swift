@@ -150,7 +150,7 @@ struct StripeReasonTests {
         #expect(text.contains(#""provider":"stripe","publishable_key":"pk_test_1""#))
         #expect(text.contains(#""methods":"automatic""#))
         #expect(text.contains(#""script":"https://js.stripe.com/dahlia/stripe.js""#))
-        #expect(text.contains(#""connect-src":["https://api.stripe.com"]"#))
+        #expect(text.contains(#""connect-src":["https://api.stripe.com","https://link.com""#))
         let other = adapter.form(from: "http://127.0.0.1:8901")
         #expect(
             other.members.last

@@ -58,10 +58,28 @@ struct StripeRefundTests {
         #expect(driver.standIn.respond(to: request, at: driver.now).status == 200)
     }
 
+    @Test mutating func cardRefundWaitsForTheBalance() {
+        let (reference, _) = driver.pay(token: "pm_card_visa")
+        setBalance(0)
+        let waiting = driver.ask(terms("ref_1", reference, 1_000)).refund
+        #expect(waiting?.status == .pending && waiting?.lacksFunds == true)
+        setBalance(5_000)
+        #expect(driver.ask(terms("ref_1", reference, 1_000)).refund?.status == .succeeded)
+        #expect(driver.charges.first?.amountRefunded == 1_000)
+    }
+
+    @Test(arguments: [("pm_blik", "app"), ("pm_oxxo", "redirect")])
+    mutating func everyMethodTellsTheBuyerWhatToDo(token: String, type: String) {
+        let (reference, confirmed) = driver.pay(token: token)
+        #expect(confirmed.payment?.action?["type"]?.text == type)
+        let url = confirmed.payment?.action?["url"]?.text
+        #expect(url == (type == "app" ? nil : "http://provider/act/\(reference)"))
+    }
+
     /// Stripe repeats its rejection for a day. The refund is made once the shop has the money, with
     /// a call for each rejection.
     @Test mutating func aRejectedRefundIsMadeOnceThereIsMoney() {
-        let (reference, _) = driver.pay(token: "pm_card_visa")
+        let (reference, _) = driver.pay(token: "pm_link")
         setBalance(0)
         for pause in [0, 300, 600, 1_200, 2_400, 3_600] {
             driver.now = driver.now + .seconds(Int64(pause))
@@ -80,7 +98,7 @@ struct StripeRefundTests {
     /// find it yet, so only the shared key prevents a second refund.
     @Test(arguments: [1, 600, 3_600] as [Int64])
     mutating func twoProgramsMakeARefundUnderOneKey(seconds: Int64) {
-        let (reference, _) = driver.pay(token: "pm_card_visa")
+        let (reference, _) = driver.pay(token: "pm_link")
         setBalance(0)
         let half = terms("ref_1", reference, 1_000)
         for _ in 1...2 { #expect(driver.ask(half).problem == .paymentRequired) }

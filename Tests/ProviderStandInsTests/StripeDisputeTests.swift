@@ -38,8 +38,8 @@ struct StripeDisputeTests {
 
     /// The key replays the rejection for a day, whatever the balance is by then.
     @Test mutating func aRefundAboveTheBalanceIsRejectedForADay() {
-        let intent = shop.create()
-        _ = shop.confirm(intent)
+        let intent = shop.create("&payment_method_types[]=link")
+        _ = shop.confirm(intent, "pm_link")
         setBalance(100)
         func refund(_ key: String) -> StripeReply {
             shop.call("POST", "/v1/refunds", "payment_intent=\(intent)", key: key)

@@ -17,6 +17,9 @@ package struct PaymentForm: Hashable, Sendable {
             self.directive = directive
             self.origins = origins
         }
+
+        /// Allows `style` attributes. This is the only source that names no origin.
+        package static let styleAttributes = Source("style-src-attr", ["'unsafe-inline'"])
     }
 
     package init(members: [JSONValue.Member], sources: [Source]) {
@@ -43,6 +46,7 @@ package struct PaymentForm: Hashable, Sendable {
         sources = []
         guard case .object(let directives)? = value["sources"] else { return }
         sources = directives.compactMap { directive in
+            if directive.key == Source.styleAttributes.directive { return .styleAttributes }
             guard Self.directives.contains(directive.key),
                 case .array(let origins) = directive.value
             else { return nil }

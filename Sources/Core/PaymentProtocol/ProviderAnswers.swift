@@ -129,6 +129,8 @@ package struct ProviderRefund: Hashable, Sendable {
         case failed
     }
 
+    /// Whether it is pending until the shop tops up its balance. Nodes aren't told.
+    package var lacksFunds = false
     /// Our id, set when the refund was requested.
     package var id: String
     /// The provider's own id of the refund.

@@ -182,8 +182,8 @@ package final class PaymentGateway {
     ) {
         let id = terms.id
         let isFirst = !refunds.isUnderWay(id)
-        if isFirst, let problem = refundPauses.problem(of: terms, at: loop.now) {
-            return respond(.problem(problem), at: place)
+        if isFirst, let finding = refundPauses.finding(of: terms, at: loop.now) {
+            return respond(finding, at: place)
         }
         joinCall(id, in: \.refunds, place)
         guard isFirst else { return }
@@ -276,6 +276,7 @@ package final class PaymentGateway {
     private func note(_ finding: Finding) {
         switch finding {
         case .payment(let payment): recent.note(payment, at: loop.now)
+        case .refund(let refund) where refund.lacksFunds: errorLog.noteLowBalance(at: loop.now)
         case .refund, .dispute: break
         case .problem(let problem): errorLog.note(problem, at: loop.now)
         }

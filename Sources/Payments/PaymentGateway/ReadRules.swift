@@ -21,8 +21,8 @@ extension ProviderPayment {
     }
 }
 
-/// Refunds that the provider has refused. Each is retried after five minutes, then after longer
-/// pauses, up to an hour.
+/// Refunds that the provider has refused, or keeps until it has money. Each is asked for after
+/// five minutes, then after longer pauses, up to an hour.
 ///
 /// Providers keep a balance for each currency. If it is too low for one refund, it is too low for
 /// larger ones. Smaller ones are still tried, but their results imply nothing about the larger
@@ -31,7 +31,7 @@ struct RefundPauses {
     private struct Pause {
         var endsAt: MonotonicTime
         let span: Milliseconds
-        let problem: ProviderProblem
+        let finding: Finding
         /// Whether a refund is probing the balance right now.
         var isTried = false
         /// The smallest refund that was refused.
@@ -47,13 +47,13 @@ struct RefundPauses {
     private static let spanMax = Milliseconds.seconds(3_600)
     private static let countMax = 10_000
 
-    /// The provider's last refusal, if it is too soon to ask again.
-    mutating func problem(of refund: RefundTerms, at now: MonotonicTime) -> ProviderProblem? {
-        if let pause = pauses[refund.id], now < pause.endsAt { return pause.problem }
+    /// The provider's last answer, if it is too soon to ask again.
+    mutating func finding(of refund: RefundTerms, at now: MonotonicTime) -> Finding? {
+        if let pause = pauses[refund.id], now < pause.endsAt { return pause.finding }
         guard let low = lowBalances[refund.currency], refund.amount >= low.amount else {
             return nil
         }
-        if now < low.endsAt { return low.problem }
+        if now < low.endsAt { return low.finding }
         // This refund probes the balance for all of them.
         lowBalances[refund.currency]?.isTried = true
         lowBalances[refund.currency]?.endsAt = now + Self.spanMin
@@ -62,6 +62,9 @@ struct RefundPauses {
 
     mutating func note(_ finding: Finding, of refund: RefundTerms, at now: MonotonicTime) {
         let low = lowBalances[refund.currency]
+        if case .refund(let made) = finding, made.lacksFunds {
+            return pause(refund, finding, at: now)
+        }
         guard case .problem(let problem) = finding else {
             if let low, refund.amount >= low.amount { lowBalances[refund.currency] = nil }
             pauses[refund.id] = nil
@@ -73,19 +76,23 @@ struct RefundPauses {
                 lowBalances[refund.currency]?.amount = min(low.amount, refund.amount)
                 return
             }
-            lowBalances[refund.currency] = Self.next(low, problem, at: now)
+            lowBalances[refund.currency] = Self.next(low, finding, at: now)
             lowBalances[refund.currency]?.amount = refund.amount
         } else if problem.status == .unprocessableContent {
-            if pauses.count >= Self.countMax { pauses = [:] }
-            pauses[refund.id] = Self.next(pauses[refund.id], problem, at: now)
+            pause(refund, finding, at: now)
         }
     }
 
+    private mutating func pause(_ refund: RefundTerms, _ finding: Finding, at now: MonotonicTime) {
+        if pauses.count >= Self.countMax { pauses = [:] }
+        pauses[refund.id] = Self.next(pauses[refund.id], finding, at: now)
+    }
+
     private static func next(
-        _ last: Pause?, _ problem: ProviderProblem, at now: MonotonicTime
+        _ last: Pause?, _ finding: Finding, at now: MonotonicTime
     ) -> Pause {
         let span = last.map { min(spanMax, Milliseconds($0.span.rawValue * 2)) } ?? spanMin
-        return Pause(endsAt: now + span, span: span, problem: problem)
+        return Pause(endsAt: now + span, span: span, finding: finding)
     }
 }
 

@@ -41,6 +41,12 @@ final class ThrottledErrorLog {
     }
 
     /// The provider has not answered a call.
+    func noteLowBalance(at now: MonotonicTime) {
+        count("low balance", at: now) { times in
+            logger.warn("refunds wait for your balance at the provider", ["times": .integer(times)])
+        }
+    }
+
     func noteSilence(_ reason: String, at now: MonotonicTime) {
         count(reason, at: now) { times in
             logger.warn(

@@ -36,6 +36,8 @@ struct PaymentArguments {
     let methods: StripeAdapter.Methods
     let publishableKey: String?
     let statementSuffix: String?
+    /// Settings that are accepted, but probably fail for buyers.
+    private(set) var warnings: [String] = []
 
     private static let options: Set = [
         "--listen", "--node-secret-file", "--key-file", "--webhook-secret-file",
@@ -80,6 +82,15 @@ struct PaymentArguments {
             throw UsageError(
                 "--statement-suffix: must have at most 22 characters, at least one letter, and "
                     + "none of < > \\ ' \" *")
+        }
+        if kind == .stripe, words.value("--return-url") == nil {
+            warnings.append("without --return-url, banks send buyers back to \(returnURL)")
+        }
+        // The account's prefix has 2 to 10 characters, and `* ` follows it.
+        if let length = statementSuffix?.count, length > 10 {
+            warnings.append(
+                "--statement-suffix only fits if the account's prefix has at most "
+                    + "\(max(0, 20 - length)) characters")
         }
     }
 

@@ -100,6 +100,9 @@ enum PaymentProgram {
                     "version": .string(ProgramBuild.version),
                     "commit": .string(ProgramBuild.commit),
                 ])
+            for warning in arguments.warnings {
+                logger.warn("check the options", ["reason": .string(warning)])
+            }
             return process.run()
         } catch {
             logger.error("could not start", ["reason": .string("\(error)")])

@@ -60,11 +60,16 @@ export const stripe = {
     };
   },
 
-  /** Banks, iDEAL or PayPal have pages of their own, and send the buyer back to this one. */
-  follow: ({ url = "" }) => ({
-    title: words.bankAsks, hint: words.bankHint, otherWay: words.cancelAtBank,
-    element: make("a.main", { href: url }, words.toBank),
-    begin: () => location.assign(url),
+  /**
+   * Banks, iDEAL or PayPal have pages of their own, and send the buyer back to this one. Without a
+   * page, the buyer approves in an app.
+   */
+  follow: ({ url }) => ({
+    title: words.bankAsks, hint: words.bankHint,
+    ...url ? {
+      otherWay: words.cancelAtBank, element: make("a.main", { href: url }, words.toBank),
+      begin: () => location.assign(url),
+    } : { element: make("div") },
   }),
 };
 

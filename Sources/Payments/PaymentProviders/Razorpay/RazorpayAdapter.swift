@@ -115,10 +115,15 @@ extension RazorpayAdapter: ProviderAdapter {
 
     /// razorpay.com/docs/payments/payment-gateway/web-integration/standard/integration-steps. Its
     /// window loads the rest into a frame. The sources are those that Razorpay's own module for
-    /// Magento allows (`razorpay/razorpay-magento`, `etc/csp_whitelist.xml`).
+    /// Magento allows (`razorpay/razorpay-magento`, `etc/csp_whitelist.xml`). The script lifts its
+    /// frame above its backdrop with a `style` attribute.
     package func form(from standIn: String?) -> PaymentForm {
         var members = [JSONValue.Member("provider", .string("razorpay"))]
-        if let standIn { return PaymentForm(members: members, script: Self.script, at: standIn) }
+        if let standIn {
+            var form = PaymentForm(members: members, script: Self.script, at: standIn)
+            form.sources.append(.styleAttributes)
+            return form
+        }
         let scripts = "https://checkout.razorpay.com"
         let files = "https://cdn.razorpay.com"
         members.append(JSONValue.Member("script", .string(scripts + Self.script)))
@@ -127,7 +132,7 @@ extension RazorpayAdapter: ProviderAdapter {
             sources: [
                 PaymentForm.Source("script-src", [scripts, files]),
                 PaymentForm.Source("frame-src", [Self.url, scripts]),
-                PaymentForm.Source("img-src", [files]),
+                PaymentForm.Source("img-src", [files]), .styleAttributes,
                 PaymentForm.Source(
                     "connect-src",
                     [

@@ -172,6 +172,8 @@ enum RazorpayReply {
     case misconfigured(String)
     case unknown
 
+    static let lowBalance = "balance_insufficient"
+
     init(_ response: WebResponse?) {
         guard let response else {
             self = .unknown
@@ -182,6 +184,9 @@ enum RazorpayReply {
         let reason = error?["reason"]?.text ?? error?["code"]?.text ?? "status \(response.status)"
         switch response.status {
         case 200...299: self = body.map(Self.success) ?? .unknown
+        // Only the description tells this error from others.
+        case 400 where error?["description"]?.text?.contains("enough balance") == true:
+            self = .refused(Self.lowBalance)
         case 400 where error != nil: self = .refused(reason)
         case 401, 403: self = .misconfigured(reason)
         case 404: self = .absent

@@ -104,7 +104,9 @@ struct RazorpayRefund: Conversation {
                 return .end(.refund(refund.refund(for: terms, order: order)))
             }
             guard let refusal else { return create(terms, taken, amount, part: part) }
-            return .problem(.refused, "Razorpay rejected the refund: \(refusal)")
+            return .problem(
+                refusal == RazorpayReply.lowBalance ? .balanceTooLow : .refused,
+                "Razorpay rejected the refund: \(refusal)")
         }
     }
 

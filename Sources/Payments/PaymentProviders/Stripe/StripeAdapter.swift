@@ -131,13 +131,15 @@ extension StripeAdapter: ProviderAdapter {
         members.append(JSONValue.Member("methods", .string(methods.rawValue)))
         if let standIn { return PaymentForm(members: members, script: Self.script, at: standIn) }
         let scripts = ["https://js.stripe.com", "https://*.js.stripe.com"]
+        let link = ["https://link.com", "https://*.link.com"]
         members.append(JSONValue.Member("script", .string(scripts[0] + Self.script)))
         return PaymentForm(
             members: members,
             sources: [
                 PaymentForm.Source("script-src", scripts),
-                PaymentForm.Source("frame-src", scripts + ["https://hooks.stripe.com"]),
-                PaymentForm.Source("connect-src", ["https://api.stripe.com"]),
+                PaymentForm.Source("frame-src", scripts + ["https://hooks.stripe.com"] + link),
+                PaymentForm.Source("connect-src", ["https://api.stripe.com"] + link),
+                PaymentForm.Source("img-src", ["https://*.link.com"]),
             ])
     }
 

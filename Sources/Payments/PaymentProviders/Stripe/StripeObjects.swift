@@ -53,7 +53,9 @@ struct StripeIntent: Hashable, Sendable {
         // Methods that show a code instead of redirecting have a page at Stripe for it.
         let next = value["next_action"]
         let details = next?["type"]?.text.flatMap { next?[$0] }
-        redirect = details?["url"]?.text ?? details?["hosted_instructions_url"]?.text
+        redirect =
+            ["url", "hosted_instructions_url", "hosted_voucher_url"].lazy
+            .compactMap { details?[$0]?.text }.first
     }
 
     static let ourIDField = "holdfast_attempt"
@@ -89,13 +91,13 @@ struct StripeIntent: Hashable, Sendable {
             reason: status == .declined ? declineReason ?? .declined : nil)
     }
 
-    private var action: PaymentAction? {
-        redirect.map { url in
-            .object([
-                JSONValue.Member("type", .string("redirect")),
-                JSONValue.Member("url", .string(url)),
-            ])
-        }
+    /// BLIK, MB WAY and Bizum have no page, because the buyer approves in their bank's app.
+    private var action: PaymentAction {
+        guard let redirect else { return .object([JSONValue.Member("type", .string("app"))]) }
+        return .object([
+            JSONValue.Member("type", .string("redirect")),
+            JSONValue.Member("url", .string(redirect)),
+        ])
     }
 }
 
@@ -108,6 +110,7 @@ struct StripeRefundObject: Hashable, Sendable {
     /// In ISO 4217's minor units.
     let amount: Int64
     let status: ProviderRefund.Status
+    private let lacksFunds: Bool
 
     static let ourIDField = "holdfast_refund"
 
@@ -125,13 +128,16 @@ struct StripeRefundObject: Hashable, Sendable {
         case "failed", "canceled": status = .failed
         default: status = .pending
         }
+        lacksFunds = status == .pending && value["pending_reason"]?.text == "insufficient_funds"
     }
 
     /// - Parameter terms: the refund that we requested, if this one may stand in for it.
     func refund(for terms: RefundTerms? = nil) -> ProviderRefund {
-        ProviderRefund(
+        var refund = ProviderRefund(
             id: terms?.id ?? ourID, reference: id, paymentReference: intent,
             amount: terms?.amount ?? amount, status: status)
+        refund.lacksFunds = lacksFunds
+        return refund
     }
 }
 

@@ -50,6 +50,8 @@ struct NewCluster {
     let nodes: [Node]
     let payments: Payments
     let edges: [String]
+    /// The shop's public address, for Stripe.
+    var returnURL: String?
     private let id = random(16)
     private let adminKey = random(24)
     private let shopKey = random(24)
@@ -214,7 +216,9 @@ struct NewCluster {
             ? "--dir \(isLocal ? "\(folder)/data" : "/var/lib/holdfast-payments")"
             : "--key-file \(folder)/key --webhook-secret-file \(folder)/provider-secret"
         let host = payments == .simulated ? nodes[0].listeningHost : paymentHost
-        let targets = nodes.map { " --node \($0.url)" }.joined()
+        let targets =
+            nodes.map { " --node \($0.url)" }.joined()
+            + (returnURL.map { " --return-url \($0)" } ?? "")
         return """
             # Arguments of `holdfast-payments`; see `man holdfast-payments`.
             ARGUMENTS="\(payments.rawValue) --listen \(host):\(paymentPort) \(own) \
@@ -297,6 +301,13 @@ extension NewCluster {
         case .simulated:
             text += "And on \(nodes[0].host): systemctl enable --now holdfast-payments\n"
         case .stripe, .razorpay:
+            if payments == .stripe, returnURL == nil {
+                text += """
+                    Add --return-url with your shop's public address to ARGUMENTS in
+                    /etc/holdfast-payments/settings, because banks send buyers back there.
+
+                    """
+            }
             text += """
                 Then write the provider's API key to /etc/holdfast-payments/key, and its webhook
                 secret to /etc/holdfast-payments/provider-secret, and run

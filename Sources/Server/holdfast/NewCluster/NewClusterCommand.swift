@@ -1,4 +1,5 @@
 import CommandSupport
+import HTTPProtocol
 import NodeDirectory
 import Primitives
 import SystemIO
@@ -21,6 +22,7 @@ enum NewClusterCommand {
           --dir DIR          folder to create, holdfast-cluster by default. It must not exist
           --payments WORD    payment provider: stripe, razorpay or simulated. The default is
                              simulated, where every card works and no money moves
+          --return-url URL   for Stripe: your shop's public address, to which banks send buyers back
           --edge ADDRESS     your proxy in front of the nodes, such as nginx. Nodes trust the
                              client address that it reports. Repeat for each proxy that doesn't run
                              on a --node
@@ -33,7 +35,8 @@ enum NewClusterCommand {
         """
 
     static let syntax = CommandSyntax(
-        repeatable: ["--node", "--dir", "--payments", "--edge"], flags: ["--kubernetes"])
+        options: ["--return-url"], repeatable: ["--node", "--dir", "--payments", "--edge"],
+        flags: ["--kubernetes"])
 
     static var command: Subcommand {
         Subcommand(
@@ -107,6 +110,14 @@ extension NewCluster {
         if let edge = edges.first(where: { !Self.isAddress($0) }) {
             throw .misused("--edge must be an address, not \(edge)")
         }
+        let returnURL = arguments.value("--return-url")
+        // The address is written between quotes that a shell reads.
+        if let url = returnURL,
+            HTTPURL(url) == nil || url.contains(where: "\"$`\\ ".contains) || payments != .stripe
+        {
+            throw .misused("--return-url must be an http or https URL, and needs --payments stripe")
+        }
         self.init(nodes: nodes, payments: payments, edges: edges)
+        self.returnURL = returnURL
     }
 }

@@ -13,7 +13,7 @@
 
   class Razorpay {
     #options;
-    /** @type {HTMLIFrameElement | undefined} */
+    /** @type {HTMLElement | undefined} */
     #frame;
     /** @type {Record<string, ((response: object) => void)[]>} */
     #listeners = {};
@@ -27,14 +27,15 @@
 
     open() {
       if (this.#frame) return;
-      this.#frame = document.createElement("iframe");
-      this.#frame.title = "Razorpay Checkout";
-      this.#frame.src =
-        `${origin}/checkout/window?order_id=${encodeURIComponent(this.#options.order_id)}`;
-      Object.assign(this.#frame.style, {
-        position: "fixed", inset: "0", width: "100%", height: "100%", border: "0",
-        zIndex: "2147483647",
-      });
+      // As in the real script, only a `style` attribute lifts the frame above its backdrop.
+      this.#frame = document.createElement("div");
+      const [backdrop, frame] = [document.createElement("div"), document.createElement("iframe")];
+      Object.assign(this.#frame.style, { position: "fixed", inset: "0", zIndex: "2147483647" });
+      Object.assign(backdrop.style, { position: "fixed", inset: "0" });
+      frame.setAttribute("style", "position: relative; width: 100%; height: 100%; border: 0");
+      frame.title = "Razorpay Checkout";
+      frame.src = `${origin}/checkout/window?order_id=${encodeURIComponent(this.#options.order_id)}`;
+      this.#frame.append(backdrop, frame);
       document.body.append(this.#frame);
     }
 
@@ -48,7 +49,7 @@
 
     /** @param {MessageEvent} message */
     #receive(message) {
-      if (message.origin !== origin || message.source !== this.#frame?.contentWindow) return;
+      if (message.origin !== origin || message.source !== this.#frame?.querySelector("iframe")?.contentWindow) return;
       const { name, response } = message.data;
       if (name === "failed") {
         // The window stays: the buyer may try again.

@@ -183,6 +183,12 @@ extension RazorpayAccount {
         guard ["normal", "optimum"].contains(speed) else {
             throw RazorpayProblem(field: "speed", "speed is normal or optimum.")
         }
+        guard amount <= balance ?? .max else {
+            throw RazorpayProblem(
+                reason: "NA",
+                "Your account does not have enough balance to carry out the refund operation.")
+        }
+        balance? -= amount
         let isSettled = speed == "optimum" && !payment.failsRefunds
         let refund = RazorpayRefund(
             id: ids.next("rfnd", at: now), payment: id, amount: amount, currency: payment.currency,

@@ -26,6 +26,8 @@ package struct RazorpayAccount: ProviderAccount {
     var payments = Records<RazorpayPayment>()
     var refunds = Records<RazorpayRefund>()
     var disputes = Records<RazorpayDispute>()
+    /// The balance available for refunds. Nil means unlimited.
+    var balance: Int64?
     var schedule = Schedule<Task>()
     private var untold: [ProviderEvent] = []
 
@@ -46,7 +48,7 @@ package struct RazorpayAccount: ProviderAccount {
     }
 
     package func kind(of request: WebRequest) -> RequestKind {
-        if request.path == "/checkout" { return .buyer }
+        if ["/checkout", "/dashboard/balance"].contains(request.path) { return .buyer }
         return request.method == "GET" ? .read : .write
     }
 
@@ -70,6 +72,11 @@ package struct RazorpayAccount: ProviderAccount {
     ) -> WebResponse {
         do throws(RazorpayProblem) {
             if request.path == "/checkout" { return try checkout(request, at: now) }
+            if request.path == "/dashboard/balance" {
+                balance = Int64(
+                    String(decoding: request.body.dropFirst("available=".count), as: UTF8.self))
+                return .json(200, Array("{}".utf8))
+            }
             let endpoint = try RazorpayEndpoint(request)
             let fields = try RazorpayFields(of: request, known: endpoint.fields)
             guard case .createRefund = endpoint, let key = request.headers["x-refund-idempotency"]

@@ -28,18 +28,19 @@ extension StripeAccount {
         guard (1...rest).contains(amount) else {
             throw .unfit("amount", "A refund of \(intent.id) must be from 1 to \(rest).")
         }
-        if let balance {
-            guard amount <= balance else {
-                throw StripeProblem(
-                    code: "balance_insufficient", "The account's balance is less than \(amount).")
-            }
-            self.balance = balance - amount
+        let lacksFunds = balance.map { $0 < amount } ?? false
+        guard !lacksFunds || method.type == "card" else {
+            throw StripeProblem(
+                code: "balance_insufficient", "The account's balance is less than \(amount).")
         }
+        if !lacksFunds { balance? -= amount }
         var refund = StripeRefund(
             id: ids.next("re", at: call.time), intent: intent.id, charge: intent.charge,
             amount: amount, currency: intent.currency, metadata: metadata,
             reason: parameters.text("reason"), createdAt: call.time, state: .succeeded)
-        if case .pays(let refunds) = method.behaviour {
+        if lacksFunds {
+            (refund.state, refund.lacksFunds) = (.pending, true)
+        } else if case .pays(let refunds) = method.behaviour {
             switch refunds {
             case .succeed: break
             case .arePending:
@@ -76,6 +77,15 @@ extension StripeAccount {
 
     /// Completes a refund, or fails one that seemed to have succeeded. A failed refund returns the
     /// money to the shop.
+    /// Makes the refunds that have waited for the balance, as far as it goes.
+    mutating func fundRefunds(at now: WallTime) {
+        for refund in refunds.rows where refund.lacksFunds && refund.state == .pending {
+            guard refund.amount <= balance ?? .max else { continue }
+            balance? -= refund.amount
+            settleRefund(refund.id, .succeeded, at: now)
+        }
+    }
+
     mutating func settleRefund(_ id: String, _ state: StripeRefund.State, at now: WallTime) {
         guard let slot = refunds.slot(of: id) else { return }
         refunds[slot].state = state

@@ -117,7 +117,7 @@ package struct StripeAccount: ProviderAccount {
     ) -> WebResponse {
         if request.path.hasPrefix("/act/") { return act(request, at: now) }
         do throws(StripeProblem) {
-            if request.path == "/dashboard/balance" { return try setBalance(request) }
+            if request.path == "/dashboard/balance" { return try setBalance(request, at: now) }
             let endpoint = try StripeEndpoint(request)
             let parameters = try StripeParameters(of: request, endpoint)
             let call = StripeCall(request, endpoint, parameters, at: now)
@@ -230,13 +230,14 @@ package struct StripeAccount: ProviderAccount {
 
     /// `POST /dashboard/balance` with `available=0` simulates a change in Stripe's dashboard.
     private mutating func setBalance(
-        _ request: WebRequest
+        _ request: WebRequest, at now: WallTime
     ) throws(StripeProblem) -> WebResponse {
         let text = String(decoding: request.body, as: UTF8.self)
         guard request.method == "POST", text.hasPrefix("available="),
             let amount = Int64(text.dropFirst("available=".count))
         else { throw .unfit("available", "available must be an amount.") }
         balance = amount
+        fundRefunds(at: now)
         return .json(200, Array(#"{"object":"balance"}"#.utf8))
     }
 

@@ -131,8 +131,8 @@ struct StripeIntent: Identifiable, Hashable, Sendable {
         } else {
             object.field("last_payment_error", String?.none)
         }
-        if case .requiresAction(_, let action) = state {
-            object.object("next_action") { action.writeNextAction(to: &$0) }
+        if case .requiresAction(let method, let action) = state {
+            object.object("next_action") { action.writeNextAction(of: method.type, to: &$0) }
         } else {
             object.field("next_action", String?.none)
         }
@@ -144,8 +144,14 @@ struct StripeIntent: Identifiable, Hashable, Sendable {
 }
 
 extension StripeIntent.NextAction {
-    fileprivate func writeNextAction(to object: inout JSONObjectWriter) {
-        if usesLibrary {
+    fileprivate func writeNextAction(of method: String, to object: inout JSONObjectWriter) {
+        if method == "blik" {
+            object.field("type", "blik_authorize")
+            object.object("blik_authorize") { _ in }
+        } else if method == "oxxo" {
+            object.field("type", "oxxo_display_details")
+            object.object("oxxo_display_details") { $0.field("hosted_voucher_url", page) }
+        } else if usesLibrary {
             object.field("type", "use_stripe_sdk")
             object.object("use_stripe_sdk") { library in
                 library.field("type", "three_d_secure_redirect")

@@ -21,6 +21,8 @@ struct StripeRefund: Identifiable, Hashable, Sendable {
     let reason: String?
     let createdAt: WallTime
     var state: State
+    /// Whether it waits for the shop's balance.
+    var lacksFunds = false
 
     /// The object as it appears in responses and events.
     var json: JSONFragment {
@@ -36,7 +38,9 @@ struct StripeRefund: Identifiable, Hashable, Sendable {
             object.field("created", createdAt.rawValue / 1_000)
             object.field("reason", reason)
             if state == .failed { object.field("failure_reason", "lost_or_stolen_card") }
-            if state == .pending { object.field("pending_reason", "insufficient_funds") }
+            if state == .pending {
+                object.field("pending_reason", lacksFunds ? "insufficient_funds" : "processing")
+            }
             metadata.writeMetadata(to: &object)
         }
         return JSONFragment(bytes)

@@ -36,7 +36,8 @@ struct StripeTestMethod: Hashable, Sendable {
         guard let word = id.split(separator: "_").dropFirst().last,
             let behaviour = Self.behaviours[String(word)]
         else { return nil }
-        self.init(id: id, behaviour, type: word == "ideal" ? "ideal" : "card")
+        self.init(
+            id: id, behaviour, type: Self.otherTypes.contains(String(word)) ? String(word) : "card")
     }
 
     init(id: String, _ behaviour: Behaviour, type: String = "card") {
@@ -49,6 +50,8 @@ struct StripeTestMethod: Hashable, Sendable {
     static func behaviour(ofCard number: String) -> Behaviour? {
         numbers[number].flatMap { behaviours[$0] }
     }
+
+    private static let otherTypes = ["ideal", "blik", "oxxo", "link"]
 
     private static let numbers = [
         "4242424242424242": "visa", "4000000000000002": "chargeDeclined",
@@ -79,6 +82,10 @@ struct StripeTestMethod: Hashable, Sendable {
         "createDispute": .isDisputed,
         // The buyer pays at their bank, and the shop sees this as an authentication.
         "ideal": .authenticates(then: nil),
+        // The buyer approves in an app, or pays a voucher in a shop.
+        "blik": .authenticates(then: nil),
+        "oxxo": .authenticates(then: nil),
+        "link": .pays(refunds: .succeed),
         "chargeDeclined": .declines(generic),
         "chargeDeclinedInsufficientFunds": .declines(
             decline("insufficient_funds", advice: "try_again_later")),
