@@ -29,7 +29,10 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     ),
     ([.listUserHolds], [401, 200, 200, 200, 403, 403, 200]),
     (
-        [.settlePayment, .listChanges, .cancelOrder, .listEventOrders, .payOutRefund, .amendOrder],
+        [
+            .settlePayment, .listChanges, .cancelOrder, .listEventOrders, .payOutRefund,
+            .amendOrder, .reissueOrder, .refundOrder,
+        ],
         [401, 403, 200, 200, 403, 403, 200]
     ),
     (

@@ -39,7 +39,7 @@ private func request(_ endpoint: Endpoint) -> String {
         case .payOutRefund: Sample.refundText
         case .readLayout: Sample.layoutHashText
         case .readHold, .amendHold, .releaseHold, .purchase: Sample.holdText
-        case .readOrder, .cancelOrder, .amendOrder: Sample.orderText
+        case .readOrder, .cancelOrder, .amendOrder, .reissueOrder, .refundOrder: Sample.orderText
         case .listUserOrders, .erasePersonalData: "user-1"
         case .webhook: "simulated"
         }
@@ -134,6 +134,8 @@ private let writes: [(Endpoint, Answer)] = [
     (.setAllotment, .outcome(.allotment(Sample.allotment))),
     (.setWishes, .outcome(.wishes(.list(Sample.wishList)))), (.withdrawWish, .outcome(.released)),
     (.makeWish, .outcome(.wishes(.wish(Sample.wish, .replayed)))),
+    (.reissueOrder, .outcome(.order(Sample.orderView(), .first))),
+    (.refundOrder, .outcome(.order(Sample.orderView(), .first))),
     (.amendOrder, .outcome(.order(Sample.orderView(), .first))),
     (.joinQueue, .outcome(.ticket(Sample.ticketView(.lobby), .first))),
     (.hold, .outcome(.hold(Sample.holdView(), .replayed))),

@@ -18,6 +18,9 @@ extension WorstCalls {
         case .releaseHold: [Call(endpoint, "100 seats", hold)]
         case .readOrder: [Call(endpoint, "100 seats", order)]
         case .cancelOrder: [Call(endpoint, "100 seats", { order($0) + "/cancel" })]
+        case .reissueOrder: [Call(endpoint, "100 seats", { order($0) + "/reissue" }, "{}")]
+        case .refundOrder:
+            [Call(endpoint, "100 seats", { order($0) + "/refunds" }, #"{"amount":999}"#)]
         case .amendOrder: [Call(endpoint, "100 seats", order, #"{"user_id":"v@"}"#)]
         case .erasePersonalData: [Call(endpoint, "of many orders", "/users/box/personal-data")]
         case .listVenues: [Call(endpoint, "a full page", "/venues?limit=200")]

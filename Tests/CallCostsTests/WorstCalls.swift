@@ -42,7 +42,8 @@ struct WorstCalls {
         case .revokeKey: [Call(endpoint, "no key", "/keys/\(KeyID(digest: .zero).text)")]
         case .setAllotment:
             [Call(endpoint, "one", path(.great, "/allotments/a1"), #"{"code":"c@"}"#)]
-        case .readHold, .releaseHold, .readOrder, .cancelOrder, .amendOrder, .listUserOrders,
+        case .readHold, .releaseHold, .readOrder, .cancelOrder, .amendOrder, .reissueOrder,
+            .refundOrder, .listUserOrders,
             .listUserHolds, .listEventOrders, .listEventPayments, .settlePayment, .payOutRefund,
             .listChanges, .webhook, .erasePersonalData, .listVenues, .amendVenue:
             orders(endpoint)

@@ -130,9 +130,9 @@ struct PartialCancellationTests {
             world.inventory.orders(ofEvent: event, skipping: 0, status: nil, limit: 9))
         #expect(
             page.orders.first?.seats == [
-                OrderedSeat(index: SeatIndex(1), price: 500, isCancelled: false),
-                OrderedSeat(index: SeatIndex(2), price: 500, isCancelled: false),
-                OrderedSeat(index: SeatIndex(10), price: 900, isCancelled: true),
+                OrderedSeat(index: SeatIndex(1), price: 500, isCancelled: false, refunded: 0),
+                OrderedSeat(index: SeatIndex(2), price: 500, isCancelled: false, refunded: 0),
+                OrderedSeat(index: SeatIndex(10), price: 900, isCancelled: true, refunded: 900),
             ])
     }
 }

@@ -59,6 +59,7 @@ extension CommandName {
         case .settlePayment: Attempt.settlements
         case .cancelOrder: Attempt.cancellations + Attempt.cancellationsWithFees
         case .cancelSeats: Attempt.partialCancellations
+        case .correctOrder: Attempt.corrections
         case .giveOrder: Attempt.gifts + Attempt.annotations
         case .moveStep: Attempt.moves
         case .erasePersonalData: Attempt.erasures

@@ -10,6 +10,7 @@ enum CommandName: String, CaseIterable {
     case setQueue, joinQueue, admitNext
     case hold, amendHold, releaseHold, beginPayment, bookPaid, trackPayment, observePayment
     case observeDispute
+    case correctOrder
     case moveStep
     case erasePersonalData
     case settlePayment, cancelOrder, cancelSeats, giveOrder, observeRefund, expireDue
@@ -71,6 +72,7 @@ enum CommandName: String, CaseIterable {
             case .cancelOrder: .cancelOrder
             case .cancelSeats: .cancelSeats
             case .giveOrder: .giveOrder
+            case .correctOrder: .correctOrder
             case .moveStep: .moveStep
             case .erasePersonalData: .erasePersonalData
             case .observeRefund: .observeRefund
@@ -90,7 +92,7 @@ enum CommandName: String, CaseIterable {
         case .drawingPart: true
         case .admitGuests, .letOut: false
         case .setWishes, .makeWish, .withdrawWish: false
-        case .issueCertificate: false
+        case .issueCertificate, .correctOrder: false
         case .admitNext: true
         case .setQueue, .joinQueue: false
         case .importVenuePart, .publishVenue, .keepWebhook, .createEvent, .amendEvent,
@@ -103,7 +105,8 @@ enum CommandName: String, CaseIterable {
 
     /// Whether a leader proposes the command at this feature level.
     func isKnown(at level: FeatureLevel) -> Bool {
-        level >= .wholeLives
+        if self == .correctOrder { return level >= .recoveries }
+        return level >= .wholeLives
             || ![
                 .observeDispute, .amendVenue, .moveStep, .erasePersonalData, .issueKey, .revokeKey,
                 .signed, .drawingPart, .admitGuests, .letOut, .setWishes, .makeWish, .withdrawWish,

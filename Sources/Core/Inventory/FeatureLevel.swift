@@ -25,7 +25,8 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package static let chosenSeats = FeatureLevel(rawValue: 8)
     /// Rules apply for an event's whole life.
     package static let wholeLives = FeatureLevel(rawValue: 9)
-    /// A cancellation can be scheduled and taken back, and past orders leave memory.
+    /// A cancellation can be scheduled and taken back, past orders leave memory, and orders can be
+    /// corrected.
     package static let recoveries = FeatureLevel(rawValue: 10)
     /// The level of the first released version.
     package static let released = replayWindow
@@ -79,6 +80,21 @@ extension FeatureLevel {
     var shelvesOrders: Bool { self >= .recoveries }
     /// Whether a step of expiry that leaves the feed alone also leaves forgotten events alone.
     var purgesOnlyWithFeed: Bool { self >= .recoveries }
+    /// Whether an exchange may keep a seat, by naming it on both sides.
+    var keepsSeatsInExchanges: Bool { self >= .recoveries }
+    /// Whether an order remembers which payments hold its fees, and which refunds it has made for
+    /// other events.
+    var tracesMoney: Bool { self >= .recoveries }
+    /// Whether a hold's prices for ticket types stay when the event's change.
+    var keepsTypePrices: Bool { self >= .recoveries }
+    /// Whether a lobby closes at the sale's opening time, however late the log learns of it, and a
+    /// ballot's hall is fixed then. An empty waiting room and a draft keep their lobbies open.
+    var fixesDraws: Bool { self >= .recoveries }
+    /// Whether an offer ends with its show, and a wish ends with its sale, needs seats that exist,
+    /// and can't overtake the buyers of a waiting room.
+    var boundsWishes: Bool { self >= .recoveries }
+    /// Whether no later change alters an issued certificate, or an offer's way in.
+    var sealsCertificates: Bool { self >= .recoveries }
     /// Whether a text can replace another one that looks the same.
     var storesLookalikes: Bool { self >= .wholeLives }
 }

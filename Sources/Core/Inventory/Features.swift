@@ -207,7 +207,20 @@ extension EventShard {
     /// The organizer is about to change the event.
     mutating func prepareChange(ofEvent index: Int, at now: WallTime, _ level: FeatureLevel) {
         advanceTurnClock(ofEvent: index, at: now, level)
+        prepareBlocking(ofEvent: index, at: now)
         reviewWishes(ofEvent: index)
+    }
+
+    /// The organizer is about to block or unblock seats.
+    mutating func prepareBlocking(ofEvent index: Int, at now: WallTime) {
+        closeDueLot(ofEvent: index, at: now)
+    }
+
+    /// The organizer has changed the event.
+    mutating func finishChange(ofEvent index: Int, from before: EventRow, at now: WallTime) {
+        recordLimit(ofEvent: index, at: now)
+        noteOpening(ofEvent: index, from: before, at: now)
+        adjustWishes(ofEvent: index, from: before, at: now)
     }
 
     /// A buyer's command is about to be decided. It names these seats, or none.
@@ -216,6 +229,14 @@ extension EventShard {
         _ seats: [SeatIndex], ofEvent index: (inout EventShard) -> Int?, at now: WallTime
     ) {
         if !wishes.lists.isEmpty { serveWishes(before: seats, ofEvent: index(&self), at: now) }
+    }
+
+    /// When the hold ends at the latest, once seats are added. Nil if that makes no difference.
+    func end(ofGrowing hold: HoldRow, at now: WallTime, _ level: FeatureLevel) -> WallTime? {
+        // An offer may last for days, but only for the seats that were wished for.
+        guard level.boundsWishes, wish(offered: hold) != nil else { return nil }
+        let ttl = events[Int(hold.eventNumber) - 1].row.content.ttl
+        return now + .seconds(Int64(ttl.defaultSeconds))
     }
 
     /// The seat has become free for the public.

@@ -21,10 +21,10 @@ package struct OrderedSeat: Hashable, Sendable {
     /// forgotten.
     package var price: Int64?
     package var isCancelled: Bool
-    /// The part of its price that wasn't refunded.
-    package var fee: Int64
-    package init(index: SeatIndex, price: Int64?, isCancelled: Bool, fee: Int64 = 0) {
-        self.fee = fee
+    /// Nil if the price is.
+    package var refunded: Int64?
+    package init(index: SeatIndex, price: Int64?, isCancelled: Bool, refunded: Int64?) {
+        self.refunded = refunded
         self.index = index
         self.price = price
         self.isCancelled = isCancelled
@@ -64,9 +64,13 @@ extension Inventory {
         guard id.shard.rawValue < shardCount else { return nil }
         let place = Int(id.shard.rawValue)
         guard let event = eventShards[place].eventIndex(id) else { return nil }
-        return eventShards[place].orders(
+        var page = eventShards[place].orders(
             ofEvent: event, skipping: skipped, status: status, limit: limit, hasSeats: hasSeats,
             matching: search)
+        for row in page.orders.indices {
+            page.orders[row].order = withLinks(page.orders[row].order)
+        }
+        return page
     }
 }
 
@@ -120,13 +124,16 @@ extension EventShard {
             self.price(of: seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
         }
         let isKnown = price(row.seats) == row.amount
-        return [(row.seats, row.status == .cancelled), (row.cancelledSeats, true)].flatMap {
-            (seats, isCancelled) in
-            seats.map {
-                OrderedSeat(
-                    index: $0, price: isKnown ? price([$0]) : nil, isCancelled: isCancelled,
-                    fee: row.terms?.fees.price(of: [$0]) ?? 0)
-            }
+        var feesReturned = row.terms?.feesReturned ?? 0
+        return (row.seats + row.cancelledSeats).map { seat in
+            let isCancelled = row.status == .cancelled || !row.seats.contains(seat)
+            let (worth, rebate) = (price([seat]), rebate(on: [seat], ofHold: row.holdNumber))
+            let fee = row.terms?.fees.price(of: [seat]) ?? 0
+            let kept = isCancelled ? max(0, fee - feesReturned) : worth
+            feesReturned = max(0, feesReturned - fee)
+            return OrderedSeat(
+                index: seat, price: isKnown ? worth + rebate : nil, isCancelled: isCancelled,
+                refunded: isKnown || !isCancelled ? worth + rebate - kept : nil)
         }
     }
 }

@@ -50,6 +50,7 @@ extension Inventory {
     /// The order with its payments.
     package func order(_ id: OrderID) -> OrderView? {
         read(id.shard) { shard in shard.orderIndex(id).map { shard.view(ofOrder: $0) } }
+            .map(withLinks)
     }
 
     /// At most `limit` of the user's orders after `after`, by creation and then id.
@@ -64,7 +65,7 @@ extension Inventory {
             found += orders.map { ($0.position, place, $0.index) }
         }
         return found.sorted { $0.position < $1.position }.prefix(limit).map {
-            eventShards[$0.place].view(ofOrder: $0.index)
+            withLinks(eventShards[$0.place].view(ofOrder: $0.index))
         }
     }
 

@@ -62,6 +62,8 @@ package enum Refusal: Error, Hashable, Sendable {
     case fareInvalid(FareFault)
     /// At most this much can be refunded for the seats, in minor units.
     case refundTooHigh(max: Int64)
+    /// The seats are already cancelled, and this much was refunded for them.
+    case refundDiffers(Int64)
 }
 
 /// An error in an event's prices. Each case names the section or row.
@@ -108,6 +110,8 @@ package enum Limit: Hashable, Sendable {
     case queuePlaces(max: UInt32)
     /// Disputes about one payment.
     case disputes(max: UInt32)
+    /// Refunds of one order that cancel no seat.
+    case refunds(max: UInt32)
 }
 
 /// A seat that could not be held.
@@ -191,76 +195,6 @@ package struct RefundCounts: Hashable, Sendable {
     package init() {}
 }
 
-/// The part of an event that only changes when its organizer changes it.
-package final class EventContent: Sendable {
-    package let event: CreateEvent
-    package let layout: Layout
-    package let createdAt: WallTime
-    package let status: EventStatus
-    package let offSaleAt: WallTime?
-    package let isListed: Bool
-    /// When the event will be cancelled, unless its organizer takes that back.
-    package let cancelAt: WallTime?
-    /// The event's revision when this part was last changed.
-    package let changedAt: Revision
-    let prices: SeatPrices
-    /// Each ticket type's own prices. Nil for a type that has none.
-    let typePrices: [SeatPrices?]
-    /// Former prices, which apply to holds up to a number. Oldest first.
-    private let formerPrices: [(lastHold: UInt64, prices: SeatPrices)]
-    /// - Parameter before: the event until now. Parts that have not changed are reused.
-    package init(
-        event: CreateEvent, layout: Layout, createdAt: WallTime, terms: EventTerms? = nil,
-        cancelAt: WallTime? = nil, before: EventContent? = nil
-    ) {
-        self.cancelAt = cancelAt
-        self.event = event
-        self.layout = layout
-        self.createdAt = createdAt
-        status = terms?.status ?? .onSale
-        offSaleAt = terms?.offSaleAt
-        isListed = terms?.isListed ?? true
-        changedAt = terms?.revision ?? .zero
-        let isSame = before?.event.prices == event.prices
-        prices =
-            isSame
-            ? before?.prices ?? SeatPrices([], in: layout) : SeatPrices(event.prices, in: layout)
-        typePrices = event.ticketTypes.map {
-            $0.prices.isEmpty ? nil : SeatPrices($0.prices, in: layout, isPartial: true)
-        }
-        // Former prices are only ever added.
-        var former = before?.formerPrices ?? []
-        for row in (terms?.formerPrices ?? []).dropFirst(former.count) {
-            former.append((row.lastHold, SeatPrices(row.prices, in: layout)))
-        }
-        formerPrices = former
-    }
-
-    /// The current price of the seats together. Each must be one of the event's.
-    func price(of seats: [SeatIndex]) -> Int64 { prices.sum(of: seats, in: layout) }
-
-    /// Their price when the hold with this number was created.
-    func price(of seats: [SeatIndex], atHold number: UInt64) -> Int64 {
-        guard let former = formerPrices.first(where: { number <= $0.lastHold }) else {
-            return price(of: seats)
-        }
-        return former.prices.sum(of: seats, in: layout)
-    }
-
-    /// The same for one seat, without a list.
-    func price(ofOne seat: SeatIndex, atHold number: UInt64) -> Int64 {
-        for former in formerPrices where number <= former.lastHold {
-            return former.prices.price(ofOne: seat, in: layout)
-        }
-        return prices.price(ofOne: seat, in: layout)
-    }
-
-    /// Whether the organizer has paused or ended the public sale by then.
-    func isClosed(at now: WallTime) -> Bool {
-        status != .onSale || offSaleAt.map { $0 <= now } ?? false
-    }
-}
-
 /// A venue as clients see it.
 package struct VenueView: Sendable {
     /// With the current name and time zone.
@@ -331,6 +265,10 @@ package struct OrderView: Sendable {
     /// earlier version has forgotten them.
     package var holdNumber: UInt64? = .max
     package var successor: Successor?
+    /// If the order is a reissue, the payments of the order that was paid for.
+    package var formerPayments: [PaymentView] = []
+    /// Whether a payment that holds the order's money is disputed, even in another event.
+    package var isDisputed = false
     /// Its number in its shard.
     package var number: UInt64 = 0
     package init(

@@ -109,6 +109,16 @@
     case exchangedTwice = "exchanged-twice"
     /// After an exchange for cheaper seats, the difference is not refunded.
     case differenceKept = "difference-kept"
+    /// Seats of another event pay for a hold without being kept for it.
+    case movedWithoutPledge = "moved-without-pledge"
+    /// A child's seat is exchanged for an adult's.
+    case typeNotInherited = "type-not-inherited"
+    /// A cancellation with a fee refunds nothing.
+    case feeTakesAll = "fee-takes-all"
+    /// An erasure ends after the first shard.
+    case erasureEndsEarly = "erasure-ends-early"
+    /// A revoked key still works.
+    case revokedKeyWorks = "revoked-key-works"
     /// A ticket admits a second guest while the first is inside.
     case admittedTwice = "admitted-twice"
     /// A user who wishes again gets a second wish.

@@ -104,6 +104,7 @@ struct SeatTrail {
         case .settlePayment(let command): return payments.contains(command.payment)
         case .cancelOrder(let command): return orders.contains(command.order)
         case .giveOrder(let command): return orders.contains(command.order)
+        case .correctOrder(let command): return orders.contains(command.order)
         case .cancelSeats(let command):
             return orders.contains(command.order) && command.seats.contains(claims.seat)
         case .observeRefund(let refund): return refunds.contains(refund.refund)
@@ -160,7 +161,8 @@ struct SeatTrail {
                 return "refused"
             }
             return end == time ? nil : "known already"
-        case .createEvent, .amendEvent, .setBlocked, .giveOrder, .trackPayment, .cancelOrder,
+        case .createEvent, .amendEvent, .setBlocked, .giveOrder, .correctOrder, .trackPayment,
+            .cancelOrder,
             .cancelSeats, .expireDue, .archiveEvent, .purgeEvent, .feature, .moveStep,
             .erasePersonalData:
             return nil

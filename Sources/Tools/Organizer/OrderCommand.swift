@@ -13,6 +13,8 @@ package enum OrderCommand {
           cancel ID          release all of the order's seats and refund them
           cancel ID SEAT…    release and refund only these seats
           give ID USER       transfer the order to another user
+          reissue ID [USER]  replace the order with one that has a new link and new ticket codes
+          refund ID AMOUNT   give money back, such as 5.00, without cancelling a seat
           compare CHARGES    after a restore, find lost orders, and orders that were cancelled or
                              refunded since the backup. CHARGES is the payments export from
                              Stripe's or Razorpay's dashboard
@@ -21,6 +23,8 @@ package enum OrderCommand {
           --status WORD      `list`: only pending, confirmed, failed or cancelled orders
           --csv              `list`: print CSV with a line for each seat. For the list at the door,
                              add --status confirmed
+          --excel            `list`: the same with a byte order mark, so that Excel reads accents
+          --key WORD         `refund`: the same command pays only once. To pay again, add a word
           --refund AMOUNT    `cancel`: refund only this much, such as 8.00, and keep the rest
           --yes              `cancel`: don't ask for confirmation
           --changes FILE     `compare`: the shop's copy of `GET /changes`, a JSON document or one
@@ -36,10 +40,10 @@ package enum OrderCommand {
 
     package static var command: Subcommand {
         Subcommand(
-            "order", "list, cancel and transfer orders; find lost orders after a restore",
+            "order", "list, cancel and correct orders; find lost orders after a restore",
             help: help,
             verbs: [
-                .init("list", ["EVENT"], options: ["--status"], flags: ["--csv"], list),
+                .init("list", ["EVENT"], options: ["--status"], flags: ["--csv", "--excel"], list),
                 .init("show", ["ID"]) { arguments in
                     let order = path("/orders", arguments.words[0])
                     printOrder(try OrganizerClient(arguments).read(order), arguments)
@@ -52,6 +56,17 @@ package enum OrderCommand {
                     printOrder(
                         try OrganizerClient(arguments).sendWrite(.patch, order, body), arguments)
                 },
+                .init("reissue", ["ID", "[USER]"]) { arguments in
+                    let body = jsonBody { object in
+                        if let user = arguments.words.dropFirst().first {
+                            object.field("user_id", user)
+                        }
+                    }
+                    let order = path("/orders", arguments.words[0], "/reissue")
+                    printOrder(
+                        try OrganizerClient(arguments).create(order, body, key: nil), arguments)
+                },
+                .init("refund", ["ID", "AMOUNT"], options: ["--key"], refund),
                 OrderComparison.verb,
             ])
     }
@@ -60,9 +75,13 @@ package enum OrderCommand {
         let client = try OrganizerClient(arguments)
         let orders = path("/events", arguments.words[0], "/orders")
         let status = arguments.value("--status")
-        if arguments.has("--csv") {
+        if arguments.has("--csv") || arguments.has("--excel") {
             let query = status.map { "?status=\(percentEncoded($0))" } ?? ""
-            return try client.readTable(orders + query) { writeToStandardOutput(file: $0) }
+            var mark = arguments.has("--excel") ? Array("\u{FEFF}".utf8) : []
+            return try client.readTable(orders + query) { piece in
+                writeToStandardOutput(file: mark + piece)
+                mark = []
+            }
         }
         let list = try client.list(orders, status.map { [("status", $0)] } ?? [])
         guard arguments.form == .text else { return writeList(list) }
@@ -94,6 +113,16 @@ package enum OrderCommand {
             object.array("seat_ids") { array in for seat in seats { array.element(seat) } }
         }
         printOrder(try client.sendWrite(.post, order + "/cancel", body), arguments)
+    }
+
+    private static func refund(_ arguments: ParsedArguments) throws {
+        let client = try OrganizerClient(arguments)
+        let order = path("/orders", arguments.words[0])
+        let currency = Currency(try client.read(order).document?["currency"]?.text ?? "")
+        let amount = try currency.minorUnits(of: arguments.words[1])
+        let body = jsonBody { $0.field("amount", amount) }
+        printOrder(
+            try client.create(order + "/refunds", body, key: arguments.value("--key")), arguments)
     }
 
     private static func seats(_ order: JSONValue) -> String {

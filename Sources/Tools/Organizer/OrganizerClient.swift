@@ -21,6 +21,14 @@ struct OrganizerClient {
         try client.answer(to: call(.get, path))
     }
 
+    /// Nil if there is no such thing, or if it has gone with its archived event.
+    func readIfKnown(_ path: String) throws(CommandFailure) -> JSONValue? {
+        var call = call(.get, path)
+        call.returned = [404, 410]
+        let answer = try client.answer(to: call)
+        return answer.status == 200 ? answer.document : nil
+    }
+
     /// Creates a resource, or finds the one that the same request created earlier.
     /// - Parameter key: an explicit key, to create another one from the same request.
     func create(

@@ -60,7 +60,8 @@ package struct HistoryRecorder: Sendable {
             return .cancel(
                 order: order.order.text,
                 outcome(answer, returned) { if case .order = $0 { History.Done() } else { nil } })
-        case .createEvent, .amendEvent, .setBlocked, .expireDue, .giveOrder, .trackPayment,
+        case .createEvent, .amendEvent, .setBlocked, .expireDue, .giveOrder, .correctOrder,
+            .trackPayment,
             .observePayment, .observeDispute, .settlePayment, .cancelSeats, .observeRefund,
             .archiveEvent, .purgeEvent, .feature, .moveStep, .erasePersonalData:
             return nil
@@ -166,7 +167,7 @@ package struct HistoryRecorder: Sendable {
         case .notFound(.hold), .notFound(.order): .said(.notFound)
         case .notFound, .eventArchived, .notOnSale, .saleClosed, .eventInvalid, .limitExceeded,
             .ttlOutOfRange, .unknownSeat, .layoutIncomplete, .pricesInvalid, .amountMismatch,
-            .tooFewSeats, .optionRefused, .feature, .fareInvalid, .refundTooHigh:
+            .tooFewSeats, .optionRefused, .feature, .fareInvalid, .refundTooHigh, .refundDiffers:
             .other(code: "\(refusal)")
         }
     }

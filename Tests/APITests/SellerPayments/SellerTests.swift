@@ -196,7 +196,8 @@ func tokensAreNotMistakenForCardNumbers(_ token: String) throws {
     for (status, kind) in kinds {
         let isOpen = status == .open
         payment.disputes = [Dispute(reference: "dp_1", status: status, amount: 900)]
-        let view = Sample.orderView(payments: [payment])
+        var view = Sample.orderView(payments: [payment])
+        view.isDisputed = isOpen
         client.key = Client.buyer
         let order = try client.response(
             "GET", "/orders/\(Sample.orderText)", to: .outcome(.order(view, .first)))
@@ -250,7 +251,7 @@ func feedParametersAreValidated(_ query: String, _ isTaken: Bool) throws {
         "GET", "/events/\(Sample.eventText)/orders", headers: [("Accept", "text/csv")])
     #expect(exchange.wantsTable)
     var page = Sample.eventOrders
-    page.orders[0].seats[1].fee = 200
+    page.orders[0].seats[1].refunded = 700
     let table = exchange.rows(of: page, isFirst: true)
     let rows = String(decoding: table, as: UTF8.self).split(separator: "\r\n")
     let columns = "order_id,status,user_id,seat_id,section,row,seat,price,currency,confirmed_at"

@@ -195,8 +195,8 @@ extension Sample {
             OrderMoney(
                 order: orderView(), refunds: [refundView],
                 seats: [
-                    OrderedSeat(index: SeatIndex(0), price: 9_000, isCancelled: false),
-                    OrderedSeat(index: SeatIndex(1), price: 900, isCancelled: true),
+                    OrderedSeat(index: SeatIndex(0), price: 9_000, isCancelled: false, refunded: 0),
+                    OrderedSeat(index: SeatIndex(1), price: 900, isCancelled: true, refunded: 900),
                 ])
         ], next: 1)
 

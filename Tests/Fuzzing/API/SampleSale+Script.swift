@@ -20,6 +20,8 @@ extension SampleSale {
         "admitGuests $event "
             + #"{"admissions":[{"code":"$code","admitted_at":"2026-11-22T10:00:00Z"}]}"#,
         #"amendOrder $order {"user_id":"bob"}"#,
+        #"refundOrder $order {"amount":100}"#,
+        #"reissueOrder $sold {"user_id":"bob","holder":{"name":"Bob"}}"#,
         #"cancelOrder $order {"seat_ids":["STALLS-A-1"],"refund":100}"#,
         #"amendEvent $event {"prices":{"*":4000},"ends_at":"2027-01-16T22:00:00Z"}"#,
         #"amendEvent $queued {"cancel_at":"2999-01-01T00:00:00Z"}"#,

@@ -4,7 +4,7 @@ import Testing
 /// One of everything that an organization can have.
 private struct Belongings {
     let tenant: Tenant
-    let layout, hold, order, payment, refund, ticket, code, wish: String
+    let layout, hold, order, lost, payment, refund, ticket, code, wish: String
 
     init(_ tenant: Tenant) throws {
         self.tenant = tenant
@@ -12,6 +12,7 @@ private struct Belongings {
         layout = try #require(try tenant.ask(.get(event + "/seatmap"))["layout"]?["hash"]?.text)
         hold = try tenant.text("hold_id", tenant.hold(1))
         order = try tenant.sell(2)
+        lost = try tenant.sell(7)
         code = try tenant.code(of: order)
         try tenant.ask(.post("/orders/\(try tenant.sell(3))/cancel")).expect(200)
         refund = try tenant.lastRefund()
@@ -74,6 +75,11 @@ private struct Belongings {
             ("payOutRefund", .post("/payments/\(refund)/refunded", "{}")),
             ("readOrder", .get("/orders/\(order)")),
             ("amendOrder", Call(.patch, "/orders/\(order)", #"{"user_id":"v"}"#)),
+            (
+                "refundOrder",
+                .post("/orders/\(order)/refunds", #"{"amount":1}"#).with("Idempotency-Key", "k")
+            ),
+            ("reissueOrder", .post("/orders/\(lost)/reissue").with("Idempotency-Key", "k")),
             ("cancelOrder", .post("/orders/\(order)/cancel")),
             ("listEventOrders", .get(event + "/orders")),
             ("listEventOrders", .get(event + "/orders").with("Accept", "text/csv")),

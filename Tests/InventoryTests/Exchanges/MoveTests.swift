@@ -96,6 +96,35 @@ struct MoveTests {
         try test.expectBalance(sold: 500)
     }
 
+    @Test mutating func disputeMarksEveryOrderThatHasItsMoney() throws {
+        let third = try move([3], at: 2, for: [2], of: move([2]))
+        let payment = former.payments[0].id
+        for status in [Dispute.Status.open, .won] {
+            let dispute = Dispute(reference: "dp", status: status, amount: 1_000)
+            let report = ObserveDispute(payment: payment, dispute: dispute)
+            world.apply(.shard(payment.shard, .observeDispute(report)))
+            #expect(world.inventory.order(third)?.isDisputed == (status == .open))
+        }
+    }
+
+    /// If the new seat is sold between the two steps, the old one stays, and the money is due back.
+    @Test(arguments: [false, true])
+    func latePaymentPledgesAgain(isSeatTaken: Bool) throws {
+        var test = self
+        let hold = try test.hold([10])
+        try test.pledge(hold)
+        let payment = try test.world.begun(hold.id)
+        _ = test.world.observe(payment, .cancelled)
+        try test.settle()
+        let step = test.world.inventory.pledge(forLate: payment.id, reference: "r", by: .current)
+        test.world.apply(try #require(step).command)
+        if isSeatTaken { _ = try test.world.held(events[1], [10], user: "other") }
+        try test.settle()
+        #expect(test.refunds == (isSeatTaken ? [400] : []))
+        #expect(test.world.state(events[0], 0) == (isSeatTaken ? .booked : .available))
+        try test.expectBalance(sold: isSeatTaken ? 1_000 : 1_400)
+    }
+
     @Test mutating func moveRefundsTheSurplus() throws {
         let new = try move([10], for: [0, 1])
         #expect(refunds == [100])
@@ -168,8 +197,8 @@ struct MoveTests {
         let page = try world.restored().orders(
             ofEvent: events[0], skipping: 0, status: nil, limit: 1)
         #expect(
-            page?.orders.first?.seats.map { [Int64($0.index.rawValue), $0.fee] } == [
-                [0, 400], [1, 0],
+            page?.orders.first?.seats.map { [Int64($0.index.rawValue), $0.refunded] } == [
+                [0, 100], [1, 500],
             ])
         try expectBalance(sold: 0, retained: 400)
     }

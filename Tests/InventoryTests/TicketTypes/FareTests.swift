@@ -63,8 +63,8 @@ struct FareTests {
         let id = try #require(hold([0, 1], choice(1, "child")).hold).id
         setChildPrice(250)
         let changed = change(id, choice(0, "child"), choice(1, "child"), adding: [2])
-        #expect(fares(changed) == ["child 250", "child 200", "adult 500"])
-        #expect(changed.hold?.amount == 950)
+        #expect(fares(changed) == ["child 200", "child 200", "adult 500"])
+        #expect(changed.hold?.amount == 900)
         #expect(hold([0, 1], choice(1, "child")).tag == "hold held again")
         #expect(hold([0, 1]).tag == "refused key reused")
         let payment = try world.begun(id)

@@ -238,8 +238,9 @@ extension DrawTests {
         }
     }
 
-    /// An empty lobby is drawn, which publishes the secret. Then the sale is postponed.
+    /// An older level draws an empty lobby, which publishes the secret. Then the sale is postponed.
     @Test mutating func repeatedDrawUsesANewSecret() throws {
+        world.level = .wholeLives
         _ = world.setQueue(event, .paused, draw: true)
         open()
         #expect(world.draw(event)?.secret == World.secret)

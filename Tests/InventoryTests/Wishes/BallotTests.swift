@@ -145,7 +145,8 @@ import Testing
         #expect(try lines(.results) == recomputed())
     }
 
-    @Test mutating func ballotResultsEndWhereAPriceChangeInterruptedIt() throws {
+    @Test mutating func priceChangeInterruptsABallotOfAnOlderLevel() throws {
+        world.level = .wholeLives
         _ = try firstWinner()
         _ = world.change(event) { $0.prices = [SectionPrice(section: "*", amount: 501)] }
         try world.catchUp(event)

@@ -97,3 +97,23 @@ struct MoveStepTests {
         checkout.cluster.run(for: .seconds(8))
     }
 }
+
+extension MoveStepTests {
+    /// The leader copies the old order's name into the new hold's command. An erasure that is
+    /// under way at that moment must not miss the copy.
+    @Test func erasureFindsANameThatIsBeingMoved() throws {
+        for delay in 0..<24 {
+            var test = try Self()
+            var naming = GiveOrder(order: former, user: nil)
+            naming.annotations = Annotations(holder: TicketHolder(name: "Ada"))
+            #expect(test.checkout.cluster.answer(to: .giveOrder(naming))?.order != nil)
+            let erasure = WriteOperation.erasePersonalData(ErasePersonalData(user: "u"))
+            test.checkout.cluster.submit(erasure, to: test.checkout.leader)
+            test.checkout.cluster.run(for: Milliseconds(Int64(delay)))
+            #expect(test.checkout.cluster.answer(to: hold(6, row: "C")).word == "held")
+            test.checkout.cluster.run(for: .seconds(1))
+            let terms = test.checkout.inventory.hold(other.holdID(6))?.terms
+            #expect(terms?.annotations == Annotations(), "after \(delay) ms")
+        }
+    }
+}

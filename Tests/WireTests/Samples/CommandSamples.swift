@@ -10,7 +10,8 @@ enum CommandSamples {
         let command: Command
     }
 
-    static let samples = Release.first + Release.second + third + scheduledCancellations
+    static let samples =
+        Release.first + Release.second + third + scheduledCancellations + corrections
     static let all = samples.map(\.command)
 
     static let shard = ShardID(5)

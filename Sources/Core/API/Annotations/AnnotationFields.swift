@@ -17,6 +17,11 @@ struct AnnotationFields {
         }
     }
 
+    /// For a call that has had this field from its beginning, and takes no other.
+    mutating func visitHolder(_ fields: inout BodyReader) {
+        fields.settable("holder", &holder, HolderKind())
+    }
+
     var areGiven: Bool { reference != nil || metadata != nil || holder != nil }
 
     /// For a `PATCH`, in which `null` removes a field.

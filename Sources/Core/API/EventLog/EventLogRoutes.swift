@@ -47,7 +47,8 @@ extension NamedSchema {
             .maybe("changes", .map(to: .any).saying("The fields that the request has set.")),
             .maybe("order_id", .id(OrderID.self)), .maybe("seat_ids", .list(of: .word)),
             .maybe("user_id", .word), .maybe("moved_to", .id(OrderID.self)),
-            .maybe("refund_id", .id(RefundID.self)),
+            .maybe("refund_id", .id(RefundID.self)), .maybe("payment_id", .id(PaymentID.self)),
+            .maybe("amount", .count),
         ])
     fileprivate static let logPage = NamedSchema("LogPage", pageOf: .logEntry)
 }
@@ -66,8 +67,15 @@ extension EventLogRow {
         if let order { entry.field("order_id", order) }
         if !seats.isEmpty { entry.field("seat_ids", SeatNames(seats: seats, layout: layout)) }
         guard let subject else { return }
-        entry.field(
-            action == .orderHandedOver
-                ? "user_id" : action == .orderExchanged ? "moved_to" : "refund_id", subject)
+        switch action {
+        case .orderHandedOver: entry.field("user_id", subject)
+        case .orderExchanged, .orderReissued: entry.field("moved_to", subject)
+        case .orderRefunded: entry.field("amount", Int64(subject) ?? 0)
+        case .refundPaidOut: entry.field("refund_id", subject)
+        case .paymentSucceeded, .paymentFailed: entry.field("payment_id", subject)
+        case .eventCreated, .eventChanged, .seatsBlocked, .allotmentChanged, .queueChanged,
+            .wishesChanged, .orderCancelled, .orderAnnotated, .exchangeOffered:
+            break
+        }
     }
 }

@@ -27,7 +27,10 @@ extension NamedSchema {
 
     static let exchangedSeats = NamedSchema(
         "ExchangedSeats",
-        [.maybe("order_id", .id(OrderID.self)), .always("seat_ids", .list(of: .word))])
+        [
+            .maybe("order_id", .id(OrderID.self)), .always("seat_ids", .list(of: .word)),
+            .maybe("reissued", .flag),
+        ])
 }
 
 extension HoldView {
@@ -88,6 +91,7 @@ extension HoldTermsView {
             document.object("exchange") { object in
                 if isForSeller || !changesHands { object.field("order_id", order) }
                 object.array("seat_ids") { list in for seat in seats { list.element(seat) } }
+                if isReissue { object.field("reissued", true) }
             }
         }
         annotations.writeAnnotations(to: &document, isForSeller: isForSeller)

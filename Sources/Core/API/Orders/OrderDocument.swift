@@ -58,17 +58,19 @@ extension OrderView {
         order.field("user_id", user)
         order.field(
             "seat_ids",
-            PricedSeats(seats: seats, event: content, hold: holdNumber, own: terms?.fares ?? []))
+            PricedSeats(
+                seats: seats, event: content, hold: holdNumber, own: terms?.fares ?? [],
+                rebates: terms?.rebates ?? []))
         writeTickets(to: &order)
         order.field("status", status.word)
         order.field("amount", amount)
         order.field("currency", content.event.currency)
         order.field("refunded", refunded)
         order.field("confirmed_at", confirmedAt.map(Timestamp.init))
-        if payments.contains(where: \.isDisputed) { order.field("disputed", true) }
+        if isDisputed { order.field("disputed", true) }
         terms?.writeTerms(to: &order, content.layout, isForSeller: isForSeller)
         if let successor {
-            if isForSeller || !successor.changesHands { order.field("moved_to", successor.order) }
+            if isForSeller || successor.isShownToBuyer { order.field("moved_to", successor.order) }
             if status == .cancelled, seats.isEmpty { order.field("reason", "exchanged") }
         }
         if let payment = decidingPayment {
@@ -85,7 +87,7 @@ extension OrderView {
     func writeWithPayments(to order: inout JSONObjectWriter, isForSeller: Bool) {
         writeOrder(to: &order, isForSeller: isForSeller)
         order.array("payments") { array in
-            for payment in payments where payment.isMoney {
+            for payment in formerPayments + payments where payment.isMoney {
                 array.object { object in
                     payment.writePayment(to: &object)
                     // Sellers use it to find the charge at the provider.
@@ -104,7 +106,8 @@ extension OrderView {
 
     /// The payment that paid for the order, or otherwise the last one.
     private var decidingPayment: PaymentView? {
-        payments.first(where: { $0.status == .succeeded && !$0.isSurplus }) ?? payments.last
+        let paid = { (payment: PaymentView) in payment.status == .succeeded && !payment.isSurplus }
+        return formerPayments.first(where: paid) ?? payments.first(where: paid) ?? payments.last
     }
 }
 
@@ -139,8 +142,6 @@ extension PaymentView {
         if let dispute = disputes.last { return "dispute_\(dispute.status.rawValue)" }
         return status == .declined ? cause.rawValue : ""
     }
-
-    var isDisputed: Bool { disputes.contains { $0.status == .open } }
 
     /// Whether there was anything to pay, and no other event's payment has the money.
     var isMoney: Bool { !provider.isEmpty && provider != PaymentRow.moved }

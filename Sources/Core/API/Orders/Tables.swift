@@ -68,6 +68,15 @@ extension OrderMoney {
         let annotations = order.terms?.annotations ?? Annotations()
         let holder = [annotations.holder?.name ?? "", annotations.holder?.email ?? ""]
         let metadata = annotations.metadataText
+        // Payments name their order, so an order keeps a row when its last seat is exchanged.
+        if seats.isEmpty {
+            return [
+                [order.id.text, order.status.word, order.user, "", "", "", "", "0"] + [
+                    event.event.currency, order.confirmedAt.map { Timestamp($0).text } ?? "", "0",
+                    annotations.reference ?? "", "",
+                ] + holder + [metadata]
+            ]
+        }
         return wanted.map { seat in
             let place = event.layout.place(of: seat.index)
             let price = seat.price.map { "\($0)" } ?? ""
@@ -75,7 +84,7 @@ extension OrderMoney {
                 order.id.text, (seat.isCancelled ? .cancelled : order.status).word, order.user,
                 event.layout.seatName(seat.index), place.section.id, place.row.id, place.label,
                 price, event.event.currency, order.confirmedAt.map { Timestamp($0).text } ?? "",
-                seat.isCancelled ? seat.price.map { "\($0 - seat.fee)" } ?? "" : "0",
+                seat.refunded.map { "\($0)" } ?? "",
                 annotations.reference ?? "",
                 order.terms?.fares.first { $0.seat == seat.index }?.type ?? "",
             ] + holder + [metadata]
@@ -131,14 +140,14 @@ extension String {
     }
 
     /// Some spreadsheets split columns at characters other than commas, even inside quotes, and a
-    /// formula may begin after any of them.
+    /// formula may begin after any of them. They then drop the quotes and blanks before it.
     fileprivate var withoutFormulas: String {
         var text = String.UnicodeScalarView()
         var isStart = true
         for character in unicodeScalars {
             if isStart, "=+-@\t\r＝＋－＠".unicodeScalars.contains(character) { text.append("'") }
             text.append(character)
-            isStart = ";|\t\r\n".unicodeScalars.contains(character)
+            isStart = (isStart ? ";|\t\r\n\" " : ";|\t\r\n").unicodeScalars.contains(character)
         }
         return String(text)
     }

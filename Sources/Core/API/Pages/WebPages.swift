@@ -70,15 +70,15 @@ package struct WebPages: Sendable {
         let own: [(directive: String, origins: [String])] = [
             ("script-src", ["'self'"]), ("style-src", ["'self'"]),
             ("img-src", ["'self'", "data:"]),
-            ("connect-src", ["'self'"] + others), ("frame-src", []),
+            ("connect-src", ["'self'"] + others), ("frame-src", []), ("style-src-attr", []),
         ]
         let sources = own.map { directive, origins in
             let more = form?.sources.first { $0.directive == directive }?.origins ?? []
             let inline = hashes[directive] ?? []
             return ([directive] + origins + inline + more).joined(separator: " ")
         }
-        // A page without frames needs no rule for them.
-        .filter { $0 != "frame-src" }
+        // A directive without sources is left to a more general one.
+        .filter { $0.contains(" ") }
         return HTTPHeaderValue(
             "default-src 'none'; \(sources.joined(separator: "; ")); base-uri 'none'; "
                 + "form-action 'none'; frame-ancestors 'none'") ?? "default-src 'none'"

@@ -26,6 +26,8 @@ extension Exchange {
         case .holdCommitted(let order):
             Problem(.holdCommitted, "The hold was already booked as order \(order.text).")
         case .holdExpired: Problem(.holdExpired, "The hold has expired.")
+        case .holdReleased where endpoint == .reissueOrder:
+            Problem(.holdReleased, "The order has no tickets. It is unpaid, cancelled or replaced.")
         case .holdReleased: Problem(.holdReleased, "The hold was released.")
         case .eventArchived:
             Problem(.eventArchived, "The event is archived, so you can't change it or sell seats.")
@@ -54,6 +56,13 @@ extension Exchange {
                 available: available)
         case .optionRefused(let fault): fault.problem ?? ofGroup(refusal)
         case .fareInvalid(let fault): fault.problem
+        case .refundTooHigh(let max) where endpoint == .refundOrder:
+            .unprocessable("amount", "must be at most \(max), which was paid and not refunded")
+        case .refundDiffers(let refunded):
+            .unprocessable(
+                "refund",
+                "must be \(refunded), because the seats are already cancelled with that refund; "
+                    + "to give more back, use POST /orders/{id}/refunds")
         case .refundTooHigh(let max):
             .unprocessable("refund", "must be at most \(max), which was paid for these seats")
         case .feature(.soldByAnother):
@@ -224,6 +233,7 @@ extension Limit {
         case .payments(let max): "This hold has had \(max) payment attempts. Create a new hold."
         case .queuePlaces(let max): "The waiting room is full; its limit is \(max) places."
         case .unpublishedVenues(let max): "At most \(max) venue imports can be in progress."
+        case .refunds(let max): "An order can have at most \(max) refunds without a cancellation."
         case .disputes(let max): "A payment can have at most \(max) disputes."
         }
     }

@@ -15,6 +15,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case settlePayment, payOutRefund
     case webhook
     case readOrder, amendOrder, cancelOrder, listUserOrders, listEventOrders, listEventPayments
+    case reissueOrder, refundOrder
     case erasePersonalData
     case admitGuests, letOut, readAttendance, listTickets
     case issueCertificate, readCertificate

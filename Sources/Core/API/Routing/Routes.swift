@@ -28,6 +28,7 @@ struct RouteGroup: Sendable {
         .holds, .payments,
         .sellerPayments,
         .orders,
+        .corrections,
         .personalData,
         .door,
         .certificates,

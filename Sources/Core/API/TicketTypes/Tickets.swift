@@ -27,7 +27,7 @@ extension NamedSchema {
         "PricedSeat",
         [
             .always("seat_id", .word), .always("amount", .count.orNull),
-            .always("ticket_type", .word.orNull),
+            .always("ticket_type", .word.orNull), .maybe("refunded", .count),
         ])
 }
 
@@ -38,6 +38,7 @@ struct PricedSeats: JSONEncodable {
     /// The hold's number. Nil if the prices are no longer known.
     let hold: UInt64?
     let own: [Fare]
+    var rebates: [Fare] = []
 
     /// Every hold's answer has these lists, so names are looked up once, and copied from the first
     /// list to the second.
@@ -74,6 +75,10 @@ struct PricedSeats: JSONEncodable {
         guard let hold else { return bytes.appendLiteral(#"null,"ticket_type":null}"#) }
         let fare = event.fare(of: seat, atHold: hold, own: own)
         bytes.appendDecimal(fare.amount)
+        if let rebate = rebates.first(where: { $0.seat == seat }) {
+            bytes.appendLiteral(#","refunded":"#)
+            bytes.appendDecimal(rebate.amount)
+        }
         guard let type = fare.type else { return bytes.appendLiteral(#","ticket_type":null}"#) }
         bytes.appendLiteral(#","ticket_type":"#)
         type.appendJSON(to: &bytes)

@@ -9,7 +9,7 @@ extension NamedSchema {
             .always("state", .oneOf(WishListState.allCases.map(\.rawValue))),
             .always("order", .oneOf(["arrival", "lot"])), .always("offer_seconds", .count),
             .always("wishes", .count), .always("waiting", .count), .maybe("draw", .named(.draw)),
-            .maybe("ballot", .named(.ballotProgress)),
+            .maybe("hall_digest", .word), .maybe("ballot", .named(.ballotProgress)),
         ])
 
     static let ballotProgress = NamedSchema(
@@ -56,6 +56,7 @@ extension Rendering {
             body.field("wishes", list.count)
             body.field("waiting", list.waitingCount)
             list.draw?.writeDraw(to: &body)
+            if let hall = list.hallDigest { body.field("hall_digest", Hex.encode(hall.bytes)) }
             guard let ballot = list.ballot else { return }
             body.object("ballot") { object in
                 object.field("decided", Int(ballot.decided))

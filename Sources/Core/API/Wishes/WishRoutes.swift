@@ -112,9 +112,11 @@ extension WishRefusal {
         case .full:
             Problem(.limitExceeded, "This event has reached its \(MakeWish.countMax) wishes.")
         case .validUntilPassed: .unprocessable("valid_until", "must be in the future")
+        case .neverFits: .unprocessable("pick", "fits no seats of this venue, even if all are free")
         case .needsTurn:
             Problem(
-                .admissionRequired, "Such seats are on sale. Join the waiting room to buy them.")
+                .admissionRequired, "Seats are still being sold. Join the waiting room to buy them."
+            )
         case .exists(let wish): Problem(existing: wish)
         case .ballotRuns:
             Problem(.notOnSale, "The ballot is being drawn. The public sale begins right after it.")

@@ -68,7 +68,8 @@ extension EventShard {
 extension Inventory {
     /// The next step of an erasure. Nil if nothing is left.
     package func nextStep(of erasure: ErasePersonalData) -> Command? {
-        eventShards.indices.first { eventShards[$0].decideErasure(erasure).answer == nil }
+        eventShards.indices.prefix(Mutant.erasureEndsEarly.isPlanted ? 1 : .max)
+            .first { eventShards[$0].decideErasure(erasure).answer == nil }
             .map { .shard(eventShards[$0].id, .erasePersonalData(erasure)) }
     }
 }

@@ -36,6 +36,7 @@ extension EventShard {
         _ step: RetireEvent, _ index: Int, at now: WallTime
     ) -> Outcome {
         if !events[index].isArchived {
+            for slot in openExchanges(ofEvent: index) { endHold(slot, as: .expired, at: now) }
             digest &-= events[index].seatsHash
             forgetSale(ofEvent: index)
             events[index].archive(at: now)

@@ -44,7 +44,8 @@ extension EventShard {
 extension ArraySlice<LimitPeriod> {
     /// The highest limit from the creation of the order's hold until its booking. Seats can be
     /// added at any time in between, and a late payment takes them again.
-    fileprivate func highest(for order: OrderRow) -> UInt32 {
+    func highest(for order: OrderRow) -> UInt32 {
+        if let limit = order.origin.limit { return limit }
         let first = lastIndex { $0.lastHold < order.holdNumber } ?? startIndex
         return self[first...].reduce(0) { highest, period in
             period.since <= order.confirmedAt ?? .zero

@@ -34,7 +34,8 @@ struct LimitPeriod: Hashable, Sendable {
     /// `UInt32.max` for no limit.
     var seatsMax = UInt32.max
 
-    /// The limit for each event. Further changes can only raise the last period's `seatsMax`.
+    /// The limit for each event. Further changes raise the last period's `seatsMax`, unless a
+    /// certificate shows it.
     static let countMax = 100
 }
 
@@ -81,6 +82,8 @@ struct OrderOrigin: Hashable, Sendable {
     var entrance: Entrance?
     /// How many of its seats replace seats that another buyer had handed over.
     var received: UInt32?
+    /// For a reissue, the limit under which its seats were bought.
+    var limit: UInt32?
     /// Oldest first.
     var certified: [CertifiedSeats] = []
 
@@ -90,6 +93,7 @@ struct OrderOrigin: Hashable, Sendable {
         try visitor.added("entrance", &entrance)
         try visitor.added("received", &received)
         try visitor.added("certified", &certified)
+        try visitor.added("bought_under_limit", &limit)
     }
 }
 

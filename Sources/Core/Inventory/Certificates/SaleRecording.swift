@@ -11,15 +11,10 @@ extension SaleRecord {
 }
 
 extension EventShard {
-    /// Clients don't see the record, so the event's revision stays as it is.
     mutating func updateRecord(ofEvent index: Int, _ change: (inout SaleRecord?) -> Void) {
-        var row = events[index].row
-        change(&row.record)
-        guard row.record != events[index].row.record else { return }
-        digest &-= events[index].contentHash
-        events[index].amend(row)
-        digest &+= events[index].contentHash
-        markEvent(index)
+        var record = events[index].row.record
+        change(&record)
+        if record != events[index].row.record { updateEvent(index) { $0.record = record } }
     }
 
     // MARK: seats and limits
@@ -58,7 +53,10 @@ extension EventShard {
         guard var limits = events[index].row.record?.limits, let last = limits.last,
             last.seatsMax != seatsMax
         else { return }
-        if limits.count < LimitPeriod.countMax {
+        let certified = events[index].row.record?.certificates.last?.limitCount ?? 0
+        if limits.count < LimitPeriod.countMax
+            || rules.sealsCertificates && certified == limits.count
+        {
             limits.append(LimitPeriod(since: now, lastHold: holds.lastNumber, seatsMax: seatsMax))
         } else {
             limits[limits.count - 1].seatsMax = max(last.seatsMax, seatsMax)
@@ -90,13 +88,16 @@ extension EventShard {
     /// The entrance of a hold after these seats were added. It stays unless the new seats need a
     /// turn, and a hold that has passed the line with a seller's help always says so.
     func entrance(
-        of hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool
+        of hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool,
+        _ level: FeatureLevel
     ) -> Entrance? {
         let (index, former) = (Int(hold.eventNumber) - 1, Entrance(of: hold))
         guard events[index].row.record != nil, former?.way != .seller,
             !arePromised(seats, toHold: hold.number, having: count, ofEvent: index)
         else { return former }
-        guard waitingRooms.areNeeded(atEvent: index) else { return nil }
+        guard waitingRooms.areNeeded(atEvent: index) else {
+            return level.sealsCertificates && former?.way == .wish ? former : nil
+        }
         let turn = turn(atEvent: index) {
             $0.place(ofUser: QueuePlaceRow.digest(ofUser: hold.user))
         }
@@ -130,6 +131,18 @@ extension EventShard {
         }
     }
 
+    /// A reissue must not hide how its seats were bought. A turn stays with its buyer.
+    mutating func recordReissue(_ index: Int, of former: Int) {
+        let old = orders[former].row
+        guard let limits = events[Int(old.eventNumber) - 1].row.record?.limits else { return }
+        updateOrder(index) { row in
+            row.origin.limit = limits[...].highest(for: old)
+            if row.user.hasSameUTF8(as: old.user) || old.origin.entrance?.way == .seller {
+                row.origin.entrance = old.origin.entrance
+            }
+        }
+    }
+
     /// Seats count for their buyer's limit even after a hand-over. So they don't count for the new
     /// holder, and neither do the seats that the holder gets in exchange for them.
     private func receivedSeats(of hold: HoldRow) -> UInt32 {
@@ -137,7 +150,7 @@ extension EventShard {
         else { return 0 }
         let (order, count) = (orders[former].row, UInt32(terms.exchangedSeats.count))
         if order.user.hasSameUTF8(as: hold.user) { return min(count, order.origin.received ?? 0) }
-        return order.holder.hasSameUTF8(as: hold.user) ? count : 0
+        return order.holder.hasSameUTF8(as: hold.user) || terms.isReissue ? count : 0
     }
 
     /// Called with every change of an order, so that the certificates issued so far stay the same.

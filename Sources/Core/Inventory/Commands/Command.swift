@@ -44,6 +44,7 @@ package indirect enum ShardCommand: Hashable, Sendable {
     case cancelOrder(CancelOrder)
     case cancelSeats(CancelSeats)
     case giveOrder(GiveOrder)
+    case correctOrder(OrderCorrection)
     case moveStep(MoveStep)
     case erasePersonalData(ErasePersonalData)
     case observeRefund(ObserveRefund)

@@ -95,6 +95,16 @@ package enum CommandKind: UInt8, Sendable {
     case issueCertificate = 90
     /// `amendShow` that also schedules the event's cancellation, or takes it back.
     case scheduleCancellation = 100
+    case reissueOrder = 101
+    case refundOrder = 102
+    /// `detailedHold` with the ticket types of the seats that it replaces.
+    case typedExchange = 103
+    /// `pledgeSeats` for a payment that has succeeded after its hold ended.
+    case pledgeForPayment = 104
+    /// `observePayment` for such a payment.
+    case bookPledged = 105
+    /// `refundMove` for money that is given back without cancelling a seat.
+    case passGoodwill = 106
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 
@@ -120,7 +130,9 @@ package enum CommandKind: UInt8, Sendable {
             .pledgeSeats, .releasePledge, .finishMove, .refundMove, .admitGuests, .letOut,
             .setWishes, .makeWish, .withdrawWish, .setRejoin, .issueCertificate:
             .wholeLives
-        case .scheduleCancellation: .recoveries
+        case .scheduleCancellation, .reissueOrder, .refundOrder, .typedExchange, .pledgeForPayment,
+            .bookPledged, .passGoodwill:
+            .recoveries
         }
     }
 }

@@ -53,6 +53,7 @@ extension Command {
         case .shard(let shard, .cancelOrder(let order)): visitor.visit(order, shard)
         case .shard(let shard, .cancelSeats(let seats)): visitor.visit(seats, shard)
         case .shard(let shard, .giveOrder(let order)): visitor.visit(order, shard)
+        case .shard(let shard, .correctOrder(let order)): visitor.visit(order, shard)
         case .shard(let shard, .moveStep(let step)): visitor.visit(step, shard)
         case .shard(let shard, .erasePersonalData(let step)): visitor.visit(step, shard)
         case .shard(let shard, .observeRefund(let refund)): visitor.visit(refund, shard)
@@ -90,7 +91,8 @@ extension FieldVisitor {
         case .setWishes: .shard(shard, .feature(.wishes(.set(try read(kind)))))
         case .makeWish: .shard(shard, .feature(.wishes(.make(try read(kind)))))
         case .withdrawWish: .shard(shard, .feature(.wishes(.withdraw(try read(kind)))))
-        case .hold, .pricedHold, .admittedHold, .holdWithOptions, .handoverHold, .detailedHold:
+        case .hold, .pricedHold, .admittedHold, .holdWithOptions, .handoverHold, .detailedHold,
+            .typedExchange:
             .shard(shard, .hold(try read(kind)))
         case .amendHold, .growHold, .detailHold: .shard(shard, .amendHold(try read(kind)))
         case .releaseHold: .shard(shard, .releaseHold(try read(kind)))
@@ -98,13 +100,16 @@ extension FieldVisitor {
             .shard(shard, .beginPayment(try read(kind)))
         case .bookPaid, .annotatedBooking: .shard(shard, .bookPaid(try read(kind)))
         case .trackPayment: .shard(shard, .trackPayment(try read(kind)))
-        case .observePayment, .declinePayment: .shard(shard, .observePayment(try read(kind)))
+        case .observePayment, .declinePayment, .bookPledged:
+            .shard(shard, .observePayment(try read(kind)))
         case .observeDispute: .shard(shard, .observeDispute(try read(kind)))
         case .settlePayment: .shard(shard, .settlePayment(try read(kind)))
         case .cancelOrder, .cancelOrderFor: .shard(shard, .cancelOrder(try read(kind)))
         case .cancelSeats, .cancelSeatsFor: .shard(shard, .cancelSeats(try read(kind)))
         case .giveOrder, .annotateOrder: .shard(shard, .giveOrder(try read(kind)))
-        case .pledgeSeats, .releasePledge, .finishMove, .refundMove:
+        case .reissueOrder, .refundOrder: .shard(shard, .correctOrder(try read(kind)))
+        case .pledgeSeats, .pledgeForPayment, .releasePledge, .finishMove, .refundMove,
+            .passGoodwill:
             .shard(shard, .moveStep(try read(kind)))
         case .erasePersonalData: .shard(shard, .erasePersonalData(try read(kind)))
         case .observeRefund, .settleRefund: .shard(shard, .observeRefund(try read(kind)))

@@ -76,7 +76,8 @@ package struct CommandReader: FieldVisitor {
             return .shard(shard, .amendHold(amendment))
         case .createEvent, .amendEvent, .setBlocked, .feature, .releaseHold, .beginPayment,
             .bookPaid, .trackPayment, .observePayment, .observeDispute, .settlePayment,
-            .cancelOrder, .cancelSeats, .giveOrder, .moveStep, .erasePersonalData, .observeRefund,
+            .cancelOrder, .cancelSeats, .giveOrder, .correctOrder, .moveStep, .erasePersonalData,
+            .observeRefund,
             .expireDue, .archiveEvent, .purgeEvent:
             throw .invalidValue(kind: CommandKind.bySeller.rawValue)
         }

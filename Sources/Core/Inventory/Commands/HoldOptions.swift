@@ -34,6 +34,8 @@ package struct HoldOptions: Hashable, Sendable {
     package var annotations: Annotations?
     /// Those of the order that `move` names. The request's own replace them.
     package var inherited: Annotations?
+    /// The ticket type of each seat that is given back. Empty if none of them has one.
+    package var exchangedTypes: [String] = []
     package init(
         pick: SeatPick? = nil, allotment: AllotmentKey? = nil, exchange: SeatExchange? = nil
     ) {
@@ -44,6 +46,7 @@ package struct HoldOptions: Hashable, Sendable {
 
     /// The kind of a hold with these options.
     package var kind: CommandKind {
+        if !exchangedTypes.isEmpty { return .typedExchange }
         if annotations != nil || move != nil || !fares.isEmpty || pick?.accessibleCount != nil {
             return .detailedHold
         }
@@ -52,6 +55,7 @@ package struct HoldOptions: Hashable, Sendable {
 
     static func areIn(_ kind: CommandKind) -> Bool {
         kind == .holdWithOptions || kind == .handoverHold || kind == .detailedHold
+            || kind == .typedExchange
     }
 
     /// Two requests are equal if their digests are. A short hash is enough, because only the buyer
@@ -163,7 +167,8 @@ extension HoldSeats {
         if parts.contains(.allotment) { try visitor.present("", &options.allotment) }
         if parts.contains(.exchange) { try visitor.present("", &options.exchange) }
         var changesHands = options.exchange?.changesHands ?? false
-        if kind == .detailedHold {
+        if kind == .typedExchange { try visitor.field("", &options.exchangedTypes) }
+        if kind == .detailedHold || kind == .typedExchange {
             try visitor.field("", &changesHands)
             try visitor.field("", &options.move)
             try visitor.field("", &options.inherited)

@@ -107,6 +107,8 @@ package struct ObservePayment: Hashable, Sendable {
     package var refund: RefundID
     /// Why the payment was declined. Leaders leave it out while some members can't read it.
     package var cause: DeclineCause
+    /// Whether the seats of another event that the hold replaces were pledged for this payment.
+    package var isPledged = false
     package init(
         payment: PaymentID, status: Status, amount: Int64, currency: String, reference: String,
         refund: RefundID, cause: DeclineCause = .declined
@@ -122,7 +124,9 @@ package struct ObservePayment: Hashable, Sendable {
 }
 
 extension ObservePayment: CommandRecord {
-    package var kind: CommandKind { cause == .declined ? .observePayment : .declinePayment }
+    package var kind: CommandKind {
+        isPledged ? .bookPledged : cause == .declined ? .observePayment : .declinePayment
+    }
     package static var blank: Self {
         ObservePayment(
             payment: .blank, status: .declined, amount: 0, currency: "", reference: "",
@@ -137,6 +141,7 @@ extension ObservePayment: CommandRecord {
         try visitor.field("currency", &currency)
         try visitor.field("reference", &reference)
         try visitor.field("", &refund)
+        isPledged = kind == .bookPledged
         guard kind == .declinePayment else { return }
         try visitor.field("reason", &cause)
         try visitor.require(status == .declined)

@@ -54,6 +54,15 @@ extension EventShard {
         journal.changes.features.checkIns.append(row)
     }
 
+    /// The seat stays booked, but in another order. A guest who is inside stays inside.
+    mutating func passCheckIns(of seat: SeatIndex, from former: Int, to order: Int) {
+        guard var row = doors[orders[order].row.eventNumber]?[seat],
+            row.orderNumber == former + 1
+        else { return }
+        row.orderNumber = UInt64(order + 1)
+        record(row)
+    }
+
     private enum Ticket {
         case valid(CheckInRow)
         case invalid(ScanVerdict)
@@ -132,9 +141,7 @@ extension EventShard {
     }
 
     func ticketType(of seat: SeatIndex, inOrder order: Int) -> String? {
-        let hold = orders[order].row.holdNumber
-        return events[Int(orders[order].row.eventNumber) - 1].content?
-            .fare(of: seat, atHold: hold, own: ownFares(ofHold: hold)).type
+        ownFares(ofHold: orders[order].row.holdNumber).first { $0.seat == seat }?.type
     }
 
     /// Only answers have the name. The layout may be missing while a node replays its log.

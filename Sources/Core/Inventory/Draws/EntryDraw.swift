@@ -49,15 +49,41 @@ extension Refusal {
 
 /// The facts that a draw needs about its event.
 struct DrawnEvent {
-    /// Whether the sale's opening time has come.
+    /// Whether it is time for the lobby to close.
     let isOpening: Bool
     /// A paused sale goes on waiting for the beacon's value. Otherwise a cluster that was restored
     /// from a backup would draw without it, and get other winners than the original.
     let isPaused: Bool
+    /// Since when nobody could enter the lobby. After an outage, this is long before the entry that
+    /// closes it, and may be before a round of the beacon that has appeared meanwhile.
+    var closingTime: WallTime
+    let closedLateAt: WallTime?
 
-    init(_ event: EventState, at now: WallTime) {
-        isOpening = event.isOpening(at: now)
+    init(_ event: EventState, at now: WallTime, _ level: FeatureLevel) {
+        let opensAt = event.row.content.onSaleAt
         isPaused = event.row.terms?.status == .paused
+        isOpening = event.isOpening(at: now) && !(level.fixesDraws && isPaused && opensAt == nil)
+        closingTime =
+            level.fixesDraws ? min(now, max(opensAt ?? now, event.row.openedEarlyAt ?? .zero)) : now
+        closedLateAt = event.row.closedLateAt
+    }
+}
+
+extension EventShard {
+    /// Called when a lobby has closed. The beacon's value gets its full time from now on.
+    mutating func noteClosing(of event: DrawnEvent, _ index: Int, at now: WallTime) {
+        if event.closingTime + .seconds(1) < now { updateEvent(index) { $0.closedLateAt = now } }
+    }
+
+    /// If the sale's opening is moved into the past, people have entered after that time.
+    mutating func noteOpening(ofEvent index: Int, from before: EventRow, at now: WallTime) {
+        let opensAt = events[index].row.content.onSaleAt
+        let hasLobby =
+            waitingRooms.place(ofEvent: index).map { !waitingRooms.rooms[$0].isDrawn } ?? false
+            || wishes.place(ofEvent: index).map { !wishes.lists[$0].isDrawn } ?? false
+        guard rules.fixesDraws, hasLobby, opensAt != before.content.onSaleAt, opensAt ?? now < now
+        else { return }
+        updateEvent(index) { $0.openedEarlyAt = now }
     }
 }
 
@@ -72,9 +98,14 @@ extension EntryDraw {
     func step(at now: WallTime, of event: DrawnEvent, entries: UInt32) -> Step? {
         guard closedAt != nil || event.isOpening else { return nil }
         guard let beacon else { return .draw }
-        let deadline = (closedAt ?? now) + Self.beaconTimeout
+        let deadline = deadline(closedLateAt: event.closedLateAt) ?? WallTime(.max)
         let isReady = beacon.value != nil || entries == 0 || deadline <= now && !event.isPaused
         return isReady ? .draw : closedAt == nil ? .close : nil
+    }
+
+    /// When the draw stops waiting for the beacon's value. Nil while the lobby is open.
+    func deadline(closedLateAt: WallTime?) -> WallTime? {
+        closedAt.map { max($0, closedLateAt ?? $0) + Self.beaconTimeout }
     }
 
     /// Takes the beacon's value. The same value may come again.

@@ -17,6 +17,9 @@ extension EventShard {
         let before = events[index].row
         let terms = before.terms
         var row = before
+        if let types = command.ticketTypes, level.keepsTypePrices {
+            row.keepTicketTypes(before: types, lastHold: holds.lastNumber)
+        }
         command.apply(to: &row, lastHold: holds.lastNumber)
         let isBeyondRecall = before.isBeyondRecall(at: now)
         // An organizer who comes too late must not be told that the cancellation is taken back.
@@ -56,6 +59,8 @@ extension EventShard {
         prepareChange(ofEvent: index, at: now, level)
         let before = events[index].row
         var row = plan.row
+        // Preparing may have closed a lobby.
+        row.closedLateAt = before.closedLateAt
         row.revision = row.revision.next
         row.terms?.revision = row.revision
         digest &-= events[index].contentHash
@@ -64,7 +69,7 @@ extension EventShard {
         digest &+= events[index].contentHash
         digest &+= RowHash.revision(eventNumber: before.number, row.revision)
         markEvent(index)
-        recordLimit(ofEvent: index, at: now)
+        finishChange(ofEvent: index, from: before, at: now)
         if before.content.maxSeatsPerUser != nil {
             // Keep the users' claims, because rebuilding them is slow for an event with many
             // buyers.

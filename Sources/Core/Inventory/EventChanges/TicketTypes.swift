@@ -1,4 +1,4 @@
-package import Primitives
+import Primitives
 
 /// A kind of ticket, such as one for children. Its prices win over the event's.
 package struct TicketType: Hashable, Sendable {
@@ -38,20 +38,34 @@ extension [TicketType] {
     }
 }
 
-extension EventContent {
-    /// Empty if the event has none. The first one is the default.
-    package var ticketTypes: [TicketType] { event.ticketTypes }
+/// An event's ticket types before a change. Their prices still apply to holds up to a number.
+package struct FormerTypes: Hashable, Sendable {
+    var lastHold: UInt64 = 0
+    var types: [TicketType] = []
 
-    /// The seat's current price for the type at this place in `ticketTypes`. If there is no such
-    /// type, this is the event's price.
-    /// - Parameter number: the hold's. The event's price is the one from the hold's creation.
-    package func price(of seat: SeatIndex, asType place: Int, atHold number: UInt64 = .max) -> Int64
-    {
-        ownPrices(ofType: place)?.price(of: seat, in: layout) ?? price(ofOne: seat, atHold: number)
+    /// Only holds that can still change need them, so an event keeps only the latest.
+    static let countMax = 16
+}
+
+extension FormerTypes: FieldValue {
+    package static var blank: Self { Self() }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("last_hold_no", &lastHold)
+        try visitor.field("ticket_types", &types)
     }
+}
 
-    func ownPrices(ofType place: Int) -> SeatPrices? {
-        typePrices.indices.contains(place) ? typePrices[place] : nil
+extension EventRow {
+    /// - Parameter lastHold: the number of the shard's latest hold.
+    mutating func keepTicketTypes(before new: [TicketType], lastHold: UInt64) {
+        let types = content.ticketTypes
+        guard !types.isEmpty, types.fieldsDigest != new.fieldsDigest,
+            lastHold > formerTypes.last?.lastHold ?? 0
+        else { return }
+        formerTypes.append(FormerTypes(lastHold: lastHold, types: types))
+        formerTypes = formerTypes.suffix(FormerTypes.countMax)
     }
 }
 
@@ -65,5 +79,9 @@ extension EventRow: ExtensibleRow {
         try visitor.added("ticket_types", &content.ticketTypes)
         try visitor.added("record", &record)
         try visitor.added("scheduled_cancellation", &scheduledCancellation)
+        try visitor.added("former_ticket_types", &formerTypes)
+        try visitor.added("opened_early_at", &openedEarlyAt)
+        try visitor.added("closed_late_at", &closedLateAt)
+        try visitor.added("ended_wishes", &endedWishCount)
     }
 }

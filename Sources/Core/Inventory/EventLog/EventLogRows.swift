@@ -16,7 +16,13 @@ package enum LoggedAction: String, CaseIterable, Sendable {
     case exchangeOffered = "exchange.offered"
     /// Such a hold was booked.
     case orderExchanged = "order.exchanged"
+    case orderReissued = "order.reissued"
+    /// Money was given back without cancelling a seat.
+    case orderRefunded = "order.refunded"
     case refundPaidOut = "refund.paid_out"
+    /// A key has reported the end of a payment that another key began.
+    case paymentSucceeded = "payment.succeeded"
+    case paymentFailed = "payment.failed"
 }
 
 /// An entry in an event's log.
@@ -34,7 +40,7 @@ package struct EventLogRow: Hashable, Sendable {
     /// For a change of an order: the order, and the seats concerned.
     package var order: OrderID?
     package var seats: [SeatIndex] = []
-    /// The id of the order's new holder, of the order that replaces it, or of its refund.
+    /// The order's new holder, the order that replaces it, a refund or its amount, or a payment.
     package var subject: String?
 
     package init(eventNumber: UInt32, at: WallTime, owner: String?, action: LoggedAction) {

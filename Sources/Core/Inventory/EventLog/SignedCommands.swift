@@ -8,11 +8,12 @@ extension ShardCommand {
     package var isSigned: Bool {
         switch self {
         case .createEvent, .amendEvent, .setBlocked, .feature(.allotments),
-            .feature(.waitingRoom(.set)), .cancelOrder, .cancelSeats, .giveOrder, .observeRefund,
+            .feature(.waitingRoom(.set)), .cancelOrder, .cancelSeats, .giveOrder, .correctOrder,
+            .observeRefund,
             .beginPayment, .bookPaid, .settlePayment, .feature(.wishes(.set)):
             true
         case .hold(let hold): hold.options?.exchange != nil
-        case .moveStep(let step): step.kind == .pledgeSeats
+        case .moveStep(let step): step.kind == .pledgeSeats || step.kind == .pledgeForPayment
         case .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)), .amendHold,
             .releaseHold, .trackPayment, .observePayment, .observeDispute, .expireDue,
             .archiveEvent, .purgeEvent, .erasePersonalData, .feature(.door), .feature(.wishes),
@@ -20,6 +21,9 @@ extension ShardCommand {
             false
         }
     }
+
+    /// A correction leaves the order with its seller.
+    fileprivate var isCorrection: Bool { if case .correctOrder = self { true } else { false } }
 }
 
 extension Command {
@@ -44,7 +48,7 @@ extension Inventory {
         let outcome = apply(.shard(shard, command))
         // Refusals, repeated requests, and entries that were already applied leave no trace.
         guard eventShards[place].digest != digest else { return outcome }
-        if eventShards[place].payments.count > payments {
+        if eventShards[place].payments.count > payments, !command.isCorrection {
             eventShards[place].noteSeller(owner, ofPayment: payments)
         }
         let now = max(eventShards[place].clock, stamp)
@@ -105,6 +109,19 @@ extension EventShard {
         case .giveOrder(let change) where isHandover:
             log(.orderHandedOver, of: change.order, subject: change.user, at: now)
         case .giveOrder(let change): log(.orderAnnotated, of: change.order, at: now)
+        case .correctOrder(let correction):
+            // A reissue is logged with its exchange.
+            guard case .refund(let amount) = correction.action else { return }
+            log(.orderRefunded, of: correction.order, subject: "\(amount)", at: now)
+        case .settlePayment(let word):
+            // Only for payments of other keys, because a checkout has failures by the thousand.
+            guard rules >= .recoveries, let index = paymentIndex(word.payment),
+                payments[index].row.seller?.hasSameUTF8(as: signer ?? "") != true
+            else { return }
+            log(
+                word.isPaid ? .paymentSucceeded : .paymentFailed,
+                of: orders[orderIndex(ofPayment: index)].row.id, subject: word.payment.text, at: now
+            )
         case .moveStep(let step):
             guard case .pledge(let seats, _, _) = step.action else { return }
             log(.exchangeOffered, of: step.order, seats, at: now)
@@ -118,7 +135,7 @@ extension EventShard {
                 return
             }
             log(.exchangeOffered, of: exchange.order, exchange.seats, at: now)
-        case .beginPayment, .bookPaid, .settlePayment, .feature(.waitingRoom(.join)),
+        case .beginPayment, .bookPaid, .feature(.waitingRoom(.join)),
             .feature(.waitingRoom(.admit)), .amendHold, .releaseHold, .trackPayment,
             .observePayment, .observeDispute, .expireDue, .archiveEvent, .purgeEvent,
             .erasePersonalData, .feature(.door), .feature(.wishes),
@@ -137,7 +154,7 @@ extension EventShard {
         guard signer != nil || eventLogs[event] != nil else { return }
         var row = EventLogRow(
             eventNumber: event, at: now, owner: signer ?? seller(ofOrder: order),
-            action: .orderExchanged)
+            action: isReissue(order: order) ? .orderReissued : .orderExchanged)
         (row.order, row.seats) = (orders[former].row.id, seats)
         row.subject = orders[order].row.id.text
         log(row)

@@ -21,12 +21,18 @@ extension EventShard {
             guard exchange.changesHands || row.holder.hasSameUTF8(as: command.user) else {
                 throw .optionRefused(.seatsOfAnother)
             }
-            terms.formerHolder = KeyDigest.of(.holder, row.holder)
+            terms.formerHolder = ownership(of: row)
         }
         terms.exchangedOrder = row.number
         terms.exchangedSeats = exchange.seats
         terms.amountGivenBack = price(
             of: exchange.seats, ofHold: row.holdNumber, event: plan.eventIndex)
+        terms.keptFares = exchange.seats.filter(command.seats.contains).map { seat in
+            Fare(
+                seat: seat,
+                amount: price(of: [seat], ofHold: row.holdNumber, event: plan.eventIndex),
+                type: ticketType(of: seat, inOrder: order))
+        }
         terms.seatsGivenBack = row.isOf(command.user, level) ? exchange.seats.count : 0
         terms.inherited = annotations(inheritedFrom: row, by: command.user)
         plan.terms = terms
@@ -45,21 +51,36 @@ extension EventShard {
 
     /// Whether the order still has the seats that the hold should replace, and still has the same
     /// holder. Seats of another event stay pledged until the hold ends.
-    func canExchange(for hold: HoldRow) -> Bool {
+    /// - Parameter isPledged: whether they were pledged again after that.
+    func canExchange(for hold: HoldRow, isPledged: Bool = false) -> Bool {
         guard let terms = holdTerms[forRules: hold.number] else { return true }
         guard terms.exchangedOrder > 0 else {
             // The buyer must not give up seats for a show that won't take place.
             return terms.moveSource == nil
-                || hold.status.isLive && !events[Int(hold.eventNumber) - 1].isCancelled
+                || (hold.status.isLive || isPledged)
+                    && !events[Int(hold.eventNumber) - 1].isCancelled
         }
         let order = Int(terms.exchangedOrder) - 1
         return orders.contains(order) && orders[order].row.status == .confirmed
             && terms.exchangedSeats.allSatisfy(orders[order].row.seats.contains)
             && !orders[order].row.hasPledged(anyOf: terms.exchangedSeats)
-            && hold.note(.formerHolder).map {
-                $0 == KeyDigest.of(.holder, orders[order].row.holder)
-            } ?? true
+            && hold.note(.formerHolder).map { $0 == ownership(of: orders[order].row) } ?? true
             || Mutant.exchangedTwice.isPlanted
+    }
+
+    /// Seats that the hold names on both sides of its exchange. They stay booked by the old order
+    /// until the hold is booked, so the hold doesn't claim them before.
+    func keptSeats(of hold: HoldRow) -> [SeatIndex] {
+        hold.status == .booked ? [] : holdTerms[forRules: hold.number]?.exchangedSeats ?? []
+    }
+
+    /// The slots of the event's unbooked exchanges. One may claim no seat, so the event's seats
+    /// don't lead to all of them.
+    func openExchanges(ofEvent index: Int) -> [Int] {
+        exchangesByOrder.values.joined().filter { number, slot in
+            holds.holds(number, in: slot) && holds[slot].row.status.isOpen
+                && holds[slot].row.eventNumber == index + 1
+        }.sorted { $0.key < $1.key }.map(\.value)
     }
 
     /// Whether the order once had the seat, and it was exchanged.
@@ -130,6 +151,10 @@ extension EventShard {
         if lent > 0 { updateOrder(former) { $0.changeTerms { $0.lent += lent } } }
         updateHold(slot) { $0.amount = price }
         updateOrder(order) { $0.changeTerms { $0.credits = credits } }
+        for seat in holds[slot].row.seats where terms.exchangedSeats.contains(seat) {
+            setSeat(seat, ofEvent: event, to: .booked, claim: slot)
+            passCheckIns(of: seat, from: former, to: order)
+        }
         takeSeats(
             terms.exchangedSeats, worth: share, fromOrder: former,
             for: .exchanged(orders[order].row.number), at: now)
@@ -143,8 +168,8 @@ extension EventShard {
     ) {
         let event = Int(orders[index].row.eventNumber) - 1
         if !isArchived(order: index) {
-            for seat in seats { setSeat(seat, ofEvent: event, to: .available, claim: nil) }
             let slot = holdSlot(ofOrder: index)
+            free(seats, ofHold: slot, event: event)
             updateHold(slot) { hold in
                 hold.seats.removeAll { seats.contains($0) }
                 hold.amount -= share

@@ -28,7 +28,7 @@ package struct MoveSource: Hashable, Sendable {
     package var names: [String]
     /// The price that was paid for the seats, in minor units.
     package var worth: Int64
-    /// The digest of the user who has them.
+    /// Their order's `ownership`.
     package var holder: UInt128
     /// The key that has sold them. Nil if there is none, or several.
     package var seller: String?
@@ -97,6 +97,45 @@ extension Move: FieldValue {
     }
 }
 
+/// A payment that has succeeded after its hold ended, and so after the hold's pledge.
+package struct LatePayment: Hashable, Sendable {
+    var hold: RemoteID<HoldKind>
+    var payment: RemoteID<PaymentKind>
+    var reference: String
+    package init(hold: RemoteID<HoldKind>, payment: RemoteID<PaymentKind>, reference: String) {
+        self.hold = hold
+        self.payment = payment
+        self.reference = reference
+    }
+}
+
+extension LatePayment: FieldValue {
+    package static var blank: Self { LatePayment(hold: .blank, payment: .blank, reference: "") }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("late_hold_id", &hold)
+        try visitor.field("payment_id", &payment)
+        try visitor.field("reference", &reference)
+    }
+}
+
+/// A refund of another event, by its hold and its number there, and the refunds here that make it.
+struct PassedRefund: Hashable, Sendable {
+    var hold: RemoteID<HoldKind>
+    var number: UInt64
+    var refunds: [UInt64]
+}
+
+extension PassedRefund: FieldValue {
+    static var blank: Self { PassedRefund(hold: .blank, number: 0, refunds: []) }
+    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
+        try visitor.field("hold_id", &hold)
+        try visitor.field("refund_no", &number)
+        try visitor.field("made_by", &refunds)
+    }
+}
+
 extension OrderCredit: FieldValue {
     package static var blank: Self { OrderCredit(paymentNumber: 0, amount: 0) }
     package mutating func visit<Visitor: FieldVisitor>(
@@ -111,8 +150,8 @@ extension OrderCredit: FieldValue {
 /// from applied state, and may propose it any number of times.
 package struct MoveStep: Hashable, Sendable {
     package enum Action: Hashable, Sendable {
-        /// Keeps the seats for the hold, so that it can be paid for. `holder` is the digest of the
-        /// user who must still have them, and `taker` is that of the hold's user.
+        /// Keeps the seats for the hold, so that it can be paid for. `holder` is the `ownership`
+        /// that the order must still have, and `taker` is the digest of the hold's user.
         case pledge(seats: [SeatIndex], holder: UInt128, taker: UInt128)
         /// The hold has ended unpaid.
         case release
@@ -125,6 +164,10 @@ package struct MoveStep: Hashable, Sendable {
     package var order: OrderID
     package var hold: HoldID
     package var action: Action
+    /// Only for a pledge. It then lasts until this payment is booked or due back.
+    package var latePayment: LatePayment?
+    /// Only for a refund.
+    package var isGoodwill = false
     package init(order: OrderID, hold: HoldID, _ action: Action) {
         self.order = order
         self.hold = hold
@@ -135,10 +178,10 @@ package struct MoveStep: Hashable, Sendable {
 extension MoveStep: CommandRecord {
     package var kind: CommandKind {
         switch action {
-        case .pledge: .pledgeSeats
+        case .pledge: latePayment == nil ? .pledgeSeats : .pledgeForPayment
         case .release: .releasePledge
         case .finish: .finishMove
-        case .refund: .refundMove
+        case .refund: isGoodwill ? .passGoodwill : .refundMove
         }
     }
     package static var blank: Self { MoveStep(order: .blank, hold: .blank, .release) }
@@ -149,7 +192,8 @@ extension MoveStep: CommandRecord {
         var remote = RemoteID(hold)
         try visitor.field("new_hold_id", &remote)
         hold = remote.id
-        if kind == .pledgeSeats {
+        if kind == .pledgeForPayment { try visitor.present("", &latePayment) }
+        if kind == .pledgeSeats || kind == .pledgeForPayment {
             var (seats, holder, taker): ([SeatIndex], UInt128, UInt128) = ([], 0, 0)
             if case .pledge(let list, let user, let other) = action {
                 (seats, holder, taker) = (list, user, other)
@@ -164,7 +208,8 @@ extension MoveStep: CommandRecord {
             try visitor.field("moved_to", &successor)
             try visitor.field("amount", &credit)
             action = .finish(successor: successor.id, credit: credit)
-        } else if kind == .refundMove {
+        } else if kind == .refundMove || kind == .passGoodwill {
+            isGoodwill = kind == .passGoodwill
             var (number, amount): (UInt64, Int64) = (0, 0)
             if case .refund(let refund, let part) = action { (number, amount) = (refund, part) }
             try visitor.field("", &number)

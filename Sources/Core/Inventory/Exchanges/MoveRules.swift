@@ -9,7 +9,7 @@ extension EventShard {
         let place = row.moves.firstIndex { $0.hold.id == step.hold }
         switch (step.action, place) {
         case (.pledge(let seats, let holder, _), nil):
-            guard canMove(seats, ofOrder: index), holder == KeyDigest.of(.holder, row.holder) else {
+            guard canMove(seats, ofOrder: index), holder == ownership(of: row) else {
                 return .refuse(.holdReleased)
             }
             if row.hasPledged(anyOf: seats) { return .refuse(.optionRefused(.seatsPledged)) }
@@ -41,13 +41,18 @@ extension EventShard {
             let move = Move(
                 hold: RemoteID(step.hold), seats: seats, taker: taker, signer: signer)
             updateMoves(ofOrder: plan.order) { $0.append(move) }
+            if let late = step.latePayment {
+                updateOrder(plan.order) { $0.changeTerms { $0.latePayments.append(late) } }
+            }
             endImpossibleExchanges(ofOrder: plan.order, at: now)
         case .release:
             updateMoves(ofOrder: plan.order) { $0.remove(at: plan.move) }
         case .finish(let successor, let credit):
             finish(plan.move, ofOrder: plan.order, as: successor, credit: credit, at: now)
         case .refund(let number, let amount):
-            passRefund(number, amount, to: plan.move, ofOrder: plan.order, at: now)
+            passRefund(
+                number, amount, isGoodwill: step.isGoodwill, to: plan.move, ofOrder: plan.order,
+                at: now)
         }
         advanceRevisions()
         return .done
@@ -75,20 +80,34 @@ extension EventShard {
     }
 
     private mutating func passRefund(
-        _ number: UInt64, _ amount: Int64, to place: Int, ofOrder index: Int, at now: WallTime
+        _ number: UInt64, _ amount: Int64, isGoodwill: Bool, to place: Int, ofOrder index: Int,
+        at now: WallTime
     ) {
         var move = orders[index].row.moves[place]
-        let returned = ReturnedSeats(seats: move.seats, worth: 0)
+        let returned = ReturnedSeats(
+            seats: move.seats, worth: 0, goodwill: isGoodwill ? UInt128(number) : nil)
         let funds = move.funds.take(amount)
         move.refundsPassed.append(number)
         updateMoves(ofOrder: index) { $0[place] = move }
         // The order that lost seats counts this refund already.
         updateOrder(index) { $0.changeTerms { $0.refundedElsewhere -= amount } }
+        let before = refunds.count
         for fund in funds { giveBack(fund, ofOrder: index, for: returned, at: now) }
+        guard rules.tracesMoney else { return }
+        let passed = PassedRefund(
+            hold: move.hold, number: number,
+            refunds: (before..<refunds.count).map { UInt64($0 + 1) })
+        updateOrder(index) { $0.changeTerms { $0.passedRefunds.append(passed) } }
     }
 
     private mutating func updateMoves(ofOrder index: Int, _ change: (inout [Move]) -> Void) {
-        updateOrder(index) { $0.changeTerms { change(&$0.moves) } }
+        updateOrder(index) { row in
+            row.changeTerms { terms in
+                change(&terms.moves)
+                let pledged = terms.moves.filter(\.isPledge).map(\.hold)
+                terms.latePayments.removeAll { !pledged.contains($0.hold) }
+            }
+        }
         notePledges(ofOrder: index)
         // Winding up skips orders with pledged seats.
         let event = Int(orders[index].row.eventNumber) - 1
@@ -136,8 +155,8 @@ extension EventShard {
         }
     }
 
-    /// Whether the refund is for money that a payment of another event holds, and hasn't been
-    /// passed on yet. If that has failed, it is due from a person like any other failed refund.
+    /// Whether the refund is for money that a payment of another event holds. It is due until that
+    /// payment has made it. If it can't be passed on, a person has to make it.
     func needsPassingOn(_ refund: RefundRow) -> Bool {
         payments[Int(refund.paymentNumber) - 1].row.isMoved && refund.failedAt == nil
     }

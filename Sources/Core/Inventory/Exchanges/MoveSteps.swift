@@ -37,8 +37,19 @@ extension Inventory {
             worth: eventShards[place].price(
                 of: exchange.seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1),
             holder: row.holder)
+        source.holder = eventShards[place].ownership(of: row)
         source.seller = eventShards[place].onlySeller(ofOrder: index)
         return (source, eventShards[place].annotations(inheritedFrom: row, by: hold.user))
+    }
+
+    /// The ticket type of each of these seats. Empty if none of them has one.
+    package func ticketTypes(of exchange: SeatExchange) -> [String] {
+        let types = read(exchange.order.shard) { shard in
+            shard.orderIndex(exchange.order).map { order in
+                exchange.seats.map { shard.ticketType(of: $0, inOrder: order) ?? "" }
+            }
+        }
+        return types?.allSatisfy(\.isEmpty) == false ? types ?? [] : []
     }
 
     private func hasHold(of user: String, key: String, at id: EventID) -> Bool {
@@ -56,13 +67,28 @@ extension Inventory {
             let slot = eventShards[place].holdPlace(id)
         else { return nil }
         let hold = eventShards[place].holds.row(at: slot)
-        guard hold.status == .held, let source = eventShards[place].moveSource(ofHold: hold.number)
-        else { return nil }
-        return MoveStep(
-            order: source.order.id, hold: id,
-            .pledge(
-                seats: source.seats, holder: source.holder,
-                taker: KeyDigest.of(.holder, hold.user)))
+        return hold.status == .held ? eventShards[place].pledge(for: hold) : nil
+    }
+
+    /// The step that must come before a payment can book a hold that has ended. Nil if the hold
+    /// isn't a move, or if the payment couldn't have the seats anyway.
+    package func pledge(forLate id: PaymentID, reference: String, by level: FeatureLevel)
+        -> MoveStep?
+    {
+        read(id.shard) { shard in
+            guard level >= .recoveries, let index = shard.paymentIndex(id),
+                let slot = shard.orders[shard.orderIndex(ofPayment: index)].holdSlot,
+                !shard.holds[slot].row.status.isLive,
+                var step = shard.pledge(for: shard.holds[slot].row)
+            else { return nil }
+            let late = LatePayment(
+                hold: RemoteID(step.hold), payment: RemoteID(id), reference: reference)
+            guard let report = shard.report(of: late),
+                case .book? = shard.plan(ofSuccess: report, index, at: shard.clock, level)
+            else { return nil }
+            step.latePayment = late
+            return step
+        }
     }
 
     /// The step that ends one of the order's pledges. Nil while their holds can still be paid for.
@@ -72,6 +98,12 @@ extension Inventory {
         else { return nil }
         for move in eventShards[place].orders[index].row.moves where move.isPledge {
             let hold = move.hold.id
+            let late = eventShards[place].orders[index].row.terms?.latePayments
+            if let late = late?.first(where: { $0.hold.id == hold }),
+                let report = read(hold.shard, { $0.report(of: late) })
+            {
+                return .shard(hold.shard, .observePayment(report))
+            }
             let action = self.place(hold.shard).map { eventShards[$0].end(ofMoveTo: hold) }
             if let action = action ?? .release {
                 return MoveStep(order: id, hold: hold, action).command
@@ -89,14 +121,16 @@ extension Inventory {
             let other = self.place(source.shard)
         else { return nil }
         if let settlement = settlement(ofPledgeOf: source) { return settlement }
-        let step = MoveStep(
+        var step = MoveStep(
             order: source, hold: order.hold, .refund(number: number, amount: refund.amount))
+        step.isGoodwill = refund.reason == RefundReason.goodwill.rawValue
         // The leader loads the old order before it proposes the step, and then looks again.
         guard queries(for: source).isEmpty,
             let outcome = eventShards[other].decideMoveStep(step).answer
         else {
             return step.command
         }
+        if eventShards[other].isStillDue(number, passedOnBy: order.hold, to: source) { return nil }
         // If the other event was forgotten, a person has to return the money.
         var word = ObserveRefund(refund: refund.id, reference: "")
         if case .refused = outcome { word.word = .failed }
@@ -110,15 +144,18 @@ extension Inventory {
             return step
         }
         guard let place = place(order.id.shard),
-            let number = eventShards[place].refundsToPassOn.numbers.last,
-            order.status == .cancelled || order.terms?.exchange != nil || order.refunded > 0,
-            eventShards[place].refundsToPassOn.numbers.count <= Self.refundsAwaitedMax
+            !eventShards[place].refundsToPassOn.numbers.isEmpty,
+            let index = eventShards[place].orderIndex(order.id),
+            let first = eventShards[place].lineage(ofOrder: index).last
         else { return nil }
-        return step(forRefund: number, in: place)
+        return eventShards[place].orders[first].payments
+            .flatMap { eventShards[place].payments[Int($0) - 1].refunds }
+            .filter {
+                let refund = eventShards[place].refunds[Int($0) - 1].row
+                return refund.status == .due && eventShards[place].needsPassingOn(refund)
+            }
+            .lazy.compactMap { step(forRefund: $0, in: place) }.first
     }
-
-    /// A cancelled event may have thousands of refunds to pass on. No client waits for those.
-    private static let refundsAwaitedMax = 16
 
     /// Steps for the next pledges and refunds, looking at `count` of each at most.
     package func moveSteps(_ search: inout MoveSearch, lookingAt count: Int) -> [Command] {
@@ -156,6 +193,38 @@ extension MoveStep {
 }
 
 extension EventShard {
+    fileprivate func pledge(for hold: HoldRow) -> MoveStep? {
+        moveSource(ofHold: hold.number).map { source in
+            MoveStep(
+                order: source.order.id, hold: hold.id,
+                .pledge(
+                    seats: source.seats, holder: source.holder,
+                    taker: KeyDigest.of(.holder, hold.user)))
+        }
+    }
+
+    /// The report that books the payment, or makes it due back. Nil once either has happened.
+    fileprivate func report(of late: LatePayment) -> ObservePayment? {
+        guard let index = paymentIndex(late.payment.id), payments[index].row.status != .succeeded,
+            payments[index].refunds.isEmpty
+        else { return nil }
+        var report = ObservePayment(
+            payment: late.payment.id, status: .succeeded, amount: payments[index].row.amount,
+            currency: currency(ofPayment: index), reference: late.reference,
+            refund: freeRefundID(of: late.payment.id.refund))
+        report.isPledged = true
+        return report
+    }
+
+    /// Whether the order's payments have yet to make a refund that another event has passed on.
+    fileprivate func isStillDue(_ number: UInt64, passedOnBy hold: HoldID, to id: OrderID) -> Bool {
+        let passed = orderIndex(id).flatMap { orders[$0].row.terms?.passedRefunds } ?? []
+        return passed.contains { passed in
+            passed.hold.id == hold && passed.number == number
+                && passed.refunds.contains { refunds[Int($0) - 1].row.status == .due }
+        }
+    }
+
     /// How the move to this hold has ended. Nil if the hold can still be paid for.
     fileprivate func end(ofMoveTo id: HoldID) -> MoveStep.Action? {
         let hold = holds.place(ofID: id).map { holds.row(at: $0) }

@@ -5,6 +5,10 @@ package struct Successor: Hashable, Sendable {
     package var order: OrderID
     /// Whether the two orders belong to different users.
     package var changesHands: Bool
+    var isReissue = false
+
+    /// Whether the buyer who has the old order's link may learn the new order's id.
+    package var isShownToBuyer: Bool { !changesHands && !isReissue }
 }
 
 /// How a change in the feed names the exchange that caused it.
@@ -64,7 +68,8 @@ extension EventShard {
             guard orders.contains(Int(number) - 1) else { return nil }
             let row = orders[Int(number) - 1].row
             return Successor(
-                order: row.id, changesHands: !row.holder.hasSameUTF8(as: orders[index].row.holder))
+                order: row.id, changesHands: !row.holder.hasSameUTF8(as: orders[index].row.holder),
+                isReissue: isReissue(order: Int(number) - 1))
         case .moved(let place):
             let moves = orders[index].row.moves
             guard place < moves.count, let order = moves[place].successor else { return nil }

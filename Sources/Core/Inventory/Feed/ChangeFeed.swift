@@ -69,7 +69,9 @@ extension EventShard {
             FeedRow(
                 index: index, step: feed.nextStep(in: index), at: now, kind: kind,
                 orderNumber: row.number, subjectNumber: subject, status: row.status,
-                seats: row.seats, amount: row.amount, refunded: refunded(ofOrder: order)))
+                seats: row.seats,
+                amount: row.amount + rebate(on: row.seats, ofHold: row.holdNumber),
+                refunded: refunded(ofOrder: order)))
     }
 
     /// Records a change of an event.
@@ -103,14 +105,13 @@ extension EventShard {
         countFeedReferences((row, event), 1)
     }
 
-    /// The amount refunded, or due back, for cancelled seats.
+    /// The amount refunded, or due back, for cancelled seats or as goodwill.
     func refunded(ofOrder index: Int) -> Int64 {
         orders[index].payments.reduce(orders[index].row.terms?.refundedElsewhere ?? 0) {
             sum, payment in
             payments[Int(payment) - 1].refunds.reduce(sum) { sum, number in
                 let refund = refunds[Int(number) - 1].row
-                return refund.reason == RefundReason.orderCancelled.rawValue
-                    ? sum + refund.amount : sum
+                return refund.isSurplus ? sum : sum + refund.amount
             }
         }
     }

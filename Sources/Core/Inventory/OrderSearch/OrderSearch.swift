@@ -10,12 +10,16 @@ package struct OrderSearch: Sendable {
     fileprivate static let effortPerOrder = 10
 
     private let text: String
-    private let words: [SearchableName]
+    /// The ways to read the text as words. All words of one reading must be found.
+    private let readings: [[[UInt8]]]
     private let code: TicketCode?
 
     package init(_ text: String) {
         self.text = text.normalized
-        words = Inventory.words(of: text).map { SearchableName([$0]) }
+        let (bare, spelled) = (Inventory.words(of: text), Catalog.words(of: text, .spelled))
+        readings = Set([bare, [bare.joined()], spelled.isEmpty ? bare : spelled]).map { words in
+            words.map { Array($0.utf8) }
+        }
         code = TicketCode(text)
     }
 
@@ -40,9 +44,17 @@ package struct OrderSearch: Sendable {
             && (text.utf8.count >= Self.idPrefixBytesMin || id.utf8.count == text.utf8.count)
     }
 
-    fileprivate func hasWords(in texts: String) -> Bool {
-        let name = SearchableName(ofEvent: texts)
-        return words.allSatisfy(name.hasWord)
+    fileprivate func isIn(_ texts: [String]) -> Bool {
+        if let sign = text.firstIndex(of: "@"), !text.contains(" ") {
+            // As words, one address would also find all that begin alike.
+            let wanted = text.lowercased()
+            let isWhole = sign > text.startIndex && text[sign...].dropLast(2).contains(".")
+            return texts.contains {
+                $0.lowercased() == wanted || !isWhole && $0.lowercased().contains(wanted)
+            }
+        }
+        let name = SearchableName(texts)
+        return readings.contains { $0.allSatisfy(name.hasWord) }
     }
 }
 
@@ -56,8 +68,9 @@ extension OrderSearch.Pass {
         if let seat, row.seats.contains(seat) { return true }
         let notes = shard.annotations(ofHold: row.holdNumber)
         let texts = [notes.holder?.name, notes.holder?.email, notes.reference].compactMap(\.self)
-            .joined(separator: " ")
-        effortLeft -= texts.utf8.count * (texts.utf8.allSatisfy { $0 < 0x80 } ? 2 : 20)
-        return !texts.isEmpty && search.hasWords(in: texts)
+        for text in texts {
+            effortLeft -= text.utf8.count * (text.utf8.allSatisfy { $0 < 0x80 } ? 2 : 20)
+        }
+        return !texts.isEmpty && search.isIn(texts)
     }
 }

@@ -41,6 +41,11 @@ extension Inventory {
         return eventShards[place].onlySeller(ofOrder: index)?.hasSameUTF8(as: owner) ?? false
     }
 
+    /// The key that began the payment. Nil if a buyer did, or if it wasn't recorded.
+    package func seller(of id: PaymentID) -> String? {
+        read(id.shard) { shard in shard.paymentIndex(id).flatMap { shard.payments[$0].row.seller } }
+    }
+
     /// Whether this key began the payment that is refunded. Nil if there is no such refund.
     package func wasTaken(_ id: RefundID, by owner: String) -> Bool? {
         guard let place = place(id.shard), let index = eventShards[place].refundIndex(id) else {

@@ -32,6 +32,14 @@ extension Inventory {
         return source.map { queries(for: $0) } ?? queries(for: id)
     }
 
+    /// For `order(_:)`, which also looks at the orders of other events that moves connect it with.
+    package func queries(forReading id: OrderID) -> [PastQuery] {
+        let successor = order(id)?.successor.map { queries(for: $0.order) } ?? []
+        var last = id
+        while let source = read(last.shard, { $0.moveSource(behind: last) }) { last = source }
+        return queries(for: last) + successor
+    }
+
     /// For `orders(ofUser:in:after:limit:)`.
     package func queries(
         forOrdersOf user: String, in organization: String?, after: OrderPosition?, limit: Int
@@ -140,6 +148,7 @@ extension Inventory {
         case .cancelOrder(let command): queries(for: command.order)
         case .cancelSeats(let command): queries(for: command.order)
         case .giveOrder(let command): queries(for: command.order)
+        case .correctOrder(let command): queries(for: command.order)
         case .moveStep(let step): queries(for: step.order)
         case .observeRefund(let command): queries(for: command.refund)
         case .erasePersonalData(let erasure):

@@ -147,6 +147,7 @@ extension EventShard {
         return orders[index].payments.allSatisfy { number in
             let payment = Int(number) - 1
             return !payments[payment].row.status.isOpen && payments[payment].row.token.isEmpty
+                && !payments[payment].row.isDisputed
                 && payments[payment].refunds.allSatisfy { refunds[Int($0) - 1].row.status != .due }
         }
     }

@@ -27,6 +27,12 @@ extension AddedFieldVisitor {
         try added(name, &present)
         values = present ?? []
     }
+
+    mutating func added(_ name: StaticString, nonzero value: inout Int64) throws(Fault) {
+        var present = value == 0 ? nil : value
+        try added(name, &present)
+        value = present ?? 0
+    }
 }
 
 extension ExtensibleRow {

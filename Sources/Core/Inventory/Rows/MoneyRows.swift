@@ -153,18 +153,18 @@ extension OrderRow: ExtensibleRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        var past = terms?.past ?? []
-        try visitor.added("past", &past)
-        if !past.isEmpty { terms?.past = past }
-        var retained = terms?.retained == 0 ? nil : terms?.retained
-        try visitor.added("retained", &retained)
-        if let retained { terms?.retained = retained }
-        var fees = terms?.fees ?? []
-        try visitor.added("fees", &fees)
-        if !fees.isEmpty { terms?.fees = fees }
-        var moves = moves
-        try visitor.added("moves", &moves)
-        if !moves.isEmpty { terms?.moves = moves }
+        if var added = terms {
+            try visitor.added("past", &added.past)
+            try visitor.added("retained", nonzero: &added.retained)
+            try visitor.added("fees", &added.fees)
+            try visitor.added("moves", &added.moves)
+            try visitor.added("kept_fees", &added.keptFees)
+            try visitor.added("fees_returned", nonzero: &added.feesReturned)
+            try visitor.added("corrections", &added.corrections)
+            try visitor.added("late_payments", &added.latePayments)
+            try visitor.added("passed_refunds", &added.passedRefunds)
+            terms = added
+        }
         try origin.visitAddedFields(&visitor)
     }
 }
@@ -219,6 +219,8 @@ package struct PaymentRow: Hashable, Sendable {
     /// The `provider` of payments that sellers collect themselves. There is no provider to ask
     /// about them.
     package static let external = "external"
+
+    var isDisputed: Bool { disputes.contains { $0.status == .open } }
 }
 
 extension PaymentRow: ExtensibleRow {
@@ -242,7 +244,7 @@ package struct RefundRow: Hashable, Sendable {
     package var paymentNumber: UInt64
     package var amount: Int64
     package var status: RefundStatus
-    /// `order_cancelled`, `seats_taken`, `second_payment`, `amount_mismatch` or `event_archived`.
+    /// A `RefundReason`.
     package var reason: String
     package var createdAt: WallTime
     package var settledAt: WallTime?
@@ -277,10 +279,5 @@ package struct HoldPricesRow: Hashable, Sendable {
         self.holdNumber = holdNumber
         self.seats = seats
         self.amounts = amounts
-    }
-
-    /// The total price of some of the seats.
-    package func price(of seats: [SeatIndex]) -> Int64 {
-        zip(self.seats, amounts).reduce(0) { seats.contains($1.0) ? $0 + $1.1 : $0 }
     }
 }

@@ -66,6 +66,14 @@ package struct EventRow: Hashable, Sendable {
     /// Whether only the feed still mentions the event. Another event may have its id.
     package var isForgotten: Bool
     package var scheduledCancellation: ScheduledCancellation?
+    /// Oldest first.
+    var formerTypes: [FormerTypes] = []
+    /// When `onSaleAt` was last set to a time that had passed, while a lobby was open.
+    var openedEarlyAt: WallTime?
+    /// When a lobby was last closed long after its time.
+    var closedLateAt: WallTime?
+    /// How many wishes had been made when the sale last began again after its end.
+    package var endedWishCount: UInt32?
     var record: SaleRecord?
     package init(
         number: UInt32, content: CreateEvent, seatCount: UInt32, createdAt: WallTime,

@@ -12,7 +12,14 @@ package struct HoldTermsRow: Hashable, Sendable {
     package var exchangedOrder: UInt64
     package var exchangedSeats: [SeatIndex]
     package var moveSource: MoveSource?
+    /// See `HoldOptions`.
+    var exchangedTypes: [String] = []
+    /// For a reissue, the number of the order that was paid for.
+    var firstIssue: UInt64?
+    package var isReissue: Bool { firstIssue != nil }
     package var fares: [Fare] = []
+    /// Money that was given back for seats that stayed in the order.
+    package var rebates: [Fare] = []
     package var annotations = Annotations()
     /// The digest of the annotations in the request that created the hold.
     var firstAnnotations: UInt64?
@@ -40,6 +47,9 @@ extension HoldTermsRow: ExtensibleRow {
         try visitor.added("subjects", &subjects)
         try visitor.added("fares", &fares)
         try visitor.added("moved_from", &moveSource)
+        try visitor.added("exchanged_types", &exchangedTypes)
+        try visitor.added("first_issue", &firstIssue)
+        try visitor.added("rebates", &rebates)
     }
 }
 
@@ -102,8 +112,15 @@ package struct OrderTerms: Hashable, Sendable {
     package var retained: Int64 = 0
     /// The part of each cancelled seat's price that was retained, whichever payment holds it.
     package var fees: [Fare] = []
+    /// The payments that still hold those fees, and how much of them was refunded later.
+    var keptFees: [OrderCredit] = []
+    var feesReturned: Int64 = 0
+    var corrections: [CorrectionRecord] = []
     /// Finished moves, oldest first, and then pledges.
     package var moves: [Move] = []
+    /// The payments that some of the pledges were made for.
+    var latePayments: [LatePayment] = []
+    var passedRefunds: [PassedRefund] = []
     package init() {}
 }
 

@@ -90,6 +90,7 @@ extension EventShard {
         -> Outcome
     {
         let index = plan.eventIndex
+        prepareBlocking(ofEvent: index, at: now)
         makeGroup(plan.group, for: command, ofEvent: index)
         var count = 0
         for seat in command.seats

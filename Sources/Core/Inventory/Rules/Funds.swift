@@ -80,19 +80,33 @@ extension EventShard {
         _ funds: [Fund], upTo amount: Int64?, ofOrder index: Int, for seats: ReturnedSeats,
         as id: RefundID, at now: WallTime
     ) {
-        if let amount { noteFees(for: seats.seats, refunding: amount, ofOrder: index) }
+        let amount = Mutant.feeTakesAll.isPlanted ? amount.map { _ in 0 } : amount
+        // Older levels recorded fees even for an order that nobody had paid for.
+        if let amount, orders[index].row.confirmedAt != nil || !rules.tracesMoney {
+            noteFees(for: seats.seats, refunding: amount, ofOrder: index)
+        }
         var rest = amount ?? .max
         for (place, fund) in funds.enumerated() {
             let part = Fund(payment: fund.payment, amount: min(rest, fund.amount))
             rest -= part.amount
             giveBack(part, ofOrder: index, for: seats, as: place == 0 ? id : nil, at: now)
             guard part.amount < fund.amount else { continue }
-            let payer = orderIndex(ofPayment: fund.payment)
-            updateOrder(payer) { row in
-                row.changeTerms { terms in
-                    terms.retained += fund.amount - part.amount
-                    if payer != index { terms.lent -= fund.amount - part.amount }
-                }
+            let fee = OrderCredit(
+                paymentNumber: UInt64(fund.payment + 1), amount: fund.amount - part.amount)
+            retain(fee.amount, of: fund.payment, forOrder: index)
+            if rules.tracesMoney {
+                updateOrder(index) { $0.changeTerms { $0.keptFees.append(fee) } }
+            }
+        }
+    }
+
+    /// Makes money of the payment a fee. A negative amount undoes that.
+    mutating func retain(_ amount: Int64, of payment: Int, forOrder index: Int) {
+        let payer = orderIndex(ofPayment: payment)
+        updateOrder(payer) { row in
+            row.changeTerms { terms in
+                terms.retained += amount
+                if payer != index { terms.lent -= amount }
             }
         }
     }
@@ -131,6 +145,7 @@ extension EventShard {
         }
         let refund = refundID(of: fund, for: seats, as: id)
         if refund != id { furtherRefunds.append(refund) }
-        oweRefund(refund, of: fund.payment, fund.amount, .orderCancelled, at: now)
+        let reason: RefundReason = seats.goodwill == nil ? .orderCancelled : .goodwill
+        oweRefund(refund, of: fund.payment, fund.amount, reason, at: now)
     }
 }

@@ -101,7 +101,11 @@ extension EventShard {
         }
         if !added.isEmpty {
             plan.entrance = entrance(
-                of: row, adding: added, having: plan.seats.count, isBySeller: command.isBySeller)
+                of: row, adding: added, having: plan.seats.count, isBySeller: command.isBySeller,
+                level)
+            if let end = end(ofGrowing: row, at: now, level) {
+                plan.expiresAt = min(plan.expiresAt, end)
+            }
         }
         if alters(command.annotations, hold: row.number) { plan.annotations = command.annotations }
         if level.remembersSeats {
@@ -131,9 +135,11 @@ extension EventShard {
             toAdd: seats, to: row, having: plan.seats, isBySeller: command.isBySeller, at: now,
             level)
         let group = group(ofHold: row.number)
-        try checkWishes(before: seats, for: group, ofEvent: index, at: now)
+        let kept = level.keepsSeatsInExchanges ? keptSeats(of: row) : []
+        try checkWishes(
+            before: seats.filter { !kept.contains($0) }, for: group, ofEvent: index, at: now)
         if let refusal = refusal(
-            ofSeats: seats, in: content.layout, index, for: group, at: now)
+            ofSeats: seats, keeping: kept, in: content.layout, index, for: group, at: now)
         {
             throw refusal
         }
@@ -155,10 +161,9 @@ extension EventShard {
         let slot = plan.slot
         let index = Int(holds[slot].row.eventNumber) - 1
         let added = plan.seats.filter { !holds[slot].row.seats.contains($0) }
-        for seat in holds[slot].row.seats where !plan.seats.contains(seat) {
-            setSeat(seat, ofEvent: index, to: .available, claim: nil)
-        }
-        for seat in added {
+        free(holds[slot].row.seats.filter { !plan.seats.contains($0) }, ofHold: slot, event: index)
+        let kept = keptSeats(of: holds[slot].row)
+        for seat in added where !kept.contains(seat) {
             freeLapsed(seat, ofEvent: index, at: now)
             setSeat(seat, ofEvent: index, to: .held, claim: slot)
         }
@@ -192,15 +197,20 @@ extension EventShard {
 
     // MARK: ends
 
+    /// Leaves out the seats that another hold claims, because an exchange keeps them.
+    mutating func free(_ seats: [SeatIndex], ofHold slot: Int, event index: Int) {
+        for seat in seats where events[index].claim(of: seat) == slot {
+            setSeat(seat, ofEvent: index, to: .available, claim: nil)
+        }
+    }
+
     /// Frees a live hold's seats and ends the hold.
     /// - Returns: the hold's new position. A hold with an order keeps its slot, because a late
     ///   payment may still need it.
     @discardableResult
     mutating func endHold(_ slot: Int, as status: HoldStatus, at now: WallTime) -> Int {
         let index = Int(holds[slot].row.eventNumber) - 1
-        for seat in holds[slot].row.seats {
-            setSeat(seat, ofEvent: index, to: .available, claim: nil)
-        }
+        free(holds[slot].row.seats, ofHold: slot, event: index)
         updateHold(slot) { row in
             row.status = status
             row.endedAt = now

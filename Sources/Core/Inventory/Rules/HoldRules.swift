@@ -11,6 +11,9 @@ extension EventShard {
         var group: UInt8 = 0
         /// The options as the hold remembers them, if it has any.
         @Rare var terms: OptionTerms?
+
+        /// See `keptSeats(of:)`.
+        var keptSeats: [SeatIndex] { terms?.exchangedSeats ?? [] }
     }
 
     mutating func decideHold(
@@ -63,7 +66,7 @@ extension EventShard {
         }
         try checkTurn(of: command, plan, at: now, level)
         if try !chooseSeats(for: command, &plan, level) {
-            try checkSeats(of: plan, in: content.layout, at: now)
+            try checkSeats(of: plan, in: content.layout, at: now, level)
         }
         try checkSeatLimit(of: command.user, plan, content, at: now, level)
         if plan.terms != nil || !content.ticketTypes.isEmpty {
@@ -73,11 +76,12 @@ extension EventShard {
 
     @inline(__always)
     private mutating func checkSeats(
-        of plan: HoldPlan, in layout: Layout, at now: WallTime
+        of plan: HoldPlan, in layout: Layout, at now: WallTime, _ level: FeatureLevel
     ) throws(Refusal) {
         guard !areFree(plan.seats, ofEvent: plan.eventIndex),
             let refusal = refusal(
-                ofSeats: plan.seats, in: layout, plan.eventIndex, for: plan.group, at: now)
+                ofSeats: plan.seats, keeping: level.keepsSeatsInExchanges ? plan.keptSeats : [],
+                in: layout, plan.eventIndex, for: plan.group, at: now)
         else { return }
         throw refusal
     }
@@ -121,7 +125,9 @@ extension EventShard {
         noteHold(slot)
         noteClaims(of: slot)
         schedule(slot)
-        for seat in plan.seats { setSeat(seat, ofEvent: index, to: .held, claim: slot) }
+        for seat in plan.seats where plan.terms == nil || !plan.keptSeats.contains(seat) {
+            setSeat(seat, ofEvent: index, to: .held, claim: slot)
+        }
         advanceRevisions()
         return .hold(view(ofHold: slot, at: now), .first)
     }
@@ -172,14 +178,15 @@ extension EventShard {
     }
 
     func refusal(
-        ofSeats seats: [SeatIndex], in layout: Layout, _ eventIndex: Int, for group: UInt8,
+        ofSeats seats: [SeatIndex], keeping kept: [SeatIndex] = [], in layout: Layout,
+        _ eventIndex: Int, for group: UInt8,
         at now: WallTime
     ) -> Refusal? {
         guard 1...HoldSeats.seatsMax ~= seats.count, seats.areDistinct else {
             return .limitExceeded(.seatsPerHold(max: UInt32(HoldSeats.seatsMax)))
         }
         var conflicts: [SeatConflict] = []
-        for seat in seats {
+        for seat in seats where !kept.contains(seat) {
             guard seat.rawValue < events[eventIndex].row.seatCount else {
                 return .unknownSeat(seat)
             }

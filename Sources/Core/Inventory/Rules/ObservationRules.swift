@@ -61,11 +61,14 @@ extension EventShard {
         guard hold.amountToPay == payment.amount, !hold.seats.isEmpty else {
             return .giveBack(index, .amountMismatch)
         }
-        guard canExchange(for: hold) else { return .giveBack(index, .seatsTaken) }
+        guard canExchange(for: hold, isPledged: command.isPledged) else {
+            return .giveBack(index, .seatsTaken)
+        }
         let event = Int(hold.eventNumber) - 1
         let group = group(ofHold: hold.number)
+        let kept = keptSeats(of: hold)
         let canHave = hold.seats.allSatisfy { seat in
-            events[event].claim(of: seat) == slot
+            events[event].claim(of: seat) == slot || kept.contains(seat)
                 || conflict(at: seat, ofEvent: event, for: group, at: now) == nil
         }
         // The buyer may have taken other seats after the hold ended.

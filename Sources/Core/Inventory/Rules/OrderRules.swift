@@ -3,10 +3,18 @@ import Primitives
 /// Why money is refunded. Raw values are those in the database column.
 package enum RefundReason: String, Sendable {
     case orderCancelled = "order_cancelled"
+    case goodwill
     case seatsTaken = "seats_taken"
     case secondPayment = "second_payment"
     case amountMismatch = "amount_mismatch"
     case eventArchived = "event_archived"
+}
+
+extension RefundRow {
+    /// Whether the money never paid for the order.
+    var isSurplus: Bool {
+        reason != RefundReason.orderCancelled.rawValue && reason != RefundReason.goodwill.rawValue
+    }
 }
 
 /// Cancellations by the organizer, and the record of refunds.
@@ -15,7 +23,8 @@ extension EventShard {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
         switch orders[index].row.status {
         case .pending: return .refuse(.paymentPending)
-        case .cancelled: return .answer(.order(view(ofOrder: index), .replayed))
+        case .cancelled:
+            return .answer(replay(cancelling: nil, ofOrder: index, for: command.amount))
         case .failed, .confirmed: break
         }
         let row = orders[index].row
@@ -24,6 +33,26 @@ extension EventShard {
         }
         return row.status == .failed || level.derivesRefundIDs || refundIndex(command.refund) == nil
             ? .perform(index) : .refuse(.idempotencyKeyReused)
+    }
+
+    /// The answer if the seats are already cancelled. A request for another refund is refused,
+    /// because its sender would believe that the money was paid.
+    /// - Parameter named: nil for all seats.
+    private func replay(cancelling named: [SeatIndex]?, ofOrder index: Int, for amount: Int64?)
+        -> Outcome
+    {
+        let row = orders[index].row
+        var batches = (row.terms?.past ?? []).compactMap { moment in
+            if case .seatsCancelled(let seats) = moment.change { seats } else { nil }
+        }
+        if row.status == .cancelled, row.confirmedAt != nil { batches.append(row.seats) }
+        // If this request has cancelled any of the seats, they are those that were cancelled last.
+        let last = batches.last { $0.contains { named?.contains($0) ?? true } } ?? []
+        let refunded =
+            price(of: last, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+            - (row.terms?.fees.price(of: last) ?? 0)
+        return amount == nil || amount == refunded
+            ? .order(view(ofOrder: index), .replayed) : .refused(.refundDiffers(refunded))
     }
 
     private func refusal(toCancel seats: [SeatIndex], of row: OrderRow, for amount: Int64?)
@@ -72,9 +101,7 @@ extension EventShard {
 
     /// Whether the payment's money was refunded because it did not pay for the order.
     func isSurplus(payment index: Int) -> Bool {
-        payments[index].refunds.contains { number in
-            refunds[Int(number) - 1].row.reason != RefundReason.orderCancelled.rawValue
-        }
+        payments[index].refunds.contains { refunds[Int($0) - 1].row.isSurplus }
     }
 
     private mutating func endHold(ofOrder index: Int, at now: WallTime) {
@@ -119,13 +146,11 @@ extension EventShard {
         {
             return .refuse(.unknownSeat(seat))
         }
-        switch row.status {
-        case .pending: return .refuse(.paymentPending)
-        case .cancelled: return .answer(.order(view(ofOrder: index), .replayed))
-        case .failed, .confirmed: break
-        }
+        if row.status == .pending { return .refuse(.paymentPending) }
         let seats = row.seats.filter { command.seats.contains($0) }
-        guard !seats.isEmpty else { return .answer(.order(view(ofOrder: index), .replayed)) }
+        guard !seats.isEmpty, row.status != .cancelled else {
+            return .answer(replay(cancelling: command.seats, ofOrder: index, for: command.amount))
+        }
         if let refusal = refusal(toCancel: seats, of: row, for: command.amount) {
             return .refuse(refusal)
         }

@@ -166,7 +166,8 @@ extension EventShard {
     /// Sets the state of all the hold's seats. Each must be free or already belong to the hold.
     mutating func claimSeats(ofHold slot: Int, as state: SeatState) {
         let index = Int(holds[slot].row.eventNumber) - 1
-        for seat in holds[slot].row.seats {
+        let kept = keptSeats(of: holds[slot].row)
+        for seat in holds[slot].row.seats where !kept.contains(seat) {
             let claim = events[index].claim(of: seat)
             invariant(
                 claim == slot

@@ -7,6 +7,8 @@ struct ReturnedSeats {
     var worth: Int64
     /// Seats that were bought in their place.
     var others: [SeatIndex] = []
+    /// If no seat is given back, the digest of the request's key.
+    var goodwill: UInt128?
 }
 
 /// Providers identify refunds by their ids, and make each refund only once. If a cluster was
@@ -29,6 +31,7 @@ extension EventShard {
             let others = returned.others.sorted().map { "\($0.rawValue)" }
             terms = "=\(fund.amount)>\(others.joined(separator: ","))"
         }
+        if let key = returned.goodwill { terms += "#\(key)" }
         return freeRefundID(of: payment.id.refund(of: returned.seats, terms))
     }
 

@@ -53,7 +53,7 @@ extension EventShard {
         }
         // In this order, each claim is appended to its user's list. That matters because a box
         // office has many claims.
-        slots.sort()
+        slots = Set(slots).union(openExchanges(ofEvent: index)).sorted()
         var claims: [UInt128: UserClaims] = [:]
         claims.reserveCapacity(slots.count)
         for slot in slots {

@@ -64,13 +64,6 @@ struct SeatPrices: Sendable {
     func price(ofOne seat: SeatIndex, in layout: Layout) -> Int64 {
         rows.isEmpty ? sections[layout.section(of: seat)] : rows[layout.row(of: seat)]
     }
-
-    /// The seats' total price. Each must be one of the layout's.
-    func sum(of seats: [SeatIndex], in layout: Layout) -> Int64 {
-        rows.isEmpty
-            ? seats.reduce(0) { $0 + sections[layout.section(of: $1)] }
-            : seats.reduce(0) { $0 + rows[layout.row(of: $1)] }
-    }
 }
 
 extension Layout {

@@ -12,7 +12,7 @@ struct Catalog: Sendable {
             startsAt = event.startsAt
             lastsUntil = event.lastsUntil
             self.event = event.event
-            name = SearchableName(ofEvent: event.name)
+            name = SearchableName([event.name])
         }
 
         func isBefore(_ startsAt: WallTime, _ event: EventID) -> Bool {
@@ -66,7 +66,7 @@ struct Catalog: Sendable {
             }
             place = max(place, beyond)
         }
-        let queries = words.map { SearchableName([$0]) }
+        let queries = words.map { Array($0.utf8) }
         let end = countMax < entries.count - place ? place + countMax : entries.count
         while place < entries.count, to.map({ entries[place].startsAt <= $0 }) ?? true {
             if place == end { return (entries[place - 1].startsAt, entries[place - 1].event) }

@@ -89,7 +89,7 @@ extension EventShard {
             var surplus: Int64?
             for number in payment.refunds {
                 let refund = refunds[Int(number) - 1].row
-                if refund.reason != RefundReason.orderCancelled.rawValue { surplus = refund.amount }
+                if refund.isSurplus { surplus = refund.amount }
                 let amount = needsPassingOn(refund) ? 0 : refund.amount
                 money.moved -= refund.amount - amount
                 switch refund.status {

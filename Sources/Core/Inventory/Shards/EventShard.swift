@@ -104,6 +104,7 @@ struct EventShard: Sendable {
         case .cancelOrder(let command): decideCancellation(command, scope.level).answer
         case .cancelSeats(let command): decideSeatCancellation(command, scope.level).answer
         case .giveOrder(let command): decideHandover(command).answer
+        case .correctOrder(let command): decideCorrection(command).answer
         case .moveStep(let step): decideMoveStep(step).answer
         case .erasePersonalData(let step): decideErasure(step).answer
         case .observeRefund(let command): decideRefundReport(command).answer
@@ -169,6 +170,8 @@ struct EventShard: Sendable {
             }
         case .giveOrder(let command):
             perform(decideHandover(command)) { $0.performHandover(command, $1, at: now) }
+        case .correctOrder(let command):
+            perform(decideCorrection(command)) { $0.performCorrection(command, $1, at: now) }
         case .moveStep(let step):
             perform(decideMoveStep(step)) { $0.performMoveStep(step, $1, at: now) }
         case .erasePersonalData(let step):

@@ -120,6 +120,7 @@ extension EventShard {
         {
             (row.seats, row.amount) = whole
         }
+        if row.orderNumber != nil { row.amount += rebate(on: row.seats, ofHold: row.number) }
         return HoldView(
             row, of: view(ofEventNumber: row.eventNumber), status: status, order: order,
             terms: terms(
@@ -131,22 +132,21 @@ extension EventShard {
     func view(ofOrder index: Int) -> OrderView {
         let row = orders[index].row
         let (seats, amount) = partsOfCancelled(row) ?? (row.seats, row.amount)
+        let rebate = rebate(on: seats, ofHold: row.holdNumber)
         var view = OrderView(
             id: row.id, hold: row.hold, event: view(ofEventNumber: row.eventNumber),
-            user: row.holder, seats: seats, status: row.status, amount: amount,
+            user: row.holder, seats: seats, status: row.status, amount: amount + rebate,
             createdAt: row.createdAt,
             confirmedAt: row.confirmedAt,
-            // Not `map(view(ofPaymentNumber:))`, which would copy the whole shard.
-            payments: orders[index].payments.compactMap {
-                self.isShown(payment: Int($0) - 1) ? self.view(ofPaymentNumber: $0) : nil
-            },
+            payments: shownPayments(ofOrder: index),
             refunded: refunded(ofOrder: index),
             terms: terms(
                 ofHold: row.holdNumber, of: row.holder, event: Int(row.eventNumber) - 1))
-        if let terms = row.terms {
-            let moved = terms.moves.flatMap(\.funds).filter { isOwn($0, ofOrder: index) }
-            view.paidElsewhere = terms.credits.total - terms.lent - terms.retained - moved.total
+        if let terms = row.terms { view.paidElsewhere = paidElsewhere(terms, ofOrder: index) }
+        if let first = view.terms?.firstIssue, orders.contains(Int(first) - 1) {
+            view.formerPayments = shownPayments(ofOrder: Int(first) - 1)
         }
+        view.isDisputed = orders[index].payments.contains { payments[Int($0) - 1].row.isDisputed }
         (view.buyer, view.number) = (row.user, row.number)
         let isSettled = row.confirmedAt != nil && view.terms == nil
         let event = Int(row.eventNumber) - 1
@@ -157,6 +157,26 @@ extension EventShard {
             view.successor = successor(ofOrder: index)
         }
         return view
+    }
+
+    private func paidElsewhere(_ terms: OrderTerms, ofOrder index: Int) -> Int64 {
+        var sum = terms.credits.filter { !isOwn($0, ofOrder: index) }.total
+        // Such a payment only stands for money of another event.
+        for number in orders[index].payments where payments[Int(number) - 1].row.isMoved {
+            let payment = payments[Int(number) - 1]
+            sum += payment.refunds.reduce(payment.row.amount) {
+                $0 - refunds[Int($1) - 1].row.amount
+            }
+        }
+        let moved = terms.moves.flatMap(\.funds).filter { isOwn($0, ofOrder: index) }
+        return sum - terms.lent - terms.retained - moved.total
+    }
+
+    private func shownPayments(ofOrder index: Int) -> [PaymentView] {
+        // Not `map(view(ofPaymentNumber:))`, which would copy the whole shard.
+        orders[index].payments.compactMap {
+            self.isShown(payment: Int($0) - 1) ? self.view(ofPaymentNumber: $0) : nil
+        }
     }
 
     /// A cancelled order shows the seats and price that it had. If its seats were cancelled one by

@@ -86,7 +86,7 @@ struct EventState: Sendable {
         let before = content
         content = EventContent(
             event: row.content, layout: layout, createdAt: row.createdAt, terms: row.terms,
-            cancelAt: row.scheduledCancellation?.at, before: before)
+            cancelAt: row.scheduledCancellation?.at, formerTypes: row.formerTypes, before: before)
         noteDescription(after: before)
     }
 

@@ -39,18 +39,6 @@ extension EventShard {
         digest &-= RowHash.holdPrices(row)
         journal.changes.forgottenHoldPrices.append(number)
     }
-
-    /// The total price of some of a hold's seats.
-    func price(of seats: [SeatIndex], ofHold number: UInt64, event index: Int) -> Int64 {
-        if let fares = holdTerms[forRules: number]?.fares, !fares.isEmpty {
-            return fares.price(of: seats)
-        }
-        guard !holdPrices.isEmpty, let own = holdPrices[number] else {
-            return events[index].content?.price(
-                of: seats, atHold: Mutant.newPriceForOldHold.isPlanted ? .max : number) ?? 0
-        }
-        return own.price(of: seats)
-    }
 }
 
 extension Inventory {

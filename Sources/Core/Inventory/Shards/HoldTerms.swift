@@ -9,11 +9,14 @@ struct OptionTerms {
     /// The number of the order whose seats are given back; 0 for none.
     var exchangedOrder: UInt64 = 0
     var exchangedSeats: [SeatIndex] = []
+    var exchangedTypes: [String]
+    /// What the seats on both sides of the exchange are worth.
+    var keptFares: [Fare] = []
     /// The value of the seats that are given back.
     var amountGivenBack: Int64 = 0
     /// How many of them belong to the same user.
     var seatsGivenBack = 0
-    /// The digest of the user who has them.
+    /// Their order's `ownership`.
     var formerHolder: UInt128?
     var moveSource: MoveSource?
     var fares: [Fare] = []
@@ -24,6 +27,7 @@ struct OptionTerms {
     init(_ options: HoldOptions) {
         (digest, annotations, inherited) = (options.digest, options.annotations, options.inherited)
         (moveSource, amountGivenBack) = (options.move, options.move?.worth ?? 0)
+        exchangedTypes = options.exchangedTypes
     }
 
     /// The price of the hold's seats. Nil if it has no fares.
@@ -43,8 +47,12 @@ package struct HoldTermsView: Hashable, Sendable {
     package var allotment: String?
     package var exchange: SeatExchange?
     package var move: MoveView?
+    var firstIssue: UInt64?
+    package var isReissue: Bool { firstIssue != nil }
     /// Empty if the seats cost what the event said when the hold was created.
     package var fares: [Fare] = []
+    /// Money that was given back for seats without cancelling them.
+    package var rebates: [Fare] = []
     package var annotations = Annotations()
     package init(allotment: String?, exchange: SeatExchange?) {
         self.allotment = allotment
@@ -71,6 +79,7 @@ extension EventShard {
             holdNumber: hold.number, allotment: terms.allotment,
             exchangedOrder: terms.exchangedOrder, exchangedSeats: terms.exchangedSeats)
         (row.moveSource, row.fares) = (terms.moveSource, terms.fares)
+        row.exchangedTypes = terms.exchangedTypes
         row.annotations = (terms.inherited ?? Annotations()).changed(by: terms.annotations)
         row.firstAnnotations = terms.annotations?.fieldsDigest
         if row.annotations.arePersonal {
@@ -147,7 +156,8 @@ extension EventShard {
                 changesHands: $0.holder != KeyDigest.of(.holder, holder()))
         }
         view.fares = ownFares(ofHold: number)
-        view.annotations = row.annotations
+        (view.annotations, view.rebates) = (row.annotations, row.rebates)
+        view.firstIssue = row.firstIssue
         return view
     }
 }

@@ -99,6 +99,16 @@ extension EventShard {
         touched.removeAll(keepingCapacity: true)
     }
 
+    /// For a change that clients don't see, so the event's revision stays as it is.
+    mutating func updateEvent(_ index: Int, _ change: (inout EventRow) -> Void) {
+        var row = events[index].row
+        change(&row)
+        digest &-= events[index].contentHash
+        events[index].amend(row)
+        digest &+= events[index].contentHash
+        markEvent(index)
+    }
+
     mutating func markEvent(_ index: Int) {
         guard !events[index].isDirty else { return }
         events[index].isDirty = true

@@ -25,7 +25,7 @@ extension Catalog {
         for scalar in word.decomposed.unicodeScalars.lazy.map(\.inFullWidth) {
             if transcription == .spelled, let vowel = letters.last?.vowel(with: scalar) {
                 letters.append(vowel)
-            } else if !scalar.isAccent {
+            } else if !scalar.isAccent, !scalar.isApostrophe {
                 letters.append(scalar)
             }
         }
@@ -43,6 +43,8 @@ extension Catalog {
     private static let spellings: [Unicode.Scalar: String] = [
         "ß": "ss", "æ": "ae", "œ": "oe", "ø": "o", "ł": "l", "đ": "d", "ð": "d", "þ": "th",
         "ħ": "h", "ŧ": "t", "ŋ": "n", "ĳ": "ij", "ǆ": "dz", "ǉ": "lj", "ǌ": "nj",
+        // Arabic and Persian keyboards have different forms of these.
+        "ى": "ي", "ی": "ي", "ک": "ك", "ة": "ه", "ـ": "",
     ]
 }
 
@@ -52,6 +54,19 @@ extension Unicode.Scalar {
     fileprivate var isAccent: Bool {
         switch value {
         case 0x300...0x36F, 0x591...0x5BD, 0x5BF...0x5C7, 0x64B...0x65F, 0x670: true
+        default: false
+        }
+    }
+
+    /// Unicode counts these as letters.
+    fileprivate var isApostrophe: Bool { 0x2B9...0x2BF ~= value }
+
+    /// Thai, Lao, Burmese, Khmer, Japanese, Chinese and Korean names have no spaces to go by.
+    fileprivate var mayBeginWord: Bool {
+        switch value {
+        case 0xE00...0xEFF, 0x1000...0x109F, 0x1780...0x17FF, 0x3040...0x9FFF, 0xAC00...0xD7A3,
+            0x20000...0x323AF:
+            true
         default: false
         }
     }
@@ -84,35 +99,52 @@ extension Unicode.Scalar {
             + "ハヒフヘホマミムメモヤユヨラリルレロワン\u{3099}\u{309A}").unicodeScalars)
 }
 
-/// Words in the form that searches compare. Thousands of names take a millisecond.
+/// Texts in the form that searches compare. Thousands of names take a millisecond.
 struct SearchableName: Sendable {
     private static let space = UInt8(ascii: " ")
 
-    /// The words, each with a space before it.
-    private let bytes: [UInt8]
+    /// The words, each with a space before it. A zero ends each text.
+    private var bytes: [UInt8] = []
 
-    init(_ words: [String]) { bytes = words.flatMap { [Self.space] + $0.utf8 } }
-
-    /// An event's name, in both transcriptions.
-    init(ofEvent name: String) {
-        let bare = Catalog.words(of: name)
-        let isASCII = name.utf8.allSatisfy { $0 < 0x80 }
-        let spelled = isASCII ? [] : Catalog.words(of: name, .spelled)
-        self.init(bare + spelled.filter { !bare.contains($0) })
-    }
-
-    /// - Parameter query: one word.
-    func hasWord(beginningWith query: SearchableName) -> Bool {
-        var start = 0
-        while start + query.bytes.count <= bytes.count {
-            if bytes[start] == Self.space, has(query.bytes, at: start) { return true }
-            start += 1
+    /// Keeps both transcriptions.
+    init(_ texts: [String]) {
+        for text in texts {
+            let bare = Catalog.words(of: text)
+            append(bare)
+            guard !text.utf8.allSatisfy({ $0 < 0x80 }) else { continue }
+            let spelled = Catalog.words(of: text, .spelled)
+            if spelled != bare { append(spelled) }
         }
-        return false
     }
 
-    private func has(_ part: [UInt8], at start: Int) -> Bool {
-        for place in part.indices where bytes[start + place] != part[place] { return false }
+    private mutating func append(_ words: [String]) {
+        for word in words {
+            bytes.append(Self.space)
+            guard !word.utf8.allSatisfy({ $0 < 0xE0 }) else {
+                bytes += word.utf8
+                continue
+            }
+            for letter in word.unicodeScalars {
+                if letter.mayBeginWord { bytes.append(Self.space) }
+                bytes += letter.utf8
+            }
+        }
+        bytes.append(0)
+    }
+
+    /// Whether a word begins like this. The query may run on into the next words, so `odwyer` finds
+    /// O’Dwyer.
+    func hasWord(beginningWith query: [UInt8]) -> Bool {
+        bytes.indices.contains { bytes[$0] == Self.space && has(query, at: $0) }
+    }
+
+    private func has(_ query: [UInt8], at start: Int) -> Bool {
+        var place = start
+        for byte in query {
+            while bytes[place] == Self.space { place += 1 }
+            guard bytes[place] == byte, byte != 0 else { return false }
+            place += 1
+        }
         return true
     }
 }

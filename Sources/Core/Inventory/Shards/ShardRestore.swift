@@ -19,7 +19,6 @@ extension EventShard {
         try loadEvents(image.events)
         let slots = try loadHolds(pieces(.holds))
         for piece in pieces(.seats) { try loadSeats(piece.seats, slots) }
-        try checkClaims()
         // The highest numbers of the rows that were purged or left out.
         var gone = retired
         for row in image.pastEvents {
@@ -33,6 +32,7 @@ extension EventShard {
         for piece in pieces(.holdPrices) { loadPrices(piece.holdPrices) }
         for piece in pieces(.holdTerms) { loadTerms(piece.terms, slots) }
         for piece in pieces(.feed) { try loadFeed(piece.feed, piece.pastEventsOfFeed) }
+        try checkClaims()
         try loadPast(image.pastEvents)
         try loadFeatures(image)
         for index in orders.places {
@@ -173,7 +173,7 @@ extension EventShard {
             if events[event].isArchived { continue }
             for seat in row.seats
             where seat.rawValue >= events[event].row.seatCount
-                || events[event].claim(of: seat) != slot
+                || events[event].claim(of: seat) != slot && !keptSeats(of: row).contains(seat)
             {
                 throw .inconsistent("hold \(row.number) lacks seat \(seat.rawValue)")
             }

@@ -69,6 +69,7 @@ enum KeyDigest {
         case holder = 50
         case move = 51
         case offer = 52
+        case correction = 53
     }
 
     static func of(_ domain: Domain, _ first: String, _ second: String = "") -> UInt128 {

@@ -59,31 +59,71 @@ package enum FareFault: Hashable, Sendable {
     case seatNotHeld(seat: String, hasType: Bool)
 }
 
+/// The ticket types of the seats that a hold replaces.
+struct InheritedTypes {
+    /// Empty if the seats belong to another event.
+    var seats: [SeatIndex]
+    /// One for each seat. An empty id stands for no type.
+    var types: [String]
+
+    /// A seat that stays keeps its type. New seats get the others in order.
+    /// - Parameters:
+    ///   - held: all of the hold's seats.
+    ///   - known: the fares that they have so far.
+    func type(for seat: SeatIndex, among held: [SeatIndex], _ known: [Fare]) -> String? {
+        if let own = zip(seats, types).first(where: { $0.0 == seat }) { return own.1 }
+        var left = types.indices.filter { $0 >= seats.count || !held.contains(seats[$0]) }
+        for fare in known where held.contains(fare.seat) && !seats.contains(fare.seat) {
+            guard
+                let place = left.firstIndex(where: { types[$0] == fare.type }) ?? left.indices.first
+            else { break }
+            left.remove(at: place)
+        }
+        return left.first.map { types[$0] }
+    }
+}
+
 /// A hold remembers its fares if its event has ticket types, or if its prices were changed. For all
 /// other holds, they follow from the event's prices or from the seller's first `amounts`.
 extension EventShard {
+    func fares(of seats: [SeatIndex], ofHold number: UInt64, event index: Int) -> [Fare] {
+        guard let content = events[index].content else { return [] }
+        let own = ownFares(ofHold: number)
+        let listed = Mutant.newPriceForOldHold.isPlanted ? .max : number
+        return seats.map { content.fare(of: $0, atHold: listed, own: own) }
+    }
+
+    /// What some of a hold's seats are worth: their price, less the money given back for them.
+    func price(of seats: [SeatIndex], ofHold number: UInt64, event index: Int) -> Int64 {
+        let own = ownFares(ofHold: number)
+        let listed = Mutant.newPriceForOldHold.isPlanted ? .max : number
+        return (events[index].content?.price(of: seats, atHold: listed, own: own) ?? 0)
+            - rebate(on: seats, ofHold: number)
+    }
+
     /// The hold's fares once it has these seats. Nil if it needn't remember anything new.
     func fares(
         of hold: HoldRow, having seats: [SeatIndex], _ choices: [FareChoice]
     ) throws(Refusal) -> [Fare]? {
         guard let content = events[Int(hold.eventNumber) - 1].content else { return nil }
-        let stored = holdTerms[forRules: hold.number]?.fares ?? []
+        let terms = holdTerms[forRules: hold.number]
+        let stored = terms?.fares ?? []
         let isGrowing = !seats.allSatisfy(hold.seats.contains)
         guard !choices.isEmpty || !stored.isEmpty || isGrowing && !content.ticketTypes.isEmpty
         else { return nil }
         // Seats that the hold was created with, or that a seller has priced, keep their fares if
         // they are released and added again.
-        let known = ownFares(ofHold: hold.number)
+        var known = ownFares(ofHold: hold.number)
         var all = hold.firstSeats
         for seat in known.filter(\.isSetBySeller).map(\.seat) + seats where !all.contains(seat) {
             all.append(seat)
         }
-        var fares = all.map { seat in
-            if let fare = known.first(where: { $0.seat == seat }) { return fare }
-            return hold.seats.contains(seat)
-                ? Fare(seat: seat, amount: content.price(of: [seat], atHold: hold.number))
-                : content.usualFare(of: seat, atHold: hold.number)
+        known += hold.seats.filter { seat in !known.contains { $0.seat == seat } }.map {
+            content.fare(of: $0, atHold: hold.number, own: [])
         }
+        let inherited = InheritedTypes(
+            seats: terms?.exchangedSeats ?? [], types: terms?.exchangedTypes ?? [])
+        var fares = content.fares(of: all, held: seats, known, inherited, atHold: hold.number)
         try content.choose(choices, in: &fares, held: seats, atHold: hold.number)
         return fares.fieldsDigest == stored.fieldsDigest ? nil : fares
     }
@@ -110,8 +150,11 @@ extension EventContent {
         of command: HoldSeats, to plan: inout EventShard.HoldPlan
     ) throws(Refusal) {
         let choices = command.options?.fares ?? []
-        guard !ticketTypes.isEmpty || !choices.isEmpty else { return }
-        var fares = plan.seats.map { usualFare(of: $0, atHold: .max) }
+        let kept = plan.terms?.keptFares ?? []
+        guard !ticketTypes.isEmpty || !choices.isEmpty || !kept.isEmpty else { return }
+        let inherited = InheritedTypes(
+            seats: plan.terms?.exchangedSeats ?? [], types: plan.terms?.exchangedTypes ?? [])
+        var fares = fares(of: plan.seats, held: plan.seats, kept, inherited, atHold: .max)
         // `amounts` has a price for every seat. If there are choices, they have the seller's own.
         if let amounts = command.amounts, choices.isEmpty {
             for (place, amount) in zip(fares.indices, amounts) {
@@ -123,15 +166,25 @@ extension EventContent {
         plan.terms?.fares = fares
     }
 
-    /// The fare of a seat for which nobody has chosen anything.
-    fileprivate func usualFare(of seat: SeatIndex, atHold number: UInt64) -> Fare {
-        guard let type = ticketTypes.first else {
-            return Fare(seat: seat, amount: price(of: [seat], atHold: number))
+    /// Seats without a known fare get the type that they inherit, or else the event's first.
+    fileprivate func fares(
+        of seats: [SeatIndex], held: [SeatIndex], _ known: [Fare], _ inherited: InheritedTypes,
+        atHold number: UInt64
+    ) -> [Fare] {
+        var known = known
+        return seats.map { seat in
+            if let fare = known.first(where: { $0.seat == seat }) { return fare }
+            let id = inherited.types.isEmpty ? nil : inherited.type(for: seat, among: held, known)
+            let place = ticketTypes.firstIndex { $0.id == id } ?? ticketTypes.indices.first
+            let fare = Fare(
+                seat: seat, amount: price(of: seat, asType: place, atHold: number),
+                type: place.map { ticketTypes[$0].id })
+            known.append(fare)
+            return fare
         }
-        return Fare(seat: seat, amount: price(of: seat, asType: 0, atHold: number), type: type.id)
     }
 
-    /// A seat that gets another type costs that type's current price.
+    /// A seat that gets another type costs that type's price.
     fileprivate func choose(
         _ choices: [FareChoice], in fares: inout [Fare], held: [SeatIndex], atHold number: UInt64
     ) throws(Refusal) {
@@ -162,7 +215,16 @@ extension EventContent {
     /// - Parameter own: the hold's own fares.
     package func fare(of seat: SeatIndex, atHold number: UInt64, own: [Fare]) -> Fare {
         own.first { $0.seat == seat }
-            ?? Fare(seat: seat, amount: price(ofOne: seat, atHold: number))
+            ?? Fare(seat: seat, amount: price(of: seat, asType: nil, atHold: number))
+    }
+
+    /// The total of those fares.
+    func price(of seats: [SeatIndex], atHold number: UInt64 = .max, own: [Fare] = []) -> Int64 {
+        seats.reduce(0) { sum, seat in
+            sum
+                + (own.first { $0.seat == seat }?.amount
+                    ?? price(of: seat, asType: nil, atHold: number))
+        }
     }
 }
 

@@ -12,6 +12,13 @@ extension EventShard {
         digest &+= waitingRooms.rooms[queue].digest
     }
 
+    private mutating func take(_ step: EntryDraw.Step, inLobby queue: Int, at now: WallTime) {
+        let index = Int(waitingRooms.rooms[queue].row.eventNumber) - 1
+        let event = DrawnEvent(events[index], at: now, rules)
+        changeQueue(queue) { $0.take(step, of: event, at: now, &$1) }
+        if step == .close { noteClosing(of: event, index, at: now) }
+    }
+
     // MARK: the operator
 
     struct QueuePlan {
@@ -40,7 +47,8 @@ extension EventShard {
             ?? true
         do throws(Refusal) {
             try command.setDraw(
-                in: &row, isEmpty: isEmpty, isOpening: events[index].isOpening(at: now), at: now,
+                in: &row, isEmpty: isEmpty,
+                isOpening: DrawnEvent(events[index], at: now, level).isOpening, at: now,
                 level)
         } catch {
             return .refuse(error)
@@ -71,9 +79,9 @@ extension EventShard {
         if let turns = turns(ofEvent: index, queue, at: now, level) {
             row.terms = QueueTerms(turns: turns, draw: row.terms?.draw)
         }
-        changeQueue(queue) { room, changes in
-            room.set(row, &changes)
-            if row.hasBeaconValue, !room.isDrawn { room.take(.draw, at: now, &changes) }
+        changeQueue(queue) { $0.set(row, &$1) }
+        if row.hasBeaconValue, !waitingRooms.rooms[queue].isDrawn {
+            take(.draw, inLobby: queue, at: now)
         }
         return pricedQueueView(ofEvent: index).map { .queue($0) } ?? .refused(.notFound(.queue))
     }
@@ -123,13 +131,11 @@ extension EventShard {
     mutating func performJoining(_ command: JoinQueue, _ plan: JoinPlan, at now: WallTime)
         -> Outcome
     {
-        let event = DrawnEvent(events[plan.eventIndex], at: now)
-        changeQueue(plan.queue) { room, changes in
-            if let step = room.lobbyStep(at: now, of: event) {
-                room.take(step, at: now, &changes)
-            }
-            room.join(plan.user, ticketBits: command.ticketBits, &changes)
+        let event = DrawnEvent(events[plan.eventIndex], at: now, rules)
+        if let step = waitingRooms.rooms[plan.queue].lobbyStep(at: now, of: event) {
+            take(step, inLobby: plan.queue, at: now)
         }
+        changeQueue(plan.queue) { $0.join(plan.user, ticketBits: command.ticketBits, &$1) }
         let place = UInt32(waitingRooms.rooms[plan.queue].joinedCount - 1)
         return .ticket(
             ticketView(at: place, ofEvent: plan.eventIndex, plan.queue, at: now), .first)
@@ -155,10 +161,12 @@ extension EventShard {
         }
         let room = waitingRooms.rooms[queue].row
         let credit = room.credit(at: now)
-        let event = DrawnEvent(events[index], at: now)
+        let event = DrawnEvent(events[index], at: now, level)
+        // A draw spends the secret. So an empty lobby waits, in case the sale is still postponed.
+        let mayClose = !level.fixesDraws || waitingRooms.rooms[queue].joinedCount > 0
         var plan = AdmissionPlan(
             queue: queue,
-            lobbyStep: waitingRooms.rooms[queue].lobbyStep(at: now, of: event),
+            lobbyStep: mayClose ? waitingRooms.rooms[queue].lobbyStep(at: now, of: event) : nil,
             turns: turns(ofEvent: index, queue, at: now, level), count: 0, credit: credit)
         let turnTime = plan.turns?.time ?? now
         let isSelling =
@@ -184,8 +192,8 @@ extension EventShard {
 
     mutating func performAdmission(_ plan: AdmissionPlan, at now: WallTime) -> Outcome {
         let turnTime = plan.turns?.time ?? now
+        if let step = plan.lobbyStep { take(step, inLobby: plan.queue, at: now) }
         changeQueue(plan.queue) { room, changes in
-            if let step = plan.lobbyStep { room.take(step, at: now, &changes) }
             if let turns = plan.turns { room.wind(turns, &changes) }
             room.endLapsed(at: turnTime, &changes)
             guard plan.count > 0 else { return }

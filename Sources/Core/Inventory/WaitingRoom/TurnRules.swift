@@ -107,6 +107,17 @@ extension EventShard {
         throw .admissionRequired(fault)
     }
 
+    /// Whether admitted buyers may still get the seats that are held now, and this user has had no
+    /// turn.
+    func areBuyersAhead(of user: String, atEvent index: Int, at now: WallTime) -> Bool {
+        guard let queue = waitingRooms.place(ofEvent: index), events[index].counts.held > 0,
+            waitingRooms.rooms[queue].admissions.activeCount(
+                at: turnTime(ofEvent: index, queue, at: now)) > 0
+        else { return false }
+        return waitingRooms.rooms[queue].place(ofUser: QueuePlaceRow.digest(ofUser: user))
+            .map { turnFault(ofPlace: $0, ofEvent: index, queue, at: now) == .waiting } ?? true
+    }
+
     func turnFault(
         ofPlace place: UInt32, ofEvent index: Int, _ queue: Int, at now: WallTime
     ) -> AdmissionFault? {

@@ -111,10 +111,13 @@ struct WaitingRoom: Sendable {
             .step(at: now, of: event, entries: row.lobbyCount)
     }
 
-    mutating func take(_ step: EntryDraw.Step, at now: WallTime, _ changes: inout QueueChanges) {
+    mutating func take(
+        _ step: EntryDraw.Step, of event: DrawnEvent, at now: WallTime,
+        _ changes: inout QueueChanges
+    ) {
         update(&changes) { row in
             if row.terms?.draw != nil, row.terms?.draw?.closedAt == nil {
-                row.terms?.draw?.closedAt = now
+                row.terms?.draw?.closedAt = event.closingTime
             }
             if case .draw = step { row.drawnAt = now }
         }

@@ -1,7 +1,7 @@
 package import Primitives
 
 /// The seats that a ballot has left. A ballot takes many entries, and gives out only what was free
-/// when it began. So its result follows from its public record, whatever comes back meanwhile.
+/// when its lobby closed. So its result follows from its public record, whatever comes back.
 package struct Ballot: Sendable {
     fileprivate var hall: EventState
 
@@ -30,6 +30,32 @@ package struct Ballot: Sendable {
 }
 
 extension EventShard {
+    /// Closes the lobby and draws, if it is time. The hall is recorded with the lobby, so that both
+    /// are fixed before the order can be known.
+    /// - Parameter wasOff: whether the public could take seats until now.
+    mutating func advanceLot(_ list: Int, at now: WallTime, wasOff: Bool = false) {
+        let index = wishes.lists[list].eventIndex
+        guard !wishes.lists[list].isDrawn, let before = wishes.lists[list].row.lot else { return }
+        var event = DrawnEvent(events[index], at: now, rules)
+        if wasOff { event.closingTime = now }
+        changeWishes(list) { $0.draw(at: now, of: event, &$1) }
+        guard rules.fixesDraws, before.draw.closedAt == nil, before.entries > 0,
+            wishes.lists[list].row.lot?.draw.closedAt != nil, let content = events[index].content
+        else { return }
+        if !wishes.lists[list].isDrawn { noteClosing(of: event, index, at: now) }
+        recordHall(list, content)
+    }
+
+    /// The organizer may be faster than the step that closes the lobby, most of all after an
+    /// outage.
+    mutating func closeDueLot(ofEvent index: Int, at now: WallTime) {
+        guard rules.fixesDraws, let list = wishes.place(ofEvent: index),
+            wishes.lists[list].row.state != .off, wishes.lists[list].wishes.count > 0,
+            wishes.lists[list].row.lot?.draw.closedAt == nil
+        else { return }
+        advanceLot(list, at: now)
+    }
+
     /// Decides the next ranks of a lot that is lined up.
     mutating func runBallot(_ list: Int, _ budget: inout WishBudget, at now: WallTime) {
         let index = wishes.lists[list].eventIndex
@@ -45,16 +71,17 @@ extension EventShard {
             let pick = wishes.lists[list].wishes[place].pick
             budget.pay(.rank)
             if let seats = matcher.choose(for: pick, in: &ballot.hall, &budget) {
-                // The organizer may have blocked seats or changed prices since the ballot began.
+                // The organizer may have blocked seats since the hall was recorded.
                 isInterrupted = seats.contains { seat in
                     events[index].state(of: seat) != .available
-                        || content.price(of: seat, asType: 0)
-                            != ballot.hall.content?.price(of: seat, asType: 0)
+                        || !rules.fixesDraws
+                            && content.price(of: seat, asType: 0)
+                                != ballot.hall.content?.price(of: seat, asType: 0)
                 }
                 if isInterrupted { break }
                 if admit(wish: place, list, &budget, at: now) {
                     for seat in seats { ballot.take(seat) }
-                    offer(seats, to: place, list, &budget, at: now)
+                    offer(seats, to: place, list, &budget, pricedAs: ballot.hall.content, at: now)
                 } else {
                     changeWishes(list) { $0.update(wish: place, &$1) { $0.wasAbsent = true } }
                     budget.pay(.row)
@@ -69,15 +96,18 @@ extension EventShard {
         }
     }
 
-    /// The seats that are left according to the rows. Records the hall if the ballot begins now.
+    /// The seats that are left according to the rows. Older levels record the hall only now.
     private mutating func resumeBallot(_ list: Int, _ content: EventContent) -> Ballot {
-        if let hall = wishes.lists[list].hall {
-            var ballot = Ballot(hall, content.layout)
-            for place in 0..<wishes.lists[list].wishes.count {
-                for seat in wishes.lists[list].wishes[place].won { ballot.take(seat) }
-            }
-            return ballot
+        var ballot = Ballot(wishes.lists[list].hall ?? recordHall(list, content), content.layout)
+        guard wishes.lists[list].row.lot?.decidedCount != 0 else { return ballot }
+        for place in 0..<wishes.lists[list].wishes.count {
+            for seat in wishes.lists[list].wishes[place].won { ballot.take(seat) }
         }
+        return ballot
+    }
+
+    @discardableResult
+    private mutating func recordHall(_ list: Int, _ content: EventContent) -> HallRow {
         let states = events[wishes.lists[list].eventIndex].states
         var hall = HallRow(
             eventNumber: wishes.lists[list].row.eventNumber,
@@ -90,7 +120,7 @@ extension EventShard {
             list.load(hall)
             changes.halls.append(hall)
         }
-        return Ballot(hall, content.layout)
+        return hall
     }
 }
 
@@ -108,6 +138,16 @@ extension WishList {
 }
 
 // MARK: the public record
+
+extension HallRow {
+    /// The SHA-256 of three lines: the free seats, the prices, and the default type's prices.
+    package var publicDigest: Digest256 {
+        let lists = [prices, typePrices].map { list in
+            list.map { "\($0.section)=\($0.amount)" }.joined(separator: " ")
+        }
+        return SHA256.digest(Array(([Hex.encode(free)] + lists).map { "\($0)\n" }.joined().utf8))
+    }
+}
 
 extension WishRow {
     /// The wish's line in the list of entries: its id's hash and its pick.

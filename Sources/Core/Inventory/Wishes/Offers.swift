@@ -19,6 +19,26 @@ extension EventShard {
         if let list = wishes.place(ofEvent: index) { beginSearch(list, WishSearch(rank: 0)) }
     }
 
+    /// Called when the event has changed.
+    mutating func adjustWishes(ofEvent index: Int, from before: EventRow, at now: WallTime) {
+        guard let list = wishes.place(ofEvent: index), rules.boundsWishes else { return }
+        let count = UInt32(wishes.lists[list].wishes.count)
+        let haveEnded = before.endOfWishes(at: now) != nil
+        if count > 0, haveEnded, events[index].endOfWishes(at: now) == nil {
+            updateEvent(index) { $0.endedWishCount = count }
+            changeWishes(list) { list, changes in
+                list.endAll()
+                list.update(&changes) { $0.search = nil }
+            }
+        }
+        // Both decide who is passed over, and the ballot's record has neither.
+        if wishes.lists[list].hall != nil,
+            haveEnded || before.content.maxSeatsPerUser != events[index].row.content.maxSeatsPerUser
+        {
+            changeWishes(list) { $0.endBallot(at: now, &$1) }
+        }
+    }
+
     /// Somebody is about to ask for these seats. If their holds have lapsed, wishes come first.
     @inline(never)
     mutating func serveWishes(before seats: [SeatIndex], ofEvent index: Int?, at now: WallTime) {
@@ -81,10 +101,12 @@ extension EventShard {
             let next: WallTime? =
                 if row.state == .off {
                     nil
-                } else if !wishes.lists[list].isDrawn, isPaused, row.lot?.draw.closedAt != nil {
+                } else if !wishes.lists[list].isDrawn, isPaused,
+                    row.lot?.draw.closedAt != nil || event.content.onSaleAt == nil
+                {
                     nil
                 } else if !wishes.lists[list].isDrawn {
-                    row.lot?.draw.closedAt.map { $0 + EntryDraw.beaconTimeout } ?? opening
+                    row.lot?.draw.deadline(closedLateAt: event.closedLateAt) ?? opening
                 } else if !wishes.lists[list].isLinedUp {
                     .zero
                 } else if row.isBallotPending || row.search != nil, !isPaused {
@@ -92,7 +114,11 @@ extension EventShard {
                 } else {
                     nil
                 }
-            return [next, wishes.lists[list].nextLapse].compactMap(\.self).min()
+            // Readers see that wishes have ended once the log's clock has passed that time.
+            let ends = wishes.lists[list].waitingCount > 0 && event.endOfWishes(at: clock) == nil
+            return [next, wishes.lists[list].nextLapse, ends ? event.lastOfWishes : nil].compactMap(
+                \.self
+            ).min()
         }.min()
     }
 
@@ -104,12 +130,14 @@ extension EventShard {
         for offset in wishes.lists.indices where !budget.isSpent {
             let list = (Int(dice.value >> 32) + offset) % wishes.lists.count
             let index = wishes.lists[list].eventIndex
-            let event = DrawnEvent(events[index], at: now)
-            let isOver = event.isOpening && events[index].endOfWishes(at: now) != nil
+            let isOver =
+                events[index].isOpening(at: now) && events[index].endOfWishes(at: now) != nil
             changeWishes(list) { list, changes in
                 while !budget.isSpent, list.endLapsed(at: now, &changes) { budget.pay(.row) }
-                guard list.row.state != .off else { return }
-                list.draw(at: now, of: event, &changes)
+            }
+            guard wishes.lists[list].row.state != .off else { continue }
+            advanceLot(list, at: now)
+            changeWishes(list) { list, changes in
                 if list.isDrawn, !list.isLinedUp, !budget.isSpent {
                     let count = min(budget.count(of: .rank), list.wishes.count - list.line.count)
                     list.lineUp(count, &changes)
@@ -189,7 +217,7 @@ extension EventShard {
         wish place: Int, _ list: Int, _ budget: inout WishBudget, at now: WallTime
     ) -> Bool {
         var wish = wishes.lists[list].wishes[place]
-        guard wish.status == .waiting else { return false }
+        guard wishes.lists[list].waits(wish) else { return false }
         let index = wishes.lists[list].eventIndex
         let isWithinLimit = events[index].row.content.maxSeatsPerUser.map { max in
             isWithinSeatLimit(
@@ -215,9 +243,11 @@ extension EventShard {
     }
 
     /// Holds free seats for an admitted wish.
+    /// - Parameter former: the event when the seats were promised. A seat whose price has risen
+    ///   above the wish's limit since keeps its former price.
     mutating func offer(
         _ seats: [SeatIndex], to place: Int, _ list: Int, _ budget: inout WishBudget,
-        at now: WallTime
+        pricedAs former: EventContent? = nil, at now: WallTime
     ) {
         let isBallot = wishes.lists[list].row.isBallotPending
         changeWishes(list) { list, changes in
@@ -236,6 +266,20 @@ extension EventShard {
             ttl: .seconds(Int64(wishes.lists[list].row.offerSeconds)), seats: seats)
         // Only fares that a buyer chooses can be refused.
         try? events[index].content?.addFares(of: command, to: &plan)
+        if let former, let content = events[index].content, let limit = wish.pick.priceMax,
+            seats.contains(where: { content.price(of: $0, asType: 0) > limit })
+        {
+            plan.terms = OptionTerms(HoldOptions())
+            plan.terms?.fares = seats.map { seat in
+                let price = content.price(of: seat, asType: 0)
+                return Fare(
+                    seat: seat, amount: price > limit ? former.price(of: seat, asType: 0) : price,
+                    type: content.ticketTypes.first?.id)
+            }
+        }
+        let show = events[index].row.content
+        let end = now < show.startsAt ? show.startsAt : show.lastsUntil
+        if rules.boundsWishes { plan.ttl = min(plan.ttl, end - now) }
         _ = performHold(command, plan, at: now)
         noteOffer(ofEvent: index, toWish: place, seats: seats, until: now + plan.ttl, at: now)
         budget.pay(.offer)

@@ -48,19 +48,25 @@ extension EventShard {
     }
 }
 
+extension EventShard {
+    /// The wish that was offered this hold, as long as the hold is live.
+    func wish(offered hold: HoldRow) -> WishRow? {
+        guard let list = wishes.place(ofEvent: Int(hold.eventNumber) - 1),
+            let place = wishes.lists[list].place(ofUser: hold.user)
+        else { return nil }
+        let wish = wishes.lists[list].wishes[place]
+        return wish.hold == hold.id ? wish : nil
+    }
+}
+
 extension Inventory {
     /// Whether the hold is an offer that a restore has kept, and its sale is paused.
     package func isUncheckedOffer(_ id: HoldID) -> Bool {
         read(id.shard) { shard -> Bool? in
             guard !shard.wishes.lists.isEmpty, let slot = shard.holdPlace(id) else { return nil }
             let hold = shard.holds.row(at: slot)
-            let event = Int(hold.eventNumber) - 1
-            guard shard.events[event].row.terms?.status == .paused,
-                let list = shard.wishes.place(ofEvent: event),
-                let place = shard.wishes.lists[list].place(ofUser: hold.user)
-            else { return nil }
-            let wish = shard.wishes.lists[list].wishes[place]
-            return wish.hold == id && !wish.formerSeats.isEmpty
+            return shard.events[Int(hold.eventNumber) - 1].row.terms?.status == .paused
+                && shard.wish(offered: hold)?.formerSeats.isEmpty == false
         } ?? false
     }
 }

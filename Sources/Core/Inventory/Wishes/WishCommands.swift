@@ -157,7 +157,9 @@ package enum WishRefusal: Hashable, Sendable {
     case closed
     case full
     case validUntilPassed
-    /// Seats that fit are on sale behind a waiting room.
+    /// The venue has no such seats.
+    case neverFits
+    /// Seats that fit are on sale behind a waiting room, or may be again soon.
     case needsTurn
     /// The user already has a different wish.
     case exists(WishID)

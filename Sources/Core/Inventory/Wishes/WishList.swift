@@ -15,7 +15,11 @@ struct WishList: Sendable {
     private static let blockSize = 512
     private(set) var waitingCount = 0
     private var lapses = BinaryHeap<Lapse>()
+    /// The wishes before this place no longer wait, whatever their rows say, because the sale has
+    /// ended since.
+    private var endedCount = 0
     private(set) var hall: HallRow?
+    private(set) var hallDigest: Digest256?
     /// The places of the wishes that have `formerSeats`, rising.
     var interrupted: [Int] = []
     /// The seats that a running ballot has left. Derived from the rows when it is needed.
@@ -30,8 +34,9 @@ struct WishList: Sendable {
         static func < (a: Lapse, b: Lapse) -> Bool { (a.time, a.place) < (b.time, b.place) }
     }
 
-    init(_ row: WishListRow) {
+    init(_ row: WishListRow, endedCount: UInt32? = nil) {
         self.row = row
+        self.endedCount = Int(endedCount ?? 0)
         digest = row.fieldsDigest
     }
 
@@ -39,6 +44,9 @@ struct WishList: Sendable {
     var isDrawn: Bool { row.lot == nil || row.lot?.drawnAt != nil }
     var isLinedUp: Bool { isDrawn && line.count == wishes.count }
     var nextLapse: WallTime? { lapses.min?.time }
+
+    /// Doesn't look at the wish's own time limit.
+    func waits(_ wish: WishRow) -> Bool { wish.status == .waiting && wish.place >= endedCount }
 
     // MARK: finding
 
@@ -82,8 +90,8 @@ struct WishList: Sendable {
         change(&wishes[place])
         digest = digest &- before.fieldsDigest &+ wishes[place].fieldsDigest
         changes.wishes.append(wishes[place])
-        let isWaiting = wishes[place].status == .waiting
-        guard isWaiting != (before.status == .waiting) else { return }
+        let isWaiting = waits(wishes[place])
+        guard isWaiting != waits(before) else { return }
         waitingCount += isWaiting ? 1 : -1
         guard let rank = rank(of: place) else { return }
         line[rank].isWaiting = isWaiting
@@ -110,7 +118,7 @@ struct WishList: Sendable {
         }
         wishes.append(wish)
         if place < row.lot?.entries ?? 0 { lobby.append(line: wish.entryLine) }
-        if wish.status == .waiting { waitingCount += 1 }
+        if waits(wish) { waitingCount += 1 }
         if !wish.formerSeats.isEmpty { interrupted.append(place) }
         if let time = wish.validUntil, !wish.hasLapsed {
             lapses.insert(Lapse(time: time, place: place))
@@ -119,8 +127,15 @@ struct WishList: Sendable {
     }
 
     mutating func load(_ hall: HallRow) {
-        self.hall = hall
+        (self.hall, hallDigest) = (hall, hall.publicDigest)
         digest &+= hall.fieldsDigest
+    }
+
+    /// Changes no row, because there may be half a million.
+    mutating func endAll() {
+        (endedCount, waitingCount) = (wishes.count, 0)
+        for rank in line.indices { line[rank].isWaiting = false }
+        waitingByBlock = waitingByBlock.map { _ in 0 }
     }
 
     /// Ends the next wish whose time is up.
@@ -143,7 +158,7 @@ struct WishList: Sendable {
             let step = lot.draw.step(at: now, of: event, entries: lot.entries)
         else { return }
         update(&changes) { row in
-            row.lot?.draw.closedAt = lot.draw.closedAt ?? now
+            row.lot?.draw.closedAt = lot.draw.closedAt ?? event.closingTime
             if case .draw = step { row.lot?.drawnAt = now }
         }
         settleLobby()
@@ -166,7 +181,8 @@ struct WishList: Sendable {
     mutating func extendLine(to count: Int) {
         for rank in line.count..<count {
             let drawn = rank < row.lot?.entries ?? 0 ? lobby.place(at: UInt32(rank)) : nil
-            let summary = WishSummary(wishes[drawn.map { Int($0) } ?? rank])
+            let wish = wishes[drawn.map { Int($0) } ?? rank]
+            let summary = WishSummary(wish, isWaiting: waits(wish))
             if rank % Self.blockSize == 0 { waitingByBlock.append(0) }
             if summary.isWaiting { waitingByBlock[rank / Self.blockSize] += 1 }
             line.append(summary)
@@ -217,7 +233,7 @@ extension EventShard {
             guard events.contains(index), !events[index].isArchived,
                 wishes.place(ofEvent: index) == nil
             else { throw .inconsistent("wishes of event \(row.eventNumber)") }
-            _ = wishes.insert(WishList(row))
+            _ = wishes.insert(WishList(row, endedCount: events[index].row.endedWishCount))
         }
         for row in rows.wishes {
             guard let list = wishes.place(ofEvent: Int(row.eventNumber) - 1), row.id.isOf(id),

@@ -9,12 +9,12 @@ struct WishSummary: Sendable {
     fileprivate let run: UInt8
     var isWaiting: Bool
 
-    init(_ wish: WishRow) {
+    init(_ wish: WishRow, isWaiting: Bool) {
         sections = wish.pick.sections.isEmpty ? Self.anySeated : Self.bits(of: wish.pick.sections)
         priceMax = Self.short(wish.pick.priceMax ?? .max)
         place = wish.place
         run = UInt8(wish.pick.run)
-        isWaiting = wish.status == .waiting
+        self.isWaiting = isWaiting
     }
 
     fileprivate static let anySeated: UInt64 = 1 << 63
@@ -161,6 +161,26 @@ extension EventState {
 }
 
 extension Layout {
+    /// False if the pick couldn't be met even if all seats were free.
+    func couldSeat(_ pick: SeatPick) -> Bool {
+        let sections = pick.sections.isEmpty ? seatedSections : pick.sections.map { Int($0) }
+        var (left, accessible) = (Int(pick.quantity), Int(pick.accessibleCount ?? 1))
+        if !pick.needsAccessible { accessible = 0 }
+        for row in sections.lazy.flatMap(rows(ofSection:)) where left > 0 || accessible > 0 {
+            let seats = seats(ofRow: row)
+            if accessible > 0, !rows[row].marks.isEmpty {
+                accessible -= seats.count { isAccessible($0, inRow: row) }
+            }
+            var first = seats.lowerBound
+            while first < seats.upperBound, left > 0 {
+                let end = aisle(inRow: row, after: first, before: seats.upperBound)
+                if !pick.isTogether || end - first >= left { left -= end - first }
+                first = end
+            }
+        }
+        return left <= 0 && accessible <= 0
+    }
+
     fileprivate var seatCountOfAccessibleRows: Int {
         accessibleRows.reduce(0) { $0 + seats(ofRow: $1).count }
     }

@@ -96,7 +96,7 @@ package struct WishRow: Hashable, Sendable {
     package var hold: HoldID { HoldID(shard: id.shard, bits: KeyDigest.of(.offer, holdKey)) }
 }
 
-/// The seats and prices that were on sale when a ballot began.
+/// The seats and prices that were on sale when a ballot's lobby closed.
 package struct HallRow: Hashable, Sendable {
     package var eventNumber: UInt32
     /// A bit for each seat, set if it was free. The first seat has the first byte's highest bit.

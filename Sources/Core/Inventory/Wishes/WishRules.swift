@@ -6,7 +6,7 @@ extension EventShard {
         _ command: WishCommand, at now: WallTime, _ level: FeatureLevel
     ) -> Outcome? {
         switch command {
-        case .set(let command): decideWishSettings(command, at: now).answer
+        case .set(let command): decideWishSettings(command, at: now, level).answer
         case .make(let command): decideWish(command, at: now, level).answer
         case .withdraw(let command): decideWithdrawal(command, at: now).answer
         }
@@ -17,7 +17,9 @@ extension EventShard {
     ) -> Outcome {
         switch command {
         case .set(let command):
-            perform(decideWishSettings(command, at: now)) { $0.performWishSettings($1, at: now) }
+            perform(decideWishSettings(command, at: now, level)) {
+                $0.performWishSettings($1, at: now)
+            }
         case .make(let command):
             perform(decideWish(command, at: now, level)) { $0.performWish(command, $1, at: now) }
         case .withdraw(let command):
@@ -36,7 +38,7 @@ extension EventShard {
     // MARK: settings
 
     private func decideWishSettings(
-        _ command: SetWishes, at now: WallTime
+        _ command: SetWishes, at now: WallTime, _ level: FeatureLevel
     ) -> Decision<WishListRow> {
         guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
@@ -52,7 +54,7 @@ extension EventShard {
         do throws(Refusal) {
             try command.setLot(
                 &row.lot, isEmpty: list.map { wishes.lists[$0].wishes.count == 0 } ?? true,
-                isOpening: events[index].isOpening(at: now))
+                isOpening: DrawnEvent(events[index], at: now, level).isOpening)
         } catch {
             return .refuse(error)
         }
@@ -76,11 +78,9 @@ extension EventShard {
             journal.changes.features.wishes.note(row)
         }
         let place = list ?? wishes.insert(WishList(row))
-        let event = DrawnEvent(events[index], at: now)
-        changeWishes(place) { list, changes in
-            list.update(&changes) { $0 = row }
-            list.draw(at: now, of: event, &changes)
-        }
+        let wasOff = wishes.lists[place].row.state == .off
+        changeWishes(place) { $0.update(&$1) { $0 = row } }
+        advanceLot(place, at: now, wasOff: wasOff)
         // Seats may have come free while the list was off.
         searchNow(place, at: now)
         return .wishes(.list(view(ofWishes: place)))
@@ -96,7 +96,7 @@ extension EventShard {
             let index = wishes.lists[list].eventIndex
             if let status = events[index].endOfWishes(at: now) { throw .saleClosed(status) }
             if let place = wishes.lists[list].place(ofUser: command.user),
-                isAlive(wishes.lists[list].wishes[place], at: now),
+                isAlive(wishes.lists[list].wishes[place], in: list, at: now),
                 !Mutant.secondWishTaken.isPlanted
             {
                 let wish = wishes.lists[list].wishes[place]
@@ -113,7 +113,10 @@ extension EventShard {
             {
                 throw .limitExceeded(.seatsPerUser(max: max))
             }
-            if jumpsLine(command.pick, list, at: now, level) { throw .wishes(.needsTurn) }
+            if level.boundsWishes, events[index].content?.layout.couldSeat(command.pick) == false {
+                throw .wishes(.neverFits)
+            }
+            if jumpsLine(command, list, at: now, level) { throw .wishes(.needsTurn) }
             return .perform(list)
         } catch {
             return .refuse(error)
@@ -144,18 +147,24 @@ extension EventShard {
     /// Whether the wish would get seats that people in a waiting room are queueing for. A lot takes
     /// precedence over the waiting room on purpose.
     private mutating func jumpsLine(
-        _ pick: SeatPick, _ list: Int, at now: WallTime, _ level: FeatureLevel
+        _ wish: MakeWish, _ list: Int, at now: WallTime, _ level: FeatureLevel
     ) -> Bool {
         let (index, lot) = (wishes.lists[list].eventIndex, wishes.lists[list].row.lot)
-        let entersLot = lot != nil && lot?.draw.closedAt == nil && !events[index].isOpening(at: now)
-        guard hasLine(atEvent: index), !entersLot, let rows = events[index].content?.rows(for: pick)
+        let entersLot =
+            lot != nil && lot?.draw.closedAt == nil
+            && !DrawnEvent(events[index], at: now, level).isOpening
+        guard hasLine(atEvent: index), !entersLot,
+            let rows = events[index].content?.rows(for: wish.pick)
         else { return false }
-        return events[index].seats(for: pick, in: rows, group: 0, level) != nil
+        return level.boundsWishes && areBuyersAhead(of: wish.user, atEvent: index, at: now)
+            || events[index].seats(for: wish.pick, in: rows, group: 0, level) != nil
     }
 
     /// Whether the wish waits, or has seats.
-    private func isAlive(_ wish: WishRow, at now: WallTime) -> Bool {
-        guard wish.status == .offered else { return wish.isWaiting(at: now) }
+    private func isAlive(_ wish: WishRow, in list: Int, at now: WallTime) -> Bool {
+        guard wish.status == .offered else {
+            return wishes.lists[list].waits(wish) && wish.isWaiting(at: now)
+        }
         return holds.place(ofID: wish.hold).map { status(ofHold: $0, at: now).isLive } ?? false
     }
 
@@ -167,11 +176,8 @@ extension EventShard {
             eventNumber: events[index].row.number,
             id: WishID(shard: id, bits: (command.bits >> 32) << 32 | UInt128(place)),
             user: command.user, pick: command.pick, validUntil: command.validUntil)
-        let event = DrawnEvent(events[index], at: now)
-        changeWishes(list) { list, changes in
-            list.draw(at: now, of: event, &changes)
-            list.add(wish, &changes)
-        }
+        advanceLot(list, at: now)
+        changeWishes(list) { $0.add(wish, &$1) }
         beginSearch(list, WishSearch(rank: wishes.lists[list].isLinedUp ? UInt32(place) : 0))
         searchNow(list, at: now)
         return .wishes(.wish(view(ofWish: place, list, at: now), .first))
@@ -193,7 +199,7 @@ extension EventShard {
                 throw .wishes(.noWish)
             }
             let wish = wishes.lists[list].wishes[place]
-            guard isAlive(wish, at: now) else { return .answer(.released) }
+            guard isAlive(wish, in: list, at: now) else { return .answer(.released) }
             guard wish.status == .offered else { return .perform(.wish(place, list: list)) }
             return switch decideRelease(of: wish.hold, at: now) {
             case .answer(let outcome): .answer(outcome)
@@ -242,13 +248,18 @@ extension WishRow {
     }
 }
 
-extension EventState {
+extension EventRow {
+    var lastOfWishes: WallTime { min(content.lastsUntil, terms?.offSaleAt ?? WallTime(.max)) }
+
     /// Why wishes can no longer be served. Nil if they can, now or later.
     func endOfWishes(at now: WallTime) -> EventStatus? {
-        if let status = row.terms?.status, status.isFinal { return status }
-        let end = min(row.content.lastsUntil, row.terms?.offSaleAt ?? WallTime(.max))
-        return end <= now ? .ended : nil
+        if let status = terms?.status, status.isFinal { return status }
+        return lastOfWishes <= now ? .ended : nil
     }
+}
+
+extension EventState {
+    func endOfWishes(at now: WallTime) -> EventStatus? { row.endOfWishes(at: now) }
 
     func servesWishes(at now: WallTime) -> Bool {
         isOpening(at: now) && endOfWishes(at: now) == nil

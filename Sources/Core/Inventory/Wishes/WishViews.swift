@@ -17,6 +17,8 @@ package struct WishListView: Hashable, Sendable {
     package var draw: DrawView?
     /// Nil until the draw has taken place.
     package var ballot: Progress?
+    /// Nil until the lobby is closed, and for a lot without entries.
+    package var hallDigest: Digest256?
 }
 
 /// A wish as its user sees it.
@@ -69,6 +71,7 @@ extension EventShard {
             entries: wishes.lists[list].lobby.digest.map {
                 LobbyView(count: lot.entries, digest: $0, closedAt: lot.draw.closedAt ?? .zero)
             })
+        view.hallDigest = wishes.lists[list].hallDigest
         if lot.drawnAt != nil {
             view.ballot = WishListView.Progress(decided: lot.decidedCount, endedAt: lot.endedAt)
         }
@@ -89,7 +92,9 @@ extension EventShard {
         let state: WishView.State =
             switch wish.status {
             case .waiting where !wish.isWaiting(at: now), .expired: .over(.expired)
-            case .waiting where events[index].endOfWishes(at: now) != nil: .over(.saleOver)
+            case .waiting
+            where events[index].endOfWishes(at: now) != nil || !wishes.lists[list].waits(wish):
+                .over(.saleOver)
             case .waiting:
                 .waiting(position: rank.map { wishes.lists[list].waitingCount(before: $0) + 1 })
             case .offered: state(ofOffer: wish.hold, at: now)

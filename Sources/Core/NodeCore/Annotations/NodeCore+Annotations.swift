@@ -6,4 +6,24 @@ extension NodeCore {
     func readable(_ annotations: Annotations?) -> Annotations? {
         members.featureLevel >= .wholeLives ? annotations : nil
     }
+
+    /// The command of an exchange between events has a copy of the old order's name. An erasure
+    /// that is under way could end before that copy arrives, so its next step has to come first.
+    func stepOfErasure(of user: String) -> Command? {
+        let digest = ErasePersonalData(user: user).user
+        return continuations.sorted { $0.key.rawValue < $1.key.rawValue }.lazy.compactMap {
+            guard case .plan(let operation) = $0.value, let erasure = operation.erasure,
+                erasure.user == digest
+            else { return nil }
+            return inventory.nextStep(of: erasure)
+        }.first
+    }
+}
+
+extension WriteOperation {
+    fileprivate var erasure: ErasePersonalData? {
+        if case .by(_, let operation) = self { return operation.erasure }
+        if case .erasePersonalData(let erasure) = self { return erasure }
+        return nil
+    }
 }

@@ -12,7 +12,9 @@ extension NodeCore {
     /// A hold that replaces seats of another event can only be paid for once they are pledged to
     /// it. Nil if the purchase can be proposed.
     mutating func pledge(before purchase: Command, of hold: HoldID) -> Plan? {
-        guard isOurs(hold), let pledge = inventory.pledge(for: hold) else { return nil }
+        guard isOurs(hold), let pledge = inventory.pledge(for: hold),
+            !Mutant.movedWithoutPledge.isPlanted
+        else { return nil }
         let outcome = judge(pledge.command)
         if case .done? = outcome { return nil }
         if let answer = judge(purchase) { return .answer(.outcome(answer)) }
@@ -23,6 +25,21 @@ extension NodeCore {
         // The old seats are gone, so nobody can buy the hold.
         case _?: .step(.shard(hold.shard, .releaseHold(hold)))
         }
+    }
+
+    /// Such a hold loses its pledge when it ends. So a payment that succeeds afterwards needs a new
+    /// one, whose settlement then books the payment. Nil if the report can be proposed.
+    mutating func pledge(forLate payment: PaymentID, _ reference: String) -> Plan? {
+        guard isOurs(payment), let order = inventory.payment(payment)?.order,
+            let source = inventory.order(order)?.terms?.move?.order
+        else { return nil }
+        if let step = settlement(of: source) { return step }
+        guard
+            let pledge = inventory.pledge(
+                forLate: payment, reference: reference, by: members.featureLevel),
+            judge(pledge.command) == nil
+        else { return nil }
+        return .step(pledge.command)
     }
 
     /// A pledge whose hold has just ended must not stand in a request's way. Nil if there is none.

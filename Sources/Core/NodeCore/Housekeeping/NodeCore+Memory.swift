@@ -128,7 +128,7 @@ extension NodeCore {
         case .system(.importVenuePart), .system(.publishVenue), .system(.keys(.issue)),
             .system(.drawingPart), .system(.amendVenue), .system(.keepWebhook),
             .shard(_, .createEvent), .shard(_, .hold), .shard(_, .setBlocked),
-            .shard(_, .giveOrder), .shard(_, .amendHold):
+            .shard(_, .giveOrder), .shard(_, .correctOrder), .shard(_, .amendHold):
             false
         case .system(.expireDue), .system(.keys(.revoke)), .shard(_, .releaseHold),
             .shard(_, .trackPayment), .shard(_, .observePayment), .shard(_, .observeDispute),

@@ -131,7 +131,8 @@ extension Command {
         case .signed: unsigned.startsNewWork
         case .shard(_, .feature(let command)): command.traits.user != nil
         case .system(.keepWebhook), .system(.expireDue), .shard(_, .amendEvent),
-            .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),
+            .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .correctOrder),
+            .shard(_, .amendHold),
             .shard(_, .releaseHold), .shard(_, .beginPayment), .shard(_, .bookPaid),
             .shard(_, .trackPayment), .shard(_, .observePayment), .shard(_, .observeDispute),
             .shard(_, .settlePayment), .shard(_, .cancelOrder), .shard(_, .cancelSeats),

@@ -54,6 +54,7 @@ package indirect enum WriteOperation: Sendable {
     /// Cancels the whole order, or only these seats. Without `refund`, all their money goes back.
     case cancelOrder(OrderID, seats: [String]? = nil, refund: Int64? = nil, refundBits: UInt128)
     case giveOrder(GiveOrder)
+    case correctOrder(OrderCorrection)
     case erasePersonalData(ErasePersonalData)
     case settlePayment(SettlePayment)
     case payOutRefund(RefundID, reference: String)

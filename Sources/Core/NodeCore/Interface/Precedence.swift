@@ -39,7 +39,8 @@ extension WriteOperation {
         switch self {
         // It must be possible to stop a sale even during its greatest rush.
         case .amendEvent: .payment
-        case .createVenue, .createEvent, .setBlocked, .cancelOrder, .giveOrder, .payOutRefund,
+        case .createVenue, .createEvent, .setBlocked, .cancelOrder, .giveOrder, .correctOrder,
+            .payOutRefund,
             .amendVenue, .setDrawing, .erasePersonalData:
             .backOffice
         case .feature(let command): command.traits.isUrgent ? .payment : .backOffice

@@ -74,7 +74,8 @@ extension NodeCore {
     /// The request handler has checked the key, too. But a request may wait for a long time, and
     /// the handler's copy of the keys may be older than the state that decides the request.
     private func refusal(ofKeyOf requester: Requester) -> Refusal? {
-        guard let key = requester.issuedKey, inventory.keyring[key]?.isValid(at: now.wall) != true
+        guard let key = requester.issuedKey, inventory.keyring[key]?.isValid(at: now.wall) != true,
+            !Mutant.revokedKeyWorks.isPlanted
         else { return nil }
         return .feature(.keys(.invalid))
     }

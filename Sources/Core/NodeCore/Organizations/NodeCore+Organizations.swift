@@ -32,6 +32,7 @@ extension NodeCore {
         case .purchase(let payment): return unlessOwn(inventory.owner(of: payment.hold), .hold)
         case .cancelOrder(let order, _, _, _): return unlessOwn(inventory.owner(of: order), .order)
         case .giveOrder(let change): return unlessOwn(inventory.owner(of: change.order), .order)
+        case .correctOrder(let change): return unlessOwn(inventory.owner(of: change.order), .order)
         case .settlePayment(let word): return unlessOwn(inventory.owner(of: word.payment), .payment)
         case .payOutRefund(let refund, _): return unlessOwn(inventory.owner(of: refund), .refund)
         case .keys(let command):

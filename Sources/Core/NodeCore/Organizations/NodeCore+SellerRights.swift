@@ -12,6 +12,12 @@ extension NodeCore {
         case .giveOrder(let change):
             isOwn = inventory.wasSold(change.order, by: requester.owner)
             if isOwn == nil { return .notFound(.order) }
+        case .correctOrder(let change):
+            isOwn = inventory.wasSold(change.order, by: requester.owner)
+            if isOwn == nil { return .notFound(.order) }
+        // Keys from the configuration could always do that, and the event's log names them.
+        case .settlePayment(let word) where !word.isPaid && requester.issuedKey != nil:
+            isOwn = inventory.seller(of: word.payment).map { $0 == requester.owner } ?? true
         case .payOutRefund(let refund, _):
             isOwn = inventory.wasTaken(refund, by: requester.owner)
             if isOwn == nil { return .notFound(.refund) }

@@ -15,6 +15,7 @@ extension NodeCore {
         case .purchase(let payment): inventory.queries(forChanging: payment.hold)
         case .cancelOrder(let order, _, _, _): inventory.queries(for: order)
         case .giveOrder(let change): inventory.queries(for: change.order)
+        case .correctOrder(let change): inventory.queries(for: change.order)
         case .erasePersonalData(let erasure): inventory.queries(for: erasure)
         case .settlePayment(let settlement): inventory.queries(for: settlement.payment)
         case .payOutRefund(let refund, _): inventory.queries(for: refund)
@@ -39,7 +40,7 @@ extension NodeCore {
             if case .eventOrders = inner, refusal(of: inner, to: requester) != nil { return [] }
             return queries(for: inner, in: requester.organization)
         case .hold(let id): return inventory.queries(for: id)
-        case .order(let id): return inventory.queries(for: id)
+        case .order(let id): return inventory.queries(forReading: id)
         case .orders(let query):
             return inventory.queries(
                 forOrdersOf: query.user, in: organization, after: query.after,

@@ -25,7 +25,8 @@ extension NodeCore {
         case .shard(let shard, .beginPayment):
             if case .payment(let payment, .first) = outcome { drive(payment, isNew: isOwn) }
             noteFurtherRefunds(of: shard, &effects)
-        case .shard(let shard, .bookPaid), .shard(let shard, .settlePayment):
+        case .shard(let shard, .bookPaid), .shard(let shard, .settlePayment),
+            .shard(let shard, .correctOrder):
             noteFurtherRefunds(of: shard, &effects)
         case .shard(_, .trackPayment(let tracked)):
             guard case .payment = outcome else { break }
@@ -61,8 +62,7 @@ extension NodeCore {
                 }
                 if isLeading { payments.driveRefunds(at: now.monotonic) }
             }
-        case .system(.expireDue):
-            expiry.stepped(.system)
+        case .system(.expireDue): expiry.stepped(.system)
         case .shard(_, .archiveEvent(let step)):
             retirement.stepped()
             if inventory.stage(of: step.event) == .archived {
@@ -86,6 +86,7 @@ extension NodeCore {
     private mutating func follow(
         _ observation: ObservePayment, _ outcome: Outcome, _ effects: inout Effects
     ) {
+        if observation.isPledged { features.moves.stepped() }
         guard case .payment(let payment, let replay) = outcome else { return }
         guard !payment.status.isOpen else { return drive(payment) }
         payments.settled(.payment(payment.id))
@@ -175,6 +176,7 @@ extension NodeCore {
             payments.wake(id, proof: purchase.proof, at: now.monotonic)
         case .by(_, let operation): heed(operation)
         case .createVenue, .createEvent, .amendEvent, .setBlocked, .hold, .amendHold, .giveOrder,
+            .correctOrder,
             .releaseHold, .cancelOrder, .settlePayment, .payOutRefund, .remembered, .feature,
             .amendVenue, .erasePersonalData, .keys, .setDrawing:
             break
@@ -230,7 +232,7 @@ extension NodeCore {
     /// and then the rules refund the money.
     func cancellation(before command: Command) -> Command? {
         guard case .shard(let shard, .observePayment(let observation)) = command,
-            observation.status == .succeeded,
+            observation.status == .succeeded, !observation.isPledged,
             let payment = inventory.payment(observation.payment),
             !payment.status.isOpen, payment.status != .succeeded,
             inventory.hold(payment.hold)?.status == .released

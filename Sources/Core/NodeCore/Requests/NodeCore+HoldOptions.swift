@@ -44,20 +44,25 @@ extension NodeCore {
             throw Unresolved(.optionRefused(.orderNotExchangeable))
         }
         switch seats(exchange.seats, in: former?.layout ?? layout) {
-        case .success(let seats) where isMove:
+        case .success(let seats):
+            // Older members don't check who has the seats, and could not read it.
             let wanted = SeatExchange(
-                order: exchange.order, seats: seats, changesHands: options.mayChangeHands)
+                order: exchange.order, seats: seats,
+                changesHands: options.mayChangeHands
+                    && (isMove || members.featureLevel >= .wholeLives))
+            if members.featureLevel >= .recoveries, !Mutant.typeNotInherited.isPlanted {
+                resolved.exchangedTypes = inventory.ticketTypes(of: wanted)
+            }
+            guard isMove else {
+                resolved.exchange = wanted
+                break
+            }
             do throws(Refusal) {
                 (resolved.move, resolved.inherited) = try inventory.moveSource(
                     wanted, to: hold.event, for: (hold.user, hold.key))
             } catch {
                 throw Unresolved(error)
             }
-        case .success(let seats):
-            // Older members don't check this, and could not read it.
-            resolved.exchange = SeatExchange(
-                order: exchange.order, seats: seats,
-                changesHands: options.mayChangeHands && members.featureLevel >= .wholeLives)
         case .failure(let unknown):
             throw Unresolved(answer: .unknownSeats(unknown.positions, .exchanged))
         }
@@ -75,7 +80,7 @@ extension NodeCore {
     /// these are the event's prices when the hold was made. Nil if the seller gave no prices, and
     /// if the seats are still to be chosen.
     func amounts(of seats: [SeatIndex], in hold: NewHold) -> [Int64]? {
-        guard let amounts = hold.amounts, !seats.isEmpty else { return nil }
+        guard let amounts = hold.amounts, !amounts.isEmpty, !seats.isEmpty else { return nil }
         return zip(hold.seats, seats).map { name, seat in
             amounts[name]
                 ?? inventory.price(of: seat, at: hold.event, forHoldOf: hold.user, key: hold.key)

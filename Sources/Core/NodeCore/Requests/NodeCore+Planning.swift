@@ -51,10 +51,14 @@ extension NodeCore {
         case .releaseHold(let hold): proposal(.releaseHold(hold), of: hold, .hold)
         case .purchase(let payment): plan(payment)
         case .giveOrder(let command): settlement(of: command.order) ?? plan(command)
+        case .correctOrder(let command):
+            settlement(of: command.order)
+                ?? proposal(.correctOrder(command), of: command.order, .order)
         case .erasePersonalData(let erasure):
             inventory.nextStep(of: erasure).map { .step($0) } ?? .answer(.outcome(.done))
         case .settlePayment(let settlement):
-            proposal(.settlePayment(settlement), of: settlement.payment, .payment)
+            (settlement.isPaid ? pledge(forLate: settlement.payment, settlement.reference) : nil)
+                ?? proposal(.settlePayment(settlement), of: settlement.payment, .payment)
         case .payOutRefund(let refund, let reference): planPayout(of: refund, reference)
         case .cancelOrder(let order, let seats?, let amount, _):
             settlement(of: order) ?? planPart(of: order, seats, for: amount)
@@ -85,6 +89,7 @@ extension NodeCore {
         if let wanted = hold.options ?? (hold.amounts == nil ? nil : NewHoldOptions()) {
             do throws(Unresolved) {
                 let found = try resolve(wanted, of: hold, in: layout)
+                if found.move != nil, let step = stepOfErasure(of: hold.user) { return .step(step) }
                 options = found == HoldOptions() ? nil : found
             } catch {
                 return .answer(error.answer)
@@ -317,6 +322,13 @@ extension NodeCore {
                 return .answer(.outcome(.done))
             }
             let word = observation.readable(at: members.featureLevel)
+            // A buyer who has released the hold gets the money back.
+            if word.status == .succeeded, found.isAsked(by: payment),
+                inventory.hold(payment.hold)?.status != .released,
+                let step = pledge(forLate: id, word.reference)
+            {
+                return step
+            }
             return proposal(.observePayment(word), of: id, .payment)
         case .refund(let refund, let reference, let amount, let hasFailed):
             // A refund with this id may have paid only a part, so the provider is asked (`heed`).

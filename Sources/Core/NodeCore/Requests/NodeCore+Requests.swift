@@ -249,14 +249,16 @@ extension NodeCore {
 
 extension WriteOperation {
     /// Whether a new leader must first apply what former leaders have committed. They may have
-    /// stored a request under its first idempotency key, or revoked the requester's API key.
+    /// stored a request under its first idempotency key, revoked the requester's API key, or erased
+    /// a name that an exchange would copy.
     fileprivate var needsAllCommitted: Bool {
         switch self {
         case .remembered: true
+        case .hold(let hold): hold.options?.exchange != nil
         case .by(let requester, let operation):
             requester.issuedKey != nil || operation.needsAllCommitted
         case .createVenue, .amendVenue, .setDrawing, .createEvent, .amendEvent, .setBlocked,
-            .feature, .hold, .amendHold, .releaseHold, .purchase, .cancelOrder, .giveOrder,
+            .feature, .amendHold, .releaseHold, .purchase, .cancelOrder, .giveOrder, .correctOrder,
             .erasePersonalData, .settlePayment, .payOutRefund, .webhook, .keys:
             false
         }

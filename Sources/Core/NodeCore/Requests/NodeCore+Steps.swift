@@ -39,9 +39,12 @@ extension NodeCore {
     /// Answers a write, as soon as its consequences in other shards are visible, too.
     @inline(__always)
     mutating func conclude(_ request: RequestID, _ outcome: Outcome, _ effects: inout Effects) {
-        if case .order(let order, _) = outcome, let step = moveStep(after: order) {
+        guard case .order(let order, let replay) = outcome else {
+            return answer(request, .outcome(outcome), &effects)
+        }
+        if let step = moveStep(after: order) {
             return enqueue(step, for: request, then: .conclude(outcome), &effects)
         }
-        answer(request, .outcome(outcome), &effects)
+        answer(request, .outcome(.order(inventory.withLinks(order), replay)), &effects)
     }
 }

@@ -125,8 +125,10 @@ struct Comparison {
         if !order.seats.isEmpty, !known.seats.isEmpty, order.user != known.user {
             add(order.id, "give \(order.id) to \(order.user) again", nil, order)
         }
+        let losses = shop.losses(of: known)
+        if losses.isEmpty { repeatGoodwill(of: order, at: known) }
         var steps: [String] = []
-        for var loss in shop.losses(of: known) {
+        for var loss in losses {
             unsettled.insert(order.id)
             if let next = shop.successor(of: loss.seats, in: order.id) {
                 guard !next.isIntact, try books.sale(of: next.event)?[next.id] == nil else {
@@ -144,6 +146,18 @@ struct Comparison {
         guard !steps.isEmpty else { return }
         uncancelled.insert(order.id)
         add(order.id, steps.joined(separator: ", then "), nil, order)
+    }
+
+    /// Cancellations come first, because they may cover a part of it.
+    private mutating func repeatGoodwill(of order: ShopRecords.Order, at known: ClusterBooks.Order)
+    {
+        let lost = (order.refunded ?? 0) - known.refunded
+        guard order.hasGoodwill, lost > 0 else { return }
+        unsettled.insert(known.id)
+        add(
+            order.id,
+            "record again what was given back; run: holdfast order refund \(known.id) "
+                + "\(order.currency.text(lost)) --key \(known.refunded)", nil, order)
     }
 
     /// No provider remembers the refunds that a person pays out.
@@ -219,6 +233,9 @@ struct Comparison {
             switch verdict {
             case .open(let advice): add(id, advice, charge, order)
             case .honoured(let new):
+                if order.exchange?.isReissue == true, let known = sale?[new] {
+                    repeatGoodwill(of: order, at: known)
+                }
                 finding.newOrder = new
                 finding.advice = "tell the buyer: only /#order/\(new) and its ticket codes work"
                 honoured.append(finding)
@@ -242,9 +259,21 @@ struct Comparison {
     private mutating func judge(
         _ order: ShopRecords.Order, _ id: String, in sale: ClusterBooks.Sale?
     ) throws(CommandFailure) -> Verdict {
-        if let verdict = sale.flatMap({ claim(on: order, in: $0) }) { return verdict }
         let former = try formerOrder(of: order)
         let exchange = order.isIntact && order.exchange?.order == former?.id ? order.exchange : nil
+        if let exchange, exchange.isReissue, Set(exchange.seats) == Set(former?.seats ?? []) {
+            let user = order.user == former?.user ? "" : " \(order.user)"
+            return .open(
+                advice: "reissue again; run: holdfast order reissue \(exchange.order)\(user)")
+        }
+        // Seats on both sides of an exchange stay with the old order until it is repeated.
+        var order = order
+        if exchange?.isReissue == false, let former, sale?[former.id] != nil {
+            order.kept = order.seats.filter {
+                former.seats.contains($0) && exchange?.seats.contains($0) == true
+            }
+        }
+        if let verdict = sale.flatMap({ claim(on: order, in: $0) }) { return verdict }
         let waits = exchange == nil && former.map { uncancelled.contains($0.id) } ?? false
         var terms = waits ? ", after the cancellation of \(former?.id ?? "")" : ""
         if let exchange {
@@ -304,7 +333,7 @@ struct Comparison {
     /// Classifies the current owner of an order's seats. Nil if they have none.
     private func claim(on order: ShopRecords.Order, in sale: ClusterBooks.Sale) -> Verdict? {
         let wanted = Set(order.seats)
-        let owners = sale.owners(of: order.seats)
+        let owners = sale.owners(of: order.seatsToKeep)
         if let former = owners.first(where: { unsettled.contains($0.id) }) {
             return .open(advice: "unclear: settle \(former.id) first, then compare again")
         }

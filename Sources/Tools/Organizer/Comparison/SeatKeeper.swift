@@ -21,8 +21,11 @@ struct SeatKeeper {
     /// Idempotent.
     mutating func keep(_ order: ShopRecords.Order) throws(CommandFailure) {
         try lock(order.event)
+        guard !order.seatsToKeep.isEmpty else { return }
         let body = jsonBody { object in
-            object.array("seat_ids") { array in for seat in order.seats { array.element(seat) } }
+            object.array("seat_ids") { array in
+                for seat in order.seatsToKeep { array.element(seat) }
+            }
             object.field("allotment", allotment)
         }
         let blocks = path("/events", order.event, "/blocks")
@@ -102,11 +105,21 @@ struct SeatKeeper {
             object.array("seat_ids") { array in for seat in order.seats { array.element(seat) } }
             object.field("allotment", allotment)
             object.field("code", codes[order.event])
-            for (name, member) in [("amounts", "amount"), ("tickets", "ticket_type")] {
-                let seats = order.document.list("seats").filter { $0[member] ?? .null != .null }
-                guard !seats.isEmpty else { continue }
+            let seats = order.document.list("seats").map {
+                (id: $0["seat_id"]?.text ?? "", fare: $0)
+            }
+            // Money that was given back for a seat must not be refunded a second time.
+            let amounts = seats.compactMap { id, fare in
+                fare.money("amount").map {
+                    (id, JSONValue.integer($0 - (fare.money("refunded") ?? 0)))
+                }
+            }
+            let types = seats.compactMap { id, fare in
+                fare["ticket_type"]?.text.map { (id, JSONValue.string($0)) }
+            }
+            for (name, values) in [("amounts", amounts), ("tickets", types)] where !values.isEmpty {
                 object.object(key: name) { map in
-                    for seat in seats { map.field(key: seat["seat_id"]?.text ?? "", seat[member]) }
+                    for (seat, value) in values { map.field(key: seat, value) }
                 }
             }
             for name in ["reference", "metadata", "holder"] {

@@ -14,9 +14,12 @@ struct ShopRecords {
         var seats: [String] = []
         /// The seats that were exchanged for these.
         var exchange: Exchange?
+        /// Those among them that the restored cluster's old order has, and this order, too.
+        var kept: [String] = []
         /// Each set of seats is smaller than the one before.
         fileprivate var holdings: [Holding] = []
 
+        var seatsToKeep: [String] { seats.filter { !kept.contains($0) } }
         var user: String { document["user_id"]?.text ?? "" }
         var isConfirmed: Bool { document["status"]?.text == "confirmed" }
         var hasFailed: Bool { document["status"]?.text == "failed" }
@@ -27,6 +30,8 @@ struct ShopRecords {
         var payment: String { document.words(["method", "reference"], of: "payment") }
         /// The holder's name and email address.
         var contact: String { document.words(["name", "email"], of: "holder") }
+        /// Whether money was given back for its seats, or from the fees of its cancelled seats.
+        var hasGoodwill = false
         /// Whether it has all the seats that it was booked with.
         var isIntact: Bool { isConfirmed && holdings.count == 1 }
 
@@ -35,6 +40,7 @@ struct ShopRecords {
         fileprivate mutating func note(_ order: JSONValue, isFinal: Bool) {
             document = order
             exchange = Exchange(order)
+            if order.list("seats").contains(where: { $0["refunded"] != nil }) { hasGoodwill = true }
             let isOver = order["status"]?.text == "cancelled" || hasFailed
             seats = isOver ? [] : order.list("seat_ids").compactMap(\.text)
             // A late payment may have brought them back.
@@ -67,6 +73,7 @@ struct ShopRecords {
     struct Exchange {
         let order: String
         let seats: [String]
+        let isReissue: Bool
 
         init?(_ order: JSONValue) {
             guard let exchange = order["exchange"], let former = exchange["order_id"]?.text else {
@@ -74,6 +81,7 @@ struct ShopRecords {
             }
             self.order = former
             seats = exchange.list("seat_ids").compactMap(\.text)
+            isReissue = exchange["reissued"] != nil
         }
     }
 
@@ -149,7 +157,9 @@ struct ShopRecords {
                 payments[name] = (payment["payment_id"]?.text ?? "", id)
             }
         }
-        if let refund = change["refund"] { note(refund: refund, of: id) }
+        guard let refund = change["refund"] else { return }
+        note(refund: refund, of: id)
+        if refund["reason"]?.text == "goodwill" { orders[id]?.hasGoodwill = true }
     }
 
     private mutating func note(refund: JSONValue, of order: String) {
@@ -163,7 +173,7 @@ struct ShopRecords {
                 id: id, payment: refund["payment_id"]?.text ?? "", order: order,
                 amount: refund.money("amount") ?? 0, status: status,
                 reference: refund["reference"]?.text ?? "",
-                isForSeats: refund["reason"]?.text == "order_cancelled",
+                isForSeats: ["order_cancelled", "goodwill"].contains(refund["reason"]?.text),
                 isByHand: wasByHand || status == "failed" || refund["provider"]?.text == "external")
         )
     }

@@ -4,13 +4,18 @@ import Inventory
 import Primitives
 import SystemIO
 
-/// `holdfast draw check URL EVENT`.
+/// `holdfast draw check` and `holdfast draw beacon`.
 package enum DrawCommand {
     private static let help = """
         USAGE: holdfast draw check URL EVENT [--value HEX] [--saved FILE]... [--ticket TICKET]
+               holdfast draw beacon [EVENT] [--drand URL]... [--url URL] [--key-file FILE]
 
-        URL is the address of the shop, or of any node. You need no key. The command reads the
-        public data of the draw, recomputes the order, and shows what it is based on.
+        check reads the public data of a draw, recomputes the order, and shows what it is based
+        on. URL is the address of the shop, or of any node. You need no key.
+
+        beacon fetches the round that a waiting room or a ballot names from drand, and passes it
+        in with an organizer's key. Start it at any time before the sale. With EVENT, it ends when
+        that event's draws have their values. Without, it serves all events until you stop it.
 
         OPTIONS
           --value HEX       the randomness of the beacon's round, which you got from drand yourself
@@ -19,8 +24,10 @@ package enum DrawCommand {
                             proves that the list wasn't chosen to suit the value
           --ticket TICKET   show this ticket's place, and why it has it
           --key-file FILE   file with a buyer's key, if reading a ticket requires one
+          --drand URL       a relay to ask, by default https://api.drand.sh. If you name several,
+                            they are tried in turn
 
-        EXIT CODES
+        EXIT CODES OF check
           0    the order follows from the secret, the list and the beacon's real value
           1    something is wrong, or the draw can't be read
           3    nothing is wrong, but the value was not compared or the draw has none
@@ -32,8 +39,19 @@ package enum DrawCommand {
             words: ["URL", "EVENT"], options: ["--ticket", "--value"],
             repeatable: ["--saved", "--url", "--key-file"])
         return Subcommand(
-            "draw", "verify the order that a waiting room's draw produced", help: help,
-            verbs: [.init("check", syntax, check)])
+            "draw", "verify a waiting room's draw, or pass in a beacon's value", help: help,
+            verbs: [.init("check", syntax, check), .init("beacon", beaconSyntax, passBeacon)])
+    }
+
+    private static var beaconSyntax: CommandSyntax {
+        CommandSyntax(
+            words: ["[EVENT]"], repeatable: ["--drand", "--url", "--key-file"])
+    }
+
+    private static func passBeacon(_ arguments: ParsedArguments) throws -> Int32 {
+        var courier = try BeaconCourier(arguments)
+        guard let event = arguments.words.first else { try courier.run() }
+        return try courier.run(for: event)
     }
 
     private static func check(_ arguments: ParsedArguments) throws -> Int32 {

@@ -38,7 +38,8 @@ struct DrawEvidence {
             return "another value of beacon.\(name)"
         }
         // Everybody who had joined while the lobby was open is owed an entry.
-        guard before?["entries"] == nil, let joined = answer["joined"]?.integer,
+        guard before?["entries"] == nil,
+            let joined = (answer["joined"] ?? answer["wishes"])?.integer,
             joined > draw["entries"]?.integer ?? 0
         else { return nil }
         return "\(joined) people in the lobby, which is more than the list has"

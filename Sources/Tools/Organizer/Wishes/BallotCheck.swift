@@ -10,6 +10,7 @@ struct BallotCheck {
     /// By rank, up to the first result that is wrong. Nil for a wish that is marked as absent.
     private var due: [[SeatIndex]?] = []
     private var fault: String?
+    private let hallDigest: String
 
     /// - Parameter hall: as `GET /events/{id}/wishes/hall` shows it.
     init(_ draw: DrawCheck, entries: [UInt8], results: [UInt8], hall: JSONValue?, _ layout: Layout)
@@ -19,7 +20,9 @@ struct BallotCheck {
         }
         (self.draw, self.layout) = (draw, layout)
         self.entries = lines(entries).map { $0.split(separator: " ") }
-        var ballot = Ballot(HallRow(hall), layout)
+        let hall = HallRow(hall)
+        hallDigest = Hex.encode(hall.publicDigest.bytes)
+        var ballot = Ballot(hall, layout)
         let order = draw.order
         for (rank, line) in lines(results).enumerated() {
             let place = rank < draw.count ? Int(order.place(at: UInt32(rank))) : .max
@@ -35,6 +38,15 @@ struct BallotCheck {
             }
             due.append(seats)
         }
+    }
+
+    /// Compares the hall with its digest in these answers of `GET /events/{id}/wishes`.
+    func finding(ofHallIn answers: [JSONValue?]) -> DrawCheck.Finding {
+        let digests = answers.compactMap { $0?["hall_digest"]?.text }
+        return .init(
+            "hall", "its seats and prices have the digest \(hallDigest)",
+            isSound: digests.allSatisfy { $0 == hallDigest },
+            fault: "its seats or prices don't match a published digest")
     }
 
     var finding: DrawCheck.Finding {

@@ -59,8 +59,13 @@ package enum BallotCommand {
         }
         let hall = results.isEmpty ? nil : try get("\(event)/wishes/hall").document
         let check = BallotCheck(draw, entries: entries, results: results, hall: hall, layout)
-        guard let wish else { return (draw.findings + [check.finding]).report() }
+        let answers = [status] + evidence.saved.map(\.answer)
+        let findings =
+            draw.findings + (hall == nil ? [] : [check.finding(ofHallIn: answers)]) + [
+                check.finding
+            ]
+        guard let wish else { return findings.report() }
         let shown = try get("\(event)/wishes" + path("", wish), or: [404]).document
-        return (draw.findings + [check.finding, check.finding(ofWish: shown)]).report()
+        return (findings + [check.finding(ofWish: shown)]).report()
     }
 }

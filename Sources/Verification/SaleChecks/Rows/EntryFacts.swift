@@ -15,10 +15,17 @@ struct EntryFacts {
     var retainsFeedReferences = false
     /// The holds that commands ask for.
     var asked: Set<HoldID> = []
+    var amended: Set<HoldID> = []
+    /// The amounts that cancellations name, by order.
+    var refundsAsked: [OrderID: [Int64]] = [:]
+    /// Whether new seats get the ticket types of those that they replace.
+    var inheritsTypes = false
     /// Each hold's requested options.
     var options: [HoldID: HoldOptions] = [:]
     /// Whether only an organizer exchanges one user's seats for another's.
     var keepsHolders = false
+    /// Whether offers end with their shows.
+    var boundsWishes = false
     /// Holds that sellers request or add seats to.
     var bySellers: Set<HoldID> = []
     /// New holds that sellers ask for, even with a buyer's ticket.
@@ -36,5 +43,41 @@ struct EntryFacts {
 
     func speak(of payment: PaymentID) -> Bool {
         observed.contains { $0.payment == payment } || settled.contains(payment)
+    }
+}
+
+extension EntryFacts {
+    init(_ commands: [Command], _ inventory: Inventory, by level: FeatureLevel) {
+        wishing = WishFacts(commands, inventory)
+        hasFeed = level >= .checkouts
+        retainsFeedReferences = level >= .wholeLives
+        keepsHolders = level >= .wholeLives
+        keepsTurns = level >= .wholeLives
+        boundsWishes = level >= .recoveries
+        inheritsTypes = level >= .recoveries
+        for command in commands {
+            switch command.unsigned {
+            case .shard(_, .observePayment(let word)): observed.append(word)
+            case .shard(_, .settlePayment(let word)): settled.append(word.payment)
+            case .shard(_, .expireDue(let step)): window = step.replayWindow
+            case .shard(_, .amendEvent(let change)) where change.status == .cancelled:
+                cancelled.insert(change.event)
+            case .shard(_, .hold(let hold)):
+                asked.insert(hold.hold)
+                options[hold.hold] = hold.options
+                if hold.isBySeller { atTills.insert(hold.hold) }
+                if hold.isBySeller, hold.ticketBits == nil { bySellers.insert(hold.hold) }
+            case .shard(_, .amendHold(let amendment)):
+                amended.insert(amendment.hold)
+                if amendment.isBySeller { bySellers.insert(amendment.hold) }
+            case .shard(_, .correctOrder(let correction)):
+                if case .reissue(let reissue) = correction.action { asked.insert(reissue.hold) }
+            case .shard(_, .cancelOrder(let word)):
+                if let amount = word.amount { refundsAsked[word.order, default: []].append(amount) }
+            case .shard(_, .cancelSeats(let word)):
+                if let amount = word.amount { refundsAsked[word.order, default: []].append(amount) }
+            case .shard, .system, .signed: break
+            }
+        }
     }
 }

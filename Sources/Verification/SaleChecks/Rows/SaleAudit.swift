@@ -4,6 +4,7 @@ package import Primitives
 /// Checks the sale's rules in all shards, using the rows that each entry changes.
 package struct SaleAudit {
     private var shards: [ShardAudit]
+    private var exchanges = ExchangeAudit()
     /// Open payments, and for each whether its seller reports the result.
     private var openPayments: [PaymentID: Bool] = [:]
     /// A payment report is refused if it reuses an earlier refund's id for a new refund.
@@ -29,30 +30,8 @@ package struct SaleAudit {
         _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory,
         by level: FeatureLevel = .current
     ) -> [Violation] {
-        var words = EntryFacts()
-        words.wishing = WishFacts(commands, inventory)
-        words.hasFeed = level >= .checkouts
-        words.retainsFeedReferences = level >= .wholeLives
-        words.keepsHolders = level >= .wholeLives
-        words.keepsTurns = level >= .wholeLives
-        for command in commands {
-            switch command.unsigned {
-            case .shard(_, .observePayment(let word)): words.observed.append(word)
-            case .shard(_, .settlePayment(let word)): words.settled.append(word.payment)
-            case .shard(_, .expireDue(let step)): words.window = step.replayWindow
-            case .shard(_, .amendEvent(let change)) where change.status == .cancelled:
-                words.cancelled.insert(change.event)
-            case .shard(_, .hold(let hold)):
-                words.asked.insert(hold.hold)
-                words.options[hold.hold] = hold.options
-                if hold.isBySeller { words.atTills.insert(hold.hold) }
-                if hold.isBySeller, hold.ticketBits == nil { words.bySellers.insert(hold.hold) }
-            case .shard(_, .amendHold(let amendment)) where amendment.isBySeller:
-                words.bySellers.insert(amendment.hold)
-            case .shard, .system, .signed: break
-            }
-        }
-        var violations: [Violation] = []
+        let words = EntryFacts(commands, inventory, by: level)
+        var violations = exchanges.take(deltas, words)
         for delta in deltas {
             guard let slot = inventory.shards.firstIndex(of: delta.shard), slot < shards.count
             else { continue }
@@ -103,7 +82,7 @@ package struct SaleAudit {
 
     /// Reports background work that is due at this time, but isn't done.
     package func unfinished(at clock: WallTime) -> [Violation] {
-        shards.flatMap { $0.features.unfinished(at: clock) }
+        shards.flatMap { $0.features.unfinished(at: clock) } + exchanges.unfinished
     }
 
     /// Counts all seats again, the slow and obvious way.

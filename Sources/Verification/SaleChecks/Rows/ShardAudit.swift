@@ -29,7 +29,7 @@ package struct ShardAudit {
     private var paymentsOfOrder: [UInt64: [UInt64]] = [:]
     private var paymentsByKey: [Key: UInt64] = [:]
     private var refundsOfPayment: [UInt64: Set<UInt64>] = [:]
-    private var holdPrices: [UInt64: HoldPricesRow] = [:]
+    private var prices = PriceAudit()
     /// The amounts that the provider reports as taken, which may differ from those requested.
     private var amountsTaken: [PaymentID: Int64] = [:]
     /// The initial durations of the holds that were offered to wishes.
@@ -71,7 +71,7 @@ package struct ShardAudit {
         where word.status == .succeeded && amountsTaken[word.payment] == nil {
             amountsTaken[word.payment] = word.amount
         }
-        for row in changes.holdPrices { holdPrices[row.holdNumber] = row }
+        prices.note(changes)
         terms.note(changes)
         for change in changes.seats { step(change, at: delta.clock, words) }
         for number in changes.forgottenHolds {
@@ -81,7 +81,10 @@ package struct ShardAudit {
         // The archive may take a hold that the same entry changed.
         let forgotten = Set(changes.forgottenHolds)
         let rows = changes.holds.filter { !forgotten.contains($0.number) }
-        let new = rows.filter { holds[$0.number] == nil }
+        // No rule of the sale applies to a reissue.
+        let new = rows.filter {
+            holds[$0.number] == nil && terms.holds[$0.number]?.isReissue != true
+        }
         let holdChanges = rows.map { HoldChange(row: $0, former: holds[$0.number]) }
         for row in holdChanges.filter(words.isOffer).map(\.row) {
             offerLengths[row.number] = row.expiresAt - row.createdAt
@@ -92,7 +95,9 @@ package struct ShardAudit {
         violations += features.take(delta, after, changedEvents, holdChanges, words, terms)
         for row in new { violations += terms.check(row, words) }
         violations += feed.take(changes, orders, words)
-        for row in changes.orders { orders[row.number] = row }
+        for row in changes.orders {
+            violations += row.feeFlaws(after: orders.updateValue(row, forKey: row.number), words)
+        }
         for row in changes.payments {
             violations += row.flaws(after: payments[row.number], told: changes.feed)
             note(row)
@@ -131,10 +136,13 @@ package struct ShardAudit {
             found == before && after.version == before.version + 1, .rowsFollow,
             "\(change) after \(found)")
         let isAllotted = terms.isReserved(change)
+        let isKept =
+            (before.state, after.state) == (.booked, .booked)
+            && terms.isKept(change.seat, byHold: after.holdNumber)
         expect(
-            before.state.mayBecome(after.state, isAllotted: isAllotted), .oneClaimASeat,
+            isKept || before.state.mayBecome(after.state, isAllotted: isAllotted), .oneClaimASeat,
             "\(change)")
-        if before.holdNumber != 0, after.holdNumber != 0 {
+        if before.holdNumber != 0, after.holdNumber != 0, !isKept {
             expect(before.holdNumber == after.holdNumber, .oneClaimASeat, "\(change)")
         }
         if before.state == .paymentPending {
@@ -239,18 +247,8 @@ package struct ShardAudit {
     /// A hold costs what its seats do, and lasts as long as the event allows.
     private mutating func checkTerms(of row: HoldRow) {
         guard let event = events[row.eventNumber]?.content else { return }
-        if let own = holdPrices[row.number] {
-            expect(
-                own.seats.count == own.amounts.count && row.seats.allSatisfy(own.seats.contains),
-                .pricedSeats, "\(row) costs \(own)")
-        }
-        if let price = price(of: row), let exchanged = priceOfExchanged(by: row) {
-            // Once a hold is paid for, it costs what its seats do.
-            let isBought = row.orderNumber != nil && row.status != .paymentPending
-            expect(
-                row.amount == price - exchanged || isBought && row.amount == price, .termsOfSale,
-                "\(row) costs \(row.amount), not \(price) less \(exchanged)")
-        }
+        violations += prices.flaws(of: row, at: events[row.eventNumber], terms, orders)
+        if terms.holds[row.number]?.isReissue == true { return }
         // The organizer may have changed the times since then.
         if let change = changedEvents[row.eventNumber], row.createdAt <= change.at { return }
         let seconds = row.requestedTTLSeconds ?? event.ttl.defaultSeconds
@@ -263,35 +261,11 @@ package struct ShardAudit {
             row.extensions == 0
             ? row.expiresAt == first
             : row.extensions == 1 && first <= row.expiresAt && row.expiresAt <= last
+        // An offer ends earlier once it has had other seats.
+        let hasGrown = offerLengths[row.number] != nil && row.requestedSeats != row.firstSeats
         expect(
-            isInTime, .termsOfSale,
+            isInTime || hasGrown && row.expiresAt <= last, .termsOfSale,
             "\(row) ends at \(row.expiresAt) after \(row.extensions) extensions")
-    }
-
-    /// The price of the hold's seats, or nil if prices differ by section.
-    private func price(of row: HoldRow) -> Int64? {
-        if let fares = terms.holds[row.number]?.fares, !fares.isEmpty {
-            return fares.price(of: row.seats)
-        }
-        return holdPrices[row.number]?.price(of: row.seats)
-            ?? events[row.eventNumber]?.onlyPrice(ofHold: row.number).map {
-                Int64(row.seats.count) * $0.amount
-            }
-    }
-
-    /// The price of the seats that the hold replaces. Nil if they were priced by section, because
-    /// the audit doesn't know the venue's sections.
-    private func priceOfExchanged(by row: HoldRow) -> Int64? {
-        guard let terms = terms.holds[row.number], let order = orders[terms.exchangedOrder] else {
-            return terms.holds[row.number]?.moveSource?.worth ?? 0
-        }
-        if let fares = self.terms.holds[order.holdNumber]?.fares, !fares.isEmpty {
-            return fares.price(of: terms.exchangedSeats)
-        }
-        return holdPrices[order.holdNumber]?.price(of: terms.exchangedSeats)
-            ?? events[row.eventNumber]?.onlyPrice(ofHold: order.holdNumber).map {
-                Int64(terms.exchangedSeats.count) * $0.amount
-            }
     }
 
     /// If the entry has a provider's report, a late payment may give a user more seats than the
@@ -418,7 +392,8 @@ package struct ShardAudit {
     private mutating func check(_ row: HoldRow) {
         guard let images = seats[row.eventNumber] else { return }
         if let state = row.status.seatState {
-            for seat in row.seats {
+            for seat in row.seats where state == .booked || !terms.isKept(seat, byHold: row.number)
+            {
                 let image = images[Int(seat.rawValue)]
                 expect(
                     image.holdNumber == row.number && image.state == state, .oneClaimASeat,

@@ -95,3 +95,10 @@ struct TermsAudit {
         return violations
     }
 }
+
+extension TermsAudit {
+    /// Whether the hold's exchange names the seat among those that it gives back.
+    func isKept(_ seat: SeatIndex, byHold number: UInt64) -> Bool {
+        holds[number]?.exchangedSeats.contains(seat) ?? false
+    }
+}

@@ -45,6 +45,8 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case offerAsWished = "an offer matches its wish"
         case wishesKeepTimes = "wishes are taken and served only when allowed"
         case wishEndsForReason = "a wish ends only for a reason"
+        case keysBind = "a key does only what it may"
+        case erasedStaysErased = "an erased name is gone"
         case pricedSeats = "a seller's hold has a price for every seat"
         case refusalStays = "a declined payment keeps its reason"
         case disputeCloses = "a closed dispute stays closed"

@@ -64,6 +64,11 @@ struct AuditedLine {
             && (row.search != nil || row.lot.map { $0.endedAt == nil } == true)
     }
 
+    /// Wishes stay over if their sale has ended and begun again.
+    private func waits(_ wish: WishRow, at clock: WallTime) -> Bool {
+        wish.waits(at: clock) && wish.place >= event.endedWishCount ?? 0
+    }
+
     private mutating func expect(
         _ holds: Bool, _ rule: Violation.Rule, _ what: @autoclosure () -> String
     ) {
@@ -74,6 +79,7 @@ struct AuditedLine {
         violations = []
         let (former, formerCount) = (row, wishes.count)
         if event.terms != entry.event.terms { ballot?.isDisturbed = true }
+        let hasOtherLimit = event.content.maxSeatsPerUser != entry.event.content.maxSeatsPerUser
         event = entry.event
         row = entry.rows.lists.last { $0.eventNumber == event.number } ?? row
         hall.prices = [event.content.ticketTypes.first?.prices ?? [], event.content.prices]
@@ -93,6 +99,7 @@ struct AuditedLine {
         checkLot(after: former, formerCount, entry)
         let free = followSeats(offers, &served, formerCount, entry)
         expect(served.isEmpty, .offerAsWished, "no seats were held for \(served.keys.sorted())")
+        if hasOtherLimit { ballot?.isDisturbed = true }
         if row.lot?.endedAt != nil { endBallot(after: former, at: entry.clock) }
         for place in formerCount..<wishes.count { checkIsOnlyWish(place, entry) }
         checkFeed(offers, entry)
@@ -108,7 +115,7 @@ struct AuditedLine {
     ) {
         guard !free.isEmpty else { return }
         let fitting = places.first {
-            wishes[$0].waits(at: clock) && hall.fits(wishes[$0].pick, free)
+            waits(wishes[$0], at: clock) && hall.fits(wishes[$0].pick, free)
         }
         guard let wish = fitting.map({ wishes[$0] }) else { return }
         let seats = free.map(\.rawValue).sorted()
@@ -141,7 +148,7 @@ struct AuditedLine {
         guard former.status != wish.status else { return true }
         let hasReason =
             switch wish.status {
-            case .waiting, .offered: former.waits(at: entry.clock)
+            case .waiting, .offered: waits(former, at: entry.clock)
             case .expired: !former.waits(at: entry.clock)
             case .withdrawn:
                 entry.words.wishing.withdrawn.contains(wish.id)
@@ -176,7 +183,7 @@ struct AuditedLine {
         let hold = entry.words.hasPaymentReports ? nil : offered[other].flatMap { entry.holds[$0] }
         let (wish, former) = (wishes[place], wishes[other])
         expect(
-            !former.waits(at: entry.clock) && hold?.isLive(at: entry.clock) != true, .oneWishAUser,
+            !waits(former, at: entry.clock) && hold?.isLive(at: entry.clock) != true, .oneWishAUser,
             "\(wish) after \(former)")
     }
 
@@ -282,7 +289,7 @@ struct AuditedLine {
         guard entry.isSteady, isServing(at: entry.clock) else { return }
         expect(
             row.lot.map { $0.endedAt != nil } ?? true
-                || !wishes[..<formerCount].contains { $0.waits(at: entry.clock) },
+                || !wishes[..<formerCount].contains { waits($0, at: entry.clock) },
             .firstWishServed, "\(change) before the ballot is through")
         expectNoneFits(0..<formerCount, free, in: hall, at: entry.clock, "\(change)")
     }
@@ -296,7 +303,11 @@ struct AuditedLine {
         (served[place], wishes[place], offered[place]) = (nil, wish, offer.number)
         expect(offer.user == wish.user, .offerAsWished, "\(offer) is for \(wish)")
         if entry.isSteady {
-            let end = entry.clock + .seconds(Int64(row.offerSeconds))
+            let show = event.content
+            let last = entry.clock < show.startsAt ? show.startsAt : show.endsAt ?? show.startsAt
+            var end = entry.clock + .seconds(Int64(row.offerSeconds))
+            if entry.words.boundsWishes { end = min(end, last) }
+            let hall = wish.won.isEmpty ? hall : ballot?.hall ?? hall
             expect(
                 hall.suits(offer.firstSeats, wish.pick)
                     && (offer.expiresAt == end || offer.extensions > 0), .offerAsWished,

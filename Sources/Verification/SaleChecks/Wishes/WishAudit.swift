@@ -24,7 +24,7 @@ struct WishFacts {
             case .amendEvent(let change) where commands.count > 1: unsteady.insert(change.event)
             case .createEvent, .amendEvent, .setBlocked, .feature, .hold, .amendHold, .releaseHold,
                 .beginPayment, .bookPaid, .trackPayment, .observePayment, .observeDispute,
-                .settlePayment, .cancelOrder, .cancelSeats, .giveOrder, .moveStep,
+                .settlePayment, .cancelOrder, .cancelSeats, .giveOrder, .correctOrder, .moveStep,
                 .erasePersonalData, .observeRefund, .expireDue, .archiveEvent, .purgeEvent:
                 break
             }

@@ -7,6 +7,12 @@ package import Primitives
 extension Answer {
     /// Nil for an answer that says nothing about the state.
     var writeFingerprint: UInt64? {
+        // `ShopCheck` knows the rules for keys.
+        if case .outcome(.refused(.feature(let refusal))) = self,
+            refusal == .soldByAnother || refusal == .keys(.invalid)
+        {
+            return nil
+        }
         if case .outcome(let outcome) = self { return outcome.fingerprint }
         if case .paymentUnderWay = self { return AnswerKind.payment.fingerprint }
         if case .paymentAwaits = self { return AnswerKind.payment.fingerprint }
@@ -116,7 +122,7 @@ extension Refusal {
             return hash.value
         case .notOnSale, .saleClosed, .eventInvalid, .limitExceeded, .ttlOutOfRange,
             .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .optionRefused,
-            .fareInvalid, .refundTooHigh,
+            .fareInvalid, .refundTooHigh, .refundDiffers,
             .feature:
             // Refusals are rare enough to hash as text.
             var hash = AnswerKind.refused.hash
@@ -136,7 +142,7 @@ extension Operation {
 
 extension Command {
     var ownBits: UInt128? {
-        switch self {
+        switch unsigned {
         case .shard(_, .hold(let hold)): hold.hold.bits
         case .shard(_, .beginPayment(let command)): command.payment.bits
         case .shard(_, .bookPaid(let command)): command.payment.bits
@@ -203,6 +209,7 @@ extension WriteOperation {
                         allotment: allotment)))
         case .feature(let command): .shard(command.traits.event.shard, .feature(command))
         case .giveOrder(let command): .shard(command.order.shard, .giveOrder(command))
+        case .correctOrder(let command): .shard(command.order.shard, .correctOrder(command))
         case .amendEvent(let change, _): .shard(change.event.shard, .amendEvent(change))
         case .remembered(_, let operation), .by(_, let operation):
             operation.command(paymentDeadline: paymentDeadline)
@@ -214,28 +221,70 @@ extension WriteOperation {
 }
 
 extension Command {
-    /// Matches `WriteOperation.command`. The log has annotations only if all members could read
-    /// them at that moment.
-    var withoutAnnotations: Command {
-        guard case .shard(let shard, .hold(var hold)) = self, hold.options?.annotations != nil
-        else {
-            return self
+    /// Matches `WriteOperation.command`, which lacks what a leader adds from its state. The log has
+    /// annotations only if all members could read them at that moment.
+    var asAsked: Command {
+        guard case .shard(let shard, .hold(var hold)) = unsigned, var options = hold.options
+        else { return unsigned }
+        if let move = options.move {
+            options.exchange = SeatExchange(order: move.order.id, seats: move.seats)
         }
-        hold.options?.annotations = nil
+        (options.annotations, options.inherited) = (nil, nil)
+        (options.move, options.exchangedTypes) = (nil, [])
+        hold.options = options
         return .shard(shard, .hold(hold))
+    }
+}
+
+extension Inventory {
+    /// The answer of a leader with this state, if it would append nothing.
+    mutating func answer(to command: Command, at now: WallTime, by level: FeatureLevel) -> Outcome?
+    {
+        switch command {
+        case .shard(let shard, .hold(var hold)):
+            guard let exchange = hold.options?.exchange else { break }
+            hold.options?.exchangedTypes = level >= .recoveries ? ticketTypes(of: exchange) : []
+            if event(hold.event) != nil,
+                order(exchange.order)?.event.content.event.event != hold.event
+            {
+                do {
+                    let move = try moveSource(exchange, to: hold.event, for: (hold.user, hold.key))
+                    hold.options?.exchange = nil
+                    hold.options?.move = move.source
+                } catch {
+                    if order(exchange.order) != nil || exchange.order.shard != shard {
+                        return .refused(error)
+                    }
+                }
+            }
+            return judge(.shard(shard, .hold(hold)), at: now, by: level)
+        case .shard(_, .beginPayment(let payment)):
+            return judge(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
+        case .shard(_, .bookPaid(let payment)):
+            return judge(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
+        case .shard, .system, .signed: break
+        }
+        return judge(command, at: now, by: level)
+    }
+
+    private mutating func refusal(toPledgeFor hold: HoldID, _ level: FeatureLevel) -> Outcome? {
+        pledge(for: hold).flatMap { judge($0.command, at: .zero, by: level) }
     }
 }
 
 extension NewHoldOptions {
     /// Assumes a venue with one section.
     fileprivate var command: HoldOptions {
-        HoldOptions(
+        var options = HoldOptions(
             pick: pick, allotment: allotment,
             exchange: exchange.map {
                 SeatExchange(
                     order: $0.order, seats: $0.seats.map(NodeSale.index),
                     changesHands: mayChangeHands)
             })
+        options.fares = tickets.map { FareChoice(seat: NodeSale.index($0.key), type: $0.value) }
+            .sorted { $0.seat < $1.seat }
+        return options
     }
 }
 

@@ -231,12 +231,13 @@ package struct AnswerCheck {
         }
         level = batch.featureLevel
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: level)
-        for command in batch.commands {
+        for signed in batch.commands {
+            let command = signed.unsigned
             if let bits = command.ownBits, neverAppended.contains(bits) {
                 violate("\(command) is in the log; its client was told it never was")
             }
             notePurge(by: command)
-            let outcome = inventory.apply(command)
+            let outcome = inventory.apply(signed)
             note(command, outcome, entry.index)
             if case .shard(_, .observeRefund(let word)) = command, word.word == .paidOut,
                 case .done = outcome, !paidOut.contains(word.refund),
@@ -249,7 +250,7 @@ package struct AnswerCheck {
             {
                 begun.append(payment.id)
             }
-            let asked = command.withoutAnnotations
+            let asked = command.asAsked
             for slot in open.indices where !open[slot].isExplained {
                 if case .command(asked, outcome.fingerprint, _) = open[slot].question {
                     open[slot].isExplained = isLimitReached(open[slot].call, at: batch.stamp)
@@ -331,7 +332,7 @@ package struct AnswerCheck {
             case .command(_, _, .application): break
             case .command(let command, let fingerprint, .applicationOrState):
                 open[slot].isExplained =
-                    inventory.judge(command, at: now, by: level)?.fingerprint == fingerprint
+                    inventory.answer(to: command, at: now, by: level)?.fingerprint == fingerprint
                     && isLimitReached(open[slot].call, at: now)
             case .hold(let hold, let fingerprint):
                 let view = inventory.hold(hold, at: now)

@@ -46,7 +46,8 @@ package struct LedgerAudit {
                 $0.provider == PaymentRow.external && $0.status == .succeeded && !$0.isSurplus
             }
             // After an exchange of seats, an order's money may belong to another order's payment.
-            let price = view.status == .confirmed ? view.amount : 0
+            let rebate = view.terms?.rebates.price(of: view.seats) ?? 0
+            let price = view.status == .confirmed ? view.amount - rebate : 0
             let due = isPaidHere ? 0 : price - view.paidElsewhere
             if kept[order] != due {
                 violate("order \(order.text) is \(view.status): \(kept[order] ?? 0) kept of \(due)")

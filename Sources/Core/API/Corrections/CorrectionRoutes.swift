@@ -1,0 +1,69 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+
+extension RouteGroup {
+    static let corrections = RouteGroup(
+        routes: [
+            Route(
+                .reissueOrder, .post, "/orders/{id}/reissue", [.id(OrderID.self)], for: .seller,
+                "Give an order's seats a new order, link and codes",
+                headers: [.idempotencyKey.required],
+                body: .optionalJSON(.reissue), answers: [.json(.ok, .order)],
+                refusals: [.paymentPending, .holdReleased, .eventArchived, .idempotencyKeyReused]
+            ) { request, draw throws(Problem) in
+                let order: OrderID = try request.id(.order)
+                let key = try request.exchange.requiredIdempotencyKey()
+                let body = request.bytes.isEmpty ? ReissueBody() : try request.body(ReissueBody())
+                let reissue = Reissue(
+                    order: OrderID(shard: order.shard, bits: draw()),
+                    hold: HoldID(shard: order.shard, bits: draw()), user: body.user,
+                    annotations: body.annotations.change)
+                return .write(
+                    .correctOrder(OrderCorrection(order: order, key: key.text, .reissue(reissue))))
+            },
+            Route(
+                .refundOrder, .post, "/orders/{id}/refunds", [.id(OrderID.self)], for: .seller,
+                "Give money back without cancelling a seat", headers: [.idempotencyKey.required],
+                body: .json(.goodwill),
+                answers: [.json(.ok, .order)],
+                refusals: [.paymentPending, .limitExceeded, .idempotencyKeyReused]
+            ) { request, _ throws(Problem) in
+                let order: OrderID = try request.id(.order)
+                let key = try request.exchange.requiredIdempotencyKey()
+                let amount = try request.body(GoodwillBody()).amount
+                return .write(
+                    .correctOrder(OrderCorrection(order: order, key: key.text, .refund(amount))))
+            },
+        ], documents: [.reissue, .goodwill])
+}
+
+/// `POST /orders/{id}/reissue`
+private struct ReissueBody: RequestBody {
+    var user: String?
+    var annotations = AnnotationFields()
+
+    mutating func visitFields(_ fields: inout BodyReader) {
+        fields.optional("user_id", &user, .id)
+        annotations.visitHolder(&fields)
+    }
+}
+
+/// `POST /orders/{id}/refunds`
+private struct GoodwillBody: RequestBody {
+    var amount: Int64 = 0
+
+    mutating func visitFields(_ fields: inout BodyReader) {
+        fields.required("amount", &amount, IntegerKind(1...Int64.max))
+    }
+}
+
+extension NamedSchema {
+    fileprivate static let reissue = NamedSchema(
+        "Reissue", examples: [("lost", "{}"), ("friend", #"{"user_id": "u-2"}"#)]
+    ) { _ in ReissueBody().schema }
+
+    fileprivate static let goodwill = NamedSchema(
+        "NewRefund", examples: [("restricted_view", #"{"amount": 500}"#)]
+    ) { _ in GoodwillBody().schema }
+}

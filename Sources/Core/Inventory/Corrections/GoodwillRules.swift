@@ -1,0 +1,84 @@
+import Primitives
+
+/// Money that is given back without cancelling a seat. It comes from the fees of cancelled seats
+/// first. The rest is a rebate on the order's seats, which are then worth that much less when they
+/// are cancelled or exchanged.
+extension EventShard {
+    func refusal(toRefund amount: Int64, ofOrder index: Int) -> Refusal? {
+        let row = orders[index].row
+        let worth = price(of: row.seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+        let paid =
+            keptFees(ofOrder: index).total + (row.status == .confirmed ? min(worth, row.amount) : 0)
+        return 0 < amount && amount <= paid ? nil : .refundTooHigh(max: paid)
+    }
+
+    /// The payments that hold the fees of the order's cancelled seats. Older levels didn't record
+    /// them, so those fees are only found in orders that were not bought with other seats.
+    private func keptFees(ofOrder index: Int) -> [OrderCredit] {
+        let row = orders[index].row
+        guard let terms = row.terms, row.confirmedAt != nil else { return [] }
+        let unrecorded =
+            terms.fees.reduce(0) { $0 + $1.amount } - terms.feesReturned - terms.keptFees.total
+        guard unrecorded > 0, formerOrder(ofHold: row.holdNumber) == nil,
+            moveSource(ofHold: row.holdNumber) == nil, let paid = payingPayment(ofOrder: index)
+        else { return terms.keptFees }
+        return [OrderCredit(paymentNumber: UInt64(paid + 1), amount: unrecorded)] + terms.keptFees
+    }
+
+    /// - Parameter key: tells the refund apart from others of the same amount.
+    mutating func performRefund(_ amount: Int64, key: UInt128, ofOrder index: Int, at now: WallTime)
+    {
+        var fees = keptFees(ofOrder: index)
+        let rebate = max(0, amount - fees.total)
+        var funds = fees.take(amount)
+        for fund in funds { retain(-fund.amount, of: fund.payment, forOrder: index) }
+        updateOrder(index) { row in
+            row.changeTerms { terms in
+                terms.keptFees = fees
+                terms.feesReturned += amount - rebate
+            }
+        }
+        if rebate > 0 {
+            funds += takeFunds(rebate, ofOrder: index)
+            grant(rebate, toOrder: index)
+            endImpossibleExchanges(ofOrder: index, at: now)
+        }
+        let purpose = ReturnedSeats(seats: [], worth: amount, goodwill: key)
+        for fund in funds { giveBack(fund, ofOrder: index, for: purpose, at: now) }
+        note(.orderChanged, ofOrder: index, at: now)
+    }
+
+    /// Each seat gets a share by its price, so that cancelling some seats refunds a fair part.
+    private mutating func grant(_ rebate: Int64, toOrder index: Int) {
+        let row = orders[index].row
+        let prices = row.seats.map {
+            price(of: [$0], ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+        }
+        var (rest, worth) = (Int128(rebate), Int128(prices.reduce(0, +)))
+        updateTerms(ofHold: row.holdNumber) { terms in
+            for (seat, price) in zip(row.seats, prices) where price > 0 {
+                let share = rest * Int128(price) / worth
+                (rest, worth) = (rest - share, worth - Int128(price))
+                let sum = terms.rebates.price(of: [seat]) + Int64(share)
+                terms.rebates.removeAll { $0.seat == seat }
+                if sum > 0 { terms.rebates.append(Fare(seat: seat, amount: sum)) }
+            }
+        }
+        if !isArchived(order: index) {
+            updateHold(holdSlot(ofOrder: index)) { $0.amount -= rebate }
+        }
+        updateOrder(index) { $0.amount -= rebate }
+    }
+
+    /// The rows' amounts are without it. Clients see it as a part of the price that was refunded.
+    func rebate(on seats: [SeatIndex], ofHold number: UInt64) -> Int64 {
+        holdTerms[forRules: number]?.rebates.price(of: seats) ?? 0
+    }
+
+    /// Changes whenever the order changes hands or its seats lose value. Either makes an exchange
+    /// that was offered before impossible.
+    func ownership(of order: OrderRow) -> UInt128 {
+        let rebates = holdTerms[forRules: order.holdNumber]?.rebates ?? []
+        return KeyDigest.of(.holder, order.holder) &+ UInt128(rebates.reduce(0) { $0 + $1.amount })
+    }
+}

@@ -1,0 +1,140 @@
+import Primitives
+
+/// A box office's change to an order that gives no seat back.
+package struct OrderCorrection: Hashable, Sendable {
+    package enum Action: Hashable, Sendable {
+        case reissue(Reissue)
+        /// In minor units.
+        case refund(Int64)
+    }
+    package var order: OrderID
+    /// The idempotency key, scoped to the order and the kind of action.
+    package var key: String
+    package var action: Action
+    package init(order: OrderID, key: String, _ action: Action) {
+        self.order = order
+        self.key = key
+        self.action = action
+    }
+}
+
+/// Gives an order's seats a new order, and so a new link and new codes.
+package struct Reissue: Hashable, Sendable {
+    /// Both are drawn at random, because anyone who knows either id can read the new order.
+    package var order: OrderID
+    package var hold: HoldID
+    /// Nil for the user who has the order.
+    package var user: String?
+    package var annotations: Annotations?
+    package init(order: OrderID, hold: HoldID, user: String?, annotations: Annotations? = nil) {
+        self.order = order
+        self.hold = hold
+        self.user = user
+        self.annotations = annotations
+    }
+}
+
+extension OrderCorrection: CommandRecord {
+    package var kind: CommandKind {
+        switch action {
+        case .reissue: .reissueOrder
+        case .refund: .refundOrder
+        }
+    }
+    package static var blank: Self { OrderCorrection(order: .blank, key: "", .refund(0)) }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of kind: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("order_id", &order)
+        try visitor.field("idempotency_key", &key)
+        var (reissue, amount) = (Reissue(order: .blank, hold: .blank, user: nil), Int64(0))
+        switch action {
+        case .reissue(let fields): reissue = fields
+        case .refund(let field): amount = field
+        }
+        guard kind == .reissueOrder else {
+            try visitor.field("amount", &amount)
+            return action = .refund(amount)
+        }
+        try visitor.field("moved_to", &reissue.order)
+        try visitor.field("hold_id", &reissue.hold)
+        try visitor.field("user_id", &reissue.user)
+        try visitor.field("", &reissue.annotations)
+        action = .reissue(reissue)
+    }
+}
+
+/// A correction that was made, so that a repeated request is recognised.
+struct CorrectionRecord: Hashable, Sendable {
+    var key: UInt128 = 0
+    /// A refund's amount, or a digest of a reissue's user and of whether it had a name.
+    var body: UInt128 = 0
+
+    /// The limit for each order.
+    static let countMax = 100
+}
+
+extension CorrectionRecord: FieldValue {
+    init(_ command: OrderCorrection) {
+        key = KeyDigest.of(.correction, command.key, "\(command.kind.rawValue)")
+        switch command.action {
+        case .reissue(let reissue):
+            body = KeyDigest.of(.holder, reissue.user ?? "") &+ (reissue.annotations == nil ? 0 : 1)
+        case .refund(let amount): body = UInt128(truncatingIfNeeded: amount)
+        }
+    }
+
+    static var blank: Self { Self() }
+    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
+        try visitor.field("key", &key)
+        try visitor.field("body", &body)
+    }
+}
+
+extension EventShard {
+    /// The plan is the order's index.
+    func decideCorrection(_ command: OrderCorrection) -> Decision<Int> {
+        guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
+        let (row, record) = (orders[index].row, CorrectionRecord(command))
+        let earlier = row.terms?.corrections ?? []
+        if let same = earlier.first(where: { $0.key == record.key }) {
+            return same == record ? replay(command, ofOrder: index) : .refuse(.idempotencyKeyReused)
+        }
+        if row.status == .pending { return .refuse(.paymentPending) }
+        if row.hasPledge { return .refuse(.optionRefused(.seatsPledged)) }
+        let refusal =
+            switch command.action {
+            case .reissue(let reissue): refusal(to: reissue, order: index)
+            case .refund where earlier.count >= CorrectionRecord.countMax:
+                Refusal.limitExceeded(.refunds(max: UInt32(CorrectionRecord.countMax)))
+            case .refund(let amount): refusal(toRefund: amount, ofOrder: index)
+            }
+        return refusal.map(Decision.refuse) ?? .perform(index)
+    }
+
+    private func replay(_ command: OrderCorrection, ofOrder index: Int) -> Decision<Int> {
+        guard case .reissue(let reissue) = command.action else {
+            return .answer(.order(view(ofOrder: index), .replayed))
+        }
+        // A reissue takes all seats, so it is the order's last exchange.
+        let new = Int(orders[index].successor) - 1
+        guard orders.contains(new) else { return .refuse(.notFound(.order)) }
+        let first = holdTerms[orders[new].row.holdNumber]?.firstAnnotations
+        return first == nil || first == reissue.annotations?.fieldsDigest
+            ? .answer(.order(view(ofOrder: new), .replayed)) : .refuse(.idempotencyKeyReused)
+    }
+
+    mutating func performCorrection(
+        _ command: OrderCorrection, _ index: Int, at now: WallTime
+    ) -> Outcome {
+        let record = CorrectionRecord(command)
+        updateOrder(index) { $0.changeTerms { $0.corrections.append(record) } }
+        var result = index
+        switch command.action {
+        case .reissue(let reissue): result = performReissue(reissue, ofOrder: index, at: now)
+        case .refund(let amount): performRefund(amount, key: record.key, ofOrder: index, at: now)
+        }
+        advanceRevisions()
+        return .order(view(ofOrder: result), .first)
+    }
+}

@@ -1,0 +1,79 @@
+import Primitives
+
+/// A reissue is an exchange of all seats for themselves, at the same fares, that is held and booked
+/// in one command.
+extension EventShard {
+    /// No rule of the sale applies.
+    func refusal(to reissue: Reissue, order index: Int) -> Refusal? {
+        let row = orders[index].row
+        let event = Int(row.eventNumber) - 1
+        guard row.status == .confirmed, !events[event].isCancelled else { return .holdReleased }
+        guard !events[event].isArchived else { return .eventArchived }
+        let areIDsNew =
+            place(of: reissue.order) == nil && holds.place(ofID: reissue.hold) == nil
+            && paymentIndex(PaymentID(shard: id, bits: Self.paymentBits(of: reissue))) == nil
+        return areIDsNew ? nil : .idempotencyKeyReused
+    }
+
+    private static func paymentBits(of reissue: Reissue) -> UInt128 {
+        KeyDigest.of(.correction, reissue.order.text)
+    }
+
+    /// - Returns: the new order's index.
+    mutating func performReissue(_ reissue: Reissue, ofOrder former: Int, at now: WallTime) -> Int {
+        let row = orders[former].row
+        let slot = holdSeats(of: row, for: reissue, at: now)
+        let order = openOrder(reissue.order, ofHold: slot, at: now)
+        let number = orders[order].row.number
+        var payment = PaymentRow(
+            number: UInt64(payments.count + 1),
+            id: PaymentID(shard: id, bits: Self.paymentBits(of: reissue)), orderNumber: number,
+            key: holds[slot].row.key, token: "", provider: "", status: .succeeded, amount: 0,
+            createdAt: now, deadline: now, settledAt: now, reference: "")
+        payment.seller = onlySeller(ofOrder: former)
+        _ = addPayment(payment, keyHash: purchaseKey(orders[order].row, payment))
+        updateHold(slot) { $0.orderNumber = number }
+        // Money that was given back for the seats is shown where the seats are.
+        let rebate = rebate(on: row.seats, ofHold: row.holdNumber)
+        updateOrder(former) { $0.changeTerms { $0.refundedElsewhere -= rebate } }
+        updateOrder(order) { $0.changeTerms { $0.refundedElsewhere += rebate } }
+        book(order, at: now)
+        recordReissue(order, of: former)
+        return order
+    }
+
+    /// - Returns: the new hold's slot.
+    private mutating func holdSeats(of row: OrderRow, for reissue: Reissue, at now: WallTime) -> Int
+    {
+        let event = Int(row.eventNumber) - 1
+        var options = HoldOptions(exchange: SeatExchange(order: row.id, seats: row.seats))
+        options.annotations = reissue.annotations
+        // A client's key can't have a control character. The keys of moved payments have a tab.
+        let command = HoldSeats(
+            event: events[event].row.content.event, hold: reissue.hold,
+            user: reissue.user ?? row.holder, key: "\n\(row.number)", seats: row.seats,
+            ttlSeconds: nil, options: options)
+        var terms = OptionTerms(options)
+        terms.fares = fares(of: row.seats, ofHold: row.holdNumber, event: event)
+        (terms.exchangedOrder, terms.exchangedSeats) = (row.number, row.seats)
+        terms.amountGivenBack = terms.amount ?? 0
+        terms.inherited = annotations(inheritedFrom: row, by: command.user)
+        let key = KeyHash.of(.hold, eventNumber: row.eventNumber, command.user, command.key)
+        let plan = HoldPlan(
+            eventIndex: event, keyHash: key, ttl: .zero, seats: row.seats, terms: terms)
+        _ = performHold(command, plan, at: now, isRequested: true)
+        let former = holdTerms[forRules: row.holdNumber]
+        updateTerms(ofHold: holds.lastNumber) { terms in
+            terms.firstIssue = former?.firstIssue ?? row.number
+            terms.rebates = former?.rebates.filter { row.seats.contains($0.seat) } ?? []
+        }
+        guard let slot = holds.place(ofID: reissue.hold) else {
+            invariantFailure("INV-47: order \(row.number) is reissued without a hold")
+        }
+        return slot
+    }
+
+    func isReissue(order index: Int) -> Bool {
+        holdTerms[forRules: orders[index].row.holdNumber]?.isReissue ?? false
+    }
+}

@@ -1,0 +1,89 @@
+package import Primitives
+
+/// The part of an event that only changes when its organizer changes it.
+package final class EventContent: Sendable {
+    package let event: CreateEvent
+    package let layout: Layout
+    package let createdAt: WallTime
+    package let status: EventStatus
+    package let offSaleAt: WallTime?
+    package let isListed: Bool
+    /// When the event will be cancelled, unless its organizer takes that back.
+    package let cancelAt: WallTime?
+    /// The event's revision when this part was last changed.
+    package let changedAt: Revision
+    let prices: SeatPrices
+    private let typePrices: [TypePrices]
+    /// Former prices, which apply to holds up to a number. Oldest first.
+    private let formerPrices: [(lastHold: UInt64, prices: SeatPrices)]
+    private let formerTypePrices: [(lastHold: UInt64, types: [TypePrices])]
+
+    /// A ticket type's own prices. Nil if it has none.
+    private typealias TypePrices = (id: String, prices: SeatPrices?)
+
+    /// - Parameter before: the event until now. Parts that have not changed are reused.
+    package init(
+        event: CreateEvent, layout: Layout, createdAt: WallTime, terms: EventTerms? = nil,
+        cancelAt: WallTime? = nil, formerTypes: [FormerTypes] = [], before: EventContent? = nil
+    ) {
+        self.cancelAt = cancelAt
+        self.event = event
+        self.layout = layout
+        self.createdAt = createdAt
+        status = terms?.status ?? .onSale
+        offSaleAt = terms?.offSaleAt
+        isListed = terms?.isListed ?? true
+        changedAt = terms?.revision ?? .zero
+        let isSame = before?.event.prices == event.prices
+        prices =
+            isSame
+            ? before?.prices ?? SeatPrices([], in: layout) : SeatPrices(event.prices, in: layout)
+        func own(_ type: TicketType) -> TypePrices {
+            let prices = type.prices
+            return (type.id, prices.isEmpty ? nil : SeatPrices(prices, in: layout, isPartial: true))
+        }
+        typePrices = event.ticketTypes.map(own)
+        formerTypePrices = formerTypes.map { row in
+            before?.formerTypePrices.first { $0.lastHold == row.lastHold }
+                ?? (row.lastHold, row.types.map(own))
+        }
+        // Former prices are only ever added.
+        var former = before?.formerPrices ?? []
+        for row in (terms?.formerPrices ?? []).dropFirst(former.count) {
+            former.append((row.lastHold, SeatPrices(row.prices, in: layout)))
+        }
+        formerPrices = former
+    }
+
+    /// Empty if the event has none. The first one is the default.
+    package var ticketTypes: [TicketType] { event.ticketTypes }
+
+    /// A seat's price according to the event's lists. All other prices begin here.
+    /// - Parameters:
+    ///   - place: the type's in `ticketTypes`. If there is no such type, the event's price applies.
+    ///   - number: the hold's. The lists from its creation apply, unless its type is newer.
+    package func price(of seat: SeatIndex, asType place: Int?, atHold number: UInt64 = .max)
+        -> Int64
+    {
+        if let place,
+            let own = ownPrices(ofType: place, atHold: number)?.price(of: seat, in: layout)
+        {
+            return own
+        }
+        for former in formerPrices where number <= former.lastHold {
+            return former.prices.price(ofOne: seat, in: layout)
+        }
+        return prices.price(ofOne: seat, in: layout)
+    }
+
+    func ownPrices(ofType place: Int, atHold number: UInt64 = .max) -> SeatPrices? {
+        guard typePrices.indices.contains(place) else { return nil }
+        let former = formerTypePrices.first { number <= $0.lastHold }?.types
+        return (former?.first { $0.id == typePrices[place].id } ?? typePrices[place]).prices
+    }
+
+    /// Whether the organizer has paused or ended the public sale by then.
+    func isClosed(at now: WallTime) -> Bool {
+        status != .onSale || offSaleAt.map { $0 <= now } ?? false
+    }
+}

@@ -1,0 +1,160 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// `holdfast draw beacon`: brings drand's values to the draws that wait for them.
+struct BeaconCourier {
+    /// A waiting room's draw or a ballot's.
+    private struct Draw: Hashable {
+        var event: String
+        var list: String
+    }
+
+    /// Events are looked at from this long before their sales.
+    private static let lead = Milliseconds.seconds(30)
+    private static let listingInterval = Milliseconds.seconds(10)
+
+    private let cluster: OrganizerClient
+    /// Has no key, so that the organizer's never goes to a relay.
+    private let drand: ClusterClient
+    /// A relay that fails goes to the end.
+    private var relays: [String]
+    /// Many draws may name the same round.
+    private var fetched: [Int64: String] = [:]
+    private var draws: Set<Draw> = []
+    /// The `on_sale_at` of each event when its draws were added.
+    private var known: [String: WallTime] = [:]
+    private var lastComplaint = ""
+
+    init(_ arguments: ParsedArguments) throws(CommandFailure) {
+        cluster = try OrganizerClient(arguments)
+        drand = try ClusterClient(keyFile: nil)
+        let named = arguments.values("--drand").map(\.withoutTrailingSlashes)
+        relays = named.isEmpty ? [Drand.relay] : named
+    }
+
+    /// Serves one event's draws, and returns when none of them waits any more.
+    mutating func run(for event: String) throws(CommandFailure) -> Int32 {
+        _ = try cluster.read(path("/events", event))
+        var rounds: [Draw: Int64] = [:]
+        for draw in Self.draws(of: event) { rounds[draw] = try state(of: draw)?.round }
+        guard let last = rounds.values.max() else {
+            throw CommandFailure("this event has no draw that names a round of \(Drand.quicknet)")
+        }
+        say("\(event): round \(last) appears at \(Drand.time(ofRound: last).text)")
+        draws = Set(rounds.keys)
+        var areAllServed = true
+        while true {
+            if !deliver() { areAllServed = false }
+            if draws.isEmpty { return areAllServed ? ExitCode.success : ExitCode.failure }
+            SystemClock.sleep(until: SystemClock.monotonicNow() + .seconds(1))
+        }
+    }
+
+    /// Serves all events, until the process is stopped.
+    mutating func run() throws(CommandFailure) -> Never {
+        try findDraws()
+        say("waiting for draws that name a round of \(Drand.quicknet)")
+        while true {
+            let end = SystemClock.monotonicNow() + Self.listingInterval
+            while SystemClock.monotonicNow() < end {
+                _ = deliver()
+                SystemClock.sleep(until: SystemClock.monotonicNow() + .seconds(1))
+            }
+            do { try findDraws() } catch { complain(error) }
+        }
+    }
+
+    private static func draws(of event: String) -> [Draw] {
+        ["queue", "wishes"].map { Draw(event: event, list: $0) }
+    }
+
+    private mutating func findDraws() throws(CommandFailure) {
+        let now = SystemClock.wallNow()
+        for event in try cluster.list("/events", [("listed", "any"), ("from", now.text)]) {
+            let time = (event["on_sale_at"]?.text).flatMap { WallTime(rfc3339: Array($0.utf8)) }
+            guard let id = event["event_id"]?.text, let time, time <= now + Self.lead,
+                known.updateValue(time, forKey: id) != time
+            else { continue }
+            draws.formUnion(Self.draws(of: id))
+        }
+    }
+
+    /// Nil if there is no such draw, or it names no round of this chain.
+    private func state(
+        of draw: Draw
+    ) throws(CommandFailure) -> (round: Int64, hasValue: Bool, isDrawn: Bool)? {
+        guard let found = try cluster.readIfKnown(path("/events", draw.event, "/\(draw.list)")),
+            let shown = found["draw"], let beacon = shown["beacon"],
+            beacon["chain"]?.text == Drand.quicknet, let round = beacon["round"]?.integer
+        else { return nil }
+        let isEmpty = shown["entries"]?.integer == 0
+        return (round, beacon["value"]?.text != nil || isEmpty, shown["secret"] != nil)
+    }
+
+    /// Passes in every value that is due. Failures are tried again at the next call.
+    /// - Returns: false if a draw has taken place without its value.
+    private mutating func deliver() -> Bool {
+        var areAllServed = true
+        for draw in draws {
+            do throws(CommandFailure) {
+                guard let state = try state(of: draw), !state.hasValue else {
+                    draws.remove(draw)
+                    continue
+                }
+                let name = "\(draw.event)/\(draw.list)"
+                if state.isDrawn {
+                    say("\(name): the draw has taken place without round \(state.round)")
+                    areAllServed = false
+                } else if Drand.time(ofRound: state.round) <= SystemClock.wallNow() {
+                    let body = #"{"value": "\#(try value(ofRound: state.round))"}"#
+                    let place = path("/events", draw.event, "/\(draw.list)")
+                    _ = try cluster.sendWrite(.put, place, Array(body.utf8))
+                    say("\(name): passed in round \(state.round)")
+                } else {
+                    continue
+                }
+                draws.remove(draw)
+            } catch {
+                complain(error)
+            }
+        }
+        if draws.isEmpty { fetched = [:] }
+        return areAllServed
+    }
+
+    /// A round's randomness is the SHA-256 of its signature. The signature itself isn't verified,
+    /// so the relay is trusted until somebody checks the draw with another one.
+    private mutating func value(ofRound round: Int64) throws(CommandFailure) -> String {
+        if let value = fetched[round] { return value }
+        var reasons: [String] = []
+        for relay in relays {
+            let url = Drand.url(ofRound: round, at: relay)
+            do throws(CommandFailure) {
+                let answer = try drand.send(.init(method: .get, url: url), with: .none)
+                let document = answer.document
+                let signature = (document?["signature"]?.text).flatMap { Hex.decode($0.utf8) }
+                if let value = signature.map({ Hex.encode(SHA256.digest($0).bytes) }),
+                    value == document?["randomness"]?.text, document?["round"]?.integer == round
+                {
+                    fetched[round] = value
+                    return value
+                }
+                reasons.append("\(url) has answered \(answer.status) without that round")
+            } catch {
+                reasons.append(error.reason)
+            }
+            relays.append(relays.removeFirst())
+        }
+        throw CommandFailure(reasons.joined(separator: "; "))
+    }
+
+    private func say(_ line: String) { writeToStandardOutput(line + "\n") }
+
+    private mutating func complain(_ failure: CommandFailure) {
+        let text = "warning: \(failure); trying again\n"
+        if text != lastComplaint { writeToStandardError(text) }
+        lastComplaint = text
+    }
+}

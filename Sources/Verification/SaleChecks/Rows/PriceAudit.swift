@@ -1,0 +1,48 @@
+import Inventory
+import Primitives
+
+/// Checks that a hold costs what its seats do, less the worth of the seats that it replaces. It
+/// doesn't know the venue's sections, so it skips events whose sections have different prices.
+struct PriceAudit {
+    /// By hold number.
+    private var sellersPrices: [UInt64: HoldPricesRow] = [:]
+
+    mutating func note(_ changes: RowChanges) {
+        for row in changes.holdPrices { sellersPrices[row.holdNumber] = row }
+    }
+
+    func flaws(
+        of row: HoldRow, at event: EventRow?, _ terms: TermsAudit, _ orders: [UInt64: OrderRow]
+    ) -> [Violation] {
+        func price(of seats: [SeatIndex], _ hold: UInt64) -> (full: Int64, rebate: Int64)? {
+            let own = sellersPrices[hold].map {
+                zip($0.seats, $0.amounts).map { Fare(seat: $0, amount: $1) }
+            }
+            let fares = terms.holds[hold].flatMap { $0.fares.isEmpty ? nil : $0.fares } ?? own
+            let listed = event?.onlyPrice(ofHold: hold).map { Int64(seats.count) * $0.amount }
+            return (fares?.price(of: seats) ?? listed).map {
+                ($0, terms.holds[hold]?.rebates.price(of: seats) ?? 0)
+            }
+        }
+        if let own = sellersPrices[row.number],
+            own.seats.count != own.amounts.count || !row.seats.allSatisfy(own.seats.contains)
+        {
+            return [Violation(.pricedSeats, "\(row) costs \(own)")]
+        }
+        let own = terms.holds[row.number]
+        var exchanged: (full: Int64, rebate: Int64)? = (own?.moveSource?.worth ?? 0, 0)
+        if let own, let order = orders[own.exchangedOrder] {
+            exchanged = price(of: own.exchangedSeats, order.holdNumber)
+        }
+        guard let price = price(of: row.seats, row.number), let exchanged else { return [] }
+        // Once a hold is paid for, it costs what its seats do.
+        let isBought = row.orderNumber != nil && row.status != .paymentPending
+        if isBought, row.amount == price.full - price.rebate { return [] }
+        // Money may have been given back for the old seats after the hold was made.
+        let least = price.full - exchanged.full
+        if (least...least + exchanged.rebate).contains(row.amount) { return [] }
+        return [
+            Violation(.termsOfSale, "\(row) costs \(row.amount), not \(price) less \(exchanged)")
+        ]
+    }
+}

@@ -1,0 +1,23 @@
+import Inventory
+
+extension Attempt {
+    static let corrections = [
+        correction("a refund") { _ in .refund(1) },
+        correction("a reissue") { sale in
+            .reissue(
+                Reissue(
+                    order: OrderID(shard: Sale.shard, bits: sale.bits()),
+                    hold: HoldID(shard: Sale.shard, bits: sale.bits()), user: "heir"))
+        },
+    ]
+
+    private static func correction(
+        _ name: String, _ action: @escaping @Sendable (inout Sale) -> OrderCorrection.Action
+    ) -> Attempt {
+        Attempt(name) { show, sale in
+            (sale.level < .recoveries ? [] : show.orders).map {
+                .correctOrder(OrderCorrection(order: $0.order.id, key: name, action(&sale)))
+            }
+        }
+    }
+}

@@ -1,0 +1,43 @@
+import Inventory
+import Primitives
+
+extension CommandSamples {
+    private static let late: MoveStep = {
+        var step = MoveStep(order: id(1), hold: id(2), .pledge(seats: seats, holder: 3, taker: 4))
+        step.latePayment = LatePayment(
+            hold: RemoteID(id(2)), payment: RemoteID(id(5)), reference: "r")
+        return step
+    }()
+
+    private static let report = ObservePayment(
+        payment: id(5), status: .succeeded, amount: 6, currency: "EUR", reference: "r",
+        refund: id(7))
+
+    static let corrections = [
+        CommandForms(
+            "unreleased", "correctOrder", OrderCorrection(order: id(1), key: "k", .refund(500)),
+            { .correctOrder($0) }
+        ).with([
+            "reissue": { $0.action = .reissue(Reissue(order: id(2), hold: id(3), user: nil)) },
+            "reissue to another": {
+                let name = Annotations(holder: TicketHolder(name: "Zoë", email: nil))
+                $0.action = .reissue(
+                    Reissue(order: id(2), hold: id(3), user: "v", annotations: name))
+            },
+        ]),
+        CommandForms("unreleased", "hold", Release.hold, { .hold($0) }).only([
+            "with inherited types": {
+                $0.options = HoldOptions(exchange: SeatExchange(order: id(1), seats: seats))
+                $0.options?.exchangedTypes = ["child", ""]
+            }
+        ]),
+        CommandForms("unreleased", "pledgeForPayment", late, { .moveStep($0) }).with(),
+        CommandForms("unreleased", "observePayment", report, { .observePayment($0) })
+            .only(["pledged": { $0.isPledged = true }]),
+        CommandForms(
+            "unreleased", "refundMove",
+            MoveStep(order: id(1), hold: id(2), .refund(number: 3, amount: 4)),
+            { .moveStep($0) }
+        ).only(["goodwill": { $0.isGoodwill = true }]),
+    ].flatMap(\.self)
+}
