@@ -469,118 +469,122 @@ static const unsigned char page_110[] = {
 };
 
 static const unsigned char page_111[] = {
-#embed "../organizer/details.js"
+#embed "../organizer/corrections.js"
 };
 
 static const unsigned char page_112[] = {
-#embed "../organizer/fields.js"
+#embed "../organizer/details.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "../organizer/figures.js"
+#embed "../organizer/fields.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "../organizer/halls.js"
+#embed "../organizer/figures.js"
 };
 
 static const unsigned char page_115[] = {
-#embed "../organizer/index.html"
+#embed "../organizer/halls.js"
 };
 
 static const unsigned char page_116[] = {
-#embed "../organizer/lists.js"
+#embed "../organizer/index.html"
 };
 
 static const unsigned char page_117[] = {
-#embed "../organizer/order.js"
+#embed "../organizer/lists.js"
 };
 
 static const unsigned char page_118[] = {
-#embed "../organizer/orders.js"
+#embed "../organizer/order.js"
 };
 
 static const unsigned char page_119[] = {
-#embed "../organizer/payouts.js"
+#embed "../organizer/orders.js"
 };
 
 static const unsigned char page_120[] = {
-#embed "../organizer/presales.js"
+#embed "../organizer/payouts.js"
 };
 
 static const unsigned char page_121[] = {
-#embed "../organizer/prices.js"
+#embed "../organizer/presales.js"
 };
 
 static const unsigned char page_122[] = {
-#embed "../organizer/queue.js"
+#embed "../organizer/prices.js"
 };
 
 static const unsigned char page_123[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_124[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_125[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_126[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_127[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_128[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_129[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/signin.js"
 };
 
 static const unsigned char page_130[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/status.js"
 };
 
 static const unsigned char page_131[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/style.css"
 };
 
 static const unsigned char page_132[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/till.js"
 };
 
 static const unsigned char page_133[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/types.js"
 };
 
 static const unsigned char page_134[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/wishes.js"
 };
 
 static const unsigned char page_135[] = {
-#embed "../payment/form.js"
+#embed "../organizer/zones.js"
 };
 
 static const unsigned char page_136[] = {
-#embed "../payment/razorpay.js"
+#embed "../payment/form.js"
 };
 
 static const unsigned char page_137[] = {
-#embed "../payment/script.js"
+#embed "../payment/razorpay.js"
 };
 
 static const unsigned char page_138[] = {
-#embed "../payment/simulated.js"
+#embed "../payment/script.js"
 };
 
 static const unsigned char page_139[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_140[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -696,35 +700,36 @@ static const struct holdfast_page pages[] = {
     {"organizer/cancel.js", page_108, sizeof page_108},
     {"organizer/change.js", page_109, sizeof page_109},
     {"organizer/controls.js", page_110, sizeof page_110},
-    {"organizer/details.js", page_111, sizeof page_111},
-    {"organizer/fields.js", page_112, sizeof page_112},
-    {"organizer/figures.js", page_113, sizeof page_113},
-    {"organizer/halls.js", page_114, sizeof page_114},
-    {"organizer/index.html", page_115, sizeof page_115},
-    {"organizer/lists.js", page_116, sizeof page_116},
-    {"organizer/order.js", page_117, sizeof page_117},
-    {"organizer/orders.js", page_118, sizeof page_118},
-    {"organizer/payouts.js", page_119, sizeof page_119},
-    {"organizer/presales.js", page_120, sizeof page_120},
-    {"organizer/prices.js", page_121, sizeof page_121},
-    {"organizer/queue.js", page_122, sizeof page_122},
-    {"organizer/sales.js", page_123, sizeof page_123},
-    {"organizer/seating.js", page_124, sizeof page_124},
-    {"organizer/session.js", page_125, sizeof page_125},
-    {"organizer/show.js", page_126, sizeof page_126},
-    {"organizer/shows.js", page_127, sizeof page_127},
-    {"organizer/signin.js", page_128, sizeof page_128},
-    {"organizer/status.js", page_129, sizeof page_129},
-    {"organizer/style.css", page_130, sizeof page_130},
-    {"organizer/till.js", page_131, sizeof page_131},
-    {"organizer/types.js", page_132, sizeof page_132},
-    {"organizer/wishes.js", page_133, sizeof page_133},
-    {"organizer/zones.js", page_134, sizeof page_134},
-    {"payment/form.js", page_135, sizeof page_135},
-    {"payment/razorpay.js", page_136, sizeof page_136},
-    {"payment/script.js", page_137, sizeof page_137},
-    {"payment/simulated.js", page_138, sizeof page_138},
-    {"payment/stripe.js", page_139, sizeof page_139},
+    {"organizer/corrections.js", page_111, sizeof page_111},
+    {"organizer/details.js", page_112, sizeof page_112},
+    {"organizer/fields.js", page_113, sizeof page_113},
+    {"organizer/figures.js", page_114, sizeof page_114},
+    {"organizer/halls.js", page_115, sizeof page_115},
+    {"organizer/index.html", page_116, sizeof page_116},
+    {"organizer/lists.js", page_117, sizeof page_117},
+    {"organizer/order.js", page_118, sizeof page_118},
+    {"organizer/orders.js", page_119, sizeof page_119},
+    {"organizer/payouts.js", page_120, sizeof page_120},
+    {"organizer/presales.js", page_121, sizeof page_121},
+    {"organizer/prices.js", page_122, sizeof page_122},
+    {"organizer/queue.js", page_123, sizeof page_123},
+    {"organizer/sales.js", page_124, sizeof page_124},
+    {"organizer/seating.js", page_125, sizeof page_125},
+    {"organizer/session.js", page_126, sizeof page_126},
+    {"organizer/show.js", page_127, sizeof page_127},
+    {"organizer/shows.js", page_128, sizeof page_128},
+    {"organizer/signin.js", page_129, sizeof page_129},
+    {"organizer/status.js", page_130, sizeof page_130},
+    {"organizer/style.css", page_131, sizeof page_131},
+    {"organizer/till.js", page_132, sizeof page_132},
+    {"organizer/types.js", page_133, sizeof page_133},
+    {"organizer/wishes.js", page_134, sizeof page_134},
+    {"organizer/zones.js", page_135, sizeof page_135},
+    {"payment/form.js", page_136, sizeof page_136},
+    {"payment/razorpay.js", page_137, sizeof page_137},
+    {"payment/script.js", page_138, sizeof page_138},
+    {"payment/simulated.js", page_139, sizeof page_139},
+    {"payment/stripe.js", page_140, sizeof page_140},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -25,3 +25,9 @@ export function amountText(amount, currency) {
 
 /** @param {{amount: number}[]} things */
 export const total = (things) => things.reduce((sum, { amount }) => sum + amount, 0);
+
+/**
+ * What seats count for when they are returned: their price, less money that was given back.
+ * @param {import("./types.js").PricedSeat[]} seats
+ */
+export const worth = (seats) => seats.reduce((sum, one) => sum - (one.refunded ?? 0), total(seats));

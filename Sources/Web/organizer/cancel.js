@@ -2,7 +2,7 @@
 import { learnTime, serverTime } from "../buyer/clock.js";
 import { money } from "../buyer/words.js";
 import { make } from "../common/dom.js";
-import { total } from "./amounts.js";
+import { worth } from "./amounts.js";
 import { changeShow } from "./change.js";
 import { button, counted, question, toast } from "./controls.js";
 import { ask, isRefusal, newest, read, readAll, refresh, watch } from "./session.js";
@@ -63,7 +63,7 @@ async function describe({ show }) {
     label: orders.length ? "Cancel show and refund" : "Cancel this show",
     consequences: orders.length === 0 ? ["No tickets are sold, so nothing is refunded."] : [
       `This cancels ${counted(orders.length, "order")} with ${counted(seats.length, "ticket")}, `
-        + `and refunds ${money(total(seats), show.currency)}.`,
+        + `and refunds ${money(worth(seats), show.currency)}.`,
       "Online payments go back automatically. Money that you took yourself is listed under Sales, "
         + "for you to pay out. Holdfast doesn’t write to the buyers.",
     ],

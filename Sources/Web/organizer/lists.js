@@ -72,7 +72,7 @@ async function summary({ show, venue, orders, signal }) {
       ["Balance", "", money(total(payments) - total(refunds), show.currency)],
     ], ".numbers.summed"),
     total(payments) - total(refunds) !== total(seats) && hint("The balance differs from the "
-      + "revenue by the fees that you kept, and by tickets exchanged between shows."),
+      + "revenue by fees that you kept, money that you gave back, and exchanges between shows."),
   ];
 }
 

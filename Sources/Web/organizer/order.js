@@ -1,10 +1,11 @@
 // One order: whose it is, its seats, and the ways to refund or exchange them.
 import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
-import { parseAmount, total } from "./amounts.js";
+import { parseAmount, worth } from "./amounts.js";
 import {
   button, card, choice, counted, entry, hint, input, link, Mistake, note, question, title, toast,
 } from "./controls.js";
+import { correctionButtons } from "./corrections.js";
 import { orderBadge } from "./orders.js";
 import { buyerOf, payouts } from "./payouts.js";
 import { nameSeats, numberOf, venueOf } from "./seating.js";
@@ -90,7 +91,7 @@ export async function showOrder(main, [id], signal) {
     await Promise.all([read(`/venues/${show.venue_id}`, signal), withOrigins(order, signal)]);
   const [refunds, admitted] =
     await Promise.all([refundsOf(orders, signal), admissionsOf(order, signal)]);
-  const isValid = order.status === "confirmed";
+  const isValid = order.status === "confirmed", venue = venueOf({ show, hall });
   fill(main,
     make("div", {}, title(buyerOf(order), isValid && link("Open ticket", `/#order/${id}`)),
       hint(make("span", {}, orderBadge(order), " ",
@@ -98,9 +99,10 @@ export async function showOrder(main, [id], signal) {
         ` · ${when(show.starts_at, show.time_zone)}`))),
     payouts(refunds, order.currency, new Map(orders.map((one) => [one.order_id, one]))),
     make("div.halves", {},
-      order.seats.length > 0 && seatsCard(orders, show, venueOf({ show, hall }), admitted),
+      order.seats.length > 0 && seatsCard(orders, show, venue, admitted),
       card("Details", facts(order, show), order.confirmed_at !== null
-        && make("div.actions", {}, button("Change name or email", () => rename(order))))));
+        && make("div.actions", {}, button("Change name or email", () => rename(order)),
+          correctionButtons(orders, show, venue, !admitted)))));
 }
 
 /**
@@ -122,7 +124,8 @@ function seatsCard(orders, show, venue, admitted) {
   const lines = order.seats.map((seat, index) => {
     const name = venue.name(numberOf(venue, seat)), time = admitted?.get(seat.seat_id);
     return make("li", {}, isValid ? choice(name, boxes[index]) : make("span", {}, name),
-      make("span.hint", {}, [typeName(show, seat), money(seat.amount, order.currency)]
+      make("span.hint", {}, [typeName(show, seat), money(seat.amount, order.currency),
+        seat.refunded && `${money(seat.refunded, order.currency)} given back`]
         .filter(Boolean).join(" · ")),
       Boolean(time) && make("span.hint.below", {},
         `Admitted at ${when(time ?? "", show.time_zone, {})}`));
@@ -171,7 +174,7 @@ function rename(order) {
  */
 function askToRefund(orders, seats, venue, admitted) {
   const ids = seats.map((seat) => seat.seat_id);
-  const [{ order_id: id, currency }] = orders, price = total(seats);
+  const [{ order_id: id, currency }] = orders, price = worth(seats);
   const fee = input({ id: "fee", inputMode: "decimal", placeholder: "0" });
   const outcome = make("p", { role: "status" });
   function refund() {

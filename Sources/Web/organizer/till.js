@@ -3,7 +3,7 @@ import { free } from "../buyer/seats.js";
 import { money } from "../buyer/words.js";
 import { newKey } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
-import { total } from "./amounts.js";
+import { total, worth } from "./amounts.js";
 import { abandon, book, unanswered } from "./booking.js";
 import {
   bound, button, card, counted, entry, explain, form, hint, link, Mistake, note, select, title,
@@ -68,7 +68,7 @@ class Basket {
 
   /** The price of the new seats, less that of the returned ones. */
   get difference() {
-    return total(this.lines()) - total(this.returned?.seats ?? []);
+    return total(this.lines()) - worth(this.returned?.seats ?? []);
   }
 
   get isWaived() {
@@ -81,7 +81,7 @@ class Basket {
     if (lines.length === 0) throw new Mistake("Choose seats on the map first.");
     if (lines.length > seatsMax) throw new Mistake(`An order has at most ${seatsMax} seats.`);
     // Without a charge, the new seats together cost exactly what the returned ones did.
-    let credit = total(this.returned?.seats ?? []);
+    let credit = worth(this.returned?.seats ?? []);
     const amounts = lines.map(({ id, amount }) => {
       const part = Math.min(amount, credit);
       credit -= part;
@@ -258,7 +258,7 @@ export async function showExchange(main, [id, otherShow], signal) {
   const panel = make("div.stack");
   fill(main, make("div", {}, title("Exchange seats", link("Back to the order", `#order/${id}`)),
     !isGone && hint(`${buyerOf(order)} returns ${counted(seats.length, "seat")} worth `
-      + `${money(total(seats), order.currency)} (${nameSeats(venueOf(from), ids)}).`)),
+      + `${money(worth(seats), order.currency)} (${nameSeats(venueOf(from), ids)}).`)),
   usedWarning(venueOf(from), ids, admitted, "A new ticket admits a guest again."),
   entry("Show for the new seats", target), panel);
   return showTill(panel, to, signal, { orders, seats });

@@ -46,7 +46,8 @@
  * @typedef {Omit<import("../buyer/seats.js").Seats, "venue">
  *   & {venue: Venue, free: number[]}} Seats their states, once they are loaded
  *
- * @typedef {{seat_id: string, amount: number, ticket_type: string | null}} PricedSeat
+ * @typedef {{seat_id: string, amount: number, ticket_type: string | null, refunded?: number}}
+ *   PricedSeat
  *
  * @typedef {object} Order
  * @property {string} order_id

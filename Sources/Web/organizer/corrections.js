@@ -1,0 +1,120 @@
+// Corrections of an order that give no seat back: another ticket type, money back, new tickets.
+import { money } from "../buyer/words.js";
+import { newKey } from "../common/api.js";
+import { fill, make } from "../common/dom.js";
+import { parseAmount, total, worth } from "./amounts.js";
+import { book, unanswered } from "./booking.js";
+import { button, entry, input, Mistake, question, select, toast } from "./controls.js";
+import { moneyBack } from "./order.js";
+import { numberOf } from "./seating.js";
+import { ask, refresh } from "./session.js";
+
+/**
+ * @typedef {import("./types.js").Order} Order
+ * @typedef {import("./types.js").Show} Show
+ * @typedef {import("./types.js").Venue} Venue
+ */
+
+/**
+ * @param {Order[]} orders from `withOrigins`
+ * @param {Show} show @param {Venue} venue @param {boolean} isArchived
+ */
+export function correctionButtons(orders, show, venue, isArchived) {
+  const [order] = orders, hasTickets = order.status === "confirmed" && !isArchived;
+  return [
+    hasTickets && show.status === "on_sale" && show.ticket_types.length > 1
+      && button("Change ticket types", () => askForTypes(orders, show, venue)),
+    hasTickets && button("Reissue tickets", () => askToReissue(order)),
+    order.amount > 0 && button("Give money back", () => askForAmount(orders)),
+  ];
+}
+
+/** @param {Order} order */
+function askToReissue({ order_id: id }) {
+  const idempotencyKey = newKey();
+  question("Reissue the tickets?", [
+    make("p", {}, "The seats get new tickets with a new link. The old tickets stop working."),
+  ], {
+    label: "Reissue",
+    async work() {
+      const { body } = await ask("POST", `/orders/${id}/reissue`, { body: {}, idempotencyKey });
+      toast("Reissued. The buyer needs the new ticket.");
+      location.hash = `#order/${body.order_id}`;
+    },
+  });
+}
+
+/** @param {Order[]} orders from `withOrigins` */
+function askForAmount(orders) {
+  const [{ order_id: id, currency }] = orders, idempotencyKey = newKey();
+  const field = input({ id: "amount", inputMode: "decimal", required: true });
+  const outcome = make("p", { role: "status" });
+  const amount = () => parseAmount(field.value.trim(), currency, field.id);
+  field.oninput = () => {
+    try {
+      fill(outcome, moneyBack(amount(), orders));
+    } catch {
+      fill(outcome);
+    }
+  };
+  question("Give money back", [
+    make("p", {}, "No ticket is cancelled."), entry(`Amount (${currency})`, field), outcome,
+  ], {
+    label: "Give back", kind: ".danger",
+    async work() {
+      await ask("POST", `/orders/${id}/refunds`, { body: { amount: amount() }, idempotencyKey });
+      toast(`${money(amount(), currency)} given back.`);
+      refresh();
+    },
+  });
+}
+
+/**
+ * Seats that get another type are exchanged for themselves.
+ * @param {Order[]} orders from `withOrigins` @param {Show} show @param {Venue} venue
+ */
+function askForTypes(orders, show, venue) {
+  const [order] = orders, types = show.ticket_types, place = `${show.event_id}/${order.order_id}`;
+  // The exchange's view finishes or discards a booking that had no answer.
+  const resume = () => { location.hash = `#exchange/${order.order_id}`; };
+  if (unanswered(place)) return resume();
+  const lines = order.seats.map((seat) => {
+    const menu = select(types.map(({ id, name }) => [id, name]), seat.ticket_type ?? undefined);
+    return { seat, menu, first: menu.value };
+  });
+  const method = select([["cash", "Cash"], ["card", "Our card terminal"]]);
+  const [payment, outcome] = [entry("Payment", method), make("p", { role: "status" })];
+  const changed = () => lines.filter(({ menu, first }) => menu.value !== first);
+  const difference = () => total(changed().map(({ seat, menu }) => ({
+    amount: venue.priceAs(numberOf(venue, seat), types[menu.selectedIndex]),
+  }))) - worth(changed().map(({ seat }) => seat));
+  function tell() {
+    const amount = difference();
+    payment.hidden = amount <= 0;
+    fill(outcome, amount < 0 ? moneyBack(-amount, orders)
+      : amount > 0 ? `The buyer pays ${money(amount, order.currency)}.` : "Nothing to pay.");
+  }
+  async function work() {
+    const ids = changed().map(({ seat }) => seat.seat_id);
+    if (ids.length === 0) throw new Mistake("Choose another type for at least one seat.");
+    const hold = {
+      client_reservation_id: newKey(), user_id: order.user_id, seat_ids: ids,
+      tickets: Object.fromEntries(changed().map(({ seat, menu }) => [seat.seat_id, menu.value])),
+      exchange: { order_id: order.order_id, seat_ids: ids },
+    };
+    const booking = { event: show.event_id, hold, method: method.value, amount: difference() };
+    try {
+      location.hash = `#order/${await book(place, booking)}`;
+      toast("Changed. The buyer needs the new ticket.");
+    } catch (error) {
+      if (!unanswered(place)) throw error;
+      resume();
+    }
+  }
+  for (const { menu } of lines) menu.onchange = tell;
+  tell();
+  return question("Change ticket types", [
+    ...lines.map(({ seat, menu }) => entry(venue.name(numberOf(venue, seat)), menu)),
+    payment, outcome,
+  ], { label: "Change types", work });
+}

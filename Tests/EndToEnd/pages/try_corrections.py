@@ -1,0 +1,44 @@
+"""The box office corrects an order on the organizer's page."""
+
+from try_organizer import HALL, buy, enter, look, new_key, press, see, sign_in
+from visit import visit
+
+TYPES = [{"id": "adult", "name": "Adult"}, {"id": "child", "name": "Child", "prices": {"*": 1000}}]
+
+
+def test_an_order_is_corrected_and_then_refunded(browser, cluster):
+    event = cluster.make_event("Lear", HALL, {"*": 3000}, ticket_types=TYPES)
+    first = buy(cluster, event, "Ada", "A-1", "A-2")
+
+    def valid():
+        orders = cluster.ask("GET", f"/events/{event}/orders?status=confirmed")["data"]
+        return [(seat["seat_id"], seat["ticket_type"], seat["amount"], seat.get("refunded"))
+                for order in orders for seat in order["seats"]]
+
+    with visit(browser, f"{cluster.url}/organize#order/{first['order_id']}",
+               refusals=[404]) as page:
+        sign_in(page, new_key(cluster, "organizer")["key"])
+        press(page, "Give money back")
+        enter(page, **{"Amount (EUR)": "4"})
+        see(page, "The buyer gets €4 back. It goes to the card")
+        press(page, "Give back")
+        see(page, "€2 given back")
+        press(page, "Reissue tickets")
+        press(page, "Reissue")
+        see(page, "the earlier order")
+        assert cluster.ask("GET", f"/orders/{first['order_id']}")["status"] == "cancelled"
+        press(page, "Change ticket types")
+        page.get_by_role("dialog").get_by_role("combobox").first.select_option("child")
+        see(page, "The buyer gets €18 back.")
+        look(page, "a change of types")
+        press(page, "Change types")
+        see(page, "Child · €10")
+        assert valid() == [("STALLS-A-2", "adult", 3000, 200), ("STALLS-A-1", "child", 1000, None)]
+        page.get_by_role("link", name="the earlier order").click()
+        see(page, "the new order")
+        press(page, "Refund selected seats")
+        see(page, "The buyer gets €28 back.")
+        press(page, "Refund")
+        see(page, "1 ticket refunded.")
+    transfers = cluster.ask("GET", f"/events/{event}/payments")["data"]
+    assert sum(one["amount"] for one in transfers if one["type"] == "refund") == 5000
