@@ -76,6 +76,12 @@ package struct Scenario: Sendable {
             clientLoad.hasDoor = seed % 32 == 27
             limits.featureLevelAtFirst = .current
         }
+        if seed % 16 == 14 {
+            clientLoad.hasAgency = true
+            clientLoad.changesEvents = seed % 32 == 30
+            clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
+            limits.featureLevelAtFirst = .current
+        }
         if [18, 20, 23].contains(seed % 32) { addWishes() }
         timings.reportsDisconnections = seed % 8 == 7 || seed % 32 == 24
         if seed % 4 == 0 { restrictToCheckableRules() }
@@ -254,6 +260,8 @@ package struct ClientLoad: Hashable, Sendable {
     package var changesEvents = false
     /// Whether seats are picked, allotted and exchanged.
     package var hasBoxOffice = false
+    /// Whether sellers with issued keys exchange between events, keep fees and erase buyers.
+    package var hasAgency = false
     /// Whether the box office's tickets are scanned.
     package var hasDoor = false
     /// Whether events have waiting lists and ballots.

@@ -450,12 +450,9 @@ package struct SimulationRun {
             cluster.history, log: cluster.safety.committed, shardCount: cluster.shardCount,
             paymentDeadline: scenario.limits.paymentDeadline,
             stalenessMax: scenario.limits.stalenessMax)
-        for violation in answers.violations {
-            cluster.safety.violate(violation.rule, violation.what)
-        }
-        let ledger = LedgerAudit(cluster.provider, answers)
-        for violation in ledger.violations {
-            cluster.safety.violate(violation.rule, violation.what)
-        }
+        let violations =
+            answers.violations + LedgerAudit(cluster.provider, answers).violations
+            + ShopCheck(cluster.history, answers.inventory).violations
+        for violation in violations { cluster.safety.violate(violation.rule, violation.what) }
     }
 }

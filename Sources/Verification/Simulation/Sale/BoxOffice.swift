@@ -11,9 +11,7 @@ struct BoxOffice: Participant {
     static let code = "F4N"
 
     private var random: PRNG
-    private var awaited: [RequestID] = []
-    private var holds: [HoldView] = []
-    private var orders: [OrderView] = []
+    private var inbox = Inbox()
     private var lastBits = 0
     private var usher: Usher?
 
@@ -23,7 +21,8 @@ struct BoxOffice: Participant {
     }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
-        learn(&cluster)
+        inbox.collect(from: cluster)
+        let (holds, orders) = (inbox.holds, inbox.orders)
         if let scan = usher?.scan(oneOf: orders, at: NodeCluster.epoch) { submit(scan, &cluster) }
         let sale = sales.suffix(Self.salesMax).pick(&random)
         lastBits += 1
@@ -106,19 +105,6 @@ struct BoxOffice: Participant {
     private var bits: UInt128 { NodeSale.bits(1 << 41 + lastBits) }
 
     private mutating func submit(_ operation: WriteOperation, _ cluster: inout NodeCluster) {
-        awaited.append(cluster.submit(operation, by: &random))
-    }
-
-    private mutating func learn(_ cluster: inout NodeCluster) {
-        awaited.removeAll { request in
-            guard let answer = cluster.replies[request]?.answer else { return false }
-            if case .outcome(.hold(let hold, _)) = answer { holds.append(hold) }
-            if case .outcome(.order(let order, _)) = answer { orders.append(order) }
-            return true
-        }
-        // A request to a node that has stopped is never answered.
-        awaited.removeFirst(max(0, awaited.count - 64))
-        holds.removeFirst(max(0, holds.count - 8))
-        orders.removeFirst(max(0, orders.count - 8))
+        inbox.expect(cluster.submit(operation, by: &random))
     }
 }

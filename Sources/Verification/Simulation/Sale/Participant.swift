@@ -1,3 +1,4 @@
+import Inventory
 import NodeCore
 import Primitives
 
@@ -6,6 +7,29 @@ import Primitives
 protocol Participant {
     var interval: Milliseconds { get }
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>)
+}
+
+/// The latest holds and orders that a participant was told of.
+struct Inbox {
+    private var awaited: [RequestID] = []
+    private(set) var holds: [HoldView] = []
+    private(set) var orders: [OrderView] = []
+
+    mutating func expect(_ request: RequestID) { awaited.append(request) }
+
+    mutating func collect(from cluster: NodeCluster) {
+        awaited.removeAll { request in
+            guard let answer = cluster.replies[request]?.answer else { return false }
+            if case .outcome(.hold(let hold, _)) = answer { holds.append(hold) }
+            if case .outcome(.order(let order, _)) = answer { orders.append(order) }
+            if case .paymentAwaits(let order, .seller) = answer { orders.append(order) }
+            return true
+        }
+        // A request to a node that has stopped is never answered.
+        awaited.removeFirst(max(0, awaited.count - 64))
+        holds.removeFirst(max(0, holds.count - 8))
+        orders.removeFirst(max(0, orders.count - 8))
+    }
 }
 
 extension NodeCluster {
@@ -25,6 +49,7 @@ extension ClientLoad {
             (hasCrowds, Crowd(PRNG(seed: mix64(seed)))),
             (changesEvents, Organizer(PRNG(seed: mix64(~seed)))),
             (hasBoxOffice, BoxOffice(PRNG(seed: mix64(seed ^ 0x5EA75)), usher)),
+            (hasAgency, Agency(PRNG(seed: mix64(seed ^ 0xA6E7C1)))),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
             (hasWishes, Wishers(PRNG(seed: mix64(seed ^ 0x3154)), cancelsOrders: seed % 4 > 0)),
         ]
