@@ -265,7 +265,12 @@ def check_series(prometheus, rules):
     named = {
         selector for expression in expressions for selector in selectors(expression)
         if not selector.startswith("ALERTS{")}
-    missing = sorted(selector for selector in named if not prometheus.values(selector))
+    # A recorded rate appears only once its rule has run after two scrapes.
+    deadline, missing = time.monotonic() + PATIENCE_SECONDS, sorted(named)
+    while missing := [selector for selector in missing if not prometheus.values(selector)]:
+        if time.monotonic() > deadline:
+            break
+        time.sleep(1)
     expect(named and not missing, f"all {len(named)} series that they name are there", missing)
 
 

@@ -82,7 +82,7 @@ def measure(browser, url, words, ready):
 
 @pytest.fixture(scope="module")
 def event(cluster):
-    return cluster.make_event(NAME, HALL, PRICES, starts_at="2027-01-01T00:00:00Z",
+    return cluster.make_event(NAME, HALL, PRICES, starts_at="2031-01-01T00:00:00Z",
                               ends_at="2037-01-01T00:00:00Z")
 
 

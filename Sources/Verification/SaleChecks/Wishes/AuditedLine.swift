@@ -197,7 +197,10 @@ struct AuditedLine {
         guard let lot = now else { return }
         let isOpen = before?.draw.closedAt == nil
         if entry.isSteady, isFixed {
-            let isEarly = isOpen && !hasOpened(at: entry.clock)
+            let isDraft =
+                entry.words.boundsWishes && event.terms?.status == .paused
+                && event.content.onSaleAt == nil
+            let isEarly = isOpen && (isDraft || !hasOpened(at: entry.clock))
             expect(
                 lot.entries == (isEarly ? UInt32(wishes.count) : before?.entries)
                     && !(isEarly && lot.draw.closedAt != nil), .drawUnforeseen,
