@@ -194,6 +194,13 @@ struct Comparison {
         guard let payment = books.payment(of: charge), charge.refunded > payment.refunded else {
             return
         }
+        // Another line repeats money that was given back without a seat.
+        let lost = shop.refunds(of: charge).filter { payment.settledRefunds[$0.id] == nil }
+        if lost.allSatisfy(\.isGoodwill),
+            lost.reduce(0, { $0 &+ $1.amount }) >= charge.refunded - payment.refunded
+        {
+            return
+        }
         let orders = try books.orders(from: payment.order)
         let holders = orders.filter { !$0.seats.isEmpty }
         guard let holder = holders.first, unsettled.isDisjoint(with: orders.map(\.id)) else {

@@ -95,6 +95,7 @@ struct ShopRecords {
         var status: String
         var reference: String
         var isForSeats: Bool
+        var isGoodwill: Bool
         /// Whether a person has to return the money, because no provider can.
         var isByHand: Bool
     }
@@ -174,6 +175,7 @@ struct ShopRecords {
                 amount: refund.money("amount") ?? 0, status: status,
                 reference: refund["reference"]?.text ?? "",
                 isForSeats: ["order_cancelled", "goodwill"].contains(refund["reason"]?.text),
+                isGoodwill: refund["reason"]?.text == "goodwill",
                 isByHand: wasByHand || status == "failed" || refund["provider"]?.text == "external")
         )
     }
