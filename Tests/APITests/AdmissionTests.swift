@@ -24,7 +24,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
         [
             .readVenue, .listEvents, .readEvent, .readSeatMap, .readLayout, .hold, .readHold,
             .amendHold, .releaseHold, .purchase, .readOrder, .followEvent, .readPaymentForm,
-            .readDrawing,
+            .readDrawing, .beginSession, .resendTickets,
         ], [401, 200, 200, 200, 403, 403, 200]
     ),
     ([.listUserHolds], [401, 200, 200, 200, 403, 403, 200]),

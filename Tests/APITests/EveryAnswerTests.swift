@@ -22,14 +22,14 @@ private func request(_ endpoint: Endpoint) -> String {
             .readDoorPage:
             ""
         case .removeMember: "2"
-        case .listVenues: ""
+        case .listVenues, .beginSession: ""
         case .admitGuests, .letOut, .readAttendance, .listTickets: Sample.eventText
         case .readVenue, .amendVenue, .setDrawing, .readDrawing: Sample.venueText
         case .readEvent, .amendEvent, .setBlocked, .readSeatMap, .hold, .listEventOrders,
             .listEventPayments, .followEvent, .listUserHolds, .readSeatHistory:
             Sample.eventText
         case .setAllotment, .listAllotments, .readEventLog: Sample.eventText
-        case .issueCertificate, .readCertificate: Sample.eventText
+        case .issueCertificate, .readCertificate, .resendTickets: Sample.eventText
         case .revokeKey: key.content.id.text
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries: Sample.eventText
         case .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
@@ -135,6 +135,7 @@ private let writes: [(Endpoint, Answer)] = [
     (.setWishes, .outcome(.wishes(.list(Sample.wishList)))), (.withdrawWish, .outcome(.released)),
     (.makeWish, .outcome(.wishes(.wish(Sample.wish, .replayed)))),
     (.reissueOrder, .outcome(.order(Sample.orderView(), .first))),
+    (.resendTickets, .outcome(.done)),
     (.refundOrder, .outcome(.order(Sample.orderView(), .first))),
     (.amendOrder, .outcome(.order(Sample.orderView(), .first))),
     (.joinQueue, .outcome(.ticket(Sample.ticketView(.lobby), .first))),

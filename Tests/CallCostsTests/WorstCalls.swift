@@ -47,6 +47,9 @@ struct WorstCalls {
             .listUserHolds, .listEventOrders, .listEventPayments, .settlePayment, .payOutRefund,
             .listChanges, .webhook, .erasePersonalData, .listVenues, .amendVenue:
             orders(endpoint)
+        case .beginSession: [Call(endpoint, "one", "/sessions")]
+        case .resendTickets:
+            [Call(endpoint, "one", path(.great, "/resend"), #"{"email":"a@@example.org"}"#)]
         case .issueCertificate, .readCertificate: certificates(endpoint)
         case .setDrawing, .readDrawing: drawings(endpoint)
         case .admitGuests, .letOut, .readAttendance, .listTickets: door(endpoint)

@@ -115,7 +115,8 @@ import Testing
 
 /// The sample's objects, and one of each kind that the sample lacks.
 private let objects = sampleKeys.merging([
-    "limits": #"[{"calls": "holds", "by": "user", "quota": 9, "window_seconds": 60}]"#
+    "limits": #"[{"calls": "holds", "by": "user", "quota": 9, "window_seconds": 60}]"#,
+    "buyer_tokens": #"[{"kid": "shop", "secret_file": "hook"}]"#,
 ]) { $1 }
 
 /// Every key that the parser knows, taken from its errors about an unknown key.
@@ -124,7 +125,7 @@ private func parserKeys() throws -> [String] {
     for (object, prefix) in [
         ("", ""), ("hold_ttl_seconds", "hold_ttl_seconds."),
         ("payment_provider", "payment_provider."), ("members", "members[]."),
-        ("api_keys", "api_keys[]."), ("limits", "limits[]."),
+        ("api_keys", "api_keys[]."), ("limits", "limits[]."), ("buyer_tokens", "buyer_tokens[]."),
     ] {
         let intruder = "\"intruder\": 1"
         let sample = objects[object] ?? "{}"

@@ -45,6 +45,7 @@ extension CommandName {
         case .makeWish: Attempt.newWishes
         case .withdrawWish: Attempt.withdrawals
         case .issueCertificate: Attempt.certificates
+        case .resendTickets: Attempt.resendings
         case .setQueue: Attempt.queues
         case .joinQueue: Attempt.joins
         case .admitNext: Attempt.admissions

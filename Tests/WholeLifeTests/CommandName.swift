@@ -20,6 +20,7 @@ enum CommandName: String, CaseIterable {
     case admitGuests, letOut
     case setWishes, makeWish, withdrawWish
     case issueCertificate
+    case resendTickets
 
     init(_ command: Command) {
         self =
@@ -60,6 +61,7 @@ enum CommandName: String, CaseIterable {
             case .feature(.wishes(.make)): .makeWish
             case .feature(.wishes(.withdraw)): .withdrawWish
             case .feature(.certificate): .issueCertificate
+            case .feature(.resend): .resendTickets
             case .hold: .hold
             case .amendHold: .amendHold
             case .releaseHold: .releaseHold
@@ -93,6 +95,8 @@ enum CommandName: String, CaseIterable {
         case .admitGuests, .letOut: false
         case .setWishes, .makeWish, .withdrawWish: false
         case .issueCertificate, .correctOrder: false
+        // It always goes through the log, so that its duration reveals nothing.
+        case .resendTickets: true
         case .admitNext: true
         case .setQueue, .joinQueue: false
         case .importVenuePart, .publishVenue, .keepWebhook, .createEvent, .amendEvent,
@@ -105,7 +109,7 @@ enum CommandName: String, CaseIterable {
 
     /// Whether a leader proposes the command at this feature level.
     func isKnown(at level: FeatureLevel) -> Bool {
-        if self == .correctOrder { return level >= .recoveries }
+        if self == .correctOrder || self == .resendTickets { return level >= .recoveries }
         return level >= .wholeLives
             || ![
                 .observeDispute, .amendVenue, .moveStep, .erasePersonalData, .issueKey, .revokeKey,

@@ -10,6 +10,7 @@ package enum FeatureCommand: Hashable, Sendable {
     case door(DoorCommand)
     case wishes(WishCommand)
     case certificate(IssueCertificate)
+    case resend(ResendTickets)
 }
 
 /// The outcome of a feature's command, or the result of a read.
@@ -54,6 +55,7 @@ extension FeatureCommand {
         case .door(let command): command.traits
         case .wishes(let command): command.traits
         case .certificate(let command): command.traits
+        case .resend(let command): command.traits
         }
     }
 
@@ -64,6 +66,7 @@ extension FeatureCommand {
         case .door(let command): command.visit(&visitor, shard)
         case .wishes(let command): command.visit(&visitor, shard)
         case .certificate(let command): visitor.visit(command, shard)
+        case .resend(let command): visitor.visit(command, shard)
         }
     }
 }
@@ -156,6 +159,7 @@ extension EventShard {
         case .door(let command): judge(command, at: now)
         case .wishes(let command): judge(command, at: now, level)
         case .certificate(let command): decideCertificate(command, at: now).answer
+        case .resend(let command): decideResending(command).answer
         }
     }
 
@@ -172,6 +176,8 @@ extension EventShard {
             perform(decideCertificate(command, at: now)) {
                 $0.performCertificate($1.certificate, ofEvent: $1.eventIndex)
             }
+        case .resend(let command):
+            perform(decideResending(command)) { $0.performResending(command, ofEvent: $1, at: now) }
         }
     }
 }
@@ -184,6 +190,7 @@ extension EventShard {
         try loadEventLogs(image.features.eventLogs)
         try loadCheckIns(image.features.checkIns)
         try loadWishes(image.features.wishes)
+        loadAddresses()
     }
 
     /// Memory for the rows of whole crowds while a start reads them. An array takes up to three
@@ -303,6 +310,7 @@ extension EventShard {
         events[index].vacancies = []
         forgetQueue(ofEvent: index)
         forgetDoor(ofEvent: index)
+        events[index].addresses = []
         forgetWishes(ofEvent: index)
     }
 

@@ -85,6 +85,7 @@ private struct Belongings {
             ("listEventOrders", .get(event + "/orders").with("Accept", "text/csv")),
             ("listEventPayments", .get(event + "/payments")),
             ("listEventPayments", .get(event + "/payments").with("Accept", "text/csv")),
+            ("resendTickets", .post(event + "/resend", #"{"email":"a@example.org"}"#)),
             ("readEventLog", .get(event + "/log")),
             ("issueCertificate", .post(event + "/certificates")),
             ("readCertificate", .get(event + "/certificates/cert_\(tenant.event.dropFirst(4))")),
@@ -108,7 +109,7 @@ extension ClusterTests {
         private static let harmless: Set = [
             "createVenue", "issueKey", "readPaymentForm", "webhook", "health", "readiness",
             "leadership", "readDescription", "readBuyerPage", "readOperatorPage", "readPageFile",
-            "readSeatingPlan",
+            "readSeatingPlan", "beginSession",
             "readOrganizerPage", "readDoorPage",
         ]
 

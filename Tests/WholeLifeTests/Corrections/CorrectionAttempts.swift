@@ -21,3 +21,15 @@ extension Attempt {
         }
     }
 }
+
+extension Attempt {
+    static let resendings = [
+        Attempt("") { show, sale in
+            guard sale.level >= .recoveries else { return [] }
+            let holder = Annotations(holder: TicketHolder(email: "a@example.org", language: "de"))
+            return show.orders.map {
+                .giveOrder(GiveOrder(order: $0.order.id, user: nil, annotations: holder))
+            } + [.feature(.resend(ResendTickets(event: show.event, email: "a@example.org")))]
+        }
+    ]
+}

@@ -39,5 +39,14 @@ extension CommandSamples {
             MoveStep(order: id(1), hold: id(2), .refund(number: 3, amount: 4)),
             { .moveStep($0) }
         ).only(["goodwill": { $0.isGoodwill = true }]),
+        CommandForms(
+            "unreleased", "resendTickets", ResendTickets(event: id(1), email: "a@example.org"),
+            { .feature(.resend($0)) }
+        ).with(),
+        CommandForms(
+            "unreleased", "makeWish",
+            MakeWish(event: id(1), user: "u", pick: SeatPick(quantity: 1), bits: 2),
+            { .feature(.wishes(.make($0))) }
+        ).only(["named": { $0.holder = TicketHolder(email: "a@example.org", language: "de") }]),
     ].flatMap(\.self)
 }

@@ -17,7 +17,7 @@ struct AnnotationFields {
         }
     }
 
-    /// For a call that has had this field from its beginning, and takes no other.
+    /// For a call that takes no other annotation.
     mutating func visitHolder(_ fields: inout BodyReader) {
         fields.settable("holder", &holder, HolderKind())
     }
@@ -75,6 +75,25 @@ private struct HolderNameKind: FieldKind {
     }
 }
 
+private struct LanguageKind: FieldKind {
+    var remark: StaticString? = "The language of mail, such as de or de-CH."
+    var schema: Schema { .text(bytesMin: 2, bytesMax: Self.bytesMax) }
+
+    /// RFC 5646 §4.4.1.
+    private static let bytesMax = 35
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> String {
+        let tag = try body.json.string()
+        let isPlain = tag.allSatisfy {
+            $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0))
+        }
+        if !isPlain || !(2...Self.bytesMax ~= tag.utf8.count) {
+            body.note(.invalid("holder.language", "must be a language tag, such as de or de-CH"))
+        }
+        return tag
+    }
+}
+
 private struct MetadataKind: FieldKind {
     var remark: StaticString? = "Up to 20 texts of your own, 2 KiB in all. Only sellers see them."
     var schema: Schema { .map(to: .word).with("maxProperties", .integer(Int64(Self.countMax))) }
@@ -123,10 +142,11 @@ private struct MetadataKind: FieldKind {
     }
 }
 
-/// `"holder": {"name", "email"}`
+/// `"holder": {"name", "email", "language"}`
 private struct HolderBody: RequestBody {
     var name: String?
     var email: String?
+    var language: String?
 
     /// RFC 5321 §4.5.3.1.3, less the angle brackets.
     private static let emailBytesMax = 254
@@ -134,10 +154,12 @@ private struct HolderBody: RequestBody {
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("name", &name, HolderNameKind())
         fields.nullable("email", &email, .text(.text(bytesMin: 0, bytesMax: Self.emailBytesMax)))
+        fields.added { $0.nullable("language", &language, LanguageKind()) }
     }
 
     var holder: TicketHolder {
-        TicketHolder(name: name?.visible.nilIfEmpty, email: email?.normalized.nilIfEmpty)
+        TicketHolder(
+            name: name?.visible.nilIfEmpty, email: email?.normalized.nilIfEmpty, language: language)
     }
 
     /// Payment providers reject a payment whose receipt would go to a malformed address.
@@ -169,11 +191,7 @@ extension Annotations {
     func writeAnnotations(to document: inout JSONObjectWriter, isForSeller: Bool) {
         if let reference { document.field("reference", reference) }
         if isForSeller, metadata != nil { document.object("metadata", writeMetadata) }
-        guard let holder else { return }
-        document.object("holder") { object in
-            if let name = holder.name { object.field("name", name) }
-            if let email = holder.email { object.field("email", email) }
-        }
+        holder?.writeHolder(to: &document)
     }
 
     /// As JSON, for a table's cell.
@@ -186,5 +204,15 @@ extension Annotations {
 
     private func writeMetadata(to object: inout JSONObjectWriter) {
         for entry in metadata ?? [] { object.field(key: entry.key, entry.value) }
+    }
+}
+
+extension TicketHolder {
+    func writeHolder(to document: inout JSONObjectWriter) {
+        document.object("holder") { object in
+            if let name { object.field("name", name) }
+            if let email { object.field("email", email) }
+            if let language { object.field("language", language) }
+        }
     }
 }

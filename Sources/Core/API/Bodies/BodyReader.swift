@@ -10,6 +10,8 @@ struct BodyReader {
     var ignored: IgnoredFields
     /// Whether a name that is nearly a known one is an error.
     private var refusesMisspellings: Bool
+    /// Whether the request's token names its user.
+    var hasBuyer = false
     /// Whether any field has been given a value.
     private(set) var hasValue = false
 

@@ -69,7 +69,7 @@ struct UserBody: RequestBody {
     init() {}
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.required("user_id", &user, .id)
+        fields.user(&user)
     }
 }
 

@@ -18,6 +18,9 @@ package struct APIConfiguration: Equatable, Sendable {
     /// The longest body that can be forwarded to the leader.
     package var forwardedBytesMax: Int = 16 * 1_024 * 1_024
     package var keys: [APIKey] = []
+    package var tokenSecrets: [TokenSecret] = []
+    /// Whether `holdfast mail` runs, so that the pages may promise mail.
+    package var sendsMail = false
     /// Whether buyers need no key.
     package var openSales = false
     /// Origins whose pages may make buyers' calls, besides this API's own.

@@ -64,6 +64,7 @@ extension NamedSchema {
             .maybe("moved_to", .id(OrderID.self)),
             .maybe("seat_ids", .list(of: .word)), .maybe("blocked", .flag),
             .maybe("allotment", .word), .maybe("wish", .named(.wishOffer)),
+            .maybe("former_starts_at", .time), .maybe("tickets_changed", .flag),
         ])
 
     fileprivate static let changePage = NamedSchema(
@@ -106,6 +107,8 @@ extension FeedChange {
             change.field("seat_ids", SeatNames(seats: seats, layout: layout))
             change.field("blocked", kind == .seatsBlocked)
         }
+        if changesTickets { change.field("tickets_changed", true) }
+        if let formerStart { change.field("former_starts_at", Timestamp(formerStart)) }
         if let allotment { change.field("allotment", allotment) }
         if let event { offer?.writeOffer(to: &change, event.content.layout) }
         if let payment { change.field("payment_id", payment) }
@@ -140,6 +143,7 @@ extension FeedKind {
         case .allotmentChanged: "allotment.changed"
         case .queueChanged: "queue.changed"
         case .wishOffered: "wish.offered"
+        case .ticketsRequested: "tickets.requested"
         case .paymentDisputed: "payment.disputed"
         case .disputeWon, .disputeLost: "payment.dispute_closed"
         }
@@ -152,7 +156,8 @@ extension FeedKind {
         case .disputeLost: "lost"
         case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
             .refundSucceeded, .refundFailed, .eventChanged, .paymentDisputed, .eventCreated,
-            .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered:
+            .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered,
+            .ticketsRequested:
             nil
         }
     }

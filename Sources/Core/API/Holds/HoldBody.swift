@@ -25,7 +25,7 @@ struct HoldBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("client_reservation_id", &key, .id.saying("The idempotency key."))
-        fields.required("user_id", &user, .id)
+        fields.user(&user)
         fields.optional("seat_ids", &seats, .seats(max: seatsMax))
         fields.optional("pick", &pick, .object(PickBody(seatsMax: seatsMax), .pick))
         fields.optional("exchange", &exchange, .object(ExchangeBody(seatsMax: seatsMax), .exchange))
@@ -120,7 +120,8 @@ extension Request {
         if hold.amounts != nil { try exchange.requireSeller("amounts") }
         if hold.exchange != nil { try exchange.requireSeller("exchange") }
         var new = NewHold(
-            event: event, user: hold.user, key: hold.key, seats: hold.seats ?? [],
+            event: event, user: try exchange.user(named: hold.user), key: hold.key,
+            seats: hold.seats ?? [],
             ttlSeconds: hold.ttlSeconds, amounts: hold.amounts,
             options: hold.options(mayChangeHands: exchange.isByOrganizer), holdBits: draw())
         new.ticket = try exchange.ticket(inBody: hold.ticket, for: event)

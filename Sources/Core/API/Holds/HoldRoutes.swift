@@ -18,15 +18,16 @@ extension RouteGroup {
             ) { request, draw throws(Problem) in .write(try request.newHold(draw)) },
             Route(
                 .listUserHolds, .get, "/events/{id}/reservations", for: .keyedBuyer,
-                "List a user's live holds", [.read, .long],
+                "List a user's live holds", [.read, .long, .forOwnUser],
                 query: [DescribedParameter("user_id", .text(), isRequired: true)],
                 answers: [.json(.ok, .holdList)]
             ) { request, _ throws(Problem) in
                 let event: EventID = try request.id(.event)
-                guard let user = try request.query().text("user_id") else {
-                    throw .invalid("user_id", "is missing")
-                }
-                try FieldRule.requireID(user, "user_id")
+                guard
+                    let named = try request.query().text("user_id") ?? request.exchange.buyer?.user
+                else { throw .invalid("user_id", "is missing") }
+                try FieldRule.requireID(named, "user_id")
+                let user = try request.exchange.user(named: named)
                 return try request.read(
                     .userHolds(user: user, of: event), normally: .linearizable)
             },

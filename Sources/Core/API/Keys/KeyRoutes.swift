@@ -124,6 +124,7 @@ extension KeyRefusal {
         case .invalid:
             Problem(.unauthenticated, "The API key has expired or was revoked.").with(.authenticate)
         case .notFound: Problem(.notFound, "There is no key with this id.")
+        case .otherEvent: Problem(.forbidden, "The token is for another event.")
         case .tooMany(let inOrganization):
             Problem(
                 .limitExceeded,

@@ -43,8 +43,9 @@ package struct KnownKeys: Sendable {
 struct Credential {
     var caller = Caller.anonymous
     var role: KeyRole?
-    /// Nil unless the cluster has issued the key.
+    /// Nil unless the cluster has issued the key, or the core has to restrict a token.
     var issued: Requester?
+    var buyer: Buyer?
     /// The key may be so new that this node doesn't know it yet. The request does nothing but wait
     /// for a read index, and must then be admitted again.
     var isUnconfirmed = false

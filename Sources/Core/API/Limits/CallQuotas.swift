@@ -31,13 +31,13 @@ package struct CallQuotas: Sendable {
     package mutating func take(
         _ exchange: Exchange, from peer: IPAddress?, at now: MonotonicTime
     ) -> Problem? {
-        guard let calls = exchange.endpoint.callClass,
-            let (kind, sender) = sender(of: exchange, at: peer)
-        else { return nil }
+        guard var calls = exchange.endpoint.callClass else { return nil }
+        // A buyer's own orders are no work for the back office.
+        if exchange.buyer != nil, calls == .backOffice { calls = .reads }
         // The door leaves the back office only for a limit of its own, so that a configuration
         // without one keeps its meaning.
         let counted = calls == .door && isLimited(.door) ? calls : calls.broad
-        return take(charges(counted, by: kind, sender), at: now)
+        return take(charges(counted, of: exchange, from: peer), at: now)
     }
 
     /// Counts a call against the quotas that depend on its body: its user's, and those of joins,
@@ -125,11 +125,14 @@ package struct CallQuotas: Sendable {
         }
     }
 
-    /// The charges for the call's key or address.
+    /// The charges for the call's key or address. A shop's token counts as a key of its user's own,
+    /// and comes from the buyer's address.
     private func charges(
         _ calls: CallClass, of exchange: Exchange, from peer: IPAddress?
     ) -> [Charge] {
-        sender(of: exchange, at: peer).map { charges(calls, by: $0, $1) } ?? []
+        let own = sender(of: exchange, at: peer).map { charges(calls, by: $0, $1) } ?? []
+        guard let buyer = exchange.buyer, buyer.isSigned else { return own }
+        return own + charges(calls, by: .key, [0] + exchange.name(ofUser: buyer.user))
     }
 
     private func sender(of exchange: Exchange, at peer: IPAddress?) -> (CallerKind, [UInt8])? {

@@ -38,12 +38,12 @@ extension RouteGroup {
             ) { request, draw throws(Problem) in try request.cancellation(draw) },
             Route(
                 .listUserOrders, .get, "/users/{id}/orders", [.text()], for: .admin,
-                "List a user's orders", [.read, .long, .anyName],
+                "List a user's orders", [.read, .long, .anyName, .forOwnUser],
                 query: [.limit(QueryParameters.orderCounts), .cursor],
                 answers: [.json(.ok, .orderPage)]
             ) { request, _ throws(Problem) in
-                let user = request.exchange.parameter
-                try FieldRule.requireID(user, "user_id")
+                try FieldRule.requireID(request.exchange.parameter, "user_id")
+                let user = try request.exchange.user(named: request.exchange.parameter)
                 let query = try request.query()
                 return try request.read(
                     .orders(
@@ -155,8 +155,10 @@ extension Rendering {
     }
 
     func orders(_ page: OrderPage) -> HTTPResponse {
-        self.page(page.orders, next: page.next.map(OrderCursor.text)) {
-            $0.writeWithPayments(to: &$1, isForSeller: true)
+        let only = exchange.issued?.event
+        let orders = page.orders.filter { only == nil || $0.event.content.event.event == only }
+        return self.page(orders, next: page.next.map(OrderCursor.text)) {
+            $0.writeWithPayments(to: &$1, isForSeller: exchange.buyer == nil)
         }
     }
 

@@ -16,7 +16,7 @@ extension Endpoint {
             .listAllotments, .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries,
             .hold, .listUserHolds, .readHold, .amendHold, .releaseHold, .purchase, .settlePayment,
             .payOutRefund, .readOrder, .amendOrder, .cancelOrder, .reissueOrder, .refundOrder,
-            .listUserOrders,
+            .listUserOrders, .resendTickets,
             .listEventOrders, .listEventPayments, .listChanges, .readEventLog, .issueKey,
             .listKeys, .revokeKey, .listVenues, .amendVenue, .erasePersonalData, .setDrawing,
             .issueCertificate, .readCertificate,
@@ -29,7 +29,7 @@ extension Endpoint {
             .cluster
         case .readPaymentForm, .webhook, .health, .readiness, .leadership, .readDescription,
             .readBuyerPage, .readOperatorPage, .readOrganizerPage, .readDoorPage, .readPageFile,
-            .readSeatingPlan:
+            .readSeatingPlan, .beginSession:
             .common
         }
     }

@@ -30,6 +30,7 @@ package struct WebPages: Sendable {
     package var paymentForm: PaymentForm?
 
     private static let membersPath = "common/nodes.js"
+    private static let settingsPath = "common/settings.js"
     fileprivate static let operatorPath = "operator/index.html"
     fileprivate static let buyerPath = "buyer/index.html"
 
@@ -46,6 +47,11 @@ package struct WebPages: Sendable {
         var pages = Dictionary(
             files.map { ($0.path, Page($0.bytes, $0.path)) }, uniquingKeysWith: { $1 })
         pages[Self.membersPath] = isOpen ? members : Self.list([])
+        let settings = """
+            export const isOpenSale = \(configuration.openSales);
+            export const sendsMail = \(configuration.sendsMail);
+            """
+        pages[Self.settingsPath] = Page(Array(settings.utf8), Self.settingsPath)
         let buyer = JoinedPage(at: Self.buyerPath) { [pages] path in
             pages[path].map { String(decoding: $0.bytes, as: UTF8.self) }
         }

@@ -93,6 +93,11 @@ struct Rendering {
         case .transferLeadership: begun("transferring", at: "/cluster/status")
         case .beginSnapshot: begun("copying", at: "/metrics")
         case .payOutRefund: paidOut
+        case .resendTickets:
+            exchange.json(.accepted) { _ in
+            } _: {
+                $0.field("status", "accepted")
+            }
         default: exchange.response(.noContent) { _ in }
         }
     }

@@ -35,7 +35,8 @@ package struct ResponseRenderer: Sendable {
         to exchange: Exchange, at now: MonotonicTime
     ) -> HTTPResponse? {
         guard exchange.endpoint == .readSeatMap, exchange.consistency == .local,
-            let event = exchange.event, let index = seatMaps.fresh(event, at: now),
+            let event = exchange.event, exchange.issued?.event ?? event == event,
+            let index = seatMaps.fresh(event, at: now),
             largeDocument(of: seatMaps.entries[index].bodies.view, exchange) == nil,
             Owner.isVisible(
                 seatMaps.entries[index].bodies.view.event.content.event.owner,

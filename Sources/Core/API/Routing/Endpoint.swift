@@ -17,6 +17,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case readOrder, amendOrder, cancelOrder, listUserOrders, listEventOrders, listEventPayments
     case reissueOrder, refundOrder
     case erasePersonalData
+    case beginSession, resendTickets
     case admitGuests, letOut, readAttendance, listTickets
     case issueCertificate, readCertificate
     case listChanges, readEventLog

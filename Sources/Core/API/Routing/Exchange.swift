@@ -43,7 +43,8 @@ package struct Exchange: Sendable {
     package var requestID: RequestTag { call.requestID }
     package var caller: Caller { call.credential.caller }
     var role: KeyRole? { call.credential.role }
-    /// The caller, if the cluster has issued their key.
+    var buyer: Buyer? { call.credential.buyer }
+    /// The caller, if the cluster has issued their key, or their token is restricted.
     package var issued: Requester? { call.credential.issued }
     package var organization: String? { issued?.organization }
     /// Whether the request must be admitted again once the core has answered.

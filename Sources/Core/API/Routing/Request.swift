@@ -42,6 +42,7 @@ struct Request {
         var reader = BodyReader(
             bytes, refusesMisspellings: exchange.endpoint.refusesMisspellings,
             ignored: exchange.notes.ignored)
+        reader.hasBuyer = exchange.buyer != nil
         defer { if !reader.ignored.isEmpty { exchange.notes.ignored = reader.ignored } }
         try body.read(with: &reader, isStrict: exchange.head.fields.prefersStrictHandling)
         return body

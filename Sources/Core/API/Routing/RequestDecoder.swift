@@ -115,7 +115,7 @@ package final class RequestDecoder: Sendable {
         case .redirect: false
         case .forward: true
         case .forwardKeyed:
-            (exchange.caller != .anonymous || exchange.head.isByPage)
+            (exchange.caller != .anonymous || exchange.buyer != nil || exchange.head.isByPage)
                 && bodyBytes <= configuration.forwardedBytesMax
         }
     }
@@ -173,6 +173,11 @@ package final class RequestDecoder: Sendable {
             found = issued
         } else if let text = authorization.bearerToken, let key = configuration.key(text: text) {
             found = Credential(caller: .holder(of: key.name), role: key.role)
+        } else if let token = try tokenCredential(authorization.bearerToken ?? [], keys) {
+            guard route.access == .buyer || route.traits.contains(.forOwnUser) else {
+                throw Problem(.forbidden, "A buyer's token doesn't permit this call.")
+            }
+            return token
         } else {
             found = try issuedCredential(authorization.bearerToken ?? [], of: head, keys())
             if found.isUnconfirmed { return found }
@@ -184,6 +189,19 @@ package final class RequestDecoder: Sendable {
             throw Problem(.forbidden, "An organization's key can't make calls about the cluster.")
         }
         return found
+    }
+
+    /// Nil if the text is not a token.
+    private func tokenCredential(
+        _ text: ArraySlice<UInt8>, _ keys: () -> KnownKeys?
+    ) throws(Problem) -> Credential? {
+        if configuration.openSales, Session.isToken(text) {
+            return Credential(buyer: Buyer(user: Session.user(of: text), isSigned: false))
+        }
+        guard !configuration.tokenSecrets.isEmpty, let token = SignedToken(text),
+            let now = keys()?.now
+        else { return nil }
+        return try token.credential(configuration.tokenSecrets, at: now)
     }
 
     private func issuedCredential(

@@ -53,6 +53,8 @@ final class Route: Sendable {
         static let forOperatorsPage = Traits(rawValue: 64)
         /// A scanner needs it, too.
         static let forDoor = Traits(rawValue: 128)
+        /// A buyer's token opens it for the token's own user.
+        static let forOwnUser = Traits(rawValue: 256)
     }
 
     /// How a request's body is read.

@@ -30,6 +30,7 @@ struct RouteGroup: Sendable {
         .orders,
         .corrections,
         .personalData,
+        .sessions, .resending,
         .door,
         .certificates,
         .changes,

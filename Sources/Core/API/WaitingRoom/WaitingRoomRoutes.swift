@@ -30,7 +30,8 @@ extension RouteGroup {
                 answers: [.json(.created, .ticket)], refusals: [.eventArchived, .limitExceeded]
             ) { request, draw throws(Problem) in
                 let event: EventID = try request.id(.event)
-                let user = try request.body(UserBody()).user
+                let named = try request.body(UserBody()).user
+                let user = try request.exchange.user(named: named)
                 return .write(
                     .joinQueue(JoinQueue(event: event, user: user, ticketBits: draw())))
             },

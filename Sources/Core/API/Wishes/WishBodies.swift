@@ -41,14 +41,16 @@ struct WishBody: RequestBody {
     private var user = ""
     private var pick: PickBody
     private var validUntil: WallTime?
+    private var annotations = AnnotationFields()
 
     init(seatsMax: Int) { pick = PickBody(seatsMax: seatsMax) }
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.required("user_id", &user, .id)
+        fields.user(&user)
         let blank = PickBody(seatsMax: pick.seatsMax)
         fields.required("pick", &pick, .object(blank, .pick))
         fields.nullable("valid_until", &validUntil, .time)
+        fields.added { annotations.visitHolder(&$0) }
     }
 
     func check() throws(Problem) {
@@ -61,6 +63,7 @@ struct WishBody: RequestBody {
         var wish = MakeWish(
             event: event, user: user, pick: pick.pick, validUntil: validUntil, bits: bits)
         wish.sectionNames = pick.sections ?? []
+        wish.holder = annotations.additions?.holder
         return wish
     }
 }

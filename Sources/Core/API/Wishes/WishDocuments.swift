@@ -25,6 +25,7 @@ extension NamedSchema {
             .maybe("hold_id", .id(HoldID.self)), .maybe("seat_ids", .list(of: .word)),
             .maybe("expires_at", .time), .maybe("order_id", .id(OrderID.self)),
             .maybe("reason", .oneOf(WishView.Ending.allCases.map(\.rawValue))),
+            .maybe("holder", .named(.holder)),
         ])
 
     static let wishOffer = NamedSchema(
@@ -32,7 +33,7 @@ extension NamedSchema {
         [
             .always("wish_id", .id(WishID.self)), .always("user_id", .word),
             .always("hold_id", .id(HoldID.self)), .always("seat_ids", .list(of: .word)),
-            .always("expires_at", .time),
+            .always("expires_at", .time), .maybe("holder", .named(.holder)),
         ])
 
     static let ballotHall = NamedSchema(
@@ -77,6 +78,10 @@ extension Rendering {
             addRevision(nil, to: &headers)
         } _: { body in
             wish.writeWish(to: &body)
+            // An order leads to its wish's id, and may have been handed on.
+            if exchange.isBySeller || isNew && replay == .first {
+                wish.holder?.writeHolder(to: &body)
+            }
         }
     }
 
@@ -156,6 +161,7 @@ extension FeedChange.Offer {
             object.field("user_id", user)
             offer.writeSeats(to: &object, layout)
             object.field("expires_at", Timestamp(offer.expiresAt))
+            holder?.writeHolder(to: &object)
         }
     }
 }

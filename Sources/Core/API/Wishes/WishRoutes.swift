@@ -31,7 +31,9 @@ extension RouteGroup {
                 let event: EventID = try request.id(.event)
                 let body = try request.body(
                     WishBody(seatsMax: request.configuration.seatsPerRequestMax))
-                return .write(.feature(.wishes(.make(body.command(at: event, bits: draw())))))
+                var wish = body.command(at: event, bits: draw())
+                wish.user = try request.exchange.user(named: wish.user)
+                return .write(.feature(.wishes(.make(wish))))
             },
             Route(
                 .readWish, .get, "/events/{id}/wishes/{wish}",

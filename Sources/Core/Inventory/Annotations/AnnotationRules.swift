@@ -40,6 +40,8 @@ extension EventShard {
         guard !holdTerms.isEmpty, let first = holdTerms[hold.number]?.firstAnnotations else {
             return true
         }
-        return first == command.options?.annotations?.fieldsDigest
+        let asked = command.options?.annotations
+        return first == asked?.fieldsDigest
+            || first == asked?.readable(at: .wholeLives).fieldsDigest
     }
 }

@@ -4,7 +4,10 @@ import Primitives
 package struct TicketHolder: Hashable, Sendable {
     package var name: String?
     package var email: String?
-    package init(name: String? = nil, email: String? = nil) {
+    /// A tag such as `de-CH`, for mail.
+    package var language: String?
+    package init(name: String? = nil, email: String? = nil, language: String? = nil) {
+        self.language = language
         self.name = name
         self.email = email
     }
@@ -16,7 +19,15 @@ extension TicketHolder: FieldValue {
         _: StaticString, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("name", &name)
-        try visitor.field("email", &email)
+        // Released commands and rows have no field for the language, so it follows the address
+        // after a tab, which no address can have.
+        var both = language.map { "\(email ?? "")\t\($0)" } ?? email
+        try visitor.field("email", &both)
+        guard let bytes = both?.utf8, let tab = bytes.firstIndex(of: UInt8(ascii: "\t")) else {
+            return (email, language) = (both, nil)
+        }
+        email = tab == bytes.startIndex ? nil : String(bytes[..<tab])
+        language = String(bytes[tab...].dropFirst())
     }
 }
 
@@ -57,6 +68,13 @@ package struct Annotations: Hashable, Sendable {
     }
 
     package var isEmpty: Bool { reference == nil && !arePersonal }
+
+    /// Below level 10, members would take the language for a part of the address.
+    package func readable(at level: FeatureLevel) -> Annotations {
+        var readable = self
+        if level < .recoveries { readable.holder?.language = nil }
+        return readable
+    }
 
     /// Whether an erasure has something to remove.
     var arePersonal: Bool { metadata != nil || holder != nil }

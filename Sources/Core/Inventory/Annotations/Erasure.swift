@@ -36,7 +36,8 @@ extension EventShard {
             found.append(number)
             if found.count == ErasePersonalData.holdsMax { break }
         }
-        return found.isEmpty ? .answer(.done) : .perform(found)
+        return found.isEmpty && wishLists(naming: command).isEmpty
+            ? .answer(.done) : .perform(found)
     }
 
     /// If the user has handed an order over, its name and address are somebody else's, and stay.
@@ -52,7 +53,18 @@ extension EventShard {
                 if !row.annotations.arePersonal { row.subjects = nil }
             }
         }
+        for list in wishLists(naming: command) {
+            changeWishes(list) { $0.eraseHolders(of: command.user, &$1) }
+        }
         return .done
+    }
+
+    private func wishLists(naming command: ErasePersonalData) -> [Int] {
+        wishes.lists.indices.filter { list in
+            wishes.lists[list].named[command.user].contains { _ in true }
+                && Owner.isVisible(
+                    owner(ofEvent: wishes.lists[list].eventIndex), to: command.organization)
+        }
     }
 
     /// Keeps `personalHolds` up to date.

@@ -82,6 +82,8 @@ struct OrderOrigin: Hashable, Sendable {
     var entrance: Entrance?
     /// How many of its seats replace seats that another buyer had handed over.
     var received: UInt32?
+    /// When its tickets were last asked for.
+    var resentAt: WallTime?
     /// For a reissue, the limit under which its seats were bought.
     var limit: UInt32?
     /// Oldest first.
@@ -94,6 +96,7 @@ struct OrderOrigin: Hashable, Sendable {
         try visitor.added("received", &received)
         try visitor.added("certified", &certified)
         try visitor.added("bought_under_limit", &limit)
+        try visitor.added("resent_at", &resentAt)
     }
 }
 

@@ -105,6 +105,9 @@ package enum CommandKind: UInt8, Sendable {
     case bookPledged = 105
     /// `refundMove` for money that is given back without cancelling a seat.
     case passGoodwill = 106
+    /// `makeWish` with a holder.
+    case namedWish = 107
+    case resendTickets = 108
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 
@@ -131,7 +134,7 @@ package enum CommandKind: UInt8, Sendable {
             .setWishes, .makeWish, .withdrawWish, .setRejoin, .issueCertificate:
             .wholeLives
         case .scheduleCancellation, .reissueOrder, .refundOrder, .typedExchange, .pledgeForPayment,
-            .bookPledged, .passGoodwill:
+            .bookPledged, .passGoodwill, .namedWish, .resendTickets:
             .recoveries
         }
     }

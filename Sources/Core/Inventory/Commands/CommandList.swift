@@ -84,12 +84,13 @@ extension FieldVisitor {
         case .admitGuests: .shard(shard, .feature(.door(.admit(try read(kind)))))
         case .letOut: .shard(shard, .feature(.door(.letOut(try read(kind)))))
         case .issueCertificate: .shard(shard, .feature(.certificate(try read(kind))))
+        case .resendTickets: .shard(shard, .feature(.resend(try read(kind))))
         case .setQueue, .setDraw, .setRejoin:
             .shard(shard, .feature(.waitingRoom(.set(try read(kind)))))
         case .joinQueue: .shard(shard, .feature(.waitingRoom(.join(try read(kind)))))
         case .admitNext: .shard(shard, .feature(.waitingRoom(.admit(try read(kind)))))
         case .setWishes: .shard(shard, .feature(.wishes(.set(try read(kind)))))
-        case .makeWish: .shard(shard, .feature(.wishes(.make(try read(kind)))))
+        case .makeWish, .namedWish: .shard(shard, .feature(.wishes(.make(try read(kind)))))
         case .withdrawWish: .shard(shard, .feature(.wishes(.withdraw(try read(kind)))))
         case .hold, .pricedHold, .admittedHold, .holdWithOptions, .handoverHold, .detailedHold,
             .typedExchange:

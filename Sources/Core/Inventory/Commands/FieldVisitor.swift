@@ -21,6 +21,9 @@ package protocol FieldVisitor {
         _ name: StaticString, _ value: inout Word) throws(Fault)
     mutating func optional<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?) throws(Fault)
+    /// A field that a stored record has gained. Records without it keep their digests.
+    mutating func gained<Value: FieldValue>(
+        _ name: StaticString, _ value: inout Value?) throws(Fault)
     /// - Parameter count: nil if no other field determines it.
     mutating func list<Value: FieldValue>(
         _ name: StaticString, _ values: inout [Value], count: Int?) throws(Fault)
@@ -32,6 +35,10 @@ extension FieldVisitor {
     package mutating func field<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value
     ) throws(Fault) { try value.visit(name, &self) }
+
+    package mutating func gained<Value: FieldValue>(
+        _ name: StaticString, _ value: inout Value?
+    ) throws(Fault) { try optional(name, &value) }
 
     /// A value that is always present in the record's current form.
     package mutating func present<Value: FieldValue>(

@@ -79,7 +79,9 @@ extension EventShard {
         }
         noteSchedule(ofEvent: index)
         if events[index].isCancelled { noteCancellation(ofEvent: index) }
-        noteChange(ofEvent: index, at: now)
+        let hasMoved = rules >= .recoveries && row.content.startsAt != before.content.startsAt
+        noteChange(
+            ofEvent: index, numbers: (0, hasMoved ? before.content.startsAt.rawValue : 0), at: now)
         return view(ofEvent: index).map { .event($0, .first) } ?? .refused(.notFound(.event))
     }
 }

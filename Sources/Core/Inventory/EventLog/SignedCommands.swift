@@ -17,7 +17,7 @@ extension ShardCommand {
         case .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)), .amendHold,
             .releaseHold, .trackPayment, .observePayment, .observeDispute, .expireDue,
             .archiveEvent, .purgeEvent, .erasePersonalData, .feature(.door), .feature(.wishes),
-            .feature(.certificate):
+            .feature(.certificate), .feature(.resend):
             false
         }
     }
@@ -139,7 +139,7 @@ extension EventShard {
             .feature(.waitingRoom(.admit)), .amendHold, .releaseHold, .trackPayment,
             .observePayment, .observeDispute, .expireDue, .archiveEvent, .purgeEvent,
             .erasePersonalData, .feature(.door), .feature(.wishes),
-            .feature(.certificate):
+            .feature(.certificate), .feature(.resend):
             break
         }
     }

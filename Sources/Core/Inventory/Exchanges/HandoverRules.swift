@@ -55,10 +55,17 @@ extension EventShard {
                 change?.holder = TicketHolder()
             }
         }
+        let email = annotations(ofHold: row.holdNumber).holder?.email
         annotate(
             hold: row.holdNumber, of: orders[index].row.holder, eventNumber: row.eventNumber,
             with: change)
-        note(.orderChanged, ofOrder: index, at: now)
+        if let new = change?.holder?.email, email?.hasSameUTF8(as: new) != true {
+            noteAddress(ofOrder: index)
+            if row.origin.resentAt != nil { updateOrder(index) { $0.origin.resentAt = nil } }
+            noteNewTickets(ofOrder: index, at: now)
+        } else {
+            note(.orderChanged, ofOrder: index, at: now)
+        }
         advanceRevisions()
         return .order(view(ofOrder: index), .first)
     }

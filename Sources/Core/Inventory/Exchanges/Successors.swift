@@ -20,9 +20,12 @@ enum ExchangeMark {
 
     private static let movedBit: UInt64 = 1 << 48
 
+    /// Marks a change that is no exchange, but after which the holder needs the tickets anew.
+    static let ticketsChanged: UInt64 = 1 << 49
+
     /// Nil for a change that has another cause.
     init?(subject: UInt64) {
-        guard subject > 0 else { return nil }
+        guard subject > 0, subject != Self.ticketsChanged else { return nil }
         self = subject < Self.movedBit ? .exchanged(subject) : .moved(Int(subject - Self.movedBit))
     }
 

@@ -35,6 +35,10 @@ package struct FeedChange: Sendable {
     package var payment: PaymentID?
     /// The order that has replaced seats, if that is the change.
     package var movedTo: OrderID?
+    /// Whether the order has lost seats without an exchange, or has another address.
+    package var changesTickets = false
+    /// Set if the change has moved the show.
+    package var formerStart: WallTime?
     /// The seats that were blocked or put back on sale.
     package var seats: [SeatIndex] = []
     /// The name of the allotment concerned, until the event is archived.
@@ -144,6 +148,9 @@ extension EventShard {
                 return change
             }
             change.seats = row.seats
+            if row.kind == .eventChanged, row.refunded != 0 {
+                change.formerStart = WallTime(row.refunded)
+            }
             if !events[event].isArchived {
                 change.allotment = name(ofGroup: UInt8(clamping: row.amount), ofEvent: event)
             }
@@ -161,10 +168,11 @@ extension EventShard {
         var change = FeedChange(position: position, at: row.at, kind: row.kind, order: order)
         let subject = Int(row.subjectNumber) - 1
         switch row.kind {
-        case .orderConfirmed, .eventChanged, .eventCreated,
+        case .orderConfirmed, .ticketsRequested, .eventChanged, .eventCreated,
             .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered:
             break
         case .orderCancelled, .orderChanged:
+            change.changesTickets = row.subjectNumber == ExchangeMark.ticketsChanged
             change.movedTo =
                 ExchangeMark(subject: row.subjectNumber)
                 .flatMap { successor($0, ofOrder: index) }?.order

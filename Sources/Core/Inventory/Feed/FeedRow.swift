@@ -22,6 +22,7 @@ package enum FeedKind: UInt8, CaseIterable, Sendable {
     case allotmentChanged = 14
     case queueChanged = 15
     case wishOffered = 16
+    case ticketsRequested = 17
 
     /// Whether the change is about an event, not about an order.
     package var isOfEvent: Bool {
@@ -30,7 +31,8 @@ package enum FeedKind: UInt8, CaseIterable, Sendable {
             .queueChanged, .wishOffered:
             true
         case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
-            .refundSucceeded, .refundFailed, .paymentDisputed, .disputeWon, .disputeLost:
+            .refundSucceeded, .refundFailed, .paymentDisputed, .disputeWon, .disputeLost,
+            .ticketsRequested:
             false
         }
     }
@@ -53,7 +55,8 @@ package struct FeedRow: Hashable, Sendable {
     package var seats: [SeatIndex]
     /// For a change of an event, the number of the allotment concerned, or 0.
     package var amount: Int64
-    /// The amount refunded, or due back, for cancelled seats.
+    /// The amount refunded, or due back, for cancelled seats. For a show that has moved, its former
+    /// start.
     package var refunded: Int64
     package init(
         index: LogIndex, step: UInt32, at: WallTime, kind: FeedKind, orderNumber: UInt64,

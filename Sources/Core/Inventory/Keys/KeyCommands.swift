@@ -89,5 +89,7 @@ package enum KeyRefusal: Hashable, Sendable {
     case invalid
     /// The request names a key that doesn't exist.
     case notFound
+    /// A buyer's token is for another event.
+    case otherEvent
     case tooMany(inOrganization: Bool)
 }

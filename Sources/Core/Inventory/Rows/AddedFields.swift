@@ -126,6 +126,9 @@ private struct FieldHash: FieldVisitor {
         state.combine(value == nil ? 0 : 1 as UInt64)
         value?.visit(name, &self)
     }
+    mutating func gained<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
+        if value != nil { optional(name, &value) }
+    }
     mutating func list<Value: FieldValue>(
         _ name: StaticString, _ values: inout [Value], count _: Int?
     ) {

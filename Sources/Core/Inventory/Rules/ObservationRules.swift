@@ -174,6 +174,7 @@ extension EventShard {
             updatePayment(Int(number) - 1) { $0.status = .cancelling }
         }
         noteBooking(ofHold: slot, event: event)
+        noteAddress(ofOrder: order)
         note(.orderConfirmed, ofOrder: order, at: now)
     }
 

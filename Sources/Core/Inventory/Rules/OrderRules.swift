@@ -193,7 +193,7 @@ extension EventShard {
         giveBack(
             funds, upTo: command.amount, ofOrder: index,
             for: ReturnedSeats(seats: plan.seats, worth: share), as: command.refund, at: now)
-        note(.orderChanged, ofOrder: index, at: now)
+        noteNewTickets(ofOrder: index, at: now)
         advanceRevisions()
         return .order(view(ofOrder: index), .first)
     }

@@ -19,6 +19,7 @@ struct EventState: Sendable {
     var claimsByUser: [UInt128: UserClaims] = [:]
     /// Numbers of its orders, rising. Orders that are only in the file may be left out.
     var orders: [UInt64] = []
+    var addresses: [OrderAddress] = []
     /// How many are left out.
     var unlistedOrderCount = 0
     /// A purge begins with the newest order. Since this node started, it has reached this number.

@@ -73,7 +73,7 @@ extension EventShard {
     mutating func setTerms(_ terms: OptionTerms, of hold: HoldRow, in slot: Int) {
         guard
             terms.allotment > 0 || terms.exchangedOrder > 0 || terms.moveSource != nil
-                || terms.annotations != nil || !terms.fares.isEmpty
+                || terms.annotations != nil || terms.inherited != nil || !terms.fares.isEmpty
         else { return }
         var row = HoldTermsRow(
             holdNumber: hold.number, allotment: terms.allotment,

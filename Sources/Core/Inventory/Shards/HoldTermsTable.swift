@@ -44,7 +44,8 @@ struct HoldTermsTable: Sendable {
 
 extension HoldTermsRow {
     fileprivate var plainBytes: [UInt8] {
-        let texts = [annotations.reference, annotations.holder?.name, annotations.holder?.email]
+        let holder = annotations.holder
+        let texts = [annotations.reference, holder?.name, holder?.email, holder?.language]
         var writer = ByteWriter(capacity: texts.reduce(32) { $0 + ($1?.utf8.count ?? 0) })
         for text in texts { writer.string(text ?? "") }
         writer.u64(firstAnnotations ?? 0)
@@ -63,7 +64,7 @@ extension HoldTermsRow {
             return text.isEmpty ? nil : text
         }
         annotations.reference = try text()
-        let holder = TicketHolder(name: try text(), email: try text())
+        let holder = TicketHolder(name: try text(), email: try text(), language: try text())
         annotations.holder = holder == .blank ? nil : holder
         let digest = try reader.u64()
         firstAnnotations = digest == 0 ? nil : digest

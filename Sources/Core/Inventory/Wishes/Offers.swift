@@ -277,6 +277,10 @@ extension EventShard {
                     type: content.ticketTypes.first?.id)
             }
         }
+        if let holder = wish.holder {
+            plan.terms = plan.terms ?? OptionTerms(HoldOptions())
+            plan.terms?.inherited = Annotations(holder: holder)
+        }
         let show = events[index].row.content
         let end = now < show.startsAt ? show.startsAt : show.lastsUntil
         if rules.boundsWishes { plan.ttl = min(plan.ttl, end - now) }

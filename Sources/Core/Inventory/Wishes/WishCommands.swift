@@ -86,6 +86,7 @@ package struct MakeWish: Hashable, Sendable {
     /// Its sections are rising.
     package var pick: SeatPick
     package var validUntil: WallTime?
+    package var holder: TicketHolder?
     /// Drawn at random by the node that received the request. The first 96 begin the wish's id.
     package var bits: UInt128
     /// The sections in the client's words, until the leader has put them into `pick`.
@@ -103,10 +104,10 @@ package struct MakeWish: Hashable, Sendable {
 }
 
 extension MakeWish: CommandRecord {
-    package var kind: CommandKind { .makeWish }
+    package var kind: CommandKind { holder == nil ? .makeWish : .namedWish }
     package static var blank: Self { MakeWish(event: .blank, user: "", pick: .blank, bits: 0) }
     package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
+        of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("event_id", &event)
         try visitor.field("user_id", &user)
@@ -114,6 +115,7 @@ extension MakeWish: CommandRecord {
         try visitor.field("accessible_count", &pick.accessibleCount)
         try visitor.field("valid_until", &validUntil)
         try visitor.field("", &bits)
+        if kind == .namedWish { try visitor.present("", &holder) }
     }
 }
 

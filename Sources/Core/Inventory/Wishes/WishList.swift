@@ -7,6 +7,8 @@ struct WishList: Sendable {
     private(set) var wishes = ChunkedArray<WishRow>()
     /// Each user's latest wish.
     private var byUser = IDTable()
+    /// The places of the wishes that have a holder, by their user's digest.
+    private(set) var named = NumbersByUser()
     private(set) var lobby = Lobby()
     /// By rank.
     private(set) var line: [WishSummary] = []
@@ -117,6 +119,7 @@ struct WishList: Sendable {
             byUser.insert(user, at: place)
         }
         wishes.append(wish)
+        if wish.holder != nil { named.insert(UInt64(place), for: KeyDigest.of(.holder, wish.user)) }
         if place < row.lot?.entries ?? 0 { lobby.append(line: wish.entryLine) }
         if waits(wish) { waitingCount += 1 }
         if !wish.formerSeats.isEmpty { interrupted.append(place) }
@@ -129,6 +132,13 @@ struct WishList: Sendable {
     mutating func load(_ hall: HallRow) {
         (self.hall, hallDigest) = (hall, hall.publicDigest)
         digest &+= hall.fieldsDigest
+    }
+
+    mutating func eraseHolders(of user: UInt128, _ changes: inout WishRows) {
+        for place in Array(named[user]) {
+            update(wish: Int(place), &changes) { $0.holder = nil }
+            named.remove(place, for: user)
+        }
     }
 
     /// Changes no row, because there may be half a million.

@@ -87,6 +87,8 @@ package struct WishRow: Hashable, Sendable {
     package var won: [SeatIndex] = []
     /// Whether it was no longer waiting when the ballot reached it.
     package var wasAbsent = false
+    /// Who hears of an offer. Its hold gets a copy.
+    @Rare package var holder: TicketHolder? = nil
 
     /// The position in order of arrival, from 0.
     package var place: UInt32 { UInt32(truncatingIfNeeded: id.bits) }
@@ -222,6 +224,7 @@ extension WishRow: WishesRecord {
         try visitor.seats("won", &won)
         try visitor.field("absent", &wasAbsent)
         try visitor.seats("former_seats", &formerSeats)
+        try visitor.gained("holder", &holder)
     }
 }
 

@@ -172,10 +172,11 @@ extension EventShard {
     private mutating func performWish(_ command: MakeWish, _ list: Int, at now: WallTime) -> Outcome
     {
         let (index, place) = (wishes.lists[list].eventIndex, wishes.lists[list].wishes.count)
-        let wish = WishRow(
+        var wish = WishRow(
             eventNumber: events[index].row.number,
             id: WishID(shard: id, bits: (command.bits >> 32) << 32 | UInt128(place)),
             user: command.user, pick: command.pick, validUntil: command.validUntil)
+        wish.holder = command.holder
         advanceLot(list, at: now)
         changeWishes(list) { $0.add(wish, &$1) }
         beginSearch(list, WishSearch(rank: wishes.lists[list].isLinedUp ? UInt32(place) : 0))

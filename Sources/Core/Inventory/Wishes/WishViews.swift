@@ -48,6 +48,7 @@ package struct WishView: Sendable {
     /// Its rank in the line, from 1.
     package var number: Int?
     package var state: State
+    package var holder: TicketHolder?
 }
 
 /// The hold that a wish has got.
@@ -103,7 +104,8 @@ extension EventShard {
             }
         return WishView(
             id: wish.id, event: content, user: wish.user, pick: wish.pick,
-            validUntil: wish.validUntil, number: rank.map { $0 + 1 }, state: state)
+            validUntil: wish.validUntil, number: rank.map { $0 + 1 }, state: state,
+            holder: wish.holder)
     }
 
     private func state(ofOffer id: HoldID, at now: WallTime) -> WishView.State {
@@ -134,7 +136,7 @@ extension EventShard {
         else { return nil }
         let wish = wishes.lists[list].wishes[Int(row.amount)]
         let offer = WishOffer(hold: wish.hold, seats: row.seats, expiresAt: WallTime(row.refunded))
-        return FeedChange.Offer(wish: wish.id, user: wish.user, offer: offer)
+        return FeedChange.Offer(wish: wish.id, user: wish.user, offer: offer, holder: wish.holder)
     }
 }
 
@@ -143,6 +145,7 @@ extension FeedChange {
         package var wish: WishID
         package var user: String
         package var offer: WishOffer
+        package var holder: TicketHolder?
     }
 }
 

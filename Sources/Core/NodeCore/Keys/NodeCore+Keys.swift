@@ -8,18 +8,22 @@ package final class Requester: Sendable {
     package let organization: String?
     /// Nil for a key from the configuration.
     package let issuedKey: KeyID?
+    /// The only event that a buyer's token may name. Nil for all.
+    package let event: EventID?
     /// Whether the key's role is `seller` or above.
     package let maySell: Bool
     /// Whether the key's role is `organizer` or above.
     package let mayOrganize: Bool
 
     package init(
-        name: String, organization: String? = nil, issuedKey: KeyID? = nil, maySell: Bool,
+        name: String, organization: String? = nil, issuedKey: KeyID? = nil, event: EventID? = nil,
+        maySell: Bool,
         mayOrganize: Bool
     ) {
         owner = Owner(name: name, organization: organization).text
         self.organization = organization
         self.issuedKey = issuedKey
+        self.event = event
         self.maySell = maySell
         self.mayOrganize = mayOrganize
     }
@@ -58,6 +62,7 @@ extension NodeCore {
     mutating func plan(_ operation: WriteOperation, by requester: Requester) -> Plan {
         if let refusal = refusal(ofKeyOf: requester)
             ?? requester.organization.flatMap({ refusal(of: operation, outside: $0) })
+            ?? requester.event.flatMap({ refusal(of: operation, outside: $0) })
             ?? refusal(of: operation, toSeller: requester)
         {
             return .refuse(refusal)
@@ -69,6 +74,7 @@ extension NodeCore {
     func refusal(of operation: ReadOperation, to requester: Requester) -> Refusal? {
         refusal(ofKeyOf: requester)
             ?? requester.organization.flatMap { refusal(of: operation, outside: $0) }
+            ?? requester.event.flatMap { refusal(of: operation, outside: $0) }
     }
 
     /// The request handler has checked the key, too. But a request may wait for a long time, and

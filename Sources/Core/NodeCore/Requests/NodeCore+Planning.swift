@@ -396,6 +396,7 @@ extension NodeCore {
 
     private mutating func plan(_ change: GiveOrder) -> Plan {
         var change = change
+        change.annotations = change.annotations?.readable(at: members.featureLevel)
         if change.user != nil { change.annotations = readable(change.annotations) }
         return proposal(.giveOrder(change), of: change.order, .order)
     }

@@ -29,6 +29,6 @@ extension NodeCore {
             || !command.addSeats.isEmpty
         guard members.featureLevel >= .wholeLives || !changesMore else { return }
         command.fares = try fares(amendment.tickets, amendment.amounts, in: layout)
-        command.annotations = amendment.annotations
+        command.annotations = amendment.annotations?.readable(at: members.featureLevel)
     }
 }

@@ -49,6 +49,8 @@ extension NodeCore {
             sections.insert(UInt32(section))
         }
         (command.pick.sections, command.sectionNames) = (sections.sorted(), [])
+        // Older versions ignore a holder, too.
+        if members.featureLevel < .recoveries { command.holder = nil }
         return proposal(.feature(.wishes(.make(command))), of: wish.event, .event)
     }
 }

@@ -1,7 +1,8 @@
 import API
 import HTTPProtocol
+import Primitives
 
-// Settings about callers: rate limits, trusted proxies and allowed origins.
+// Settings about callers: rate limits, trusted proxies, allowed origins and buyers' tokens.
 
 extension NodeConfiguration {
     mutating func readCallers(
@@ -43,6 +44,19 @@ extension NodeConfiguration {
                         expected: "an origin as browsers send it, such as https://shop.example"))
             }
             api.corsOrigins.append(origin)
+        }
+        for var object in try root.objects("buyer_tokens") {
+            let (id, organization) = (
+                try object.text("kid"), try object.optionalText("organization")
+            )
+            for (key, name) in [("kid", id), ("organization", organization ?? id)]
+            where !TokenSecret.isName(name) {
+                throw object.error(key, .badForm(expected: "1 to 128 bytes of printable text"))
+            }
+            api.tokenSecrets += try object.secretFile("secret_file").saved.readings.map {
+                TokenSecret(id: id, secret: $0, organization: organization)
+            }
+            try object.finish()
         }
     }
 }

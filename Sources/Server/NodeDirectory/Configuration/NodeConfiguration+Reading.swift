@@ -161,6 +161,7 @@ extension NodeConfiguration {
         try root.read("shutdown_delay_ms", 0...600_000, .milliseconds, into: &shutdownDelay)
         try root.read("leader_routing", into: &api.leaderRouting)
         try root.read("open_sales", into: &api.openSales)
+        try root.read("sends_mail", into: &api.sendsMail)
         try root.read("open_monitoring", into: &api.openMonitoring)
         try root.read("may_be_killed", into: &api.mayBeKilled)
         api.keys = try root.apiKeys()

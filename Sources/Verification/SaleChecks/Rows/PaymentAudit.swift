@@ -34,7 +34,7 @@ extension FeedKind {
         case .paymentDisputed, .disputeWon, .disputeLost: true
         case .orderConfirmed, .orderCancelled, .orderChanged, .paymentOverdue, .refundDue,
             .refundSucceeded, .refundFailed, .eventChanged, .eventCreated, .seatsBlocked,
-            .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered:
+            .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered, .ticketsRequested:
             false
         }
     }

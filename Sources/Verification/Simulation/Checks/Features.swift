@@ -18,7 +18,7 @@ extension FeatureCommand {
     /// Random bits that distinguish this operation from all others.
     var ownBits: UInt128? {
         switch self {
-        case .allotments, .door, .certificate: .none
+        case .allotments, .door, .certificate, .resend: .none
         case .waitingRoom(let command): command.ownBits
         case .wishes(let command): command.ownBits
         }

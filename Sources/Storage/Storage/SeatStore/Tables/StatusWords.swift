@@ -122,6 +122,7 @@ extension FeedKind: StatusWord, ColumnValue {
         case .allotmentChanged: "allotment.changed"
         case .queueChanged: "queue.changed"
         case .wishOffered: "wish.offered"
+        case .ticketsRequested: "tickets.requested"
         }
     }
 }

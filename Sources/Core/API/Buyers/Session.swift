@@ -1,0 +1,55 @@
+import HTTPProtocol
+import Primitives
+
+/// A session's token is random, and its user's id is the token's hash. So nothing is stored or
+/// signed, and the id, which every order shows, doesn't lead to the token.
+enum Session {
+    private static var tokenPrefix: StaticString { "hfs_" }
+    private static var userPrefix: StaticString { "hfu_" }
+
+    static func isToken(_ text: ArraySlice<UInt8>) -> Bool {
+        text.count == tokenPrefix.utf8CodeUnitCount + 2 * Base32.uint128Length
+            && tokenPrefix.withUTF8Buffer { text.starts(with: $0) }
+    }
+
+    @inline(__always) static func isUserID(_ text: String) -> Bool {
+        text.utf8.count == userPrefix.utf8CodeUnitCount + Base32.uint128Length
+            && userPrefix.withUTF8Buffer { text.utf8.starts(with: $0) }
+    }
+
+    static func user(of token: ArraySlice<UInt8>) -> String {
+        Base32.encode(SHA256.first128(Array(token)), after: userPrefix)
+    }
+
+    fileprivate static func token(_ draw: () -> UInt128) -> String {
+        Base32.encode(draw(), after: tokenPrefix) + Base32.encode(draw())
+    }
+}
+
+extension RouteGroup {
+    static let sessions = RouteGroup(
+        routes: [
+            Route(
+                .beginSession, .post, "/sessions", for: .buyer,
+                "Begin a session, if open_sales is true", [.anyNode],
+                answers: [.json(.created, .session)], refusals: [.forbidden]
+            ) { request, draw throws(Problem) in
+                guard request.configuration.openSales else {
+                    throw Problem(.forbidden, "Sessions require the setting open_sales.")
+                }
+                let token = Session.token(draw)
+                return .respond(
+                    request.exchange.json(.created) {
+                        $0.add("Cache-Control", "no-store")
+                    } _: {
+                        $0.field("token", token)
+                        $0.field("user_id", Session.user(of: Array(token.utf8)[...]))
+                    })
+            }
+        ], documents: [.session])
+}
+
+extension NamedSchema {
+    fileprivate static let session = NamedSchema(
+        "Session", [.always("token", .word), .always("user_id", .word)])
+}

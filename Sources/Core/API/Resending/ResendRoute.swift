@@ -1,0 +1,36 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+
+extension RouteGroup {
+    static let resending = RouteGroup(
+        routes: [
+            Route(
+                .resendTickets, .post, "/events/{id}/resend", for: .buyer, limit: .queue,
+                "Have the tickets of an email address sent again", body: .json(.resend),
+                answers: [.json(.accepted, .resending)]
+            ) { request, _ throws(Problem) in
+                let event: EventID = try request.id(.event)
+                let email = try request.body(ResendBody()).email.normalized
+                return .write(.feature(.resend(ResendTickets(event: event, email: email))))
+            }
+        ], documents: [.resend, .resending])
+}
+
+private struct ResendBody: RequestBody {
+    var email = ""
+
+    mutating func visitFields(_ fields: inout BodyReader) {
+        fields.required("email", &email, .text(.word))
+    }
+}
+
+extension NamedSchema {
+    fileprivate static let resend = NamedSchema(
+        "Resend", examples: [("lost", #"{"email": "buyer@example.com"}"#)]
+    ) { _ in ResendBody().schema }
+
+    fileprivate static let resending = NamedSchema(
+        "Resending", [.always("status", .oneOf(["accepted"]))])
+}

@@ -1,0 +1,99 @@
+import Primitives
+
+/// Tells the feed's readers to send the tickets of one email address again.
+package struct ResendTickets: Hashable, Sendable {
+    package var event: EventID
+    /// The address's hash, so that the log doesn't record who has asked. A collision does no harm,
+    /// because tickets only go to their own order's address.
+    var address: UInt64
+    package init(event: EventID, email: String) {
+        self.event = event
+        address = Self.hash(of: email)
+    }
+
+    /// The least time between two requests for one address that have an effect.
+    static let interval = Milliseconds.seconds(600)
+    /// The most orders for one request, newest first. A box office may use its own address for all.
+    static let ordersMax = 20
+
+    /// Only ASCII is folded, because Unicode's tables differ between versions.
+    fileprivate static func hash(of email: String) -> UInt64 {
+        let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
+        var hash = StableHash(seed: 75)
+        hash.combine(email.utf8.map { capitals ~= $0 ? $0 | 0x20 : $0 })
+        return hash.value
+    }
+
+    /// Anybody may send it, so it waits behind the sale.
+    var traits: FeatureCommandTraits { .init(event: event, name: "resend", user: "\t\(address)") }
+}
+
+extension ResendTickets: CommandRecord {
+    package var kind: CommandKind { .resendTickets }
+    package static var blank: Self { ResendTickets(event: .blank, email: "") }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("event_id", &event)
+        try visitor.field("", &address)
+    }
+}
+
+/// An address that an order has, or once had. Searching a stadium's list takes microseconds.
+struct OrderAddress: Sendable {
+    var tag: UInt32
+    var order: UInt32
+}
+
+extension EventShard {
+    /// Every request goes through the log, so that its duration doesn't reveal who has bought.
+    func decideResending(_ command: ResendTickets) -> Decision<Int> {
+        eventIndex(command.event).map(Decision.perform) ?? .refuse(.notFound(.event))
+    }
+
+    mutating func performResending(_ command: ResendTickets, ofEvent index: Int, at now: WallTime)
+        -> Outcome
+    {
+        let tag = UInt32(truncatingIfNeeded: command.address)
+        let candidates = Set(events[index].addresses.filter { $0.tag == tag }.map { Int($0.order) })
+        var found: [Int] = []
+        for order in candidates.sorted(by: >) where found.count < ResendTickets.ordersMax {
+            guard orders[order].row.status == .confirmed, address(ofOrder: order) == command.address
+            else { continue }
+            found.append(order)
+        }
+        let last = found.compactMap { orders[$0].row.origin.resentAt }.max()
+        if let last, now < last + ResendTickets.interval { return .done }
+        for order in found.reversed() {
+            updateOrder(order) { $0.origin.resentAt = now }
+            note(.ticketsRequested, ofOrder: order, at: now)
+        }
+        return .done
+    }
+
+    /// Called when the order is booked or loaded, and when its holder has changed.
+    mutating func noteAddress(ofOrder index: Int) {
+        guard !holdTerms.isEmpty, orders[index].row.status == .confirmed,
+            !isArchived(order: index), let address = address(ofOrder: index)
+        else { return }
+        events[Int(orders[index].row.eventNumber) - 1].addresses.append(
+            OrderAddress(
+                tag: UInt32(truncatingIfNeeded: address), order: UInt32(truncatingIfNeeded: index)))
+    }
+
+    /// The order has lost seats, or has another address.
+    mutating func noteNewTickets(ofOrder index: Int, at now: WallTime) {
+        let mark = rules >= .recoveries ? ExchangeMark.ticketsChanged : 0
+        note(.orderChanged, ofOrder: index, subject: mark, at: now)
+    }
+
+    mutating func loadAddresses() {
+        for event in 0..<events.count where events.contains(event) && !events[event].isArchived {
+            for number in events[event].orders { noteAddress(ofOrder: Int(number) - 1) }
+        }
+    }
+
+    private func address(ofOrder index: Int) -> UInt64? {
+        annotations(ofHold: orders[index].row.holdNumber).holder?.email.map(ResendTickets.hash)
+    }
+}
