@@ -18,7 +18,7 @@ enum CommandLineProgram {
             DrawCommand.command,
             BallotCommand.command,
             CertificateCommand.command,
-            WebhookCommand.command,
+            WebhookCommand.command, MailCommand.command,
             provider, VerifyCommand.command, HistoryCommand.command, LogCommand.command,
             StateCommand.command,
         ]

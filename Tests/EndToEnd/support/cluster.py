@@ -40,7 +40,8 @@ class Cluster:
         base_port: int | None = None,
         environment: dict[str, str] | None = None,
     ) -> None:
-        self.folder, self.environment = folder, os.environ | (environment or {})
+        self.folder = folder
+        self.environment = os.environ | {"HOLDFAST_MAIL": "no"} | (environment or {})
         self.cleanup = contextlib.ExitStack()
         self.base_port = base_port or self.cleanup.enter_context(reserve_base_port())
         self.options = ["--base-port", str(self.base_port), "--nodes", str(node_count), *options]

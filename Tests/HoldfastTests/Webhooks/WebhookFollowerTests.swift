@@ -41,7 +41,7 @@ struct WebhookFollowerTests {
             do {
                 let syntax = WebhookCommand.command.verbs[0].syntax
                 let follower = try WebhookFollower(try ParsedArguments(words, syntax))
-                follower.shorten = { pause in
+                follower.reader.shorten = { pause in
                     pauses.append(pause.rawValue)
                     return .zero
                 }
@@ -105,15 +105,15 @@ struct WebhookFollowerTests {
     }
 
     @Test func followerRefusesACursorFileThatIsDamagedOrInUse() throws {
-        let other = try WebhookCursorFile(shell.directory.file("cursor"), else: .oldest)
+        let other = try CursorFile(shell.directory.file("cursor"), else: .oldest) { $0 }
         #expect(try run([]).failure.contains("already uses"))
         try other.save(.after("a"))
         try shell.directory.link("link", to: other.path)
         #expect(throws: CommandFailure.self) {
-            try WebhookCursorFile(shell.directory.file("link"), else: .oldest)
+            try CursorFile(shell.directory.file("link"), else: .oldest) { $0 }
         }
         let damaged = try shell.directory.write("damaged", "")
-        #expect(throws: CommandFailure.self) { try WebhookCursorFile(damaged, else: .oldest) }
+        #expect(throws: CommandFailure.self) { try CursorFile(damaged, else: .oldest) { $0 } }
         withExtendedLifetime(other) { #expect(story == []) }
     }
 }

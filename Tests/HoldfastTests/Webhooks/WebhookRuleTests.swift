@@ -41,7 +41,7 @@ struct WebhookRuleTests {
             {"data":[{"cursor":"\(cursor)","at":"\(at)","type":"order.changed",
              "order":{\(order)}}],"next":"n"}
             """
-        return WebhookPage(try JSONValue(parsing: Array(text.utf8)))?.messages.first?.id
+        return ChangePage(try JSONValue(parsing: Array(text.utf8)))?.changes.first?.id
     }
 
     @Test func aChangeKeepsItsIDThroughARestoreAndLaterChanges() throws {
@@ -73,15 +73,15 @@ struct WebhookRuleTests {
         #expect(span == .seconds(seconds))
     }
 
-    @Test(arguments: [WebhookCursor.after("8014abc"), .first("msg_1")])
-    func anyDamageToTheCursorIsNoticed(cursor: WebhookCursor) {
-        #expect(WebhookCursor(line: cursor.line) == cursor)
+    @Test(arguments: [ChangeCursor.after("8014abc"), .first("msg_1")])
+    func anyDamageToTheCursorIsNoticed(cursor: ChangeCursor) {
+        #expect(ChangeCursor(line: cursor.line) == cursor)
         let bytes = Array(cursor.line.utf8)
         for place in bytes.indices {
             var changed = bytes
             changed[place] ^= 1
-            #expect(WebhookCursor(line: String(decoding: changed, as: UTF8.self)) == nil)
-            #expect(WebhookCursor(line: String(decoding: bytes[..<place], as: UTF8.self)) == nil)
+            #expect(ChangeCursor(line: String(decoding: changed, as: UTF8.self)) == nil)
+            #expect(ChangeCursor(line: String(decoding: bytes[..<place], as: UTF8.self)) == nil)
         }
     }
 }

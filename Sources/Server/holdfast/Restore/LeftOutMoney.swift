@@ -1,7 +1,7 @@
+import CommandSupport
 import Inventory
 import NodeCore
 import NodeDirectory
-import Organizer
 import Primitives
 import Raft
 import Storage

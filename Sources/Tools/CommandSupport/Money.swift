@@ -1,10 +1,8 @@
-import CommandSupport
-
 /// A currency's amounts as people write them. The API counts minor units.
 package struct Currency {
     package let code: String
     /// Digits after the decimal point.
-    let decimals: Int
+    package let decimals: Int
 
     /// ISO 4217 gives all other currencies two decimals.
     private static let exceptions = [
@@ -21,7 +19,7 @@ package struct Currency {
     }
 
     /// `45`, `45.00` or `45,00` in minor units, exactly.
-    func minorUnits(of text: String) throws(CommandFailure) -> Int64 {
+    package func minorUnits(of text: String) throws(CommandFailure) -> Int64 {
         let parts = text.split(omittingEmptySubsequences: false) { $0 == "." || $0 == "," }
         let digits = parts.joined()
         let fraction = parts.count == 2 ? parts[1].count : 0
@@ -38,7 +36,7 @@ package struct Currency {
     }
 
     /// Parses an amount from a table, which may have thousands separators: `1,090.00`, `1.090,00`.
-    func minorUnits(inTable text: String) throws(CommandFailure) -> Int64 {
+    package func minorUnits(inTable text: String) throws(CommandFailure) -> Int64 {
         let marks = text.filter { $0 == "." || $0 == "," }
         guard marks.count > 1 || decimals == 0, let first = marks.first, let last = marks.last
         else { return try minorUnits(of: text) }

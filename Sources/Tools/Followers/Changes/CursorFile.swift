@@ -4,7 +4,7 @@ import Primitives
 import SystemIO
 
 /// The position in the feed of the next change to deliver.
-enum WebhookCursor: Equatable {
+enum ChangeCursor: Equatable {
     case oldest
     case latest
     /// The feed began with the message that has this id, and the receiver hasn't accepted it yet.
@@ -35,16 +35,20 @@ enum WebhookCursor: Equatable {
 }
 
 /// Keeps the cursor in a file that only this process uses.
-final class WebhookCursorFile {
+final class CursorFile {
     let path: String
-    private(set) var cursor: WebhookCursor
+    private(set) var cursor: ChangeCursor
     /// Locks a separate file, because saving replaces the cursor's file.
     private let lock: DirectoryLock
 
-    /// Advice for the operator when the cursor is unusable.
-    static func advice(_ path: String) -> String {
-        "Compare your shop with the cluster's orders, delete \(path), and start again. All changes "
-            + "that the cluster still has are then sent with the same webhook-id as before."
+    /// What the operator can do if the cursor is unusable.
+    private let advice: String
+
+    var gap: CommandFailure {
+        CommandFailure(
+            "the cluster can't continue from the cursor. It has forgotten changes that were not "
+                + "delivered, was restored from an older backup, or is a different cluster. "
+                + advice)
     }
 
     /// A path that is unique to the receiver and independent of the working directory.
@@ -62,23 +66,24 @@ final class WebhookCursorFile {
     }
 
     /// - Parameter start: the cursor if there is no file yet.
-    init(_ name: String, else start: WebhookCursor) throws {
+    init(_ name: String, else start: ChangeCursor, advice: (_ path: String) -> String) throws {
         // A link to the file must lead to the same lock.
         let resolved = realpath(name, nil)
         defer { free(resolved) }
         let path = resolved.map { String(cString: $0) } ?? (name.contains("/") ? name : "./\(name)")
         let lock = try Self.lock(path)
-        var cursor: WebhookCursor? = start
+        var cursor: ChangeCursor? = start
         if FileSystem.exists(path) {
-            cursor = WebhookCursor(line: String(decoding: try readFile(path), as: UTF8.self))
+            cursor = ChangeCursor(line: String(decoding: try readFile(path), as: UTF8.self))
         }
         guard let cursor else {
             throw CommandFailure(
-                "\(path) is damaged, or is not a cursor file. \(Self.advice(path))")
+                "\(path) is damaged, or is not a cursor file. \(advice(path))")
         }
         self.path = path
         self.cursor = cursor
         self.lock = lock
+        self.advice = advice(path)
     }
 
     private static func lock(_ path: String) throws(CommandFailure) -> DirectoryLock {
@@ -93,7 +98,7 @@ final class WebhookCursorFile {
     }
 
     /// After a crash, the file has either the old cursor or the new one.
-    func save(_ new: WebhookCursor) throws(DiskError) {
+    func save(_ new: ChangeCursor) throws(DiskError) {
         guard new != cursor, let slash = path.lastIndex(of: "/") else { return }
         var disk = PosixDisk()
         try disk.writeFile(

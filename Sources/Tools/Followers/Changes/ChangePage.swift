@@ -1,36 +1,36 @@
-import CommandSupport
 import HTTPProtocol
 import Primitives
 
-/// An answer of `GET /changes`, as messages for the receiver.
-struct WebhookPage {
-    struct Message {
+/// An answer of `GET /changes`.
+struct ChangePage {
+    struct Change {
+        /// The same whenever and wherever the change is read.
         let id: String
         let type: String
-        let body: [UInt8]
-        /// Where to continue once the receiver has accepted the message.
+        let document: JSONValue
+        /// Where to continue once the change is dealt with.
         var cursor: String
     }
 
-    private(set) var messages: [Message] = []
+    private(set) var changes: [Change] = []
     let next: String
 
     /// Nil if the document is not such an answer.
     init?(_ document: JSONValue?) {
-        guard let next = document?["next"]?.text, case .array(let changes)? = document?["data"]
+        guard let next = document?["next"]?.text, case .array(let list)? = document?["data"]
         else { return nil }
         self.next = next
-        for change in changes {
-            guard let message = Message(change) else { return nil }
-            messages.append(message)
+        for document in list {
+            guard let change = Change(document) else { return nil }
+            changes.append(change)
         }
         // Only `next` records that the last entry has no more changes. The change's own cursor
         // would get a 410 once that entry is forgotten, although nothing was missed.
-        if !messages.isEmpty { messages[messages.count - 1].cursor = next }
+        if !changes.isEmpty { changes[changes.count - 1].cursor = next }
     }
 }
 
-extension WebhookPage.Message {
+extension ChangePage.Change {
     fileprivate init?(_ change: JSONValue) {
         guard let cursor = change["cursor"]?.text, let type = change["type"]?.text,
             let at = change["at"]?.text
@@ -42,13 +42,8 @@ extension WebhookPage.Message {
         if position.count == 18, position[0] == 4 { position.removeSubrange(1...4) }
         let subject = (change["order"]?["order_id"] ?? change["event"]?["event_id"])?.text ?? ""
         let digest = SHA256.digest(position + " \(at) \(type) \(subject)".utf8).bytes
-        let body = jsonBody { payload in
-            payload.field("type", type)
-            payload.field("timestamp", at)
-            payload.field("data", change)
-        }
         self.init(
-            id: "msg_\(Hex.encode(Array(digest.prefix(16))))", type: type, body: body,
+            id: "msg_\(Hex.encode(Array(digest.prefix(16))))", type: type, document: change,
             cursor: cursor)
     }
 }

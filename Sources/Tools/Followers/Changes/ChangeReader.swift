@@ -1,0 +1,94 @@
+import CommandSupport
+import HTTPConnections
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// Reads `GET /changes` from whichever node answers, and goes on where its cursor says.
+final class ChangeReader {
+    /// Tests replace this, to record pauses and to skip them.
+    var shorten = { (pause: Milliseconds) in pause }
+
+    private let client: ClusterClient
+    /// The first node is the one in use.
+    private(set) var nodes: [String]
+
+    static let answerBytesMax = 64 << 20
+    /// The default `limit` of `GET /changes`.
+    static let pageChangesMax = 100
+
+    init(_ arguments: ParsedArguments) throws {
+        let keyFile = try arguments.needed("--key-file")
+        nodes = arguments.values("--url").map(\.withoutTrailingSlashes)
+        if nodes.isEmpty { nodes = [arguments.url] }
+        if let node = nodes.first(where: { HTTPURL($0) == nil }) {
+            throw UsageError("--url: \(node) is not a node's URL such as http://host:port")
+        }
+        client = try ClusterClient(keyFile: keyFile, of: "a seller")
+    }
+
+    /// - Parameter waits: whether an empty page may wait for the next change.
+    func page(after file: CursorFile, waits: Bool = true) throws(CommandFailure) -> ChangePage {
+        let query =
+            switch file.cursor {
+            case .oldest, .first: ""
+            case .latest: "?after=latest"
+            case .after(let cursor):
+                "?after=\(percentEncoded(cursor))&wait_seconds=\(waits ? 5 : 0)"
+            }
+        let page = try read("/changes\(query)", "a list of changes", unless: ["changes_gone"]) {
+            ChangePage($0)
+        }
+        guard let page else { throw file.gap }
+        if case .first(let id) = file.cursor, page.changes.first?.id != id { throw file.gap }
+        return page
+    }
+
+    /// The thing as it is now. Nil if the cluster no longer has it.
+    func document(_ path: String) throws(CommandFailure) -> JSONValue? {
+        try read(
+            "\(path)?consistency=linearizable", "a document",
+            unless: ["not_found", "event_archived"]
+        ) { $0?["code"] == nil ? $0 : nil }
+    }
+
+    /// Tries until a node answers.
+    /// - Returns: nil if it answers with one of these problems.
+    func read<Value>(
+        _ path: String, _ wanted: String, unless problems: [String],
+        _ parse: (JSONValue?) -> Value?
+    ) throws(CommandFailure) -> Value? {
+        var failures = 0
+        while true {
+            let call = ClusterClient.Call(
+                method: .get, url: nodes[0] + path, bodyBytesMax: Self.answerBytesMax,
+                returned: problems.contains("not_found") ? [404, 410] : [410])
+            var reason = "\(nodes[0]) didn't answer with \(wanted)"
+            do throws(CommandFailure) {
+                let document = try client.answer(to: call).document
+                if problems.contains(document?["code"]?.text ?? "") { return nil }
+                if let value = parse(document) {
+                    if failures > 0 { report("reading changes from \(nodes[0])") }
+                    return value
+                }
+            } catch {
+                if error.isAboutKey { throw error }
+                reason = error.reason
+            }
+            nodes.append(nodes.removeFirst())
+            let span = WebhookReply.pause(after: failures / nodes.count)
+            report("\(reason); trying \(nodes[0]) in \(span.rawValue / 1_000) s")
+            pause(span)
+            failures += 1
+        }
+    }
+
+    /// Reads count against the key's quota, so let changes accumulate unless there is a backlog.
+    func rest(after page: ChangePage) {
+        if page.changes.count < Self.pageChangesMax { pause(Milliseconds(250)) }
+    }
+
+    private func pause(_ span: Milliseconds) {
+        SystemClock.sleep(until: SystemClock.monotonicNow() + shorten(span))
+    }
+}

@@ -1,0 +1,43 @@
+package import CommandSupport
+import Primitives
+import SystemIO
+
+/// `holdfast mail --key-file FILE --cursor-file FILE --from ADDRESS --shop-url URL`.
+package enum MailCommand {
+    private static let help = """
+        USAGE: holdfast mail --key-file FILE --cursor-file FILE --from ADDRESS --shop-url URL
+                             [--url URL]... [--sendmail PROGRAM]
+
+        Follows GET /changes, and writes to buyers about their tickets, exchanges, refunds and
+        offers, and about shows that move or are cancelled. A message can arrive twice, always with
+        the same Message-ID.
+
+        OPTIONS
+          --key-file FILE     file with a seller's key
+          --cursor-file FILE  where to keep the position. Without one, it starts at the latest
+                              change. Unsent messages are listed in the folder FILE.outbox
+          --from ADDRESS      the sender, such as "Globe Theatre <tickets@globe.example>"
+          --shop-url URL      the public address of the buyer's page, for links
+          --url URL           any node's address, http://127.0.0.1:8101 by default. If you repeat
+                              this option, the next node takes over when one fails
+          --sendmail PROGRAM  runs as `PROGRAM -t -i` for each message; /usr/sbin/sendmail by
+                              default
+
+        After SIGTERM or SIGINT, it exits with 0.
+
+        """
+
+    package static var command: Subcommand {
+        Subcommand(
+            "mail", "send tickets, offers and news to buyers by email", help: help,
+            CommandSyntax(
+                options: ["--key-file", "--cursor-file", "--from", "--shop-url", "--sendmail"],
+                repeatable: ["--url"]), run)
+    }
+
+    private static func run(_ arguments: ParsedArguments) throws -> Int32 {
+        var follower = try MailFollower(arguments)
+        exitOnStopSignals()
+        try follower.run()
+    }
+}

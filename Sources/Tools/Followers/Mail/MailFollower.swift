@@ -1,0 +1,147 @@
+import CommandSupport
+import HTTPConnections
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// Turns changes into notices, saves them and then the cursor, and sends the notices that are due.
+struct MailFollower {
+    private let reader: ChangeReader
+    private let file: CursorFile
+    private var outbox: Outbox
+    private let sendmail: Sendmail
+    private let sender: Correspondent
+    private let shop: String
+    /// The last venue that was read. A stadium's document has megabytes.
+    private var venue: Letter.Venue?
+
+    /// The runs of `sendmail` that take long.
+    private var slow: [Notice: Sendmail.Delivery] = [:]
+    /// When offers were sent in the last hour, by event and address.
+    private var offers: [[String]: [String: MonotonicTime]] = [:]
+
+    private static let patience = Milliseconds(500)
+    private static let slowMax = 16
+    /// Anybody can wish in another's name again and again.
+    private static let offersPerHourMax = 3
+    /// How long it sends before it reads changes again, so that an offer needn't wait for a crowd.
+    private static let turn = Milliseconds.seconds(2)
+
+    init(_ arguments: ParsedArguments) throws {
+        guard let sender = Correspondent(typed: try arguments.needed("--from")) else {
+            throw UsageError("--from: must be an address, or a name and <address>")
+        }
+        self.sender = sender
+        shop = try arguments.needed("--shop-url").withoutTrailingSlashes
+        guard HTTPURL(shop) != nil else {
+            throw UsageError("--shop-url: must be an http or https URL without a fragment")
+        }
+        let path = try arguments.needed("--cursor-file")
+        sendmail = try Sendmail(arguments.value("--sendmail") ?? "/usr/sbin/sendmail")
+        reader = try ChangeReader(arguments)
+        try Tunnel.requireLibrary(for: reader.nodes)
+        // The outbox has the ids of orders, and these are secrets.
+        FileSystem.hideNewFiles()
+        file = try CursorFile(path, else: .latest) {
+            "Delete \($0), and start again. Buyers can ask for tickets that they have missed."
+        }
+        outbox = try Outbox("\(file.path).outbox")
+        let origin = file.cursor == .latest ? "the latest change" : "the saved cursor"
+        report("sending from \(sender.address), starting at \(origin); cursor file: \(file.path)")
+    }
+
+    /// Runs until an error needs an operator's attention.
+    mutating func run() throws -> Never {
+        while true {
+            let page = try reader.page(after: file, waits: outbox.isEmpty)
+            let notices = Notice.all(in: page.changes)
+            for notice in notices where notice.kind == .newDate { try addressAllBuyers(notice) }
+            try outbox.add(notices.filter { $0.kind != .newDate })
+            try file.save(.after(page.next))
+            for (notice, delivery) in slow { try settle(notice, delivery.result(within: .zero)) }
+            let now = SystemClock.monotonicNow()
+            offers = offers.filter { $0.value.values.contains { now < $0 + .seconds(3_600) } }
+            var due = outbox.due(at: now).filter { slow[$0] == nil }[...]
+            while SystemClock.monotonicNow() < now + Self.turn, slow.count < Self.slowMax,
+                let notice = due.popFirst()
+            {
+                try send(notice)
+            }
+            if due.isEmpty || slow.count == Self.slowMax { reader.rest(after: page) }
+        }
+    }
+
+    private mutating func addressAllBuyers(_ notice: Notice) throws {
+        let orders = "/events/\(notice.event)/orders?status=confirmed&consistency=linearizable"
+        var path: String? = orders
+        while let next = path,
+            let page = try reader.read(
+                next, "orders", unless: ["not_found"], { $0?["data"] == nil ? nil : $0 })
+        {
+            try outbox.add(page.list("data").compactMap(notice.addressed))
+            path = page["next_cursor"]?.text.map { "\(orders)&cursor=\(percentEncoded($0))" }
+        }
+    }
+
+    private mutating func send(_ notice: Notice) throws {
+        guard let letter = try letter(for: notice) else { return try outbox.remove(notice) }
+        if notice.kind == .offer {
+            let key = [notice.event, letter.recipient.address.lowercased()]
+            guard offers[key]?[notice.id] != nil || offers[key]?.count ?? 0 < Self.offersPerHourMax
+            else {
+                report("\(notice.name) is dropped, because its address gets too many")
+                return try outbox.remove(notice)
+            }
+            offers[key, default: [:]][notice.id] = SystemClock.monotonicNow()
+        }
+        // A stop between sending and removing would repeat the message.
+        StopSignal.block()
+        defer { StopSignal.unblock() }
+        var result: Result<Void, CommandFailure>?
+        do throws(CommandFailure) {
+            slow[notice] = try sendmail.begin(MailMessage(letter, from: sender).bytes)
+            result = slow[notice]?.result(within: Self.patience)
+        } catch {
+            result = .failure(error)
+        }
+        try settle(notice, result)
+    }
+
+    /// - Parameter result: nil if `sendmail` is still running.
+    private mutating func settle(_ notice: Notice, _ result: Result<Void, CommandFailure>?) throws {
+        guard let result else { return }
+        slow[notice] = nil
+        guard case .failure(let failure) = result else {
+            try outbox.remove(notice)
+            return report("sent \(notice.name)")
+        }
+        let pause = try outbox.postpone(
+            notice, at: SystemClock.monotonicNow(), SystemClock.wallNow())
+        let next = pause.map { "retrying in \($0.rawValue / 1_000) s" } ?? "giving up"
+        report("\(notice.name) was not sent: \(failure.reason); \(next)")
+    }
+
+    /// Nil if there is no address or nothing to say any more.
+    private mutating func letter(for notice: Notice) throws(CommandFailure) -> Letter? {
+        let events = "/events/\(notice.event)"
+        guard let event = try reader.document(events), let id = event["venue_id"]?.text else {
+            return nil
+        }
+        if venue?.id != id { venue = try reader.document("/venues/\(id)").map(Letter.Venue.init) }
+        let place = notice.kind == .offer ? "\(events)/wishes" : "/orders"
+        guard let venue, let subject = try reader.document("\(place)/\(notice.subject)"),
+            let address = subject["holder"]?["email"]?.text
+        else { return nil }
+        // The new order's tickets say everything, if they go to the same address.
+        if notice.kind == .replacement, let next = subject["moved_to"]?.text,
+            try reader.document("/orders/\(next)")?["holder"]?["email"]?.text == address
+        {
+            return nil
+        }
+        guard let recipient = Correspondent(address: address) else {
+            report("\(notice.name) is dropped, because no server would take its address")
+            return nil
+        }
+        return Letter(notice, to: recipient, about: subject, event, venue, shop: shop)
+    }
+}

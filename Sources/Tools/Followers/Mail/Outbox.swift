@@ -1,0 +1,67 @@
+import Primitives
+import SystemIO
+
+/// The notices that are still to be sent, as empty files in a folder. A notice that fails waits
+/// here, so it doesn't hold up the others.
+struct Outbox {
+    private struct Attempts {
+        var count = 0
+        var nextAt = MonotonicTime(nanoseconds: 0)
+    }
+
+    private let folder: String
+    private var disk = PosixDisk()
+    private var notices: [Notice: Attempts] = [:]
+
+    private static let pauseSecondsMax: Int64 = 900
+    /// As long as mail servers try (RFC 5321 §4.5.4.1).
+    private static let patience = Milliseconds.seconds(5 * 86_400)
+
+    init(_ folder: String) throws(DiskError) {
+        self.folder = folder
+        try disk.makeDirectory(folder)
+        for notice in try disk.list(directory: folder).compactMap(Notice.init(fileName:)) {
+            notices[notice] = Attempts()
+        }
+    }
+
+    var isEmpty: Bool { notices.isEmpty }
+
+    /// The notices are durable when this returns.
+    mutating func add(_ new: [Notice]) throws(DiskError) {
+        for notice in new where notices.updateValue(Attempts(), forKey: notice) == nil {
+            disk.close(try disk.open("\(folder)/\(notice.fileName)", mode: .create))
+        }
+        if !new.isEmpty { try disk.sync(directory: folder) }
+    }
+
+    /// First attempts come before further ones, and urgent notices before the others.
+    func due(at now: MonotonicTime) -> [Notice] {
+        notices.filter { $0.value.nextAt <= now }
+            .sorted { one, other in
+                (one.value.count, one.key.kind.rank, one.key.at)
+                    < (other.value.count, other.key.kind.rank, other.key.at)
+            }.map(\.key)
+    }
+
+    /// A crash may bring the file back, and the message is then repeated.
+    mutating func remove(_ notice: Notice) throws(DiskError) {
+        notices[notice] = nil
+        try disk.remove("\(folder)/\(notice.fileName)")
+    }
+
+    /// - Returns: the time until the next attempt. Nil if the notice is given up.
+    mutating func postpone(
+        _ notice: Notice, at now: MonotonicTime, _ wall: WallTime
+    ) throws(DiskError) -> Milliseconds? {
+        let count = notices[notice]?.count ?? 0
+        let seconds = min(1 << min(Int64(count), 10), Self.pauseSecondsMax)
+        // After a long outage of this program, even an old notice gets several attempts.
+        guard seconds < Self.pauseSecondsMax || wall < notice.at + Self.patience else {
+            try remove(notice)
+            return nil
+        }
+        notices[notice] = Attempts(count: count + 1, nextAt: now + .seconds(seconds))
+        return .seconds(seconds)
+    }
+}

@@ -1,0 +1,85 @@
+import CLinux
+import CommandSupport
+import Glibc
+import Primitives
+import SystemIO
+
+/// A program that takes a message as `sendmail -t -i` does. It does TLS and logs in.
+struct Sendmail {
+    private let program: String
+
+    /// One run of the program.
+    struct Delivery {
+        fileprivate let pid: pid_t
+        private let deadline = SystemClock.monotonicNow() + Self.timeout
+
+        private static let timeout = Milliseconds.seconds(30)
+
+        fileprivate init(pid: pid_t) { self.pid = pid }
+
+        /// Nil if the program is still running after `span`.
+        func result(within span: Milliseconds) -> Result<Void, CommandFailure>? {
+            let end = SystemClock.monotonicNow() + span
+            var status: Int32 = 0
+            while waitpid(pid, &status, WNOHANG) == 0 {
+                if SystemClock.monotonicNow() > deadline { kill(-pid, SIGKILL) }
+                if SystemClock.monotonicNow() > end { return nil }
+                usleep(1_000)
+            }
+            if status == 0 { return .success(()) }
+            // wait(2): the low seven bits are the signal, the next byte the exit code.
+            let ending = status & 0x7f == 0 ? "exited with \(status >> 8)" : "hung or crashed"
+            return .failure(CommandFailure("sendmail \(ending)"))
+        }
+    }
+
+    /// - Parameter name: a path, or a name that is looked up in `PATH`.
+    init(_ name: String) throws(CommandFailure) {
+        let folders = (getenv("PATH").map { String(cString: $0) } ?? "").split(separator: ":")
+        let paths = name.contains("/") ? [name] : folders.map { "\($0)/\(name)" }
+        guard let path = paths.first(where: { FileSystem.isFile($0) && access($0, X_OK) == 0 })
+        else {
+            throw CommandFailure(
+                "\(name) is not a program. Install msmtp-mta, or name another with --sendmail")
+        }
+        program = path
+    }
+
+    func begin(_ message: [UInt8]) throws(CommandFailure) -> Delivery {
+        // Unlike a pipe, a file can't block this process if the program doesn't read.
+        guard let input = tmpfile() else { throw Self.failure("a temporary file", errno) }
+        defer { fclose(input) }
+        guard fwrite(message, 1, message.count, input) == message.count, fflush(input) == 0,
+            lseek(fileno(input), 0, SEEK_SET) == 0
+        else { throw Self.failure("a temporary file", errno) }
+        var pid: pid_t = 0
+        let code = start(&pid, reading: fileno(input))
+        guard code == 0 else { throw Self.failure(program, code) }
+        return Delivery(pid: pid)
+    }
+
+    private static func failure(_ subject: String, _ code: Int32) -> CommandFailure {
+        CommandFailure("\(subject): \(String(cString: strerror(code)))")
+    }
+
+    /// The program gets a process group of its own, and none of this process's blocked signals.
+    private func start(_ pid: inout pid_t, reading input: Int32) -> Int32 {
+        var (actions, attributes) = (posix_spawn_file_actions_t(), posix_spawnattr_t())
+        posix_spawn_file_actions_init(&actions)
+        defer { posix_spawn_file_actions_destroy(&actions) }
+        posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO)
+        posix_spawnattr_init(&attributes)
+        defer { posix_spawnattr_destroy(&attributes) }
+        var (none, all) = (sigset_t(), sigset_t())
+        sigemptyset(&none)
+        sigfillset(&all)
+        posix_spawnattr_setsigmask(&attributes, &none)
+        posix_spawnattr_setsigdefault(&attributes, &all)
+        posix_spawnattr_setflags(
+            &attributes,
+            Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP))
+        let words = [program, "-t", "-i"].map { (word: String) in strdup(word) }
+        defer { for word in words { free(word) } }
+        return posix_spawn(&pid, program, &actions, &attributes, words + [nil], environ)
+    }
+}

@@ -1,0 +1,218 @@
+"""`holdfast mail`, through msmtp to an SMTP server on this machine."""
+
+import asyncio
+import contextlib
+import email
+import email.policy
+import itertools
+import re
+import socket
+import uuid
+
+import pytest
+from aiosmtpd.controller import Controller
+from cluster import wait_until
+from commands import PROGRAMS, require, running
+
+HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 99}}]}]
+TITLE = "Œdipe, =?utf-8?q?x?=; <b> 劇場 " * 3
+
+
+def parse(content):
+    message = email.message_from_bytes(content, policy=email.policy.default)
+    for part in message.walk():
+        assert not part.defects and not any(value.defects for value in part.values()), content
+    return message
+
+
+def text_of(message):
+    return message.get_body().get_content()
+
+
+class Post:
+    """An SMTP server, and a show whose buyers it gets mail for."""
+
+    def __init__(self, cluster, folder):
+        self.cluster, self.ask, self.folder = cluster, cluster.ask, folder
+        self.messages, self.refused, self.seats = [], set(), itertools.count(1)
+        self.id = cluster.make_event(TITLE.strip(), HALL, {"S": 2550})
+        self.event = f"/events/{self.id}"
+        venue = self.ask("GET", self.event)["venue_id"]
+        self.ask("PATCH", f"/venues/{venue}", {"time_zone": "Europe/Berlin"})
+
+    async def handle_RCPT(self, _server, _session, envelope, address, _options):  # noqa: N802
+        if address.startswith("slow"):
+            await asyncio.Event().wait()
+        if address in self.refused:
+            return "550 no such user"
+        envelope.rcpt_tos.append(address)
+        return "250 OK"
+
+    async def handle_DATA(self, _server, _session, envelope):  # noqa: N802
+        self.messages.append((envelope.rcpt_tos, envelope.content))
+        return "250 OK"
+
+    @contextlib.contextmanager
+    def mailing(self):
+        nodes = [word for node in self.cluster.nodes for word in ("--url", node)]
+        with (self.folder / "mail.log").open("a") as log, running(
+                PROGRAMS / "holdfast", "mail", *nodes, "--key-file",
+                self.cluster.folder / "admin-key", "--cursor-file", self.folder / "cursor",
+                "--from", "Théâtre, Globe <box@example.org>", "--shop-url", "https://shop.example/",
+                "--sendmail", self.folder / "sendmail", stderr=log):
+            wait_until((self.folder / "cursor").exists, "the cursor")
+            yield
+
+    def buy(self, user, language=None, **fields):
+        holder = {"name": "A\u202e, <x@example.net>", "email": f"{user}@example.org"}
+        hold = self.ask("POST", f"{self.event}/reservations", {
+            "client_reservation_id": uuid.uuid4().hex, "user_id": user,
+            "holder": holder | {"language": language}, "seat_ids": [f"S-A-{next(self.seats)}"],
+        } | fields)["hold_id"]
+        return self.ask("POST", f"/reservations/{hold}/commit", {"payment_token": "tok_visa"})
+
+    def of(self, user):
+        return [parse(content) for to, content in self.messages if to == [f"{user}@example.org"]]
+
+    def wait(self, user, subject):
+        def found():
+            return [one for one in self.of(user) if one["Subject"].startswith(subject)]
+        return wait_until(found, subject)[-1]
+
+    def drain(self):
+        """Tickets are sent in the order of their changes."""
+        user = uuid.uuid4().hex
+        self.buy(user)
+        self.wait(user, "Your tickets")
+
+
+@pytest.fixture
+def post(cluster, tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    (tmp_path / "sendmail").write_text(
+        f"#!/bin/sh\nexec {require('msmtp', 'msmtp')} --host=127.0.0.1 --port={port} "
+        '--read-envelope-from "$@"\n')
+    (tmp_path / "sendmail").chmod(0o755)
+    post = Post(cluster, tmp_path)
+    server = Controller(post, "127.0.0.1", port, ready_timeout=120)
+    server.start()
+    yield post
+    server.stop()
+
+
+def test_a_buyer_hears_of_everything_in_their_language_and_the_venues_time(post):
+    with post.mailing():
+        order = post.buy("ann", "de-CH")
+        tickets = post.wait("ann", "Ihre Tickets")
+        assert tickets["Subject"] == f"Ihre Tickets: {TITLE.strip()}"
+        assert tickets["From"].addresses[0].display_name == "Théâtre, Globe"
+        for wanted in (f"https://shop.example/#order/{order['order_id']}", "16. Januar 2031, 20:30",
+                       f"Stalls A-1: {order['tickets'][0]['code']}"):
+            assert wanted in text_of(tickets)
+        entry = next(tickets.iter_attachments()).get_content().replace("\r\n ", "")
+        assert "DTSTART:20310116T193000Z" in entry and "SUMMARY:Œdipe\\, =?utf-8?q?x?=\\;" in entry
+        new = post.buy("ann", "de", exchange={"order_id": order["order_id"], "seat_ids": ["S-A-1"]})
+        assert new["tickets"][0]["code"] in text_of(post.wait("ann", "Ihre neuen Tickets"))
+        post.ask("POST", f"/orders/{new['order_id']}/refunds", {"amount": 550})
+        assert "5,50 EUR" in text_of(post.wait("ann", "Ihre Erstattung"))
+        post.ask("PATCH", post.event, {"prices": {"S": 1}})
+        post.ask("PATCH", post.event, {"starts_at": "2031-07-01T18:00:00Z"})
+        assert "1. Juli 2031, 20:00" in text_of(post.wait("ann", "Neuer Termin"))
+        post.buy("bob")
+        post.wait("bob", "Your tickets")
+        post.ask("PATCH", post.event, {"status": "cancelled"})
+        post.wait("ann", "Die Veranstaltung fällt aus")
+        assert "0.01 EUR" in text_of(post.wait("bob", "The show is cancelled"))
+        wait_until(lambda: not list((post.folder / "cursor.outbox").iterdir()), "the outbox")
+        amounts = re.findall(r"(\S+) EUR", "".join(map(text_of, post.of("ann"))))
+        assert amounts == ["5,50", "20,00"]
+        assert len(post.of("bob")) == 2
+
+
+def test_everybody_whose_tickets_change_hears_of_it(post):
+    with post.mailing():
+        order = post.buy("ann", seat_ids=["S-A-98", "S-A-99"])
+        path = f"/orders/{order['order_id']}"
+        post.drain()
+        post.ask("PATCH", path, {"reference": "no news"})
+        post.ask("POST", f"{path}/cancel", {"seat_ids": ["S-A-98"], "refund": 0})
+        text = text_of(wait_until(lambda: post.of("ann")[1:], "the change")[0])
+        assert "A-99" in text and "A-98" not in text
+        post.ask("PATCH", path, {"user_id": "bob", "holder": {"email": "bob@example.org"}})
+        post.wait("bob", "Your tickets")
+        post.ask("POST", f"{path}/reissue", {"holder": {"email": "cy@example.org"}})
+        post.wait("cy", "Your new tickets")
+        post.wait("bob", "Your order is cancelled")
+    assert len(post.of("ann")) == 2
+
+
+def test_wishes_flood_nobody_and_show_no_address_to_buyers(post):
+    post.ask("PUT", f"{post.event}/wishes", {"state": "open"})
+    buyer = post.cluster.client(post.ask("POST", "/keys", {"name": "b", "role": "buyer"})["key"])
+    with post.mailing():
+        for count in range(5):
+            wish = post.ask("POST", f"{post.event}/wishes", {
+                "user_id": f"u{count}", "pick": {"quantity": 1, "price_max": 9999},
+                "holder": {"email": "ann@example.org"}})
+            path = f"{post.event}/wishes/{wish['wish_id']}?consistency=linearizable"
+            assert "holder" not in buyer.call("GET", path).json
+        post.drain()
+    assert len(post.of("ann")) == 3
+
+
+def test_every_buyer_gets_tickets_although_the_leader_and_the_program_are_killed(post):
+    users = []
+    for _ in range(3):
+        with post.mailing():
+            for _ in range(10):
+                users.append(uuid.uuid4().hex)
+                post.buy(users[-1])
+            post.wait(users[-8], "Your tickets")
+            number = post.cluster.do("kill", "leader").split()[-1].rstrip(".")
+        post.cluster.do("start", number)
+    with post.mailing():
+        for user in users:
+            post.wait(user, "Your tickets")
+    assert all(len({one["Message-ID"] for one in post.of(user)}) == 1 for user in users)
+
+
+def test_bad_address_holds_up_nobody_and_an_erased_one_gets_nothing(post):
+    post.refused |= {"full@example.org", "gone@example.org"}
+    with post.mailing():
+        post.buy("full")
+        post.buy("slow")
+        post.buy("gone")
+        post.ask("PUT", f"{post.event}/wishes", {"state": "open"})
+        wish = post.ask("POST", f"{post.event}/wishes", {
+            "user_id": "gone", "pick": {"quantity": 1, "price_max": 1},
+            "holder": {"email": "gone@example.org"}})
+        post.drain()
+    assert "hung" not in (post.folder / "mail.log").read_text()
+    for user in ("gone", "slow"):
+        post.ask("DELETE", f"/users/{user}/personal-data")
+    erased = post.ask("GET", f"{post.event}/wishes/{wish['wish_id']}?consistency=linearizable")
+    assert "holder" in wish and "holder" not in erased
+    post.ask("PATCH", post.event, {"prices": {"S": 1}})
+    post.refused.clear()
+    with post.mailing():
+        post.wait("full", "Your tickets")
+        wait_until(lambda: not list((post.folder / "cursor.outbox").iterdir()), "the outbox")
+    assert post.of("gone") == []
+
+
+def test_resending_floods_nobody_and_reveals_nobody(post):
+    post.buy("ann")
+    corrected = post.buy("typo")
+    post.ask("PATCH", f"/orders/{corrected['order_id']}", {"holder": {"email": "bob@example.org"}})
+    for number in post.cluster.numbers:
+        post.cluster.do("stop", str(number))
+        post.cluster.do("start", str(number))
+        post.cluster.await_ready(number)
+    with post.mailing():
+        for user in ("ANN", "ann", "typo", "bob", "nobody", "ann"):
+            body = {"email": f"{user}@example.org"}
+            answer = post.cluster.client().call("POST", f"{post.event}/resend", body)
+            assert (answer.status, answer.json) == (202, {"status": "accepted"})
+        post.drain()
+    assert [len(post.of(user)) for user in ("ann", "bob", "typo", "nobody")] == [1, 1, 0, 0]
