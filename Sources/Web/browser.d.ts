@@ -5,6 +5,11 @@ declare module "*/nodes.js" {
   export const nodes: string[];
 }
 
+/** Each node generates this module from its settings. */
+declare module "*/settings.js" {
+  export const isOpenSale: boolean, sendsMail: boolean;
+}
+
 interface Array<T> {
   findLast(matches: (item: T) => unknown): T | undefined;
 }

@@ -49,346 +49,354 @@ static const unsigned char page_10[] = {
 };
 
 static const unsigned char page_11[] = {
-#embed "../buyer/index.html"
+#embed "../buyer/identity.js"
 };
 
 static const unsigned char page_12[] = {
-#embed "../buyer/lettering.js"
+#embed "../buyer/index.html"
 };
 
 static const unsigned char page_13[] = {
-#embed "../buyer/list.js"
+#embed "../buyer/lettering.js"
 };
 
 static const unsigned char page_14[] = {
-#embed "../buyer/map.js"
+#embed "../buyer/list.js"
 };
 
 static const unsigned char page_15[] = {
-#embed "../buyer/memory.js"
+#embed "../buyer/map.js"
 };
 
 static const unsigned char page_16[] = {
-#embed "../buyer/offers.js"
+#embed "../buyer/memory.js"
 };
 
 static const unsigned char page_17[] = {
-#embed "../buyer/order.js"
+#embed "../buyer/offers.js"
 };
 
 static const unsigned char page_18[] = {
-#embed "../buyer/paint.js"
+#embed "../buyer/order.js"
 };
 
 static const unsigned char page_19[] = {
-#embed "../buyer/picker.js"
+#embed "../buyer/paint.js"
 };
 
 static const unsigned char page_20[] = {
-#embed "../buyer/plan.js"
+#embed "../buyer/picker.js"
 };
 
 static const unsigned char page_21[] = {
-#embed "../buyer/presale.js"
+#embed "../buyer/plan.js"
 };
 
 static const unsigned char page_22[] = {
-#embed "../buyer/progress.js"
+#embed "../buyer/presale.js"
 };
 
 static const unsigned char page_23[] = {
-#embed "../buyer/purchase.js"
+#embed "../buyer/progress.js"
 };
 
 static const unsigned char page_24[] = {
-#embed "../buyer/qr.js"
+#embed "../buyer/purchase.js"
 };
 
 static const unsigned char page_25[] = {
-#embed "../buyer/queue.js"
+#embed "../buyer/qr.js"
 };
 
 static const unsigned char page_26[] = {
-#embed "../buyer/sale.js"
+#embed "../buyer/queue.js"
 };
 
 static const unsigned char page_27[] = {
-#embed "../buyer/seats.js"
+#embed "../buyer/resend.js"
 };
 
 static const unsigned char page_28[] = {
-#embed "../buyer/shelf.js"
+#embed "../buyer/sale.js"
 };
 
 static const unsigned char page_29[] = {
-#embed "../buyer/strings.de.js"
+#embed "../buyer/seats.js"
 };
 
 static const unsigned char page_30[] = {
-#embed "../buyer/strings.en.js"
+#embed "../buyer/shelf.js"
 };
 
 static const unsigned char page_31[] = {
-#embed "../buyer/strings.es.js"
+#embed "../buyer/strings.de.js"
 };
 
 static const unsigned char page_32[] = {
-#embed "../buyer/strings.fr.js"
+#embed "../buyer/strings.en.js"
 };
 
 static const unsigned char page_33[] = {
-#embed "../buyer/strings.it.js"
+#embed "../buyer/strings.es.js"
 };
 
 static const unsigned char page_34[] = {
-#embed "../buyer/style.css"
+#embed "../buyer/strings.fr.js"
 };
 
 static const unsigned char page_35[] = {
-#embed "../buyer/ticket.js"
+#embed "../buyer/strings.it.js"
 };
 
 static const unsigned char page_36[] = {
-#embed "../buyer/trouble.js"
+#embed "../buyer/style.css"
 };
 
 static const unsigned char page_37[] = {
-#embed "../buyer/venue.js"
+#embed "../buyer/ticket.js"
 };
 
 static const unsigned char page_38[] = {
-#embed "../buyer/wish.js"
+#embed "../buyer/trouble.js"
 };
 
 static const unsigned char page_39[] = {
-#embed "../buyer/wishes.js"
+#embed "../buyer/venue.js"
 };
 
 static const unsigned char page_40[] = {
-#embed "../buyer/words.js"
+#embed "../buyer/wish.js"
 };
 
 static const unsigned char page_41[] = {
-#embed "../common/api.js"
+#embed "../buyer/wishes.js"
 };
 
 static const unsigned char page_42[] = {
-#embed "../common/dom.js"
+#embed "../buyer/words.js"
 };
 
 static const unsigned char page_43[] = {
-#embed "../common/times.js"
+#embed "../common/api.js"
 };
 
 static const unsigned char page_44[] = {
-#embed "../door/app.js"
+#embed "../common/dom.js"
 };
 
 static const unsigned char page_45[] = {
-#embed "../door/camera.js"
+#embed "../common/times.js"
 };
 
 static const unsigned char page_46[] = {
-#embed "../door/gate.js"
+#embed "../door/app.js"
 };
 
 static const unsigned char page_47[] = {
-#embed "../door/index.html"
+#embed "../door/camera.js"
 };
 
 static const unsigned char page_48[] = {
-#embed "../door/scanner.js"
+#embed "../door/gate.js"
 };
 
 static const unsigned char page_49[] = {
-#embed "../door/session.js"
+#embed "../door/index.html"
 };
 
 static const unsigned char page_50[] = {
-#embed "../door/setup.js"
+#embed "../door/scanner.js"
 };
 
 static const unsigned char page_51[] = {
-#embed "../door/store.js"
+#embed "../door/session.js"
 };
 
 static const unsigned char page_52[] = {
-#embed "../door/style.css"
+#embed "../door/setup.js"
 };
 
 static const unsigned char page_53[] = {
-#embed "../door/sync.js"
+#embed "../door/store.js"
 };
 
 static const unsigned char page_54[] = {
-#embed "../door/verdict.js"
+#embed "../door/style.css"
 };
 
 static const unsigned char page_55[] = {
-#embed "../door/words.js"
+#embed "../door/sync.js"
 };
 
 static const unsigned char page_56[] = {
-#embed "../door/worker.js"
+#embed "../door/verdict.js"
 };
 
 static const unsigned char page_57[] = {
-#embed "../editor/board.js"
+#embed "../door/words.js"
 };
 
 static const unsigned char page_58[] = {
-#embed "../editor/controls.js"
+#embed "../door/worker.js"
 };
 
 static const unsigned char page_59[] = {
-#embed "../editor/desk.js"
+#embed "../editor/board.js"
 };
 
 static const unsigned char page_60[] = {
-#embed "../editor/dialogs.js"
+#embed "../editor/controls.js"
 };
 
 static const unsigned char page_61[] = {
-#embed "../editor/editor.js"
+#embed "../editor/desk.js"
 };
 
 static const unsigned char page_62[] = {
-#embed "../editor/edits.js"
+#embed "../editor/dialogs.js"
 };
 
 static const unsigned char page_63[] = {
-#embed "../editor/faults.js"
+#embed "../editor/editor.js"
 };
 
 static const unsigned char page_64[] = {
-#embed "../editor/geometry.js"
+#embed "../editor/edits.js"
 };
 
 static const unsigned char page_65[] = {
-#embed "../editor/hall.js"
+#embed "../editor/faults.js"
 };
 
 static const unsigned char page_66[] = {
-#embed "../editor/handles.js"
+#embed "../editor/geometry.js"
 };
 
 static const unsigned char page_67[] = {
-#embed "../editor/keys.js"
+#embed "../editor/hall.js"
 };
 
 static const unsigned char page_68[] = {
-#embed "../editor/layout.js"
+#embed "../editor/handles.js"
 };
 
 static const unsigned char page_69[] = {
-#embed "../editor/numbering.js"
+#embed "../editor/keys.js"
 };
 
 static const unsigned char page_70[] = {
-#embed "../editor/paint.js"
+#embed "../editor/layout.js"
 };
 
 static const unsigned char page_71[] = {
-#embed "../editor/panel.js"
+#embed "../editor/numbering.js"
 };
 
 static const unsigned char page_72[] = {
-#embed "../editor/parts.js"
+#embed "../editor/paint.js"
 };
 
 static const unsigned char page_73[] = {
-#embed "../editor/picking.js"
+#embed "../editor/panel.js"
 };
 
 static const unsigned char page_74[] = {
-#embed "../editor/reading.js"
+#embed "../editor/parts.js"
 };
 
 static const unsigned char page_75[] = {
-#embed "../editor/saving.js"
+#embed "../editor/picking.js"
 };
 
 static const unsigned char page_76[] = {
-#embed "../editor/style.css"
+#embed "../editor/reading.js"
 };
 
 static const unsigned char page_77[] = {
-#embed "../editor/writing.js"
+#embed "../editor/saving.js"
 };
 
 static const unsigned char page_78[] = {
-#embed "../operator/app.js"
+#embed "../editor/style.css"
 };
 
 static const unsigned char page_79[] = {
-#embed "../operator/ask.js"
+#embed "../editor/writing.js"
 };
 
 static const unsigned char page_80[] = {
-#embed "../operator/audit.js"
+#embed "../operator/app.js"
 };
 
 static const unsigned char page_81[] = {
-#embed "../operator/charts.js"
+#embed "../operator/ask.js"
 };
 
 static const unsigned char page_82[] = {
-#embed "../operator/day.js"
+#embed "../operator/audit.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "../operator/drill.js"
+#embed "../operator/charts.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "../operator/event.js"
+#embed "../operator/day.js"
 };
 
 static const unsigned char page_85[] = {
-#embed "../operator/history.js"
+#embed "../operator/drill.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "../operator/index.html"
+#embed "../operator/event.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "../operator/live.js"
+#embed "../operator/history.js"
 };
 
 static const unsigned char page_88[] = {
-#embed "../operator/members.js"
+#embed "../operator/index.html"
 };
 
 static const unsigned char page_89[] = {
-#embed "../operator/metrics.js"
+#embed "../operator/live.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "../operator/minutes.js"
+#embed "../operator/members.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "../operator/nodes.js"
+#embed "../operator/metrics.js"
 };
 
 static const unsigned char page_92[] = {
-#embed "../operator/overview.js"
+#embed "../operator/minutes.js"
 };
 
 static const unsigned char page_93[] = {
-#embed "../operator/queue.js"
+#embed "../operator/nodes.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "../operator/rates.js"
+#embed "../operator/overview.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "../operator/runbook.js"
+#embed "../operator/queue.js"
 };
 
 static const unsigned char page_96[] = {
+#embed "../operator/rates.js"
+};
+
+static const unsigned char page_97[] = {
+#embed "../operator/runbook.js"
+};
+
+static const unsigned char page_98[] = {
 #embed "../../Documentation/Operations/Runbook/Backups.md"
 ,
 #embed "../../Documentation/Operations/Runbook/Cluster.md"
@@ -412,179 +420,179 @@ static const unsigned char page_96[] = {
 #embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
-static const unsigned char page_97[] = {
+static const unsigned char page_99[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_98[] = {
+static const unsigned char page_100[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_99[] = {
+static const unsigned char page_101[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_100[] = {
+static const unsigned char page_102[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_101[] = {
+static const unsigned char page_103[] = {
 #embed "../operator/verdict.js"
 };
 
-static const unsigned char page_102[] = {
+static const unsigned char page_104[] = {
 #embed "../operator/watch.js"
 };
 
-static const unsigned char page_103[] = {
+static const unsigned char page_105[] = {
 #embed "../operator/words.js"
 };
 
-static const unsigned char page_104[] = {
+static const unsigned char page_106[] = {
 #embed "../organizer/admissions.js"
 };
 
-static const unsigned char page_105[] = {
+static const unsigned char page_107[] = {
 #embed "../organizer/amounts.js"
 };
 
-static const unsigned char page_106[] = {
+static const unsigned char page_108[] = {
 #embed "../organizer/app.js"
 };
 
-static const unsigned char page_107[] = {
+static const unsigned char page_109[] = {
 #embed "../organizer/booking.js"
 };
 
-static const unsigned char page_108[] = {
+static const unsigned char page_110[] = {
 #embed "../organizer/cancel.js"
 };
 
-static const unsigned char page_109[] = {
+static const unsigned char page_111[] = {
 #embed "../organizer/change.js"
 };
 
-static const unsigned char page_110[] = {
+static const unsigned char page_112[] = {
 #embed "../organizer/controls.js"
 };
 
-static const unsigned char page_111[] = {
+static const unsigned char page_113[] = {
 #embed "../organizer/corrections.js"
 };
 
-static const unsigned char page_112[] = {
+static const unsigned char page_114[] = {
 #embed "../organizer/details.js"
 };
 
-static const unsigned char page_113[] = {
+static const unsigned char page_115[] = {
 #embed "../organizer/fields.js"
 };
 
-static const unsigned char page_114[] = {
+static const unsigned char page_116[] = {
 #embed "../organizer/figures.js"
 };
 
-static const unsigned char page_115[] = {
+static const unsigned char page_117[] = {
 #embed "../organizer/halls.js"
 };
 
-static const unsigned char page_116[] = {
+static const unsigned char page_118[] = {
 #embed "../organizer/index.html"
 };
 
-static const unsigned char page_117[] = {
+static const unsigned char page_119[] = {
 #embed "../organizer/lists.js"
 };
 
-static const unsigned char page_118[] = {
+static const unsigned char page_120[] = {
 #embed "../organizer/order.js"
 };
 
-static const unsigned char page_119[] = {
+static const unsigned char page_121[] = {
 #embed "../organizer/orders.js"
 };
 
-static const unsigned char page_120[] = {
+static const unsigned char page_122[] = {
 #embed "../organizer/payouts.js"
 };
 
-static const unsigned char page_121[] = {
+static const unsigned char page_123[] = {
 #embed "../organizer/presales.js"
 };
 
-static const unsigned char page_122[] = {
+static const unsigned char page_124[] = {
 #embed "../organizer/prices.js"
 };
 
-static const unsigned char page_123[] = {
+static const unsigned char page_125[] = {
 #embed "../organizer/queue.js"
 };
 
-static const unsigned char page_124[] = {
+static const unsigned char page_126[] = {
 #embed "../organizer/sales.js"
 };
 
-static const unsigned char page_125[] = {
+static const unsigned char page_127[] = {
 #embed "../organizer/seating.js"
 };
 
-static const unsigned char page_126[] = {
+static const unsigned char page_128[] = {
 #embed "../organizer/session.js"
 };
 
-static const unsigned char page_127[] = {
+static const unsigned char page_129[] = {
 #embed "../organizer/show.js"
 };
 
-static const unsigned char page_128[] = {
+static const unsigned char page_130[] = {
 #embed "../organizer/shows.js"
 };
 
-static const unsigned char page_129[] = {
+static const unsigned char page_131[] = {
 #embed "../organizer/signin.js"
 };
 
-static const unsigned char page_130[] = {
+static const unsigned char page_132[] = {
 #embed "../organizer/status.js"
 };
 
-static const unsigned char page_131[] = {
+static const unsigned char page_133[] = {
 #embed "../organizer/style.css"
 };
 
-static const unsigned char page_132[] = {
+static const unsigned char page_134[] = {
 #embed "../organizer/till.js"
 };
 
-static const unsigned char page_133[] = {
+static const unsigned char page_135[] = {
 #embed "../organizer/types.js"
 };
 
-static const unsigned char page_134[] = {
+static const unsigned char page_136[] = {
 #embed "../organizer/wishes.js"
 };
 
-static const unsigned char page_135[] = {
+static const unsigned char page_137[] = {
 #embed "../organizer/zones.js"
 };
 
-static const unsigned char page_136[] = {
+static const unsigned char page_138[] = {
 #embed "../payment/form.js"
 };
 
-static const unsigned char page_137[] = {
+static const unsigned char page_139[] = {
 #embed "../payment/razorpay.js"
 };
 
-static const unsigned char page_138[] = {
+static const unsigned char page_140[] = {
 #embed "../payment/script.js"
 };
 
-static const unsigned char page_139[] = {
+static const unsigned char page_141[] = {
 #embed "../payment/simulated.js"
 };
 
-static const unsigned char page_140[] = {
+static const unsigned char page_142[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -600,136 +608,138 @@ static const struct holdfast_page pages[] = {
     {"buyer/hall.js", page_8, sizeof page_8},
     {"buyer/holder.js", page_9, sizeof page_9},
     {"buyer/home.js", page_10, sizeof page_10},
-    {"buyer/index.html", page_11, sizeof page_11},
-    {"buyer/lettering.js", page_12, sizeof page_12},
-    {"buyer/list.js", page_13, sizeof page_13},
-    {"buyer/map.js", page_14, sizeof page_14},
-    {"buyer/memory.js", page_15, sizeof page_15},
-    {"buyer/offers.js", page_16, sizeof page_16},
-    {"buyer/order.js", page_17, sizeof page_17},
-    {"buyer/paint.js", page_18, sizeof page_18},
-    {"buyer/picker.js", page_19, sizeof page_19},
-    {"buyer/plan.js", page_20, sizeof page_20},
-    {"buyer/presale.js", page_21, sizeof page_21},
-    {"buyer/progress.js", page_22, sizeof page_22},
-    {"buyer/purchase.js", page_23, sizeof page_23},
-    {"buyer/qr.js", page_24, sizeof page_24},
-    {"buyer/queue.js", page_25, sizeof page_25},
-    {"buyer/sale.js", page_26, sizeof page_26},
-    {"buyer/seats.js", page_27, sizeof page_27},
-    {"buyer/shelf.js", page_28, sizeof page_28},
-    {"buyer/strings.de.js", page_29, sizeof page_29},
-    {"buyer/strings.en.js", page_30, sizeof page_30},
-    {"buyer/strings.es.js", page_31, sizeof page_31},
-    {"buyer/strings.fr.js", page_32, sizeof page_32},
-    {"buyer/strings.it.js", page_33, sizeof page_33},
-    {"buyer/style.css", page_34, sizeof page_34},
-    {"buyer/ticket.js", page_35, sizeof page_35},
-    {"buyer/trouble.js", page_36, sizeof page_36},
-    {"buyer/venue.js", page_37, sizeof page_37},
-    {"buyer/wish.js", page_38, sizeof page_38},
-    {"buyer/wishes.js", page_39, sizeof page_39},
-    {"buyer/words.js", page_40, sizeof page_40},
-    {"common/api.js", page_41, sizeof page_41},
-    {"common/dom.js", page_42, sizeof page_42},
-    {"common/times.js", page_43, sizeof page_43},
-    {"door/app.js", page_44, sizeof page_44},
-    {"door/camera.js", page_45, sizeof page_45},
-    {"door/gate.js", page_46, sizeof page_46},
-    {"door/index.html", page_47, sizeof page_47},
-    {"door/scanner.js", page_48, sizeof page_48},
-    {"door/session.js", page_49, sizeof page_49},
-    {"door/setup.js", page_50, sizeof page_50},
-    {"door/store.js", page_51, sizeof page_51},
-    {"door/style.css", page_52, sizeof page_52},
-    {"door/sync.js", page_53, sizeof page_53},
-    {"door/verdict.js", page_54, sizeof page_54},
-    {"door/words.js", page_55, sizeof page_55},
-    {"door/worker.js", page_56, sizeof page_56},
-    {"editor/board.js", page_57, sizeof page_57},
-    {"editor/controls.js", page_58, sizeof page_58},
-    {"editor/desk.js", page_59, sizeof page_59},
-    {"editor/dialogs.js", page_60, sizeof page_60},
-    {"editor/editor.js", page_61, sizeof page_61},
-    {"editor/edits.js", page_62, sizeof page_62},
-    {"editor/faults.js", page_63, sizeof page_63},
-    {"editor/geometry.js", page_64, sizeof page_64},
-    {"editor/hall.js", page_65, sizeof page_65},
-    {"editor/handles.js", page_66, sizeof page_66},
-    {"editor/keys.js", page_67, sizeof page_67},
-    {"editor/layout.js", page_68, sizeof page_68},
-    {"editor/numbering.js", page_69, sizeof page_69},
-    {"editor/paint.js", page_70, sizeof page_70},
-    {"editor/panel.js", page_71, sizeof page_71},
-    {"editor/parts.js", page_72, sizeof page_72},
-    {"editor/picking.js", page_73, sizeof page_73},
-    {"editor/reading.js", page_74, sizeof page_74},
-    {"editor/saving.js", page_75, sizeof page_75},
-    {"editor/style.css", page_76, sizeof page_76},
-    {"editor/writing.js", page_77, sizeof page_77},
-    {"operator/app.js", page_78, sizeof page_78},
-    {"operator/ask.js", page_79, sizeof page_79},
-    {"operator/audit.js", page_80, sizeof page_80},
-    {"operator/charts.js", page_81, sizeof page_81},
-    {"operator/day.js", page_82, sizeof page_82},
-    {"operator/drill.js", page_83, sizeof page_83},
-    {"operator/event.js", page_84, sizeof page_84},
-    {"operator/history.js", page_85, sizeof page_85},
-    {"operator/index.html", page_86, sizeof page_86},
-    {"operator/live.js", page_87, sizeof page_87},
-    {"operator/members.js", page_88, sizeof page_88},
-    {"operator/metrics.js", page_89, sizeof page_89},
-    {"operator/minutes.js", page_90, sizeof page_90},
-    {"operator/nodes.js", page_91, sizeof page_91},
-    {"operator/overview.js", page_92, sizeof page_92},
-    {"operator/queue.js", page_93, sizeof page_93},
-    {"operator/rates.js", page_94, sizeof page_94},
-    {"operator/runbook.js", page_95, sizeof page_95},
-    {"operator/runbook.txt", page_96, sizeof page_96},
-    {"operator/session.js", page_97, sizeof page_97},
-    {"operator/strings.de.js", page_98, sizeof page_98},
-    {"operator/strings.en.js", page_99, sizeof page_99},
-    {"operator/style.css", page_100, sizeof page_100},
-    {"operator/verdict.js", page_101, sizeof page_101},
-    {"operator/watch.js", page_102, sizeof page_102},
-    {"operator/words.js", page_103, sizeof page_103},
-    {"organizer/admissions.js", page_104, sizeof page_104},
-    {"organizer/amounts.js", page_105, sizeof page_105},
-    {"organizer/app.js", page_106, sizeof page_106},
-    {"organizer/booking.js", page_107, sizeof page_107},
-    {"organizer/cancel.js", page_108, sizeof page_108},
-    {"organizer/change.js", page_109, sizeof page_109},
-    {"organizer/controls.js", page_110, sizeof page_110},
-    {"organizer/corrections.js", page_111, sizeof page_111},
-    {"organizer/details.js", page_112, sizeof page_112},
-    {"organizer/fields.js", page_113, sizeof page_113},
-    {"organizer/figures.js", page_114, sizeof page_114},
-    {"organizer/halls.js", page_115, sizeof page_115},
-    {"organizer/index.html", page_116, sizeof page_116},
-    {"organizer/lists.js", page_117, sizeof page_117},
-    {"organizer/order.js", page_118, sizeof page_118},
-    {"organizer/orders.js", page_119, sizeof page_119},
-    {"organizer/payouts.js", page_120, sizeof page_120},
-    {"organizer/presales.js", page_121, sizeof page_121},
-    {"organizer/prices.js", page_122, sizeof page_122},
-    {"organizer/queue.js", page_123, sizeof page_123},
-    {"organizer/sales.js", page_124, sizeof page_124},
-    {"organizer/seating.js", page_125, sizeof page_125},
-    {"organizer/session.js", page_126, sizeof page_126},
-    {"organizer/show.js", page_127, sizeof page_127},
-    {"organizer/shows.js", page_128, sizeof page_128},
-    {"organizer/signin.js", page_129, sizeof page_129},
-    {"organizer/status.js", page_130, sizeof page_130},
-    {"organizer/style.css", page_131, sizeof page_131},
-    {"organizer/till.js", page_132, sizeof page_132},
-    {"organizer/types.js", page_133, sizeof page_133},
-    {"organizer/wishes.js", page_134, sizeof page_134},
-    {"organizer/zones.js", page_135, sizeof page_135},
-    {"payment/form.js", page_136, sizeof page_136},
-    {"payment/razorpay.js", page_137, sizeof page_137},
-    {"payment/script.js", page_138, sizeof page_138},
-    {"payment/simulated.js", page_139, sizeof page_139},
-    {"payment/stripe.js", page_140, sizeof page_140},
+    {"buyer/identity.js", page_11, sizeof page_11},
+    {"buyer/index.html", page_12, sizeof page_12},
+    {"buyer/lettering.js", page_13, sizeof page_13},
+    {"buyer/list.js", page_14, sizeof page_14},
+    {"buyer/map.js", page_15, sizeof page_15},
+    {"buyer/memory.js", page_16, sizeof page_16},
+    {"buyer/offers.js", page_17, sizeof page_17},
+    {"buyer/order.js", page_18, sizeof page_18},
+    {"buyer/paint.js", page_19, sizeof page_19},
+    {"buyer/picker.js", page_20, sizeof page_20},
+    {"buyer/plan.js", page_21, sizeof page_21},
+    {"buyer/presale.js", page_22, sizeof page_22},
+    {"buyer/progress.js", page_23, sizeof page_23},
+    {"buyer/purchase.js", page_24, sizeof page_24},
+    {"buyer/qr.js", page_25, sizeof page_25},
+    {"buyer/queue.js", page_26, sizeof page_26},
+    {"buyer/resend.js", page_27, sizeof page_27},
+    {"buyer/sale.js", page_28, sizeof page_28},
+    {"buyer/seats.js", page_29, sizeof page_29},
+    {"buyer/shelf.js", page_30, sizeof page_30},
+    {"buyer/strings.de.js", page_31, sizeof page_31},
+    {"buyer/strings.en.js", page_32, sizeof page_32},
+    {"buyer/strings.es.js", page_33, sizeof page_33},
+    {"buyer/strings.fr.js", page_34, sizeof page_34},
+    {"buyer/strings.it.js", page_35, sizeof page_35},
+    {"buyer/style.css", page_36, sizeof page_36},
+    {"buyer/ticket.js", page_37, sizeof page_37},
+    {"buyer/trouble.js", page_38, sizeof page_38},
+    {"buyer/venue.js", page_39, sizeof page_39},
+    {"buyer/wish.js", page_40, sizeof page_40},
+    {"buyer/wishes.js", page_41, sizeof page_41},
+    {"buyer/words.js", page_42, sizeof page_42},
+    {"common/api.js", page_43, sizeof page_43},
+    {"common/dom.js", page_44, sizeof page_44},
+    {"common/times.js", page_45, sizeof page_45},
+    {"door/app.js", page_46, sizeof page_46},
+    {"door/camera.js", page_47, sizeof page_47},
+    {"door/gate.js", page_48, sizeof page_48},
+    {"door/index.html", page_49, sizeof page_49},
+    {"door/scanner.js", page_50, sizeof page_50},
+    {"door/session.js", page_51, sizeof page_51},
+    {"door/setup.js", page_52, sizeof page_52},
+    {"door/store.js", page_53, sizeof page_53},
+    {"door/style.css", page_54, sizeof page_54},
+    {"door/sync.js", page_55, sizeof page_55},
+    {"door/verdict.js", page_56, sizeof page_56},
+    {"door/words.js", page_57, sizeof page_57},
+    {"door/worker.js", page_58, sizeof page_58},
+    {"editor/board.js", page_59, sizeof page_59},
+    {"editor/controls.js", page_60, sizeof page_60},
+    {"editor/desk.js", page_61, sizeof page_61},
+    {"editor/dialogs.js", page_62, sizeof page_62},
+    {"editor/editor.js", page_63, sizeof page_63},
+    {"editor/edits.js", page_64, sizeof page_64},
+    {"editor/faults.js", page_65, sizeof page_65},
+    {"editor/geometry.js", page_66, sizeof page_66},
+    {"editor/hall.js", page_67, sizeof page_67},
+    {"editor/handles.js", page_68, sizeof page_68},
+    {"editor/keys.js", page_69, sizeof page_69},
+    {"editor/layout.js", page_70, sizeof page_70},
+    {"editor/numbering.js", page_71, sizeof page_71},
+    {"editor/paint.js", page_72, sizeof page_72},
+    {"editor/panel.js", page_73, sizeof page_73},
+    {"editor/parts.js", page_74, sizeof page_74},
+    {"editor/picking.js", page_75, sizeof page_75},
+    {"editor/reading.js", page_76, sizeof page_76},
+    {"editor/saving.js", page_77, sizeof page_77},
+    {"editor/style.css", page_78, sizeof page_78},
+    {"editor/writing.js", page_79, sizeof page_79},
+    {"operator/app.js", page_80, sizeof page_80},
+    {"operator/ask.js", page_81, sizeof page_81},
+    {"operator/audit.js", page_82, sizeof page_82},
+    {"operator/charts.js", page_83, sizeof page_83},
+    {"operator/day.js", page_84, sizeof page_84},
+    {"operator/drill.js", page_85, sizeof page_85},
+    {"operator/event.js", page_86, sizeof page_86},
+    {"operator/history.js", page_87, sizeof page_87},
+    {"operator/index.html", page_88, sizeof page_88},
+    {"operator/live.js", page_89, sizeof page_89},
+    {"operator/members.js", page_90, sizeof page_90},
+    {"operator/metrics.js", page_91, sizeof page_91},
+    {"operator/minutes.js", page_92, sizeof page_92},
+    {"operator/nodes.js", page_93, sizeof page_93},
+    {"operator/overview.js", page_94, sizeof page_94},
+    {"operator/queue.js", page_95, sizeof page_95},
+    {"operator/rates.js", page_96, sizeof page_96},
+    {"operator/runbook.js", page_97, sizeof page_97},
+    {"operator/runbook.txt", page_98, sizeof page_98},
+    {"operator/session.js", page_99, sizeof page_99},
+    {"operator/strings.de.js", page_100, sizeof page_100},
+    {"operator/strings.en.js", page_101, sizeof page_101},
+    {"operator/style.css", page_102, sizeof page_102},
+    {"operator/verdict.js", page_103, sizeof page_103},
+    {"operator/watch.js", page_104, sizeof page_104},
+    {"operator/words.js", page_105, sizeof page_105},
+    {"organizer/admissions.js", page_106, sizeof page_106},
+    {"organizer/amounts.js", page_107, sizeof page_107},
+    {"organizer/app.js", page_108, sizeof page_108},
+    {"organizer/booking.js", page_109, sizeof page_109},
+    {"organizer/cancel.js", page_110, sizeof page_110},
+    {"organizer/change.js", page_111, sizeof page_111},
+    {"organizer/controls.js", page_112, sizeof page_112},
+    {"organizer/corrections.js", page_113, sizeof page_113},
+    {"organizer/details.js", page_114, sizeof page_114},
+    {"organizer/fields.js", page_115, sizeof page_115},
+    {"organizer/figures.js", page_116, sizeof page_116},
+    {"organizer/halls.js", page_117, sizeof page_117},
+    {"organizer/index.html", page_118, sizeof page_118},
+    {"organizer/lists.js", page_119, sizeof page_119},
+    {"organizer/order.js", page_120, sizeof page_120},
+    {"organizer/orders.js", page_121, sizeof page_121},
+    {"organizer/payouts.js", page_122, sizeof page_122},
+    {"organizer/presales.js", page_123, sizeof page_123},
+    {"organizer/prices.js", page_124, sizeof page_124},
+    {"organizer/queue.js", page_125, sizeof page_125},
+    {"organizer/sales.js", page_126, sizeof page_126},
+    {"organizer/seating.js", page_127, sizeof page_127},
+    {"organizer/session.js", page_128, sizeof page_128},
+    {"organizer/show.js", page_129, sizeof page_129},
+    {"organizer/shows.js", page_130, sizeof page_130},
+    {"organizer/signin.js", page_131, sizeof page_131},
+    {"organizer/status.js", page_132, sizeof page_132},
+    {"organizer/style.css", page_133, sizeof page_133},
+    {"organizer/till.js", page_134, sizeof page_134},
+    {"organizer/types.js", page_135, sizeof page_135},
+    {"organizer/wishes.js", page_136, sizeof page_136},
+    {"organizer/zones.js", page_137, sizeof page_137},
+    {"payment/form.js", page_138, sizeof page_138},
+    {"payment/razorpay.js", page_139, sizeof page_139},
+    {"payment/script.js", page_140, sizeof page_140},
+    {"payment/simulated.js", page_141, sizeof page_141},
+    {"payment/stripe.js", page_142, sizeof page_142},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

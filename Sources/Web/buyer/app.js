@@ -2,6 +2,7 @@
 import { fill, make } from "../common/dom.js";
 import { show as showEvent } from "./event.js";
 import { show as showHome } from "./home.js";
+import { takeToken } from "./identity.js";
 import { lastPaid } from "./memory.js";
 import { show as showOrder } from "./order.js";
 import { explain } from "./trouble.js";
@@ -25,6 +26,7 @@ const views = new Map([["event", showEvent], ["order", showOrder], ["back", show
 let leave = new AbortController();
 
 async function show() {
+  takeToken();
   leave.abort();
   leave = new AbortController();
   const { signal } = leave;

@@ -2,14 +2,18 @@
 import { call } from "../common/api.js";
 import { countdown, everySecond, learnTime, secondsUntil, serverTime } from "./clock.js";
 import { fill, make } from "../common/dom.js";
+import { sendsMail } from "../common/settings.js";
 import { linkedPresale } from "./presale.js";
+import { ticketFinder } from "./resend.js";
 import { Sale } from "./sale.js";
+import { takeLinkedWish } from "./wish.js";
 import { onSaleFrom, saleState, showTime, words } from "./words.js";
 
 export async function show(main, id, signal) {
   const { body: event, headers, sentAt } = await call("GET", `/events/${id}`, { signal });
   learnTime(headers, sentAt);
   document.title = event.name;
+  takeLinkedWish(id);
   const reason = make("span", { role: "status" }), time = make("strong", { role: "timer" });
   const notice = make("p.note", {}, reason, " ", time);
   const presale = linkedPresale();
@@ -41,6 +45,7 @@ export async function show(main, id, signal) {
   everySecond(tell, signal);
   fill(main,
     make("div", {}, make("h1", {}, event.name), when, sale.place),
-    presale && make("p.note", {}, words.presale(presale.allotment)), notice, view);
+    presale && make("p.note", {}, words.presale(presale.allotment)), notice, view,
+    sendsMail && ticketFinder(id));
   await sale.open();
 }

@@ -42,7 +42,9 @@
       make("a", { className: "card", href: `#event/${id}` }, make("h2", {}, name)))));
 
   const [view, id] = location.hash.slice(1).split("/");
-  if (view === "event") {
+  if (location.hash.includes("token/") || sessionStorage.getItem("holdfast/token")) {
+    // The call may need the shop's token, which app.js adds.
+  } else if (view === "event") {
     begin(`/events/${id}`, (/** @type {{name: string}} */ { name }) => make("h1", {}, name));
   } else if (!view && !location.search.includes("payment_intent")) {
     const hour = 3_600_000, from = new Date((Math.floor(Date.now() / hour) - 6) * hour);

@@ -1,20 +1,27 @@
 // The buyer's name and email at checkout. Both are optional, and only the server stores them.
 import { make } from "../common/dom.js";
+import { sendsMail } from "../common/settings.js";
 import { alertBox } from "./trouble.js";
-import { words } from "./words.js";
+import { language, words } from "./words.js";
 
-/** @typedef {{name?: string, email?: string}} Holder */
+/** @typedef {{name?: string, email?: string, language?: string}} Holder */
+
+// The API also requires a dot in the domain.
+export const emailInput = () =>
+  input({ autocomplete: "email", maxLength: 254, type: "email", pattern: ".+@.+\\..+" });
 
 export class HolderForm {
   #name = input({ autocomplete: "name", maxLength: 75 });
-  // The API also requires a dot in the domain.
-  #email = input({ autocomplete: "email", maxLength: 254, type: "email", pattern: ".+@.+\\..+" });
+  #email = emailInput();
   #alert = alertBox();
-  element = /** @type {HTMLDetailsElement} */ (make("details.holder", {},
+  element = /** @type {HTMLDetailsElement} */ (make("details.holder", { open: sendsMail },
     make("summary", {}, words.holder),
     make("label", {}, words.holderName, this.#name),
-    make("label", {}, words.holderEmail, this.#email), this.#alert.box,
-    make("p.hint", {}, words.holderHint)));
+    make("label", {}, words.holderEmail, this.#email), this.#alert.box));
+
+  constructor(hint = sendsMail ? words.holderMailHint : words.holderHint) {
+    this.element.append(make("p.hint", {}, hint));
+  }
 
   /**
    * Shows the hold's holder in the fields that the buyer hasn't typed in.
@@ -50,7 +57,8 @@ export class HolderForm {
   change() {
     const [name, email] = [this.#name.value.trim(), this.#email.value.trim()];
     if (name === this.#name.defaultValue && email === this.#email.defaultValue) return undefined;
-    return name || email ? { ...(name && { name }), ...(email && { email }) } : null;
+    if (!name && !email) return null;
+    return { ...(name && { name }), ...(email && { email, ...(sendsMail && { language }) }) };
   }
 }
 

@@ -14,11 +14,27 @@ function read(name) {
 
 const write = (name, value) => localStorage.setItem(prefix + name, JSON.stringify(value));
 
-/** Who buys here. Whoever knows it has his place in the waiting room, so it can't be guessed. */
+/** The id that versions without sessions have used. Anybody who learns it can act as its user. */
 export function userID() {
   if (!read("user")) write("user", newKey());
   // Another tab may have been faster.
   return read("user");
+}
+
+export const session = () => read("session") ?? undefined;
+// Another tab may have been faster.
+export const keepSession = (token) => write("session", session() ?? token);
+
+/**
+ * The events at which this browser has used `userID`, and has to go on with it.
+ * @param {string} [added]
+ */
+export function formerEvents(added) {
+  if (!added && !read("user")) return [];
+  const events = read("former")
+    ?? [...purchases().map(({ event }) => event), ...namesIn("ticket/"), ...namesIn("wish/")];
+  write("former", [...new Set(added ? [...events, added] : events)]);
+  return read("former");
 }
 
 /**
@@ -86,7 +102,7 @@ export const keepChoice = (event, seats) =>
 export const ticketOf = (event) => read(`ticket/${event}`);
 export const keepTicket = (event, ticket) => write(`ticket/${event}`, ticket);
 
-/** A wish is `{pick}` until the server has answered, and then `{id}`. */
+/** A wish is `{pick, holder}` until the server has answered, and then `{id, hasEmail}`. */
 export const wishOf = (/** @type {string} */ event) => read(`wish/${event}`);
 export const keepWish = (/** @type {string} */ event, /** @type {object | undefined} */ wish) =>
   (wish ? write(`wish/${event}`, wish) : localStorage.removeItem(`${prefix}wish/${event}`));

@@ -2,6 +2,7 @@
 // browser. If seats were exchanged, the old order's address shows the new ones.
 import { call, fetchAnywhere, pause } from "../common/api.js";
 import { announce, fill, make } from "../common/dom.js";
+import { sendsMail } from "../common/settings.js";
 import { ticketShown } from "./memory.js";
 import { ticketsOf } from "./ticket.js";
 import { money, words } from "./words.js";
@@ -138,7 +139,8 @@ function keepsake() {
   // The browser reports it as an error if the buyer closes the list of apps.
   const share = () => navigator.share({ title, url }).catch(() => {});
   return make("div.keepsake", {},
-    make("p", {}, make("strong", {}, words.linkIsTicket), " ", words.keepLink), link,
+    make("p", {}, make("strong", {}, words.linkIsTicket), " ",
+      sendsMail ? words.guardLink : words.keepLink), link,
     make("div.more", {}, copy,
       navigator.share ? button(words.share, share) : make("a.quiet", { href: mail }, words.mail),
       button(words.print, () => print())));

@@ -108,13 +108,13 @@ export class Picker {
    *   join: (pick: import("./offers.js").Pick) => unknown} | undefined} invitation
    */
   invite(invitation) {
-    const { isBallot, title, hints, label, join } = invitation ?? {};
+    const { isBallot, title, hints, field, label, join } = invitation ?? {};
     const isOnlyWay = Boolean(invitation && (isBallot || this.why || !this.scene.seats));
     this.element.classList.toggle("wishing", isOnlyWay);
     write(this.#title, isOnlyWay ? title : words.chooseForMe);
     if (JSON.stringify(invitation) === this.#invitationShown) return;
     this.#invitationShown = JSON.stringify(invitation);
-    fill(this.#invitation, invitation && [
+    fill(this.#invitation, invitation && [field,
       button(label, () => join(this.#wish()), this.#alert.tell, { kind: "main", id: "wish-join" }),
       ...hints.map((hint) => make("p.hint", {}, hint))]);
   }

@@ -2,9 +2,8 @@
 // can be sent again, unchanged, after a reload: the server then tells what became of it.
 import { call, newKey, NoAnswer, pause, Refusal } from "../common/api.js";
 import { learnTime } from "./clock.js";
-import {
-  catchUp, forget, recall, remember, rememberPayment, ticketOf, userID,
-} from "./memory.js";
+import { postAsBuyer } from "./identity.js";
+import { catchUp, forget, recall, remember, rememberPayment, ticketOf } from "./memory.js";
 
 /**
  * How far a payment is, as far as the page knows. It is `sending`, or after a reload `checking`,
@@ -39,10 +38,11 @@ export function begin(event, request) {
 async function hold(purchase) {
   const ticket = ticketOf(purchase.event);
   try {
-    const { body } = await ask("POST", `/events/${purchase.event}/reservations`, { body: {
-      client_reservation_id: purchase.key, user_id: userID(), ...purchase.request,
+    const { body, headers, sentAt } = await postAsBuyer(purchase.event, "reservations", {
+      client_reservation_id: purchase.key, ...purchase.request,
       ...(ticket && { queue_ticket: ticket }),
-    } });
+    });
+    learnTime(headers, sentAt);
     purchase.hold = body.hold_id;
     remember(purchase);
     return { purchase, hold: body };

@@ -1,7 +1,8 @@
 // The waiting room. The server keeps each place; the page asks no more often than that takes.
 import { call, pause, Refusal } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
-import { keepTicket, purchases, ticketOf, userID } from "./memory.js";
+import { postAsBuyer } from "./identity.js";
+import { keepTicket, purchases, ticketOf } from "./memory.js";
 import { alertBox, button } from "./trouble.js";
 import { duration, money, number, priceText, words } from "./words.js";
 
@@ -91,9 +92,7 @@ class Line {
       const { box, tell } = alertBox();
       fill(this.box, make("div.card.line", {}, make("h2", {}, title),
         make("p", {}, hint), box, button(label, async () => {
-          const { body } = await call("POST", `/events/${event}/queue`, {
-            body: { user_id: userID() },
-          });
+          const { body } = await postAsBuyer(event, "queue", {});
           keepTicket(event, body.ticket);
           resolve();
         }, tell, { kind: "main", id: "join" }), this.#prices));

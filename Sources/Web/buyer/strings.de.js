@@ -128,6 +128,19 @@ export default {
   holderEmail: "E-Mail",
   holderHint: "Ihr Name steht auf dem Ticket. Tickets werden nicht per E-Mail verschickt, aber "
     + "Sie erhalten eventuell einen Zahlungsbeleg.",
+  holderMailHint: "Ihr Name steht auf dem Ticket. Wir senden Ihre Tickets an diese Adresse.",
+  guardLink: "Jeder, der ihn hat, kann Ihre Plätze nutzen.",
+  wishMailHint: "Wir schreiben an diese Adresse, sobald wir Plätze für Sie haben. Ohne Adresse "
+    + "schauen Sie bitte mit diesem Browser wieder vorbei.",
+  timeToPay: (time) =>
+    `Sobald wir Plätze für Sie reservieren, haben Sie ${time} Zeit zum Bezahlen.`,
+  findTickets: "Meine Tickets finden",
+  boughtWith: "Adresse, mit der Sie gekauft haben",
+  sendTickets: "Tickets senden",
+  emailNeeded: "Bitte prüfen Sie Ihre E-Mail-Adresse.",
+  ticketsSent: "Wenn es zu dieser Adresse Tickets für diese Veranstaltung gibt, sind sie "
+    + "unterwegs. In zehn Minuten können Sie erneut fragen.",
+  signInAgain: "Ihre Anmeldung ist abgelaufen. Bitte öffnen Sie diese Seite erneut über den Shop.",
   emailInvalid: "Bitte prüfen Sie Ihre E-Mail-Adresse oder lassen Sie das Feld leer.",
   nameInvalid: "Bitte kürzen Sie Ihren Namen oder lassen Sie das Feld leer.",
   extend: "Ich brauche mehr Zeit",
@@ -161,9 +174,8 @@ export default {
   unknownHint: "Der Ticketshop antwortet nicht. Bitte prüfen Sie Ihre Verbindung und lassen Sie "
     + "diese Seite geöffnet. Wir versuchen es weiter, und es wird nichts doppelt abgebucht.",
   paying: "Ihre Zahlung wird bearbeitet …",
-  payingHint: "Ihre Plätze bleiben reserviert, bis Ihre Bank antwortet. Wir verschicken keine "
-    + "Tickets per E-Mail. Speichern Sie deshalb diesen Link zu Ihrer Bestellung, bevor Sie die "
-    + "Seite schließen:",
+  payingHint: "Ihre Plätze bleiben reserviert, bis Ihre Bank antwortet. Speichern Sie diesen Link "
+    + "zu Ihrer Bestellung, bevor Sie die Seite schließen:",
   bankAsks: "Bitte geben Sie die Zahlung frei",
   bankHint: "Ihre Bank oder Ihr Zahlungsdienst bittet Sie um eine Bestätigung.",
   keptUntil: (time) => `Ihre Plätze sind bis ${time} reserviert.`,

@@ -123,6 +123,18 @@ export default {
   holderEmail: "Email",
   holderHint: "Your name appears on the ticket. Tickets aren’t sent by email, but you may get "
     + "a payment receipt.",
+  holderMailHint: "Your name appears on the ticket. We send your tickets to this address.",
+  guardLink: "Anyone who has it can use your seats.",
+  wishMailHint: "We write to this address when we have seats for you. Without one, check back in "
+    + "this browser.",
+  timeToPay: (time) => `Once we reserve seats for you, you have ${time} to pay.`,
+  findTickets: "Find my tickets",
+  boughtWith: "Address that you bought with",
+  sendTickets: "Send my tickets",
+  emailNeeded: "Please check your email address.",
+  ticketsSent: "If this address has tickets for this event, they are on their way. You can ask "
+    + "again in ten minutes.",
+  signInAgain: "Your sign-in has expired. Please open this page from the shop again.",
   emailInvalid: "Please check your email address, or leave it empty.",
   nameInvalid: "Please shorten your name, or leave it empty.",
   extend: "I need more time",
@@ -155,8 +167,8 @@ export default {
   unknownHint: "The ticket shop isn’t answering. Please check your connection and keep this page "
     + "open while we keep trying. You won’t be charged twice.",
   paying: "Processing your payment …",
-  payingHint: "Your seats stay reserved until your bank answers. We don’t send tickets by email, "
-    + "so save this link to your order before you close the page:",
+  payingHint: "Your seats stay reserved until your bank answers. Save this link to your order "
+    + "before you close the page:",
   bankAsks: "Please approve this payment",
   bankHint: "Your bank or payment service needs you to confirm it.",
   keptUntil: (time) => `Your seats are reserved until ${time}.`,

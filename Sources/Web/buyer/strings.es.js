@@ -129,6 +129,18 @@ const words = {
   holderEmail: "Correo electrónico",
   holderHint: "Tu nombre aparece en la entrada. Las entradas no se envían por correo, pero "
     + "puede que recibas un recibo del pago.",
+  holderMailHint: "Tu nombre aparece en la entrada. Enviamos tus entradas a esta dirección.",
+  guardLink: "Cualquiera que lo tenga puede usar tus asientos.",
+  wishMailHint: "Te escribimos a esta dirección cuando tengamos entradas para ti. Si no indicas "
+    + "ninguna, vuelve con este navegador.",
+  timeToPay: (/** @type {string} */ time) => `Cuando te reservemos entradas, tendrás ${time} para pagar.`,
+  findTickets: "Encontrar mis entradas",
+  boughtWith: "Dirección con la que compraste",
+  sendTickets: "Enviar mis entradas",
+  emailNeeded: "Revisa tu dirección de correo.",
+  ticketsSent: "Si esta dirección tiene entradas para este evento, ya están en camino. Puedes "
+    + "volver a pedirlas en diez minutos.",
+  signInAgain: "Tu sesión ha caducado. Vuelve a abrir esta página desde la tienda.",
   emailInvalid: "Revisa tu dirección de correo o deja el campo vacío.",
   nameInvalid: "Acorta tu nombre o deja el campo vacío.",
   extend: "Necesito más tiempo",
@@ -163,8 +175,8 @@ const words = {
   unknownHint: "La taquilla no responde. Comprueba tu conexión y mantén esta página abierta "
     + "mientras seguimos intentándolo. No se te cobrará dos veces.",
   paying: "Estamos procesando tu pago…",
-  payingHint: "Tus asientos siguen reservados hasta que responda tu banco. No enviamos las "
-    + "entradas por correo, así que guarda este enlace a tu pedido antes de cerrar la página:",
+  payingHint: "Tus asientos siguen reservados hasta que responda tu banco. Guarda este enlace a tu "
+    + "pedido antes de cerrar la página:",
   bankAsks: "Confirma este pago, por favor",
   bankHint: "Tu banco o tu servicio de pago te pide que lo confirmes.",
   keptUntil: (time) => `Tus asientos están reservados hasta ${hour(time)}.`,

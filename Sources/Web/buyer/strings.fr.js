@@ -130,6 +130,18 @@ const words = {
   holderEmail: "E-mail",
   holderHint: "Votre nom figure sur le billet. Les billets ne sont pas envoyés par e-mail, mais "
     + "vous recevrez peut-être un reçu de paiement.",
+  holderMailHint: "Votre nom figure sur le billet. Nous envoyons vos billets à cette adresse.",
+  guardLink: "Toute personne qui l’a peut utiliser vos places.",
+  wishMailHint: "Nous écrivons à cette adresse dès que nous avons des places pour vous. Sans "
+    + "adresse, revenez avec ce navigateur.",
+  timeToPay: (time) => `Une fois vos places réservées, vous avez ${time} pour payer.`,
+  findTickets: "Retrouver mes billets",
+  boughtWith: "Adresse utilisée lors de l’achat",
+  sendTickets: "Envoyer mes billets",
+  emailNeeded: "Vérifiez votre adresse e-mail.",
+  ticketsSent: "Si cette adresse a des billets pour cet événement, ils sont en route. Vous pourrez "
+    + "les redemander dans dix minutes.",
+  signInAgain: "Votre connexion a expiré. Rouvrez cette page depuis la boutique.",
   emailInvalid: "Vérifiez votre adresse e-mail ou laissez le champ vide.",
   nameInvalid: "Raccourcissez votre nom ou laissez le champ vide.",
   extend: "J’ai besoin de plus de temps",
@@ -164,9 +176,8 @@ const words = {
   unknownHint: "La billetterie ne répond pas. Vérifiez votre connexion et gardez cette page "
     + "ouverte pendant que nous réessayons. Vous ne serez pas débité deux fois.",
   paying: "Votre paiement est en cours…",
-  payingHint: "Vos places restent réservées jusqu’à la réponse de votre banque. Nous n’envoyons "
-    + "pas les billets par e-mail. Enregistrez donc ce lien vers votre commande avant de fermer "
-    + "la page\u00a0:",
+  payingHint: "Vos places restent réservées jusqu’à la réponse de votre banque. Enregistrez ce "
+    + "lien vers votre commande avant de fermer la page\u00a0:",
   bankAsks: "Veuillez valider ce paiement",
   bankHint: "Votre banque ou votre service de paiement vous demande une confirmation.",
   keptUntil: (time) => `Vos places sont réservées jusqu’à ${time}.`,

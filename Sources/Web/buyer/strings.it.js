@@ -127,6 +127,18 @@ const words = {
   holderEmail: "Email",
   holderHint: "Il tuo nome compare sul biglietto. I biglietti non vengono inviati per email, ma "
     + "potresti ricevere una ricevuta di pagamento.",
+  holderMailHint: "Il tuo nome compare sul biglietto. Inviamo i biglietti a questo indirizzo.",
+  guardLink: "Chiunque lo abbia può usare i tuoi posti.",
+  wishMailHint: "Ti scriviamo a questo indirizzo quando abbiamo dei posti per te. Se non lo "
+    + "indichi, torna con questo browser.",
+  timeToPay: (time) => `Quando ti riserviamo dei posti, hai ${time} per pagare.`,
+  findTickets: "Trova i miei biglietti",
+  boughtWith: "Indirizzo usato per l’acquisto",
+  sendTickets: "Invia i miei biglietti",
+  emailNeeded: "Controlla il tuo indirizzo email.",
+  ticketsSent: "Se questo indirizzo ha dei biglietti per questo evento, sono in arrivo. Puoi "
+    + "richiederli di nuovo tra dieci minuti.",
+  signInAgain: "Il tuo accesso è scaduto. Riapri questa pagina dal negozio.",
   emailInvalid: "Controlla il tuo indirizzo email o lascia vuoto il campo.",
   nameInvalid: "Abbrevia il tuo nome o lascia vuoto il campo.",
   extend: "Mi serve più tempo",
@@ -161,8 +173,8 @@ const words = {
   unknownHint: "La biglietteria non risponde. Controlla la connessione e tieni aperta questa "
     + "pagina mentre riproviamo. Non pagherai due volte.",
   paying: "Stiamo elaborando il pagamento…",
-  payingHint: "I tuoi posti restano riservati finché la banca non risponde. Non inviamo i "
-    + "biglietti per email, quindi salva questo link al tuo ordine prima di chiudere la pagina:",
+  payingHint: "I tuoi posti restano riservati finché la banca non risponde. Salva questo link al "
+    + "tuo ordine prima di chiudere la pagina:",
   bankAsks: "Autorizza questo pagamento",
   bankHint: "La tua banca o il tuo servizio di pagamento ti chiede una conferma.",
   keptUntil: (time) => `I tuoi posti sono riservati fino alle ${time}.`,

@@ -1,6 +1,7 @@
 // When a call doesn't do what was asked for: what the buyer reads, and a button that tells it.
 import { NoAnswer } from "../common/api.js";
 import { make } from "../common/dom.js";
+import { hasToken } from "./identity.js";
 import { words } from "./words.js";
 
 /** An error whose message is written for the buyer. */
@@ -17,7 +18,8 @@ export function explain(error) {
     case "rate_limited": case "overloaded": return words.tooFast;
     case "no_leader": case "not_ready": case "storage_full": case "memory_full":
       return words.unavailable;
-    case "unauthenticated": case "forbidden": return words.notSoldHere;
+    case "unauthenticated": return hasToken() ? words.signInAgain : words.notSoldHere;
+    case "forbidden": return words.notSoldHere;
     case "not_found": return words.notFound;
     case "event_archived": return words.past;
     case "not_on_sale": return error.isBallotFirst ? words.ballotFirst : words.notOnSale;

@@ -1,7 +1,8 @@
 // A buyer's wish: their place on a waiting list or in a ballot. When the server offers seats, its
 // hold becomes a purchase like any other.
 import { call, Refusal } from "../common/api.js";
-import { keepWish, recall, remember, userID, wishOf } from "./memory.js";
+import { postAsBuyer } from "./identity.js";
+import { keepWish, recall, remember, wishOf } from "./memory.js";
 import { isUnanswered } from "./purchase.js";
 
 /**
@@ -39,13 +40,13 @@ export async function readIfThere(path) {
  * The pick is saved first, because the same user and pick find the wish again if the answer is
  * lost.
  * @param {string} event @param {import("./offers.js").Pick} pick
+ * @param {import("./holder.js").Holder | null} [holder]
  */
-export async function makeWish(event, pick) {
-  keepWish(event, { pick });
+export async function makeWish(event, pick, holder) {
+  keepWish(event, { pick, holder });
   try {
-    const { body } =
-      await call("POST", `/events/${event}/wishes`, { body: { user_id: userID(), pick } });
-    keepWish(event, { id: body.wish_id });
+    const { body } = await postAsBuyer(event, "wishes", { pick, holder });
+    keepWish(event, { id: body.wish_id, hasEmail: Boolean(body.holder?.email) });
   } catch (error) {
     // With `wish_exists`, the problem names the wish that another tab has made.
     const id = error instanceof Refusal && error.problem.wish_id;
@@ -59,7 +60,7 @@ export async function makeWish(event, pick) {
  * @param {string} event @returns {Promise<Wish | undefined>}
  */
 export async function readWish(event) {
-  if (wishOf(event)?.pick) await makeWish(event, wishOf(event).pick);
+  if (wishOf(event)?.pick) await makeWish(event, wishOf(event).pick, wishOf(event).holder);
   const id = wishOf(event)?.id;
   if (!id) return undefined;
   // A node that is behind would say that a new wish doesn't exist.
@@ -69,4 +70,15 @@ export async function readWish(event) {
   const purchase = { key: wish?.hold_id, event, hold: wish?.hold_id, isOffer: true };
   if (purchase.hold && !recall(purchase)) remember(purchase);
   return wish;
+}
+
+/**
+ * An offer's mail links to #event/evt_…/wish/wish_…, which works on any device.
+ * @param {string} event
+ */
+export function takeLinkedWish(event) {
+  const [kind, id] = location.hash.split("/").slice(2);
+  if (kind !== "wish" || !/^\w+$/.test(id ?? "")) return;
+  keepWish(event, { id });
+  history.replaceState(null, "", `#event/${event}`);
 }

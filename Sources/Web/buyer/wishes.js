@@ -1,7 +1,9 @@
 // An event's waiting list or ballot: the invitation to join it, and what has become of the wish.
 import { call } from "../common/api.js";
 import { announce, fill, make } from "../common/dom.js";
+import { sendsMail } from "../common/settings.js";
 import { everySecond, serverTime } from "./clock.js";
+import { HolderForm } from "./holder.js";
 import { keepWish, wishOf } from "./memory.js";
 import { canEverFit } from "./offers.js";
 import { alertBox, button, Explained } from "./trouble.js";
@@ -28,6 +30,7 @@ const askAfterMs = { withWish: 4_000, withList: 15_000, withoutList: 60_000 };
 export class Wishes {
   element = make("section.card.wish", { hidden: true, "aria-labelledby": "wish" });
   #alert = alertBox();
+  #holder = new HolderForm(words.wishMailHint);
   /** @type {import("./wish.js").WishList | undefined} */
   #list;
   /** @type {import("./wish.js").Wish | undefined} */
@@ -128,6 +131,7 @@ export class Wishes {
     return {
       isBallot, title: isBallot ? words.ballot : words.waitingList,
       hints: [isBallot ? `${this.#drawTime()} ${words.ballotHint}` : words.listHint, this.#terms()],
+      field: sendsMail && this.#holder.element,
       label: isBallot ? words.enterBallot : words.joinList,
       join: (/** @type {import("./offers.js").Pick} */ pick) => this.#join(pick),
     };
@@ -136,7 +140,8 @@ export class Wishes {
   /** @param {import("./offers.js").Pick} pick */
   async #join(pick) {
     if (!canEverFit(this.sale.venue, pick)) throw new Explained(words.neverFits);
-    await makeWish(this.id, pick).catch((error) => {
+    if (!this.#holder.check()) return;
+    await makeWish(this.id, pick, this.#holder.change()).catch((error) => {
       const isClosed = ["not_on_sale", "not_found"].includes(error.code);
       throw isClosed ? new Explained(words.listClosed) : error;
     });
@@ -164,7 +169,9 @@ export class Wishes {
   #terms() {
     const seconds = this.#list?.offer_seconds ?? 0;
     // Rounded down, so that nobody counts on time that they don't have.
-    return words.comeBack(duration(seconds - seconds % (seconds < 7_200 ? 60 : 3_600)));
+    const time = duration(seconds - seconds % (seconds < 7_200 ? 60 : 3_600));
+    const mayWrite = this.#isAlive ? wishOf(this.id)?.hasEmail : sendsMail;
+    return mayWrite ? words.timeToPay(time) : words.comeBack(time);
   }
 
   /** @param {import("./offers.js").Pick} pick */

@@ -22,11 +22,17 @@ const places = nodes.includes(location.origin)
   ? ["", ...nodes.filter((node) => node !== location.origin)] : [""];
 let place = 0;
 
+/** A key for the calls that have none of their own. */
+export const everyCall = { key: "" };
+
 /** `fetch` at a node that answers, as far as one knows. */
 export async function fetchAnywhere(path, options) {
   const asked = place;
+  const headers = {
+    ...(everyCall.key && { Authorization: `Bearer ${everyCall.key}` }), ...options.headers,
+  };
   try {
-    return await fetch(places[asked] + path, options);
+    return await fetch(places[asked] + path, { ...options, headers });
   } catch (error) {
     if (!options.signal?.aborted && place === asked) place = (asked + 1) % places.length;
     throw error;

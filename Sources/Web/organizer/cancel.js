@@ -2,6 +2,7 @@
 import { learnTime, serverTime } from "../buyer/clock.js";
 import { money } from "../buyer/words.js";
 import { make } from "../common/dom.js";
+import { sendsMail } from "../common/settings.js";
 import { worth } from "./amounts.js";
 import { changeShow } from "./change.js";
 import { button, counted, question, toast } from "./controls.js";
@@ -65,7 +66,8 @@ async function describe({ show }) {
       `This cancels ${counted(orders.length, "order")} with ${counted(seats.length, "ticket")}, `
         + `and refunds ${money(worth(seats), show.currency)}.`,
       "Online payments go back automatically. Money that you took yourself is listed under Sales, "
-        + "for you to pay out. Holdfast doesn’t write to the buyers.",
+        + `for you to pay out. ${sendsMail ? "Buyers who gave an email address are told."
+          : "Holdfast doesn’t write to the buyers."}`,
     ],
   };
 }

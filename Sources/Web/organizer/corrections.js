@@ -2,6 +2,7 @@
 import { money } from "../buyer/words.js";
 import { newKey } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
+import { sendsMail } from "../common/settings.js";
 import { parseAmount, total, worth } from "./amounts.js";
 import { book, unanswered } from "./booking.js";
 import { button, entry, input, Mistake, question, select, toast } from "./controls.js";
@@ -24,9 +25,17 @@ export function correctionButtons(orders, show, venue, isArchived) {
   return [
     hasTickets && show.status === "on_sale" && show.ticket_types.length > 1
       && button("Change ticket types", () => askForTypes(orders, show, venue)),
+    hasTickets && sendsMail && Boolean(order.holder?.email)
+      && button("Send again", () => sendAgain(order)),
     hasTickets && button("Reissue tickets", () => askToReissue(order)),
     order.amount > 0 && button("Give money back", () => askForAmount(orders)),
   ];
+}
+
+/** @param {Order} order */
+async function sendAgain({ event_id: event, holder }) {
+  await ask("POST", `/events/${event}/resend`, { body: { email: holder?.email } });
+  toast(`The tickets go to ${holder?.email}, unless they were sent again in the last ten minutes.`);
 }
 
 /** @param {Order} order */

@@ -161,7 +161,8 @@ function rename(order) {
   question("Change name or email", [entry("Name", name), entry("Email", email)], {
     label: "Save",
     async work() {
-      const holder = { name: name.value.trim() || null, email: email.value || null };
+      const holder = { name: name.value.trim() || null, email: email.value || null,
+        language: order.holder?.language };
       await ask("PATCH", `/orders/${order.order_id}`, { body: { holder } });
       refresh();
     },

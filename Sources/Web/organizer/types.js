@@ -62,7 +62,7 @@
  * @property {string} currency
  * @property {string | null} confirmed_at
  * @property {{provider: string, method?: string} | null} payment
- * @property {{name?: string, email?: string}} [holder]
+ * @property {{name?: string, email?: string, language?: string}} [holder]
  * @property {string} [reference]
  * @property {string} [reason]
  * @property {string} [moved_to]

@@ -1,0 +1,44 @@
+// Who buys here: the user of a shop's token, or this browser's session. Only calls that name a user
+// carry the token, so that an edge can cache maps and lists.
+import { call, everyCall, Refusal } from "../common/api.js";
+import { isOpenSale } from "../common/settings.js";
+import { formerEvents, keepSession, session, userID } from "./memory.js";
+
+const tokenPlace = "holdfast/token";
+const former = formerEvents();
+
+/** Takes a token from the end of the address, so that it isn't shared with the link. */
+export function takeToken() {
+  const [, view, token] = location.hash.match(/^(#.*?)\/?token\/([\w-]+\.[\w-]+\.[\w-]+)$/) ?? [];
+  if (token) {
+    sessionStorage.setItem(tokenPlace, token);
+    history.replaceState(null, "", location.pathname + location.search + view);
+  }
+  everyCall.key = isOpenSale ? "" : sessionStorage.getItem(tokenPlace) ?? "";
+}
+
+/**
+ * Posts something for this buyer.
+ * @param {string} event @param {string} path below the event's @param {object} body
+ */
+export async function postAsBuyer(event, path, body) {
+  /** @param {string | undefined} key @param {string} [user] */
+  const post = (key, user) =>
+    call("POST", `/events/${event}/${path}`, { key, body: { user_id: user, ...body } });
+  const token = sessionStorage.getItem(tokenPlace);
+  if (token) return post(token);
+  if (former.includes(event)) return post(undefined, userID());
+  try {
+    if (!session()) keepSession((await call("POST", "/sessions")).body.token);
+    return await post(session());
+  } catch (error) {
+    // An older leader or edge knows no sessions.
+    const isOlder = error instanceof Refusal && error.status === (session() ? 401 : 404);
+    if (!isOlder || !isOpenSale) throw error;
+    former.push(...formerEvents(event));
+    return post(undefined, userID());
+  }
+}
+
+/** Whether the shop's token is to blame if a call isn't authenticated. */
+export const hasToken = () => sessionStorage.getItem(tokenPlace) !== null;
