@@ -19,6 +19,8 @@ package enum Base64 {
 
     /// Nil if the text isn't Base 64. The padding may be missing.
     package static func decode(_ text: some Collection<UInt8>) -> [UInt8]? {
+        // Called from another module, a generic loop allocates for each byte.
+        let text = Array(text)
         let unpadded = text.prefix { $0 != UInt8(ascii: "=") }
         let padding = text.dropFirst(unpadded.count)
         guard unpadded.count % 4 != 1, padding.allSatisfy({ $0 == UInt8(ascii: "=") }) else {
