@@ -66,7 +66,7 @@ def have_values(cluster, event):
 def test_command_serves_one_event(cluster, courier, tmp_path):
     event, saved = open_lobbies(cluster, "One")
     run(*courier, event)
-    assert have_values(cluster, event)
+    wait_until(lambda: have_values(cluster, event), "the values")
     wait_until(lambda: cluster.ask("GET", f"/events/{event}/wishes")["ballot"]["ended_at"])
     for change, finding in [({"wishes": 2}, "more than the list"), ({"hall_digest": "00"}, "hall")]:
         (tmp_path / "saved").write_text(json.dumps(saved | change))
