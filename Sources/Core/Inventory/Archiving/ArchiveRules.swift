@@ -25,6 +25,7 @@ extension EventShard {
             case .live:
                 events[index].counts.held == 0 && events[index].awaitedCount == 0
                     && events[index].row.scheduledCancellation == nil
+                    && openExchanges(ofEvent: index).isEmpty
             case .archiving: true
             case .archived: false
             }
@@ -36,7 +37,6 @@ extension EventShard {
         _ step: RetireEvent, _ index: Int, at now: WallTime
     ) -> Outcome {
         if !events[index].isArchived {
-            for slot in openExchanges(ofEvent: index) { endHold(slot, as: .expired, at: now) }
             digest &-= events[index].seatsHash
             forgetSale(ofEvent: index)
             events[index].archive(at: now)

@@ -34,6 +34,8 @@ struct EntryFacts {
     var keepsTurns = false
     /// Events that a command cancels at once.
     var cancelled: Set<EventID> = []
+    /// Events that a command may have put back on sale.
+    var reopened: Set<EventID> = []
     var wishing = WishFacts()
 
     /// Whether the hold is new, although no command asked for it.
@@ -62,6 +64,9 @@ extension EntryFacts {
             case .shard(_, .expireDue(let step)): window = step.replayWindow
             case .shard(_, .amendEvent(let change)) where change.status == .cancelled:
                 cancelled.insert(change.event)
+            case .shard(_, .amendEvent(let change))
+            where change.status == .onSale || change.cancelAt == .some(nil):
+                reopened.insert(change.event)
             case .shard(_, .hold(let hold)):
                 asked.insert(hold.hold)
                 options[hold.hold] = hold.options

@@ -277,9 +277,10 @@ package struct ShardAudit {
         // One entry may contain both the hold and a later change by the organizer.
         let isClosed =
             events[new.eventNumber]?.isClosed(at: new.createdAt, toSellers: isAtTill) ?? false
+        let mayHaveBeenOpen =
+            change?.wasClosed == false || isAtTill || words.reopened.contains(event.event)
         expect(
-            !isClosed || change?.at == clock && (change?.wasClosed == false || isAtTill)
-                || isPaidFor,
+            !isClosed || change?.at == clock && mayHaveBeenOpen || isPaidFor,
             .termsOfSale, "\(new) of an event that isn't sold")
         guard change?.at != clock else { return }
         let opensAt = terms.opening(for: new, at: event)

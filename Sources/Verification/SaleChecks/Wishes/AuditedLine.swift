@@ -28,6 +28,8 @@ struct AuditedLine {
     private(set) var row: WishListRow
     private var event: EventRow
     private var hall: AuditedHall
+    /// The prices before the entry. A lobby that is due closes before the organizer's change.
+    private var formerPrices: [[SectionPrice]] = []
     /// By place. While an entry is judged, a wish counts as waiting until its seats are taken.
     private var wishes: [WishRow] = []
     /// The places in drawn order. Empty until the draw.
@@ -82,6 +84,7 @@ struct AuditedLine {
         let hasOtherLimit = event.content.maxSeatsPerUser != entry.event.content.maxSeatsPerUser
         event = entry.event
         row = entry.rows.lists.last { $0.eventNumber == event.number } ?? row
+        formerPrices = hall.prices
         hall.prices = [event.content.ticketTypes.first?.prices ?? [], event.content.prices]
         var served: [Int: WishRow] = [:]
         for wish in entry.rows.wishes where wish.eventNumber == event.number {
@@ -224,8 +227,8 @@ struct AuditedLine {
         var priced = hall
         priced.prices = [found.typePrices, found.prices]
         expect(
-            !entry.isSteady || priced.prices == hall.prices, .firstWishServed,
-            "\(found) has other prices")
+            !entry.isSteady || [formerPrices, hall.prices].contains(priced.prices),
+            .firstWishServed, "\(found) has other prices")
         (ballot, record) = (Ballot(hall: priced, left: free, isDisturbed: !entry.isSteady), nil)
     }
 
