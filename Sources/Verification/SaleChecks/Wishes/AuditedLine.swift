@@ -79,7 +79,7 @@ struct AuditedLine {
 
     mutating func take(_ entry: Entry, _ offers: [HoldRow]) -> [Violation] {
         violations = []
-        let (former, formerCount) = (row, wishes.count)
+        let (former, formerCount, formerEvent) = (row, wishes.count, event)
         if event.terms != entry.event.terms { ballot?.isDisturbed = true }
         let hasOtherLimit = event.content.maxSeatsPerUser != entry.event.content.maxSeatsPerUser
         event = entry.event
@@ -99,7 +99,7 @@ struct AuditedLine {
                 wishes[place] = wish
             }
         }
-        checkLot(after: former, formerCount, entry)
+        checkLot(after: former, formerCount, formerEvent, entry)
         let free = followSeats(offers, &served, formerCount, entry)
         expect(served.isEmpty, .offerAsWished, "no seats were held for \(served.keys.sorted())")
         if hasOtherLimit { ballot?.isDisturbed = true }
@@ -192,7 +192,14 @@ struct AuditedLine {
 
     // MARK: the draw
 
-    private mutating func checkLot(after former: WishListRow, _ formerCount: Int, _ entry: Entry) {
+    private func keepsLobbyOpen(_ event: EventRow, _ entry: Entry) -> Bool {
+        event.content.onSaleAt.map { entry.clock < $0 }
+            ?? (entry.words.boundsWishes && event.terms?.status == .paused)
+    }
+
+    private mutating func checkLot(
+        after former: WishListRow, _ formerCount: Int, _ formerEvent: EventRow, _ entry: Entry
+    ) {
         let (before, now) = (former.lot, row.lot)
         let isFixed =
             before?.secret == now?.secret && before?.draw.beacon?.round == now?.draw.beacon?.round
@@ -200,10 +207,11 @@ struct AuditedLine {
         guard let lot = now else { return }
         let isOpen = before?.draw.closedAt == nil
         if entry.isSteady, isFixed {
-            let isDraft =
-                entry.words.boundsWishes && event.terms?.status == .paused
-                && event.content.onSaleAt == nil
-            let isEarly = isOpen && (isDraft || !hasOpened(at: entry.clock))
+            // A lobby that is due closes before the organizer's change postpones the sale.
+            let wasDue =
+                entry.words.boundsWishes && formerCount > 0 && former.state != .off
+                && !keepsLobbyOpen(formerEvent, entry)
+            let isEarly = isOpen && !wasDue && keepsLobbyOpen(event, entry)
             expect(
                 lot.entries == (isEarly ? UInt32(wishes.count) : before?.entries)
                     && !(isEarly && lot.draw.closedAt != nil), .drawUnforeseen,
