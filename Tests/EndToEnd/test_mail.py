@@ -147,6 +147,23 @@ def test_everybody_whose_tickets_change_hears_of_it(post):
     assert len(post.of("ann")) == 2
 
 
+def test_mail_follows_a_partial_exchange_a_corrected_address_and_a_renamed_venue(post):
+    with post.mailing():
+        order = post.buy("ann", seat_ids=["S-A-96", "S-A-97"])
+        post.wait("ann", "Your tickets")
+        venue = post.ask("GET", post.event)["venue_id"]
+        post.ask("PATCH", f"/venues/{venue}", {"name": "The Rose"})
+        post.buy("ann", exchange={"order_id": order["order_id"], "seat_ids": ["S-A-96"]})
+        [text] = wait_until(lambda: [
+            text for text in map(text_of, post.of("ann")) if "order has changed" in text])
+        assert "A-97" in text and "A-96" not in text and "The Rose" in text
+        path = f"/orders/{post.buy('typo')['order_id']}"
+        new = post.ask("POST", f"{path}/reissue", {"holder": {"email": "bob@example.org"}})
+        post.ask("POST", f"/orders/{new['order_id']}/refunds", {"amount": 550})
+        assert "5.50 EUR" in text_of(post.wait("bob", "Your refund"))
+    assert not any("5.50" in text_of(message) for message in post.of("typo"))
+
+
 def test_wishes_flood_nobody_and_show_no_address_to_buyers(post):
     post.ask("PUT", f"{post.event}/wishes", {"state": "open"})
     buyer = post.cluster.client(post.ask("POST", "/keys", {"name": "b", "role": "buyer"})["key"])

@@ -55,9 +55,8 @@ struct Letter {
             guard document["state"]?.text == "offered", let end = document.time("expires_at")
             else { return nil }
             let link = "\(shop)/#event/\(notice.event)/wish/\(notice.subject)"
-            (subject, paragraphs) = (
-                words.offer, [words.payBy(words.text(of: end, in: zone)), show, seats, link]
-            )
+            subject = words.offer
+            paragraphs = [words.payBy(words.text(of: end, in: zone)), show, seats, link, words.ask]
         case .tickets where isValid, .newTickets where isValid, .newDate where isValid:
             if notice.kind == .newDate {
                 // The show has moved back since.

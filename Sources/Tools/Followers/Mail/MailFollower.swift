@@ -12,7 +12,7 @@ struct MailFollower {
     private let sendmail: Sendmail
     private let sender: Correspondent
     private let shop: String
-    /// The last venue that was read. A stadium's document has megabytes.
+    /// The last venue that was read in this turn. A stadium's document has megabytes.
     private var venue: Letter.Venue?
 
     /// The runs of `sendmail` that take long.
@@ -54,6 +54,7 @@ struct MailFollower {
     mutating func run() throws -> Never {
         while true {
             let page = try reader.page(after: file, waits: outbox.isEmpty)
+            venue = nil
             let notices = Notice.all(in: page.changes)
             for notice in notices where notice.kind == .newDate { try addressAllBuyers(notice) }
             try outbox.add(notices.filter { $0.kind != .newDate })
@@ -121,6 +122,20 @@ struct MailFollower {
         report("\(notice.name) was not sent: \(failure.reason); \(next)")
     }
 
+    /// The wish or order whose holder gets the message.
+    private func subject(of notice: Notice) throws(CommandFailure) -> JSONValue? {
+        let place = notice.kind == .offer ? "/events/\(notice.event)/wishes" : "/orders"
+        guard var subject = try reader.document("\(place)/\(notice.subject)") else { return nil }
+        // A refund belongs to the order that was paid for, whose buyer may have a newer address.
+        while notice.kind == .refund, subject["status"]?.text == "cancelled",
+            let id = subject["moved_to"]?.text, let next = try reader.document("/orders/\(id)"),
+            next["user_id"] == subject["user_id"], next["holder"]?["email"] != nil
+        {
+            subject = next
+        }
+        return subject
+    }
+
     /// Nil if there is no address or nothing to say any more.
     private mutating func letter(for notice: Notice) throws(CommandFailure) -> Letter? {
         let events = "/events/\(notice.event)"
@@ -128,8 +143,7 @@ struct MailFollower {
             return nil
         }
         if venue?.id != id { venue = try reader.document("/venues/\(id)").map(Letter.Venue.init) }
-        let place = notice.kind == .offer ? "\(events)/wishes" : "/orders"
-        guard let venue, let subject = try reader.document("\(place)/\(notice.subject)"),
+        guard let venue, let subject = try subject(of: notice),
             let address = subject["holder"]?["email"]?.text
         else { return nil }
         // The new order's tickets say everything, if they go to the same address.

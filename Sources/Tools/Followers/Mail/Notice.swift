@@ -51,7 +51,8 @@ extension Notice {
             subject: (order?["order_id"] ?? document["wish"]?["wish_id"])?.text ?? "", at: at)
         switch change.type {
         case "order.confirmed", "tickets.requested": break
-        case "order.changed" where document["tickets_changed"] != nil: kind = .newTickets
+        case "order.changed" where document["tickets_changed"] ?? document["moved_to"] != nil:
+            kind = .newTickets
         case "order.cancelled" where order?.time("confirmed_at") != nil:
             kind = document["moved_to"] == nil ? .cancellation : .replacement
         case "refund.due": (kind, number) = (.refund, document["refund"]?["amount"]?.integer ?? 0)

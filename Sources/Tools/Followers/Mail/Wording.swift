@@ -7,7 +7,7 @@ import SystemIO
 struct Wording {
     let language: String
     let tickets, newTickets, offer, newDate, showCancelled, orderCancelled, refund: String
-    let open, keep, replaced, changed, moved, notValid: String
+    let open, keep, replaced, changed, moved, notValid, ask: String
     let payBy, back: @Sendable (String) -> String
     /// From Sunday, and from January.
     let weekdays, months: String
@@ -55,6 +55,7 @@ extension Wording {
         changed: "Your order has changed. These are its valid tickets.",
         moved: "The show has a new date or time. Your tickets stay valid.",
         notValid: "These tickets are no longer valid.",
+        ask: "If you didn’t ask for these seats, don’t pay for them.",
         payBy: { "They are reserved for you until \($0). Open the link to pay or decline." },
         back: { "\($0) goes back to the person who paid." },
         weekdays: "Sunday Monday Tuesday Wednesday Thursday Friday Saturday",
@@ -72,6 +73,7 @@ extension Wording {
         changed: "Ihre Bestellung wurde geändert. Dies sind die gültigen Tickets.",
         moved: "Die Veranstaltung hat einen neuen Termin. Ihre Tickets bleiben gültig.",
         notValid: "Diese Tickets gelten nicht mehr.",
+        ask: "Wenn Sie diese Plätze nicht angefragt haben, bezahlen Sie bitte nicht.",
         payBy: {
             "Sie sind bis \($0) reserviert. Über den Link können Sie bezahlen oder ablehnen."
         }, back: { "\($0) gehen an die Person zurück, die bezahlt hat." },
@@ -90,6 +92,7 @@ extension Wording {
         changed: "Votre commande a été modifiée. Voici ses billets valables.",
         moved: "L’événement change de date ou d’horaire. Vos billets restent valables.",
         notValid: "Ces billets ne sont plus valables.",
+        ask: "Si vous n’avez pas demandé ces places, ne les payez pas.",
         payBy: { "Elles sont réservées jusqu’au \($0). Ouvrez le lien pour payer ou refuser." },
         back: { "La somme de \($0) est remboursée à la personne qui a payé." },
         weekdays: "dimanche lundi mardi mercredi jeudi vendredi samedi",
@@ -106,6 +109,7 @@ extension Wording {
         changed: "Tu pedido ha cambiado. Estas son sus entradas válidas.",
         moved: "El evento tiene nueva fecha u hora. Tus entradas siguen siendo válidas.",
         notValid: "Estas entradas ya no son válidas.",
+        ask: "Si no has pedido estas entradas, no las pagues.",
         payBy: { "Están reservadas hasta el \($0). Abre el enlace para pagar o rechazarlas." },
         back: { "Se devuelven \($0) a la persona que pagó." },
         weekdays: "domingo lunes martes miércoles jueves viernes sábado",
@@ -122,6 +126,7 @@ extension Wording {
         changed: "Il tuo ordine è cambiato. Questi sono i biglietti validi.",
         moved: "L’evento ha una nuova data o un nuovo orario. I biglietti restano validi.",
         notValid: "Questi biglietti non sono più validi.",
+        ask: "Se non hai richiesto questi posti, non pagarli.",
         payBy: { "Sono riservati fino a \($0). Apri il link per pagare o rifiutare." },
         back: { "L’importo di \($0) viene rimborsato a chi ha pagato." },
         weekdays: "domenica lunedì martedì mercoledì giovedì venerdì sabato",
