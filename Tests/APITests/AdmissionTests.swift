@@ -24,7 +24,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
         [
             .readVenue, .listEvents, .readEvent, .readSeatMap, .readLayout, .hold, .readHold,
             .amendHold, .releaseHold, .purchase, .readOrder, .followEvent, .readPaymentForm,
-            .readDrawing, .beginSession, .resendTickets,
+            .readDrawing, .beginSession, .resendTickets, .readShop,
         ], [401, 200, 200, 200, 403, 403, 200]
     ),
     ([.listUserHolds], [401, 200, 200, 200, 403, 403, 200]),
@@ -44,7 +44,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
         ], [401, 403, 403, 200, 403, 403, 200]
     ),
     ([.listUserOrders, .issueKey, .listKeys, .revokeKey], [401, 403, 403, 403, 403, 403, 200]),
-    ([.setAllotment, .listAllotments], [401, 403, 403, 200, 403, 403, 200]),
+    ([.setAllotment, .listAllotments, .setShop], [401, 403, 403, 200, 403, 403, 200]),
     ([.issueCertificate], [401, 403, 403, 200, 403, 403, 200]),
     ([.readCertificate], [200, 200, 200, 200, 200, 200, 200]),
     ([.setQueue, .setWishes], [401, 403, 403, 200, 200, 403, 200]),

@@ -22,7 +22,7 @@ private func request(_ endpoint: Endpoint) -> String {
             .readDoorPage:
             ""
         case .removeMember: "2"
-        case .listVenues, .beginSession: ""
+        case .listVenues, .beginSession, .setShop, .readShop: ""
         case .admitGuests, .letOut, .readAttendance, .listTickets: Sample.eventText
         case .readVenue, .amendVenue, .setDrawing, .readDrawing: Sample.venueText
         case .readEvent, .amendEvent, .setBlocked, .readSeatMap, .hold, .listEventOrders,
@@ -90,6 +90,7 @@ private let forAll: [Answer] = [
 private let reads: [(Endpoint, Answer)] = [
     (.readVenue, .outcome(.venue(Sample.venueView(), .first))),
     (.listVenues, .feature(.venues([Sample.venueView()], next: nil))),
+    (.readShop, .outcome(.feature(.shop(.blank)))),
     (.readEvent, .outcome(.event(Sample.eventView(), .first))),
     (.listEvents, .events(EventPage(events: [Sample.eventView()], next: nil))),
     (.readSeatMap, .seatMap(Sample.seatMapView())), (.readLayout, .layout(Sample.layout)),
@@ -136,6 +137,7 @@ private let writes: [(Endpoint, Answer)] = [
     (.makeWish, .outcome(.wishes(.wish(Sample.wish, .replayed)))),
     (.reissueOrder, .outcome(.order(Sample.orderView(), .first))),
     (.resendTickets, .outcome(.done)),
+    (.setShop, .outcome(.feature(.shop(.blank)))),
     (.refundOrder, .outcome(.order(Sample.orderView(), .first))),
     (.amendOrder, .outcome(.order(Sample.orderView(), .first))),
     (.joinQueue, .outcome(.ticket(Sample.ticketView(.lobby), .first))),

@@ -48,6 +48,8 @@ struct WorstCalls {
             .listChanges, .webhook, .erasePersonalData, .listVenues, .amendVenue:
             orders(endpoint)
         case .beginSession: [Call(endpoint, "one", "/sessions")]
+        case .setShop: [Call(endpoint, "one", "/shop", #"{"name":"n@"}"#)]
+        case .readShop: [Call(endpoint, "one", "/shop")]
         case .resendTickets:
             [Call(endpoint, "one", path(.great, "/resend"), #"{"email":"a@@example.org"}"#)]
         case .issueCertificate, .readCertificate: certificates(endpoint)

@@ -399,6 +399,7 @@ extension FeatureOutcome {
         switch self {
         case .allotments: "allotment"
         case .key: "key"
+        case .shop: "shop"
         case .drawing: "drawing"
         case .door: "door"
         case .wishes(.list): "wishes"
@@ -415,7 +416,7 @@ extension FeatureRefusal {
         case .waitingRoom(let refusal): refusal.tag
         case .draw(let fault): "draw \(fault)"
         case .wishes(let refusal): "wishes \(refusal)"
-        case .keys, .drawing, .certificate, .soldByAnother: "\(self)"
+        case .keys, .drawing, .certificate, .soldByAnother, .tooManyShops: "\(self)"
         }
     }
 }

@@ -111,6 +111,7 @@ extension FeatureOutcome {
         switch self {
         case .allotments: "allotment"
         case .key: "key"
+        case .shop: "shop"
         case .drawing: "drawing"
         case .door: "door"
         case .wishes(.list): "wishes"
@@ -127,7 +128,7 @@ extension FeatureRefusal {
         case .waitingRoom(let refusal): refusal.word
         case .draw(let fault): "draw \(fault)"
         case .wishes(let refusal): "wishes \(refusal)"
-        case .keys, .drawing, .certificate, .soldByAnother: "\(self)"
+        case .keys, .drawing, .certificate, .soldByAnother, .tooManyShops: "\(self)"
         }
     }
 }

@@ -28,6 +28,7 @@ extension CommandName {
         case .publishVenue: Attempt.publications
         case .amendVenue:
             [Attempt("", .amendVenue(AmendVenue(venue: Sale.venue, name: "Hall", timeZone: "UTC")))]
+        case .setShop: [Attempt("", .setShop(Shop(of: "globe")))]
         case .keepWebhook:
             [Attempt("", .keepWebhook(KeepWebhook(provider: "card", bodyHash: 1, body: [1])))]
         case .expireSystem: [Attempt("", .expireDue(ExpireDue(limit: 9)))]
@@ -132,6 +133,7 @@ extension Attempt {
         change("prices") { change, _ in change.prices = [SectionPrice(section: "*", amount: 900)] },
         change("limit") { change, _ in change.maxSeatsPerUser = .some(1) },
         change("listing") { change, _ in change.isListed = false },
+        change("description") { change, _ in change.description = "A play." },
         change("to paused") { change, _ in change.status = .paused },
         change("to on sale") { change, _ in change.status = .onSale },
         change("to ended") { change, _ in change.status = .ended },

@@ -4,7 +4,7 @@ import Inventory
 /// to `attempts`.
 enum CommandName: String, CaseIterable {
     case importVenuePart, publishVenue, keepWebhook, expireSystem
-    case amendVenue
+    case amendVenue, setShop
     case createEvent, amendEvent, setBlocked
     case setAllotment
     case setQueue, joinQueue, admitNext
@@ -37,6 +37,7 @@ enum CommandName: String, CaseIterable {
             case .importVenuePart: .importVenuePart
             case .publishVenue: .publishVenue
             case .amendVenue: .amendVenue
+            case .setShop: .setShop
             case .drawingPart: .drawingPart
             case .keepWebhook: .keepWebhook
             case .expireDue: .expireSystem
@@ -89,7 +90,7 @@ enum CommandName: String, CaseIterable {
         switch self {
         case .expireSystem, .expireDue, .archiveEvent, .purgeEvent: true
         case .setAllotment: false
-        case .amendVenue, .moveStep, .erasePersonalData: false
+        case .amendVenue, .setShop, .moveStep, .erasePersonalData: false
         case .issueKey, .revokeKey, .signed: false
         case .drawingPart: true
         case .admitGuests, .letOut: false
@@ -109,7 +110,7 @@ enum CommandName: String, CaseIterable {
 
     /// Whether a leader proposes the command at this feature level.
     func isKnown(at level: FeatureLevel) -> Bool {
-        if self == .correctOrder || self == .resendTickets { return level >= .recoveries }
+        if [.correctOrder, .resendTickets, .setShop].contains(self) { return level >= .recoveries }
         return level >= .wholeLives
             || ![
                 .observeDispute, .amendVenue, .moveStep, .erasePersonalData, .issueKey, .revokeKey,

@@ -18,6 +18,7 @@ package enum FeatureOutcome: Sendable {
     case allotments(AllotmentView)
     case waitingRoom(WaitingRoomOutcome)
     case key(KeyRow)
+    case shop(Shop)
     case drawing(Drawing)
     case door(DoorOutcome)
     case wishes(WishOutcome)
@@ -34,6 +35,7 @@ package enum FeatureRefusal: Hashable, Sendable {
     case certificate(CertificateFault)
     /// A seller wants to undo a sale that another key has made.
     case soldByAnother
+    case tooManyShops
 }
 
 /// The facts about a feature's command that the kernel needs.
@@ -81,6 +83,7 @@ package struct FeatureChanges: Sendable {
     /// Only in the system shard.
     package var keys = KeyChanges()
     package var drawings: [DrawingChange] = []
+    package var shops: [Shop] = []
     package init() {}
 
     var count: Int {
@@ -92,6 +95,7 @@ package struct FeatureChanges: Sendable {
         count += wishes.count
         count += keys.count
         count += drawings.count
+        count += shops.count
         return count
     }
 }
@@ -109,6 +113,8 @@ package struct FeatureImage: Sendable {
     package var keys: [KeyRow] = []
     /// Only in the system shard. Sorted by venue, hash and number.
     package var drawings: [DrawingPart] = []
+    /// Only in the system shard. Sorted by organization.
+    package var shops: [Shop] = []
     package init() {}
 
     /// The rows that belong to events.
@@ -138,6 +144,7 @@ package struct FeatureImage: Sendable {
         queues.applyQueueChanges(changes)
         changes.features.eventLogs.apply(to: &eventLogs)
         changes.features.keys.apply(to: &keys)
+        shops.applyShops(changes.features.shops)
         checkIns.applyCheckIns(changes)
         wishes.applyWishChanges(changes)
         for change in changes.features.drawings { change.apply(to: &drawings) }
@@ -168,7 +175,7 @@ extension EventShard {
     ) -> Outcome {
         switch command {
         case .allotments(let command):
-            perform(decideAllotment(command, level)) { $0.performAllotment($1) }
+            perform(decideAllotment(command, level)) { $0.performAllotment($1, at: now) }
         case .waitingRoom(let command): apply(command, at: now, level)
         case .door(let command): apply(command, at: now)
         case .wishes(let command): apply(command, at: now, level)
@@ -294,12 +301,13 @@ extension EventShard {
     /// When work is due that no command asks for.
     mutating func nextWorkDue() -> WallTime? {
         if hasCancellations() { return .zero }
-        return [nextWishWork, nextCancellation?.at].compactMap(\.self).min()
+        return [nextWishWork, nextCancellation?.at, nextRelease?.at].compactMap(\.self).min()
     }
 
     /// - Returns: refunds that have become due.
     mutating func doWorkDue(_ budget: StepBudget, at now: WallTime) -> [RefundID] {
         cancelDueEvent(at: now)
+        releaseDueAllotment(budget, at: now)
         advanceWishes(WishBudget(budget), at: now)
         return windUpEvents(budget, at: now)
     }

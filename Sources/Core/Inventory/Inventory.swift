@@ -93,7 +93,7 @@ package struct Inventory: Sendable {
                 catalog.insert(event.content.event)
             }
             if case .event(let event, let replay) = outcome {
-                return .event(withTimeZone(event), replay)
+                return .event(withPlace(event), replay)
             }
             if case .purgeEvent(let step) = command,
                 eventShards[index].place(of: step.event) == nil
@@ -160,7 +160,7 @@ package struct Inventory: Sendable {
             let outcome = eventShards[index].judge(
                 command, at: max(eventShards[index].clock, now), scope)
             guard case .event(let event, let replay)? = outcome else { return outcome }
-            return .event(withTimeZone(event), replay)
+            return .event(withPlace(event), replay)
         }
     }
 

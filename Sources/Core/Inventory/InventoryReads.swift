@@ -22,7 +22,7 @@ extension Inventory {
     /// The event, once its venue is known here.
     package func event(_ id: EventID) -> EventView? {
         read(id.shard) { shard in shard.eventIndex(id).flatMap { shard.view(ofEvent: $0) } }
-            .map(withTimeZone)
+            .map(withPlace)
     }
 
     /// The event's layout, once it is known here. Every hold needs it. Only `mutating` because
@@ -214,7 +214,7 @@ extension Inventory {
             let view = eventShards[place].view(ofEvent: index)
         else { return nil }
         var map = SeatMapView(
-            event: withTimeZone(view), asOf: eventShards[place].clock,
+            event: withPlace(view), asOf: eventShards[place].clock,
             states: eventShards[place].events[index].states)
         eventShards[place].describe(event: index, in: &map.features)
         return map

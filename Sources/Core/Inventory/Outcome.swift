@@ -176,7 +176,7 @@ package struct EventView: Sendable {
     /// Whether only users who were admitted from its waiting room may hold seats.
     package var needsTicket = false
     /// Its venue's. Left out in the views of holds and orders.
-    @Rare package var timeZone: String?
+    @Rare package var place: VenuePlace?
     package init(
         content: EventContent, revision: Revision, refunds: RefundCounts = RefundCounts()
     ) {

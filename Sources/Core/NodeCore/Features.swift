@@ -12,6 +12,8 @@ package enum FeatureRead: Sendable {
     case eventLog(EventID, after: UInt64, limit: Int)
     case keys(KeyRead)
     case drawing(VenueID)
+    /// The shop of the event's organization, or else of the requester's.
+    case shop(EventID?)
     case door(EventID, DoorRead)
     case wishes(EventID, WishRead)
     /// Starting at a place among the event's orders.
@@ -24,7 +26,7 @@ package enum FeatureRead: Sendable {
         case .seatHistory: false
         case .venues: false
         case .eventLog, .keys(.list): false
-        case .keys(.catchUp), .drawing: true
+        case .keys(.catchUp), .drawing, .shop: true
         case .door: false
         case .wishes(_, let operation): operation.isForBuyers
         case .certificate: false
@@ -59,6 +61,7 @@ extension NodeCore {
             read(logOf: event, after: number, limit: limit)
         case .keys(let operation): read(operation, in: organization)
         case .drawing(let venue): read(drawingOf: venue)
+        case .shop(let event): read(shopOf: event, in: organization)
         case .door(let event, let operation): read(operation, at: event)
         case .wishes(let event, let operation): read(operation, at: event)
         case .certificate(let id, let event, let place): read(id, of: event, from: place)

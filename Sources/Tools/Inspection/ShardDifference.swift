@@ -52,7 +52,11 @@ struct ShardDifference {
         compare(one.venues, other.venues, by: \.content.venue) { _, row in
             Item("venue").with("venue_id", row.content.venue.text).with("name", row.content.name)
                 .with("owner", row.content.owner).with("created_at", row.createdAt)
-                .with("time_zone", row.content.timeZone)
+                .with("time_zone", row.content.timeZone).with("address", row.content.address)
+        }
+        compare(one.features.shops, other.features.shops, by: \.organization) { _, row in
+            Item("shop").with("organization", row.organization).with("name", row.name)
+                .with("digest", row.digest)
         }
         if one.level != other.level {
             func item(_ level: FeatureLevel?) -> Item {

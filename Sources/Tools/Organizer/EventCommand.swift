@@ -21,7 +21,8 @@ package enum EventCommand {
           unblock ID SEAT…        put them back on sale
           allot ID NAME SEAT…     keep seats for buyers who name the allotment, such as a presale.
                                   Set --code CODE, --opens-at TIME, --closes-at TIME, or none to
-                                  remove one. Without seats, only these settings change
+                                  remove one. With --then public, seats go on general sale when it
+                                  closes. Without seats, only these settings change
           allotments ID           list allotments with codes, times and seats left
 
         OPTIONS TO ADD AND SET
@@ -76,7 +77,7 @@ package enum EventCommand {
                 .init("unblock", ["ID", "SEAT…"]) { try SeatBlocks(blocked: false).send($0) },
                 .init(
                     "allot", ["ID", "NAME", "[SEAT…]"],
-                    options: ["--code", "--opens-at", "--closes-at"], Allotments.allot),
+                    options: ["--code", "--opens-at", "--closes-at", "--then"], Allotments.allot),
                 .init("allotments", ["ID"], Allotments.list),
             ])
     }

@@ -21,6 +21,7 @@ extension SampleSale {
             + #"{"admissions":[{"code":"$code","admitted_at":"2026-11-22T10:00:00Z"}]}"#,
         #"amendOrder $order {"user_id":"bob"}"#,
         #"resendTickets $event {"email":"ann@example.org"}"#, "beginSession",
+        #"setShop {"name":"Globe ~","logo_url":"/logo.png"}"#, "readShop",
         #"refundOrder $order {"amount":100}"#,
         #"reissueOrder $sold {"user_id":"bob","holder":{"name":"Bob"}}"#,
         #"cancelOrder $order {"seat_ids":["STALLS-A-1"],"refund":100}"#,

@@ -87,6 +87,7 @@ private struct Belongings {
             ("listEventPayments", .get(event + "/payments").with("Accept", "text/csv")),
             ("resendTickets", .post(event + "/resend", #"{"email":"a@example.org"}"#)),
             ("readEventLog", .get(event + "/log")),
+            ("readShop", .get("/shop?event_id=\(tenant.event)")),
             ("issueCertificate", .post(event + "/certificates")),
             ("readCertificate", .get(event + "/certificates/cert_\(tenant.event.dropFirst(4))")),
             ("revokeKey", .delete("/keys/\(tenant.admin.id)")),
@@ -109,7 +110,7 @@ extension ClusterTests {
         private static let harmless: Set = [
             "createVenue", "issueKey", "readPaymentForm", "webhook", "health", "readiness",
             "leadership", "readDescription", "readBuyerPage", "readOperatorPage", "readPageFile",
-            "readSeatingPlan", "beginSession",
+            "readSeatingPlan", "beginSession", "setShop",
             "readOrganizerPage", "readDoorPage",
         ]
 

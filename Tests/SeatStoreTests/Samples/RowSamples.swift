@@ -40,5 +40,5 @@ struct RowSample: Sendable {
         }
     }
 
-    static let all = (first + second + third + [scheduledCancellations]).flatMap(\.self)
+    static let all = (first + second + third + [scheduledCancellations, shops]).flatMap(\.self)
 }

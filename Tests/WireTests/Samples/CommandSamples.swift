@@ -11,7 +11,7 @@ enum CommandSamples {
     }
 
     static let samples =
-        Release.first + Release.second + third + scheduledCancellations + corrections
+        Release.first + Release.second + third + scheduledCancellations + corrections + shops
     static let all = samples.map(\.command)
 
     static let shard = ShardID(5)

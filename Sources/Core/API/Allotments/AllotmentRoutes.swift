@@ -50,6 +50,9 @@ extension SetAllotment: RequestBody {
         fields.settable("code", &code, .id)
         fields.settable("opens_at", &opensAt, .time)
         fields.settable("closes_at", &closesAt, .time)
+        fields.added {
+            $0.settable("then", &then, .choice([("public", AllotmentEnd.public)], "must be public"))
+        }
     }
 }
 
@@ -85,6 +88,7 @@ extension NamedSchema {
             .always("allotment", .word), .always("code", .word.orNull),
             .always("opens_at", .time.orNull), .always("closes_at", .time.orNull),
             .always("seats", .count), .always("available", .count),
+            .always("then", .word.orNull),
         ])
 
     fileprivate static let allotmentList = NamedSchema("AllotmentList", listOf: .allotment)
@@ -98,5 +102,6 @@ extension AllotmentView {
         allotment.field("closes_at", closesAt.map(Timestamp.init))
         allotment.field("seats", seatCount)
         allotment.field("available", freeCount)
+        allotment.field("then", then.map { "\($0)" })
     }
 }

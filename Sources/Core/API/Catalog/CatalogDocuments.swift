@@ -11,7 +11,7 @@ extension NamedSchema {
         [
             .always("venue_id", .id(VenueID.self)), .always("name", .word),
             .always("time_zone", .word.orNull), .always("layout_hash", .word),
-            .always("sections", .list(of: .named(.section))),
+            .always("sections", .list(of: .named(.section))), .always("address", .word.orNull),
         ])
 
     static let section = NamedSchema(
@@ -47,7 +47,8 @@ extension NamedSchema {
             .always("revision", .count), .always("waiting_room", .flag),
             .always("ends_at", .time.orNull),
             .always("ticket_types", .list(of: .named(.ticketType))),
-            .always("cancel_at", .time.orNull),
+            .always("cancel_at", .time.orNull), .always("description", .word.orNull),
+            .always("image_url", .word.orNull), .always("venue_address", .word.orNull),
         ])
 
     static let refundCounts = NamedSchema(
@@ -77,6 +78,7 @@ extension VenueView {
         venue.field("time_zone", content.timeZone)
         venue.field("layout_hash", layout.hashText)
         venue.field("sections", Sections(layout: layout))
+        venue.field("address", content.address)
     }
 }
 
@@ -86,7 +88,7 @@ extension EventView {
         object.field("event_id", event.event)
         object.field("name", event.name.visible)
         object.field("venue_id", event.venue)
-        object.field("time_zone", timeZone)
+        object.field("time_zone", place?.timeZone)
         object.field("starts_at", Timestamp(event.startsAt))
         object.field("on_sale_at", event.onSaleAt.map(Timestamp.init))
         object.field("currency", event.currency)
@@ -115,6 +117,9 @@ extension EventView {
             for type in event.ticketTypes { types.object { type.writeType(to: &$0) } }
         }
         object.field("cancel_at", content.cancelAt.map(Timestamp.init))
+        object.field("description", event.description)
+        object.field("image_url", event.imageURL)
+        object.field("venue_address", place?.address)
     }
 }
 

@@ -20,6 +20,7 @@ struct EventBody: RequestBody {
     private var isPaused: Bool?
     private var endsAt: WallTime?
     private var ticketTypes: [TicketType]?
+    private var description, imageURL: String?
     private var draft = DraftIndicators()
 
     init(bounds: HoldTTL) { self.bounds = bounds }
@@ -38,6 +39,8 @@ struct EventBody: RequestBody {
             $0.nullable("ends_at", &endsAt, .time)
             $0.nullable("ticket_types", &ticketTypes, TicketTypesKind())
             $0.nullable("listed", &isListed, .flag)
+            $0.nullable("description", &description, .description)
+            $0.nullable("image_url", &imageURL, .link)
             $0.nullable(
                 "status", &isPaused,
                 .choice([("on_sale", false), ("paused", true)], "must be on_sale or paused"))
@@ -94,6 +97,7 @@ struct EventBody: RequestBody {
             ttl: ttl?.value ?? bounds, maxSeatsPerUser: maxSeatsPerUser)
         command.terms = terms
         command.endsAt = endsAt
+        (command.description, command.imageURL) = (description, imageURL)
         command.ticketTypes = ticketTypes ?? []
         return command
     }

@@ -138,7 +138,7 @@ extension Layout {
 }
 
 extension [UInt8] {
-    fileprivate static func jsonObject(_ write: (inout JSONObjectWriter) -> Void) -> [UInt8] {
+    static func jsonObject(_ write: (inout JSONObjectWriter) -> Void) -> [UInt8] {
         var document: [UInt8] = []
         document.appendJSONObject(write)
         return document

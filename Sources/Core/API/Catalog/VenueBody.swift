@@ -9,7 +9,7 @@ struct VenueBody {
     let name: String
     /// Every id and label has only one spelling, so two different ones never look the same.
     let sections: [LayoutSection]
-    let timeZone: String?
+    let timeZone, address: String?
     /// `sections`, encoded for storage.
     let layout: [UInt8]
     /// The same for two requests whose names and sections are spelled the same.
@@ -26,7 +26,7 @@ struct VenueBody {
         let sections = try VenueBody.sections(sent.sections)
         self.sections = sections.map(\.normalized)
         name = sent.name.visible
-        timeZone = sent.timeZone
+        (timeZone, address) = (sent.timeZone, sent.address)
         try VenueBody.requireRowsNamed(self.sections, sent.sections)
         do { try Layout.validate(self.sections) } catch { throw Problem(error) }
         try VenueBody.requireRowsDiffer(self.sections)
@@ -117,7 +117,7 @@ extension Layout {
 private struct VenueFields: RequestBody {
     var name = ""
     var sections: [SectionFields] = []
-    var timeZone: String?
+    var timeZone, address: String?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("name", &name, .name)
@@ -125,6 +125,7 @@ private struct VenueFields: RequestBody {
             "sections", &sections,
             .objects(SectionFields(), .newSection, 1...Layout.sectionCountMax))
         fields.added { $0.nullable("time_zone", &timeZone, TimeZoneKind()) }
+        fields.added { $0.nullable("address", &address, .address) }
     }
 }
 
@@ -222,7 +223,7 @@ extension Request {
                 venue: VenueID.derived(owner: exchange.owner, key: key), owner: exchange.owner,
                 name: venue.name, layout: venue.layout, layoutHash: layoutHash,
                 bodyHash: venue.hash)
-            new.timeZone = venue.timeZone
+            (new.timeZone, new.address) = (venue.timeZone, venue.address)
             return .createVenue(new)
         }
     }

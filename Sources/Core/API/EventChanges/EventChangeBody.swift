@@ -28,7 +28,11 @@ struct EventChangeBody: RequestBody {
         fields.settable("max_seats_per_user", &change.maxSeatsPerUser, IntegerKind(1...UInt32.max))
         fields.optional("listed", &change.isListed, .flag)
         fields.optional("status", &change.status, .status)
-        fields.added { $0.settable("cancel_at", &change.cancelAt, .time) }
+        fields.added {
+            $0.settable("cancel_at", &change.cancelAt, .time)
+            $0.settable("description", &change.description, .description)
+            $0.settable("image_url", &change.imageURL, .link)
+        }
     }
 
     /// The command for the state of the event that the client has seen.

@@ -25,8 +25,7 @@ extension QueryParameters {
     func allotment() throws(Problem) -> AllotmentKey? {
         let code = try text("code")
         guard let name = try text("allotment") else {
-            if code != nil { throw .invalid("allotment", "is required with code") }
-            return nil
+            return code.map { AllotmentKey(name: "", code: $0) }
         }
         return AllotmentKey(name: name.normalized, code: code)
     }

@@ -82,7 +82,7 @@ package struct EventStream: Sendable {
         bodies = SeatMapBodies(of: view)
         var news: [UInt8] = []
         if before.event.content.changedAt != view.event.content.changedAt
-            || before.event.timeZone != view.event.timeZone
+            || before.event.place != view.event.place
         {
             var data: [UInt8] = []
             data.appendJSONObject { view.event.writeEvent(to: &$0) }

@@ -16,7 +16,7 @@ extension Endpoint {
             .listAllotments, .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries,
             .hold, .listUserHolds, .readHold, .amendHold, .releaseHold, .purchase, .settlePayment,
             .payOutRefund, .readOrder, .amendOrder, .cancelOrder, .reissueOrder, .refundOrder,
-            .listUserOrders, .resendTickets,
+            .listUserOrders, .resendTickets, .setShop, .readShop,
             .listEventOrders, .listEventPayments, .listChanges, .readEventLog, .issueKey,
             .listKeys, .revokeKey, .listVenues, .amendVenue, .erasePersonalData, .setDrawing,
             .issueCertificate, .readCertificate,

@@ -4,8 +4,8 @@ package import PaymentProtocol
 import Primitives
 
 /// The pages for buyers and operators, which are files inside the program. They use only the public
-/// API. Their security policy allows nothing from elsewhere except the provider's payment form, if
-/// buyers pay with one.
+/// API. Their security policy allows nothing from elsewhere except pictures, and the provider's
+/// payment form if buyers pay with one.
 package struct WebPages: Sendable {
     fileprivate struct Page {
         var bytes: [UInt8]
@@ -75,7 +75,7 @@ package struct WebPages: Sendable {
     ) -> HTTPHeaderValue {
         let own: [(directive: String, origins: [String])] = [
             ("script-src", ["'self'"]), ("style-src", ["'self'"]),
-            ("img-src", ["'self'", "data:"]),
+            ("img-src", ["'self'", "data:", "https:"]),
             ("connect-src", ["'self'"] + others), ("frame-src", []), ("style-src-attr", []),
         ]
         let sources = own.map { directive, origins in

@@ -46,7 +46,8 @@ extension EventView {
         // After a purge, another event may have the same id.
         hash.combine(UInt64(bitPattern: content.createdAt.rawValue))
         hash.combine(needsTicket ? 1 : 0 as UInt64)
-        hash.combine(timeZone ?? "")
+        hash.combine(place?.timeZone ?? "")
+        hash.combine(place?.address ?? "")
         hash.combine(UInt64(refunds.due))
         hash.combine(UInt64(refunds.done))
         hash.combine(DocumentForm.number)

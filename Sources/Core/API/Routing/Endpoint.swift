@@ -7,6 +7,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case listVenues, amendVenue, setDrawing, readDrawing, readSeatingPlan
     case setBlocked, readSeatHistory, readSeatMap, followEvent
     case setAllotment, listAllotments
+    case setShop, readShop
     case setQueue, readQueue, joinQueue, readTicket, listDrawEntries
     case setWishes, readWishes, makeWish, readWish, withdrawWish
     case listBallotEntries, listBallotResults, readBallotHall

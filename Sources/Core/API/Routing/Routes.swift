@@ -21,6 +21,7 @@ struct RouteGroup: Sendable {
         .venueChanges,
         .drawings, .seatingPlans,
         .allotments,
+        .shop,
         .seatHistory,
         .draws,
         .waitingRoom,

@@ -51,6 +51,7 @@ struct SeatMapBodies: Sendable {
             map.field("revision", view.event.revision.rawValue)
             if let layout { map.field("layout", layout) }
             map.field("availability", Availability(view))
+            if let key = view.allotment { map.field("allotment", key.name) }
         }
         return bytes
     }

@@ -126,6 +126,7 @@ extension NamedSchema {
         [
             .always("event_id", .id(EventID.self)), .always("revision", .count),
             .maybe("layout", .named(.layout)), .always("availability", .named(.availability)),
+            .maybe("allotment", .word),
         ])
 
     fileprivate static let availability = NamedSchema(

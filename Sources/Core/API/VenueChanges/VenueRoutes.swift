@@ -19,16 +19,16 @@ extension RouteGroup {
             },
             Route(
                 .amendVenue, .patch, "/venues/{id}", [.id(VenueID.self)], for: .organizer,
-                "Change a venue's name or time zone", [.long], body: .json(.venueChange),
+                "Change a venue's name, time zone or address", [.long], body: .json(.venueChange),
                 answers: [.json(.ok, .venue)]
             ) { request, _ throws(Problem) in
                 let venue: VenueID = try request.id(.venue)
-                let change = try request.body(VenueChangeBody())
-                return .write(
-                    .amendVenue(
-                        AmendVenue(
-                            venue: venue, name: change.name?.visible,
-                            timeZone: change.timeZone.map { $0 ?? "" })))
+                let body = try request.body(VenueChangeBody())
+                var change = AmendVenue(
+                    venue: venue, name: body.name?.visible, timeZone: body.timeZone.map { $0 ?? "" }
+                )
+                change.address = body.address.map { $0 ?? "" }
+                return .write(.amendVenue(change))
             },
         ],
         documents: [.venueChange, .listedVenue, .venuePage],
@@ -40,6 +40,7 @@ extension RouteGroup {
                 object.field("time_zone", venue.content.timeZone)
                 object.field("layout_hash", venue.layout.hashText)
                 object.field("seat_count", Int(venue.layout.seatCount))
+                object.field("address", venue.content.address)
             }
         })
 }
@@ -47,15 +48,16 @@ extension RouteGroup {
 /// `PATCH /venues/{id}`
 private struct VenueChangeBody: RequestBody {
     var name: String?
-    var timeZone: String??
+    var timeZone, address: String??
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("name", &name, .name)
         fields.settable("time_zone", &timeZone, TimeZoneKind())
+        fields.added { $0.settable("address", &address, .address) }
     }
 
     func check() throws(Problem) {
-        guard name == nil, timeZone == nil else { return }
+        guard name == nil, timeZone == nil, address == nil else { return }
         throw .invalid("time_zone", "is required without name; a venue's seats can't be changed")
     }
 }
@@ -86,7 +88,7 @@ extension NamedSchema {
         [
             .always("venue_id", .id(VenueID.self)), .always("name", .word),
             .always("time_zone", .word.orNull), .always("layout_hash", .word),
-            .always("seat_count", .count),
+            .always("seat_count", .count), .always("address", .word.orNull),
         ])
 
     fileprivate static let venuePage = NamedSchema("VenuePage", pageOf: .listedVenue)

@@ -1,5 +1,13 @@
 package import Primitives
 
+/// What becomes of an allotment's free seats when it closes, unless they stay in it.
+package enum AllotmentEnd: UInt8, Sendable, FieldValue {
+    /// They go on general sale.
+    case `public` = 1
+
+    package static var blank: Self { .public }
+}
+
 /// Sets who may hold an allotment's seats, and when. Fields that are nil stay as they are. For
 /// optional values, an inner nil removes the value.
 package struct SetAllotment: Hashable, Sendable {
@@ -8,6 +16,7 @@ package struct SetAllotment: Hashable, Sendable {
     package var code: String??
     package var opensAt: WallTime??
     package var closesAt: WallTime??
+    package var then: AllotmentEnd??
     package init(event: EventID, name: String) {
         self.event = event
         self.name = name
@@ -15,16 +24,17 @@ package struct SetAllotment: Hashable, Sendable {
 }
 
 extension SetAllotment: CommandRecord {
-    package var kind: CommandKind { .setAllotment }
+    package var kind: CommandKind { then == nil ? .setAllotment : .setAllotmentEnd }
     package static var blank: Self { SetAllotment(event: .blank, name: "") }
     package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
+        of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("event_id", &event)
         try visitor.field("allotment", &name)
         try visitor.field("", &code)
         try visitor.field("opens_at", &opensAt)
         try visitor.field("closes_at", &closesAt)
+        if kind == .setAllotmentEnd { try visitor.field("then", &then) }
     }
 }
 

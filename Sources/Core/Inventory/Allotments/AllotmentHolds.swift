@@ -24,6 +24,20 @@ extension EventShard {
         return row
     }
 
+    /// If several allotments have the code, those that are open and have seats come first.
+    func allotment(
+        withCode code: String?, ofEvent index: Int, _ level: FeatureLevel
+    ) throws(Refusal) -> AllotmentRow {
+        let allotments = events[index].allotments
+        let rows = allotments.rows.filter { $0.code != nil && $0.accepts(code: code, level) }
+        let open = rows.first { row in
+            row.opensAt ?? clock <= clock && row.closesAt.map { clock < $0 } ?? true
+                && allotments.counts(of: row.number).free > 0
+        }
+        guard let row = open ?? rows.last else { throw .optionRefused(.wrongCode) }
+        return row
+    }
+
     /// The allotment's own opening time, if it has one. That time may be before the event's sale
     /// opens, so it applies only if all the seats belong to the allotment.
     func opening(

@@ -11,6 +11,7 @@ package struct AllotmentRow: Hashable, Sendable {
     /// Nil if the allotment opens when the event goes on sale.
     package var opensAt: WallTime?
     package var closesAt: WallTime?
+    package var then: AllotmentEnd?
     package init(
         eventNumber: UInt32, number: UInt8, name: String, code: String? = nil,
         opensAt: WallTime? = nil, closesAt: WallTime? = nil
@@ -86,6 +87,7 @@ extension RowHash {
         hash.combine(row.code ?? "")
         hash.combine(row.opensAt)
         hash.combine(row.closesAt)
+        if let then = row.then { hash.combine(UInt64(then.rawValue)) }
         return hash.value
     }
 

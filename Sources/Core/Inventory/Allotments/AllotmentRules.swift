@@ -24,6 +24,7 @@ extension EventShard {
         row.code = command.code ?? row.code
         row.opensAt = command.opensAt ?? row.opensAt
         row.closesAt = command.closesAt ?? row.closesAt
+        row.then = command.then ?? row.then
         if let opensAt = row.opensAt, let closesAt = row.closesAt, opensAt >= closesAt {
             return .refuse(.optionRefused(.allotmentWithoutTime))
         }
@@ -35,9 +36,10 @@ extension EventShard {
         return .perform(former == nil ? .make(row) : .change(row))
     }
 
-    mutating func performAllotment(_ plan: AllotmentPlan) -> Outcome {
+    mutating func performAllotment(_ plan: AllotmentPlan, at now: WallTime) -> Outcome {
         switch plan {
         case .make(let row), .change(let row):
+            if row.then != nil { prepareBlocking(ofEvent: Int(row.eventNumber) - 1, at: now) }
             put(row)
             return .allotment(view(of: row, ofEvent: Int(row.eventNumber) - 1))
         }
@@ -66,6 +68,7 @@ extension EventShard {
         digest &+= change
         events[index].allotments.hash &+= change
         journal.changes.features.allotments.rows.append(row)
+        noteReleases(ofEvent: index)
     }
 
     // MARK: blocked seats
@@ -107,6 +110,7 @@ extension EventShard {
     mutating func forgetAllotments(ofEvent index: Int) {
         digest &-= events[index].allotments.hash
         events[index].allotments = Allotments()
+        noteReleases(ofEvent: index)
     }
 
     /// Restores allotments and their seats from their rows.
@@ -119,6 +123,7 @@ extension EventShard {
             }
             events[event].allotments.rows.append(row)
             events[event].allotments.hash &+= RowHash.allotment(row)
+            noteReleases(ofEvent: event)
         }
         for row in image.seats {
             let event = Int(row.eventNumber) - 1

@@ -6,6 +6,7 @@ package struct AllotmentView: Hashable, Sendable {
     package var code: String?
     package var opensAt: WallTime?
     package var closesAt: WallTime?
+    package var then: AllotmentEnd?
     package var seatCount = 0
     /// The number of seats that can still be held.
     package var freeCount = 0
@@ -14,6 +15,7 @@ package struct AllotmentView: Hashable, Sendable {
         code = row.code
         opensAt = row.opensAt
         closesAt = row.closesAt
+        then = row.then
     }
 }
 
@@ -39,13 +41,17 @@ extension Inventory {
 
     /// The seat map for a buyer who names an allotment. It shows the allotment's free seats as
     /// available.
+    /// - Parameter key: if its name is empty, its code must be an allotment's.
     package func seatMap(
         _ id: EventID, for key: AllotmentKey
     ) throws(Refusal) -> SeatMapView? {
         guard var map = seatMap(id), let place = place(id.shard),
             let index = eventShards[place].eventIndex(id)
         else { return nil }
-        let row = try eventShards[place].allotment(key, ofEvent: index, appliedLevel)
+        let row =
+            key.name.isEmpty
+            ? try eventShards[place].allotment(withCode: key.code, ofEvent: index, appliedLevel)
+            : try eventShards[place].allotment(key, ofEvent: index, appliedLevel)
         map.number = row.number
         map.allotmentNumbers = eventShards[place].events[index].allotments.numbers
         // All spellings of the code share one cached map.

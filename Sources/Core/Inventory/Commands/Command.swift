@@ -24,6 +24,7 @@ package indirect enum SystemCommand: Hashable, Sendable {
     /// Forgets abandoned imports and old webhooks.
     case expireDue(ExpireDue)
     case keys(KeyCommand)
+    case setShop(Shop)
 }
 
 /// Commands of one event shard.

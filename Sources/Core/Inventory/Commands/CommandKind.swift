@@ -12,6 +12,10 @@ package enum CommandKind: UInt8, Sendable {
     /// `publishVenue` with a time zone.
     case publishZonedVenue = 8
     case drawingPart = 9
+    /// `publishVenue` and `amendVenue` with an address.
+    case publishAddressedVenue = 10
+    case addressVenue = 11
+    case setShop = 12
     // Commands of event shards.
     case createEvent = 16
     case setBlocked = 17
@@ -108,6 +112,11 @@ package enum CommandKind: UInt8, Sendable {
     /// `makeWish` with a holder.
     case namedWish = 107
     case resendTickets = 108
+    /// `createEventWithTerms` and `scheduleCancellation` with a description or a picture.
+    case createDescribedEvent = 109
+    case describeEvent = 110
+    /// `setAllotment` that says what becomes of its seats when it closes.
+    case setAllotmentEnd = 111
 
     package var isOfSystemShard: Bool { rawValue < 16 }
 
@@ -134,7 +143,8 @@ package enum CommandKind: UInt8, Sendable {
             .setWishes, .makeWish, .withdrawWish, .setRejoin, .issueCertificate:
             .wholeLives
         case .scheduleCancellation, .reissueOrder, .refundOrder, .typedExchange, .pledgeForPayment,
-            .bookPledged, .passGoodwill, .namedWish, .resendTickets:
+            .bookPledged, .passGoodwill, .namedWish, .resendTickets, .publishAddressedVenue,
+            .addressVenue, .setShop, .createDescribedEvent, .describeEvent, .setAllotmentEnd:
             .recoveries
         }
     }

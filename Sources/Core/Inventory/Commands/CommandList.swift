@@ -29,6 +29,7 @@ extension Command {
         case .system(.keepWebhook(let webhook)): visitor.visit(webhook, .system)
         case .system(.expireDue(let step)): visitor.visit(step, as: .expireSystem, .system)
         case .system(.keys(let command)): command.visit(&visitor)
+        case .system(.setShop(let shop)): visitor.visit(shop, .system)
         case .signed(var owner, let shard, let command):
             visitor.begin(.signed, of: shard)
             visitor.field("key", &owner)
@@ -69,18 +70,21 @@ extension FieldVisitor {
     mutating func command(_ kind: CommandKind, of shard: ShardID) throws(Fault) -> Command {
         switch kind {
         case .importVenuePart: .system(.importVenuePart(try read(kind)))
-        case .publishVenue, .publishZonedVenue: .system(.publishVenue(try read(kind)))
-        case .amendVenue: .system(.amendVenue(try read(kind)))
+        case .publishVenue, .publishZonedVenue, .publishAddressedVenue:
+            .system(.publishVenue(try read(kind)))
+        case .setShop: .system(.setShop(try read(kind)))
+        case .amendVenue, .addressVenue: .system(.amendVenue(try read(kind)))
         case .drawingPart: .system(.drawingPart(try read(kind)))
         case .keepWebhook: .system(.keepWebhook(try read(kind)))
         case .issueKey: .system(.keys(.issue(try read(kind))))
         case .revokeKey: .system(.keys(.revoke(try read(kind))))
         case .expireSystem: .system(.expireDue(try read(kind, isOwnKind: false)))
-        case .createEvent, .createEventWithTerms: .shard(shard, .createEvent(try read(kind)))
-        case .amendEvent, .amendShow, .scheduleCancellation:
+        case .createEvent, .createEventWithTerms, .createDescribedEvent:
+            .shard(shard, .createEvent(try read(kind)))
+        case .amendEvent, .amendShow, .scheduleCancellation, .describeEvent:
             .shard(shard, .amendEvent(try read(kind)))
         case .setBlocked, .allotSeats: .shard(shard, .setBlocked(try read(kind)))
-        case .setAllotment: .shard(shard, .feature(.allotments(try read(kind))))
+        case .setAllotment, .setAllotmentEnd: .shard(shard, .feature(.allotments(try read(kind))))
         case .admitGuests: .shard(shard, .feature(.door(.admit(try read(kind)))))
         case .letOut: .shard(shard, .feature(.door(.letOut(try read(kind)))))
         case .issueCertificate: .shard(shard, .feature(.certificate(try read(kind))))

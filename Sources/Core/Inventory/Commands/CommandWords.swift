@@ -14,6 +14,7 @@ extension SystemCommand {
         case .importVenuePart: "import_venue"
         case .publishVenue: "create_venue"
         case .amendVenue: "amend_venue"
+        case .setShop: "set_shop"
         case .drawingPart: "draw_venue"
         case .keepWebhook: "keep_webhook"
         case .keys(.issue): "create_key"

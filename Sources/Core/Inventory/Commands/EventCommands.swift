@@ -67,6 +67,7 @@ package struct CreateEvent: Hashable, Sendable {
     /// Until then the show counts as running.
     package var endsAt: WallTime?
     package var ticketTypes: [TicketType] = []
+    package var description, imageURL: String?
     package var terms = InitialTerms()
     package init(
         event: EventID, owner: String, bodyHash: UInt128, name: String, venue: VenueID,
@@ -88,7 +89,10 @@ package struct CreateEvent: Hashable, Sendable {
 }
 
 extension CreateEvent: CommandRecord {
-    package var kind: CommandKind { hasTerms ? .createEventWithTerms : .createEvent }
+    package var kind: CommandKind {
+        if description != nil || imageURL != nil { return .createDescribedEvent }
+        return hasTerms ? .createEventWithTerms : .createEvent
+    }
     package static var blank: Self {
         CreateEvent(
             event: .blank, owner: "", bodyHash: 0, name: "", venue: .blank, startsAt: .zero,
@@ -108,10 +112,13 @@ extension CreateEvent: CommandRecord {
         try visitor.field("prices", &prices)
         try visitor.field("", &ttl)
         try visitor.field("max_seats_per_user", &maxSeatsPerUser)
-        guard kind == .createEventWithTerms else { return }
+        guard kind != .createEvent else { return }
         try terms.visitFields(&visitor)
         try visitor.field("ends_at", &endsAt)
         try visitor.field("ticket_types", &ticketTypes)
+        guard kind == .createDescribedEvent else { return }
+        try visitor.field("description", &description)
+        try visitor.field("image_url", &imageURL)
     }
 }
 

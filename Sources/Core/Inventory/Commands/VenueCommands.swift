@@ -51,6 +51,7 @@ package struct PublishVenue: Hashable, Sendable {
     package var bodyHash: UInt128
     /// A name from the IANA database, such as `Europe/Berlin`.
     package var timeZone: String?
+    package var address: String?
     package init(
         venue: VenueID, owner: String, name: String, partCount: UInt32, layoutHash: UInt128,
         bodyHash: UInt128
@@ -65,7 +66,10 @@ package struct PublishVenue: Hashable, Sendable {
 }
 
 extension PublishVenue: CommandRecord {
-    package var kind: CommandKind { timeZone == nil ? .publishVenue : .publishZonedVenue }
+    package var kind: CommandKind {
+        if address != nil { return .publishAddressedVenue }
+        return timeZone == nil ? .publishVenue : .publishZonedVenue
+    }
     package static var blank: Self {
         PublishVenue(
             venue: .blank, owner: "", name: "", partCount: 0, layoutHash: 0, bodyHash: 0)
@@ -80,6 +84,9 @@ extension PublishVenue: CommandRecord {
         try visitor.field("layout_hash", &layoutHash)
         try visitor.field("", &bodyHash)
         if kind == .publishZonedVenue { try visitor.present("time_zone", &timeZone) }
+        guard kind == .publishAddressedVenue else { return }
+        try visitor.field("time_zone", &timeZone)
+        try visitor.present("address", &address)
     }
 }
 

@@ -61,13 +61,17 @@ package struct AmendEvent: Hashable, Sendable {
     package var ticketTypes: [TicketType]?
     /// Pauses the sale now, and cancels the event at this time. Removing it takes both back.
     package var cancelAt: WallTime??
+    package var description, imageURL: String??
     package init(event: EventID) { self.event = event }
 
     /// The same change without the removal of fields that no event has at this level. A client that
     /// sends back the whole event asks to remove them, and older members couldn't read that.
     package func withoutIdleRemovals(at level: FeatureLevel) -> AmendEvent {
         var change = self
-        if level < .recoveries, cancelAt == .some(nil) { change.cancelAt = nil }
+        guard level < .recoveries else { return change }
+        if cancelAt == .some(nil) { change.cancelAt = nil }
+        if description == .some(nil) { change.description = nil }
+        if imageURL == .some(nil) { change.imageURL = nil }
         guard level < .wholeLives else { return change }
         if endsAt == .some(nil) { change.endsAt = nil }
         if ticketTypes == [] { change.ticketTypes = nil }
@@ -77,6 +81,7 @@ package struct AmendEvent: Hashable, Sendable {
 
 extension AmendEvent: CommandRecord {
     package var kind: CommandKind {
+        if description != nil || imageURL != nil { return .describeEvent }
         if cancelAt != nil { return .scheduleCancellation }
         return endsAt == nil && ticketTypes == nil ? .amendEvent : .amendShow
     }
@@ -88,7 +93,7 @@ extension AmendEvent: CommandRecord {
         var changes = NumberedFields([
             seen != nil, name != nil, startsAt != nil, onSaleAt != nil, offSaleAt != nil,
             prices != nil, ttl != nil, maxSeatsPerUser != nil, isListed != nil, status != nil,
-            endsAt != nil, ticketTypes != nil, cancelAt != nil,
+            endsAt != nil, ticketTypes != nil, cancelAt != nil, description != nil, imageURL != nil,
         ])
         try changes.visitNext(&visitor)
         try changes.visit(1, "seen_revision", &seen, &visitor)
@@ -104,6 +109,8 @@ extension AmendEvent: CommandRecord {
         try changes.visit(11, "ends_at", &endsAt, &visitor)
         try changes.visit(12, "ticket_types", &ticketTypes, &visitor)
         try changes.visit(13, "cancel_at", &cancelAt, &visitor)
+        try changes.visit(14, "description", &description, &visitor)
+        try changes.visit(15, "image_url", &imageURL, &visitor)
         try visitor.require(changes.next == 0)
     }
 }

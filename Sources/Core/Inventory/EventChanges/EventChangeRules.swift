@@ -133,6 +133,8 @@ extension AmendEvent {
         }
         row.terms = terms
         row.content.name = name ?? row.content.name
+        row.content.description = description ?? row.content.description
+        row.content.imageURL = imageURL ?? row.content.imageURL
         row.content.startsAt = startsAt ?? row.content.startsAt
         row.content.endsAt = endsAt ?? row.content.endsAt
         row.content.ticketTypes = ticketTypes ?? row.content.ticketTypes

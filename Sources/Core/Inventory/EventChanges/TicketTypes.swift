@@ -83,5 +83,7 @@ extension EventRow: ExtensibleRow {
         try visitor.added("opened_early_at", &openedEarlyAt)
         try visitor.added("closed_late_at", &closedLateAt)
         try visitor.added("ended_wishes", &endedWishCount)
+        try visitor.added("description", &content.description)
+        try visitor.added("image_url", &content.imageURL)
     }
 }

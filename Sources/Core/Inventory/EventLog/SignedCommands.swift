@@ -191,7 +191,7 @@ extension EventShard {
         log(row)
     }
 
-    private mutating func tell(
+    mutating func tell(
         _ kind: FeedKind, of event: EventID, seats: [SeatIndex] = [], allotment: String? = nil,
         at now: WallTime
     ) {

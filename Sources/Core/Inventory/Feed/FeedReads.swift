@@ -71,7 +71,7 @@ extension Inventory {
         let end = walkFeed(after: position, limit: limit, in: organization) { place, kept, at in
             // The feed no longer shows orders that were purged.
             guard var change = eventShards[place].view(of: kept.row, at: at) else { return 0 }
-            change.event = change.event.map(withTimeZone)
+            change.event = change.event.map(withPlace)
             change.order = change.order.map(withLinks)
             changes.append(change)
             return kept.row.seats.count + (change.event?.content.event.prices.count ?? 0)

@@ -214,6 +214,7 @@ enum RowHash {
         hash.combine(row.content.bodyHash)
         hash.combine(row.createdAt)
         if let zone = row.content.timeZone { hash.combine(zone) }
+        if let address = row.content.address { hash.combine(address.fieldsDigest) }
         return hash.value
     }
 

@@ -89,8 +89,13 @@ extension EventShard {
     mutating func performBlocking(_ command: SetBlocked, _ plan: BlockPlan, at now: WallTime)
         -> Outcome
     {
+        prepareBlocking(ofEvent: plan.eventIndex, at: now)
+        changeSeats(command, plan, at: now)
+        return .blocked(event: command.event, revision: events[plan.eventIndex].row.revision)
+    }
+
+    mutating func changeSeats(_ command: SetBlocked, _ plan: BlockPlan, at now: WallTime) {
         let index = plan.eventIndex
-        prepareBlocking(ofEvent: index, at: now)
         makeGroup(plan.group, for: command, ofEvent: index)
         var count = 0
         for seat in command.seats
@@ -104,7 +109,6 @@ extension EventShard {
         }
         recordBlocking(of: count, as: command.target, ofEvent: index)
         advanceRevisions()
-        return .blocked(event: command.event, revision: events[plan.eventIndex].row.revision)
     }
 }
 

@@ -60,6 +60,8 @@ struct EventShard: Sendable {
     var cancellations: [Cancellation] = []
     /// Numbers of events with a scheduled cancellation.
     var eventsToCancel = SortedNumbers()
+    /// The events that have an allotment whose seats go on general sale.
+    var eventsToRelease = SortedNumbers()
     /// The number of `events`, without purged ones.
     var eventCounts = EventCounts()
     /// Numbers of open payments and of due refunds, rising.

@@ -33,6 +33,7 @@ struct SystemShard: Sendable {
     private(set) var formerHistories: [FormerHistory] = []
     private(set) var keyring = Keyring()
     private(set) var drawings = Drawings()
+    private(set) var shops = Shops()
     var changes = RowChanges()
 
     init() {}
@@ -98,6 +99,7 @@ struct SystemShard: Sendable {
         case .amendVenue(let command): decideVenueChange(command).answer
         case .keepWebhook(let command): decideWebhook(command).answer
         case .keys(let command): keyring.judge(command)
+        case .setShop(let shop): shops.judge(shop)
         case .drawingPart(let part):
             venues[part.venue] == nil ? .refused(.notFound(.venue)) : drawings.judge(part)
         case .expireDue: nextDue().map { $0 <= now } == true ? nil : .done
@@ -125,6 +127,13 @@ struct SystemShard: Sendable {
             digest &-= keyring.digest
             defer { digest &+= keyring.digest }
             return keyring.apply(command, at: now, &changes.features.keys)
+        case .setShop(let shop):
+            if let answer = shops.judge(shop) { return answer }
+            digest &-= shops.digest
+            defer { digest &+= shops.digest }
+            shops.put(shop)
+            changes.features.shops.append(shop)
+            return .feature(.shop(shop))
         case .drawingPart(let part):
             guard venues[part.venue] != nil else { return .refused(.notFound(.venue)) }
             digest &-= drawings.digest
@@ -228,7 +237,8 @@ struct SystemShard: Sendable {
         if let level = image.level { reach(level) }
         keyring = Keyring(image.features.keys)
         drawings = try Drawings(image.features.drawings)
-        digest &+= keyring.digest &+ drawings.digest
+        shops = Shops(image.features.shops)
+        digest &+= keyring.digest &+ drawings.digest &+ shops.digest
         for row in image.formerHistories { keep(row) }
         for row in image.webhooks where !webhookHashes.contains(row.content.bodyHash) { keep(row) }
         changes = RowChanges()

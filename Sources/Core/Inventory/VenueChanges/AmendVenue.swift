@@ -1,12 +1,12 @@
 import Primitives
 
-/// Changes a venue's name or time zone. Its layout never changes.
+/// Changes a venue's name, time zone or address. Its layout never changes.
 package struct AmendVenue: Hashable, Sendable {
     package var venue: VenueID
     /// Nil leaves it as it is.
     package var name: String?
-    /// Nil leaves it as it is, and an empty text removes it.
-    package var timeZone: String?
+    /// Nil leaves them as they are, and an empty text removes them.
+    package var timeZone, address: String?
     package init(venue: VenueID, name: String? = nil, timeZone: String? = nil) {
         self.venue = venue
         self.name = name
@@ -15,14 +15,15 @@ package struct AmendVenue: Hashable, Sendable {
 }
 
 extension AmendVenue: CommandRecord {
-    package var kind: CommandKind { .amendVenue }
+    package var kind: CommandKind { address == nil ? .amendVenue : .addressVenue }
     package static var blank: Self { AmendVenue(venue: .blank) }
     package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
+        of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("venue_id", &venue)
         try visitor.field("name", &name)
         try visitor.field("time_zone", &timeZone)
+        if kind == .addressVenue { try visitor.present("address", &address) }
     }
 }
 
@@ -33,21 +34,37 @@ extension SystemShard {
         var venue = before
         venue.row.content.name = command.name ?? before.row.content.name
         if let zone = command.timeZone { venue.row.content.timeZone = zone.isEmpty ? nil : zone }
+        if let text = command.address { venue.row.content.address = text.isEmpty ? nil : text }
         return venue.view.detailsDigest == before.view.detailsDigest
             ? .answer(.venue(venue.view, .replayed)) : .perform(venue)
     }
 }
 
 extension VenueView {
-    /// Changes whenever the name or the time zone does.
-    package var detailsDigest: UInt64 { [content.name, content.timeZone ?? ""].fieldsDigest }
+    /// Changes whenever the name, the time zone or the address does.
+    package var detailsDigest: UInt64 {
+        [content.name, content.timeZone ?? "", content.address ?? ""].fieldsDigest
+    }
+}
+
+/// The details of a venue that its events show.
+package struct VenuePlace: Hashable, Sendable {
+    package var timeZone, address: String?
+    package init(timeZone: String?, address: String? = nil) {
+        self.timeZone = timeZone
+        self.address = address
+    }
 }
 
 extension Inventory {
-    /// The zone is only shown, and no rule depends on it. So event shards don't know it.
-    func withTimeZone(_ event: EventView) -> EventView {
+    /// The place is only shown, and no rule depends on it. So event shards don't know it.
+    func withPlace(_ event: EventView) -> EventView {
         var event = event
-        event.timeZone = system.venues[event.content.event.venue]?.row.content.timeZone
+        if let venue = system.venues[event.content.event.venue]?.row.content,
+            venue.timeZone != nil || venue.address != nil
+        {
+            event.place = VenuePlace(timeZone: venue.timeZone, address: venue.address)
+        }
         return event
     }
 

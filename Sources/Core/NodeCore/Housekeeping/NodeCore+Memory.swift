@@ -126,7 +126,7 @@ extension NodeCore {
                     == true
         case .shard(_, .feature(let command)): command.traits.isUrgent
         case .system(.importVenuePart), .system(.publishVenue), .system(.keys(.issue)),
-            .system(.drawingPart), .system(.amendVenue), .system(.keepWebhook),
+            .system(.drawingPart), .system(.amendVenue), .system(.setShop), .system(.keepWebhook),
             .shard(_, .createEvent), .shard(_, .hold), .shard(_, .setBlocked),
             .shard(_, .giveOrder), .shard(_, .correctOrder), .shard(_, .amendHold):
             false

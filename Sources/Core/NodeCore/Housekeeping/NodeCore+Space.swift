@@ -138,7 +138,7 @@ extension Command {
             .shard(_, .settlePayment), .shard(_, .cancelOrder), .shard(_, .cancelSeats),
             .shard(_, .observeRefund), .shard(_, .expireDue), .shard(_, .archiveEvent),
             .shard(_, .purgeEvent), .shard(_, .moveStep), .shard(_, .erasePersonalData),
-            .system(.amendVenue), .system(.keys(.revoke)):
+            .system(.amendVenue), .system(.setShop), .system(.keys(.revoke)):
             false
         }
     }

@@ -63,6 +63,7 @@ package indirect enum WriteOperation: Sendable {
     /// operation, otherwise the second.
     case remembered(WriteOperation, otherwise: WriteOperation)
     case keys(KeyCommand)
+    case setShop(Shop)
     /// A write whose requester is checked, and recorded.
     case by(Requester, WriteOperation)
 }
@@ -80,6 +81,7 @@ package struct NewVenue: Sendable {
     package var layoutHash: UInt128
     package var bodyHash: UInt128
     package var timeZone: String?
+    package var address: String?
     package init(
         venue: VenueID, owner: String, name: String, layout: [UInt8], layoutHash: UInt128,
         bodyHash: UInt128

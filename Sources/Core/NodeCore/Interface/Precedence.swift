@@ -41,7 +41,7 @@ extension WriteOperation {
         case .amendEvent: .payment
         case .createVenue, .createEvent, .setBlocked, .cancelOrder, .giveOrder, .correctOrder,
             .payOutRefund,
-            .amendVenue, .setDrawing, .erasePersonalData:
+            .amendVenue, .setShop, .setDrawing, .erasePersonalData:
             .backOffice
         case .feature(let command): command.traits.isUrgent ? .payment : .backOffice
         case .hold, .amendHold: .sale

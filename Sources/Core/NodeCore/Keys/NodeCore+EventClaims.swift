@@ -10,7 +10,8 @@ extension NodeCore {
         case .releaseHold(let hold): refusal(of: .hold(hold), outside: event)
         case .purchase(let payment): refusal(of: .hold(payment.hold), outside: event)
         case .remembered(let inner, _), .by(_, let inner): refusal(of: inner, outside: event)
-        case .createVenue, .amendVenue, .setDrawing, .createEvent, .amendEvent, .setBlocked,
+        case .createVenue, .amendVenue, .setShop, .setDrawing, .createEvent, .amendEvent,
+            .setBlocked,
             .cancelOrder, .giveOrder, .correctOrder, .erasePersonalData, .settlePayment,
             .payOutRefund, .webhook, .keys:
             .feature(.keys(.otherEvent))

@@ -14,7 +14,9 @@ extension NodeCore {
         case .createVenue: return nil
         case .amendVenue(let change): return unlessOwn(inventory.owner(of: change.venue), .venue)
         case .setDrawing(let new): return unlessOwn(inventory.owner(of: new.venue), .venue)
-        // The command names the organization.
+        // These commands name the organization.
+        case .setShop(let shop):
+            return shop.organization.hasSameUTF8(as: organization) ? nil : .notFound(.event)
         case .erasePersonalData(let erasure):
             return erasure.organization == organization ? nil : .notFound(.order)
         case .createEvent(let event): return unlessOwn(inventory.owner(of: event.venue), .venue)
@@ -64,7 +66,7 @@ extension NodeCore {
             .userHolds(_, let event), .feature(.allotments(let event)),
             .feature(.seatHistory(_, let event)), .feature(.eventLog(let event, _, _)),
             .feature(.door(let event, _)), .feature(.waitingRoom(.queue(let event))),
-            .feature(.certificate(_, let event, _)),
+            .feature(.certificate(_, let event, _)), .feature(.shop(let event?)),
             .feature(.wishes(let event, _)), .feature(.waitingRoom(.ticket(_, let event))),
             .feature(.waitingRoom(.drawEntries(let event, _))):
             return unlessOwn(inventory.owner(of: event), .event)
@@ -72,7 +74,8 @@ extension NodeCore {
         case .hold(let hold): return unlessOwn(inventory.owner(of: hold), .hold)
         case .order(let order): return unlessOwn(inventory.owner(of: order), .order)
         // These lists get the organization from `read`, and leave out what belongs to others.
-        case .events, .orders, .changes, .feature(.keys), .feature(.venues): return nil
+        case .events, .orders, .changes, .feature(.keys), .feature(.venues), .feature(.shop(nil)):
+            return nil
         case .by(_, let inner): return refusal(of: inner, outside: organization)
         }
     }

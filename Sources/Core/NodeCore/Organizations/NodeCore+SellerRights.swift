@@ -32,7 +32,8 @@ extension NodeCore {
             let former = terms?.exchange?.order ?? terms?.move?.order
             isOwn = former.flatMap { inventory.wasSold($0, by: requester.owner) } ?? true
         case .remembered(let inner, _): return refusal(of: inner, toSeller: requester)
-        case .createVenue, .amendVenue, .setDrawing, .createEvent, .amendEvent, .setBlocked,
+        case .createVenue, .amendVenue, .setShop, .setDrawing, .createEvent, .amendEvent,
+            .setBlocked,
             .feature, .hold, .amendHold, .releaseHold, .purchase, .erasePersonalData,
             .settlePayment, .webhook, .keys, .by:
             return nil

@@ -6,7 +6,8 @@ import Primitives
 extension NodeCore {
     mutating func queries(for operation: WriteOperation) -> [PastQuery] {
         switch operation {
-        case .createVenue, .amendVenue, .setDrawing, .createEvent, .amendEvent, .setBlocked,
+        case .createVenue, .amendVenue, .setShop, .setDrawing, .createEvent, .amendEvent,
+            .setBlocked,
             .feature, .keys:
             []
         case .hold(let hold): hold.options?.exchange.map { inventory.queries(for: $0.order) } ?? []
@@ -67,7 +68,8 @@ extension NodeCore {
             } ?? []
         case .venue, .event, .events, .layout, .seatMap, .followedSeats, .userHolds,
             .feature(.allotments), .feature(.venues), .feature(.waitingRoom), .feature(.eventLog),
-            .feature(.keys), .feature(.drawing), .feature(.door), .feature(.wishes):
+            .feature(.keys), .feature(.drawing), .feature(.shop), .feature(.door),
+            .feature(.wishes):
             return []
         }
     }

@@ -16,7 +16,7 @@ extension NodeCore {
             .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),
             .shard(_, .releaseHold), .system(.importVenuePart), .system(.publishVenue),
             .shard(_, .observeDispute), .shard(_, .feature), .shard(_, .erasePersonalData),
-            .system(.amendVenue), .system(.keys), .system(.drawingPart):
+            .system(.amendVenue), .system(.setShop), .system(.keys), .system(.drawingPart):
             break
         case .shard(let shard, .moveStep):
             features.moves.stepped()
@@ -178,7 +178,7 @@ extension NodeCore {
         case .createVenue, .createEvent, .amendEvent, .setBlocked, .hold, .amendHold, .giveOrder,
             .correctOrder,
             .releaseHold, .cancelOrder, .settlePayment, .payOutRefund, .remembered, .feature,
-            .amendVenue, .erasePersonalData, .keys, .setDrawing:
+            .amendVenue, .setShop, .erasePersonalData, .keys, .setDrawing:
             break
         }
     }

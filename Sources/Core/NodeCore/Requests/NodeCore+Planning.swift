@@ -27,7 +27,8 @@ extension NodeCore {
         case .amendVenue(let change) where inventory.venue(change.venue) == nil:
             .refuse(.notFound(.venue))
         case .amendVenue(let change):
-            requiringLevel(.propose(.system(.amendVenue(change))), .wholeLives)
+            requiringLevel(.propose(.system(.amendVenue(change))), change.kind.level)
+        case .setShop(let shop): requiringLevel(.propose(.system(.setShop(shop))), shop.kind.level)
         case .setDrawing(let drawing): plan(drawing)
         case .createEvent(let event):
             proposal(
@@ -289,6 +290,7 @@ extension NodeCore {
             partCount: UInt32(venue.layout.count), layoutHash: venue.layoutHash,
             bodyHash: venue.bodyHash)
         content.timeZone = venue.timeZone
+        content.address = venue.address
         let publish = SystemCommand.publishVenue(content)
         if let outcome = judge(.system(publish)) { return .answer(.outcome(outcome)) }
         guard

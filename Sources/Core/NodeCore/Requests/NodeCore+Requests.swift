@@ -257,7 +257,8 @@ extension WriteOperation {
         case .hold(let hold): hold.options?.exchange != nil
         case .by(let requester, let operation):
             requester.issuedKey != nil || operation.needsAllCommitted
-        case .createVenue, .amendVenue, .setDrawing, .createEvent, .amendEvent, .setBlocked,
+        case .createVenue, .amendVenue, .setShop, .setDrawing, .createEvent, .amendEvent,
+            .setBlocked,
             .feature, .amendHold, .releaseHold, .purchase, .cancelOrder, .giveOrder, .correctOrder,
             .erasePersonalData, .settlePayment, .payOutRefund, .webhook, .keys:
             false

@@ -256,7 +256,7 @@ extension Command {
     fileprivate var isPart: Bool {
         switch self {
         case .system(.importVenuePart), .system(.drawingPart): true
-        case .system(.publishVenue), .system(.amendVenue), .system(.keepWebhook),
+        case .system(.publishVenue), .system(.amendVenue), .system(.setShop), .system(.keepWebhook),
             .system(.expireDue), .system(.keys), .shard, .signed:
             false
         }

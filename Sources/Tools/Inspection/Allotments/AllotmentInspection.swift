@@ -5,7 +5,8 @@ extension RowFormatter {
     func item(_ row: AllotmentRow) -> Item {
         Item("allotment").with("allotment", row.name)
             .with("event_id", events[row.eventNumber]?.text).with("opens_at", row.opensAt)
-            .with("closes_at", row.closesAt).with("number", row.number)
+            .with("closes_at", row.closesAt).with("then", row.then.map { "\($0)" })
+            .with("number", row.number)
     }
 
     func item(_ row: AllottedSeatRow) -> Item {

@@ -4,7 +4,7 @@ import SystemIO
 
 /// Commands for allotments: seats that are reserved for buyers who name the allotment.
 enum Allotments {
-    private static let options: Set = ["--code", "--opens-at", "--closes-at"]
+    private static let options: Set = ["--code", "--opens-at", "--closes-at", "--then"]
 
     /// `allot ID NAME [SEAT…]`.
     static func allot(_ arguments: ParsedArguments) throws {
@@ -38,8 +38,9 @@ enum Allotments {
     /// The request body for the options. `none` removes a value.
     private static func terms(by arguments: ParsedArguments) throws -> [UInt8] {
         var fields: [JSONValue.Member] = []
-        if let code = arguments.value("--code") {
-            fields.append(.init("code", code == "none" ? .null : .string(code)))
+        for field in ["code", "then"] {
+            guard let text = arguments.value("--\(field)") else { continue }
+            fields.append(.init(field, text == "none" ? .null : .string(text)))
         }
         for (option, field) in [("--opens-at", "opens_at"), ("--closes-at", "closes_at")] {
             guard let text = arguments.value(option) else { continue }

@@ -30,6 +30,17 @@ struct AllotmentAudit {
         }
     }
 
+    /// The seats that are about to leave an allotment that isn't due to release them.
+    func unreleased(_ changes: RowChanges, at clock: WallTime) -> [AllottedSeatRow] {
+        changes.features.allotments.seats.filter { row in
+            let number = seats[Seat(eventNumber: row.eventNumber, seat: row.seat)]
+            return !((rows[row.eventNumber] ?? []) + changes.features.allotments.rows).contains {
+                ($0.eventNumber, $0.number, $0.then) == (row.eventNumber, number, .public)
+                    && $0.closesAt.map { $0 <= clock } == true
+            }
+        }
+    }
+
     /// Whether the seat belongs to an allotment, or did before the current entry.
     func isKept(_ change: SeatChange) -> Bool {
         let seat = Seat(eventNumber: change.eventNumber, seat: change.seat)

@@ -36,6 +36,8 @@ struct EntryFacts {
     var cancelled: Set<EventID> = []
     /// Events that a command may have put back on sale.
     var reopened: Set<EventID> = []
+    /// Whether a command blocks or unblocks seats.
+    var blocksSeats = false
     var wishing = WishFacts()
 
     /// Whether the hold is new, although no command asked for it.
@@ -62,6 +64,7 @@ extension EntryFacts {
             case .shard(_, .observePayment(let word)): observed.append(word)
             case .shard(_, .settlePayment(let word)): settled.append(word.payment)
             case .shard(_, .expireDue(let step)): window = step.replayWindow
+            case .shard(_, .setBlocked): blocksSeats = true
             case .shard(_, .amendEvent(let change)) where change.status == .cancelled:
                 cancelled.insert(change.event)
             case .shard(_, .amendEvent(let change))

@@ -72,6 +72,10 @@ package struct ShardAudit {
             amountsTaken[word.payment] = word.amount
         }
         prices.note(changes)
+        if !words.blocksSeats {
+            let seats = terms.allotments.unreleased(changes, at: delta.clock)
+            expect(seats.isEmpty, .termsOfSale, "nobody has released \(seats)")
+        }
         terms.note(changes)
         for change in changes.seats { step(change, at: delta.clock, words) }
         for number in changes.forgottenHolds {

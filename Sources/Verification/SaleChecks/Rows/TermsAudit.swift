@@ -3,7 +3,7 @@ import Primitives
 
 /// Checks the sale's rules for picked and exchanged seats.
 struct TermsAudit {
-    private var allotments = AllotmentAudit()
+    private(set) var allotments = AllotmentAudit()
     /// By hold number.
     private(set) var holds: [UInt64: HoldTermsRow] = [:]
     private var credits: [UInt64: [OrderCredit]] = [:]

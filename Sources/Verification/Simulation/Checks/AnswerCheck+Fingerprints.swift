@@ -213,7 +213,7 @@ extension WriteOperation {
         case .amendEvent(let change, _): .shard(change.event.shard, .amendEvent(change))
         case .remembered(_, let operation), .by(_, let operation):
             operation.command(paymentDeadline: paymentDeadline)
-        case .createVenue, .createEvent, .webhook, .amendVenue, .erasePersonalData, .keys,
+        case .createVenue, .createEvent, .webhook, .amendVenue, .setShop, .erasePersonalData, .keys,
             .setDrawing:
             nil
         }

@@ -9,11 +9,12 @@ struct ShardTables {
         RefundTable.self, RetiredTable.self, CheckoutTables.self, QueueTables.self,
         EventChangeTables.self, AllotmentTables.self, TermsTables.self, ForgottenEventsTable.self,
         AddedFieldsTable.self, EventLogTable.self, CheckInTable.self, WishTables.self,
-        ScheduledCancellationFormat.self, ShelfTables.self,
+        ScheduledCancellationFormat.self, ShelfTables.self, PublicAllotmentTable.self,
     ]
     static let ofSystem: [any TableGroup.Type] = [
         VenueTable.self, WebhookTable.self, MembersTable.self, AgreementTable.self,
         FormerHistoryTable.self, KeyTable.self, VenueZoneTable.self, DrawingTable.self,
+        ShopTables.self,
     ]
 
     /// The statements that create what a format adds to a shard's file.
@@ -87,5 +88,6 @@ extension RowChanges {
         venues.count + venueParts.count + webhooks.count + forgottenVenueParts.count
             + forgottenWebhooks.count + members.count + (level == nil ? 0 : 1)
             + formerHistories.count + features.keys.count + features.drawings.count
+            + features.shops.count
     }
 }

@@ -1,0 +1,90 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+
+extension RouteGroup {
+    static let shop = RouteGroup(
+        routes: [
+            Route(
+                .setShop, .put, "/shop", for: .organizer, "Set what buyers see of the seller",
+                body: .json(.shopRequest), answers: [.json(.ok, .shop)], refusals: [.limitExceeded]
+            ) { request, _ throws(Problem) in
+                var body = try request.body(ShopBody())
+                body.shop.organization = request.exchange.organization ?? ""
+                body.shop.requiresEmail = body.requiresEmail ?? false
+                return .write(.setShop(body.shop))
+            },
+            Route(
+                .readShop, .get, "/shop", for: .buyer, "Read the seller's name, terms and contact",
+                [.read, .tagged], query: [DescribedParameter("event_id", .id(EventID.self))],
+                answers: [.json(.ok, .shop)], refusals: [.notFound]
+            ) { request, _ throws(Problem) in
+                let query = try request.query()
+                let named = try query.text("event_id")
+                let event = named.flatMap { EventID($0) }
+                if named != nil, event == nil { throw Problem(.event) }
+                return try request.read(.feature(.shop(event)), query)
+            },
+        ],
+        documents: [.shopRequest, .shop],
+        problem: { refusal, _ in
+            guard case .feature(.tooManyShops) = refusal else { return nil }
+            return Problem(.limitExceeded, "A cluster can have at most \(Keyring.countMax) shops.")
+        },
+        response: { answer, rendering in
+            guard case .outcome(.feature(.shop(let shop))) = answer else { return nil }
+            let age = rendering.configuration.cacheControl("max-age=30")
+            guard rendering.exchange.endpoint == .readShop else {
+                return rendering.exchange.json(.ok, headers: { _ in }) { shop.writeShop(to: &$0) }
+            }
+            return rendering.conditional(
+                EntityTag(Hex.encode(shop.digest)), revision: nil, cacheControl: age
+            ) { .jsonObject { shop.writeShop(to: &$0) } }
+        })
+}
+
+/// `PUT /shop`
+private struct ShopBody: RequestBody {
+    var shop = Shop.blank
+    var requiresEmail: Bool?
+
+    mutating func visitFields(_ fields: inout BodyReader) {
+        fields.nullable("name", &shop.name, .lines(bytesMax: FieldRule.nameBytesMax))
+        fields.nullable("contact", &shop.contact, .address)
+        fields.nullable("terms_url", &shop.termsURL, .link)
+        fields.nullable("privacy_url", &shop.privacyURL, .link)
+        fields.nullable("price_note", &shop.priceNote, .lines(bytesMax: FieldRule.nameBytesMax))
+        fields.nullable("logo_url", &shop.logoURL, .link)
+        fields.nullable("color", &shop.color, .color)
+        fields.nullable("email_required", &requiresEmail, .flag)
+    }
+}
+
+extension NamedSchema {
+    fileprivate static let shopRequest = NamedSchema(
+        "ShopRequest",
+        examples: [
+            ("theatre", ##"{"name": "Globe", "color": "#7a1f2b", "terms_url": "/terms.html"}"##)
+        ]
+    ) { _ in ShopBody().schema }
+
+    fileprivate static let shop = NamedSchema(
+        "Shop",
+        ["name", "contact", "terms_url", "privacy_url", "price_note", "logo_url", "color"].map {
+            .always($0, .word.orNull)
+        } + [.always("email_required", .flag)])
+}
+
+extension Shop {
+    fileprivate func writeShop(to shop: inout JSONObjectWriter) {
+        shop.field("name", name)
+        shop.field("contact", contact)
+        shop.field("terms_url", termsURL)
+        shop.field("privacy_url", privacyURL)
+        shop.field("price_note", priceNote)
+        shop.field("logo_url", logoURL)
+        shop.field("color", color)
+        shop.field("email_required", requiresEmail)
+    }
+}

@@ -1,0 +1,84 @@
+import Primitives
+
+/// What buyers see of a seller. As a command, it replaces its organization's shop.
+package struct Shop: Hashable, Sendable {
+    /// Empty for the cluster's own shop.
+    package var organization: String
+    package var name, contact, termsURL, privacyURL, priceNote, logoURL, color: String?
+    package var requiresEmail = false
+
+    package init(of organization: String?) { self.organization = organization ?? "" }
+
+    /// Differs if any byte does.
+    package var digest: UInt64 { fieldsDigest }
+}
+
+extension Shop: CommandRecord, FieldValue {
+    package var kind: CommandKind { .setShop }
+    package static var blank: Self { Shop(of: nil) }
+
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visit("", &visitor)
+    }
+
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("organization", &organization)
+        try visitor.field("name", &name)
+        try visitor.field("contact", &contact)
+        try visitor.field("terms_url", &termsURL)
+        try visitor.field("privacy_url", &privacyURL)
+        try visitor.field("price_note", &priceNote)
+        try visitor.field("logo_url", &logoURL)
+        try visitor.field("color", &color)
+        try visitor.field("email_required", &requiresEmail)
+    }
+}
+
+/// The shops of all organizations.
+struct Shops: Sendable {
+    /// By their organization's bytes, because names that look the same may differ.
+    private var rows: [[UInt8]: Shop] = [:]
+    /// The sum of the rows' digests.
+    private(set) var digest: UInt64 = 0
+
+    init(_ shops: [Shop] = []) {
+        for shop in shops { put(shop) }
+    }
+
+    subscript(organization: String) -> Shop? { rows[Array(organization.utf8)] }
+
+    /// The command's answer if it changes nothing.
+    func judge(_ shop: Shop) -> Outcome? {
+        guard let former = self[shop.organization] else {
+            return rows.count < Keyring.countMax ? nil : .refused(.feature(.tooManyShops))
+        }
+        return former.digest == shop.digest ? .feature(.shop(shop)) : nil
+    }
+
+    mutating func put(_ shop: Shop) {
+        let former = rows.updateValue(shop, forKey: Array(shop.organization.utf8))
+        digest &+= shop.digest &- (former?.digest ?? 0)
+    }
+}
+
+extension [Shop] {
+    /// Applies the changes to rows that stand in for a shard's file.
+    mutating func applyShops(_ changes: [Shop]) {
+        for shop in changes {
+            removeAll { $0.organization.hasSameUTF8(as: shop.organization) }
+            append(shop)
+        }
+        sort { $0.organization.utf8.lexicographicallyPrecedes($1.organization.utf8) }
+    }
+}
+
+extension Inventory {
+    /// Empty until the organization has set it.
+    package func shop(of organization: String?) -> Shop {
+        system.shops[organization ?? ""] ?? Shop(of: organization)
+    }
+}
