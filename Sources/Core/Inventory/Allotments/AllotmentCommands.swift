@@ -21,6 +21,13 @@ package struct SetAllotment: Hashable, Sendable {
         self.event = event
         self.name = name
     }
+
+    /// A client that sends back the whole allotment removes `then`, which older members can't read.
+    package func withoutIdleRemoval(at level: FeatureLevel) -> SetAllotment {
+        var change = self
+        if level < .recoveries, then == .some(nil) { change.then = nil }
+        return change
+    }
 }
 
 extension SetAllotment: CommandRecord {

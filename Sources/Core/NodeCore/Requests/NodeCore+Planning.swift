@@ -45,6 +45,10 @@ extension NodeCore {
                     SetBlocked(event: event, seats: $0, target: target, allotment: allotment))
             }
         case .feature(.wishes(.make(let wish))): plan(wish)
+        case .feature(.allotments(let change)):
+            proposal(
+                .setAllotment(change.withoutIdleRemoval(at: members.featureLevel)),
+                of: change.event, .event)
         case .feature(let command):
             proposal(.feature(command), of: command.traits.event, .event)
         case .hold(let hold): plan(hold)
