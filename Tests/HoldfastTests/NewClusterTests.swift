@@ -71,6 +71,13 @@ struct NewClusterTests {
         #expect(cluster.files[0].text.contains(#""url": "http://\#(host):10100""#))
     }
 
+    @Test func aNodeOnLocalhostListensOnlyOnLoopback() throws {
+        let node = try nodes(of: ["--node", "localhost"])[0]
+        #expect([node.httpListen, node.raftListen] == ["127.0.0.1:8101", "127.0.0.1:9101"])
+        #expect(
+            try !cluster(["--node", "localhost"]).files.contains { $0.text.contains("0.0.0.0") })
+    }
+
     @Test func nodesOfOneMachineKeepTheirDataApart() throws {
         let nodes = try nodes(of: (1...3).flatMap { ["--node", "127.0.0.1:810\($0)"] })
         #expect(nodes.map(\.dataDirectory) == (1...3).map { "node-\($0)/holdfast/data" })

@@ -6,4 +6,5 @@ configMapGenerator:
     files:
       - holdfast-compressor.conf
       - holdfast-http.conf
+      - holdfast-pages.conf
       - holdfast-server.conf

@@ -415,6 +415,23 @@ def test_seat_maps_are_cached_and_compressed(cluster, ports, port, event):
     check_reading(cluster, port, event, revalidates=port == ports["nginx"])
 
 
+def test_each_events_shop_is_public_and_cached(cluster, port, event):
+    before = answered(cluster, "/shop", 200)
+    for path in [f"/shop?event_id={event}", f"/shop?event_id={cluster.demo_event}"] * 3:
+        assert Client(port, STRANGER).call("GET", path)[0] == 200
+    assert 2 <= answered(cluster, "/shop", 200) - before < 6
+
+
+def test_seat_maps_with_a_presale_code_are_not_cached(cluster, port, event):
+    cluster.ask("PUT", f"/events/{event}/allotments/members", {"code": "SNOW"})
+    route, path = "/events/{id}/seatmap", f"/events/{event}/seatmap?code=SNOW"
+    wait_until(lambda: all(node(cluster, one).call("GET", path)[0] == 200 for one in (1, 2, 3)))
+    before = answered(cluster, route, 200)
+    for _ in range(3):
+        assert Client(port, STRANGER).call("GET", path)[0] == 200
+    assert answered(cluster, route, 200) == before + 3
+
+
 def test_event_streams_are_not_buffered(port, event):
     check_stream(port, event)
 

@@ -22,6 +22,8 @@ struct NewCluster {
             else { return nil }
             port = Int(url.port)
             host = url.host.contains(":") ? "[\(url.host)]" : url.host
+            // A node with a name listens on every address.
+            if host.lowercased() == "localhost" { host = "127.0.0.1" }
         }
 
         /// 10.0.0.300 would pass for a name.
@@ -52,6 +54,10 @@ struct NewCluster {
     let edges: [String]
     /// The shop's public address, for Stripe.
     var returnURL: String?
+    /// Lets the pages show Stripe's form.
+    var publishableKey: String?
+    var shop: NewShop?
+    let mailKey = random(24)
     private let id = random(16)
     private let adminKey = random(24)
     private let shopKey = random(24)
@@ -148,6 +154,17 @@ struct NewCluster {
             let address = proxy.filter { !"[]".contains($0) }
             if !list.contains(address) { list.append(address) }
         }
+        var keys = [
+            ("operations", adminKey, "admin"), ("shop", shopKey, "buyer"),
+            ("seller", sellerKey, "seller"), ("backup", backupKey, "operator"),
+        ]
+        if shop?.mailServer != nil { keys.append(("mail", mailKey, "seller")) }
+        let keyLines = keys.map { name, key, role in
+            """
+                    { "name": "\(name)", "sha256": "\(Self.digest(key))", "role": "\(role)" },
+
+            """
+        }.joined()
         return """
             // Node \(node.id), written by `holdfast new-cluster`. For all other settings, see
             // /usr/share/holdfast/Sources/Documentation/Reference/Settings.md.
@@ -168,12 +185,11 @@ struct NewCluster {
 
                 // Digests of keys: `printf %s "$KEY" | sha256sum`.
                 "api_keys": [
-                    { "name": "operations", "sha256": "\(Self.digest(adminKey))", "role": "admin" },
-                    { "name": "shop", "sha256": "\(Self.digest(shopKey))", "role": "buyer" },
-                    { "name": "seller", "sha256": "\(Self.digest(sellerKey))", "role": "seller" },
-                    { "name": "backup", "sha256": "\(Self.digest(backupKey))", "role": "operator" },
-                ],
+            \(keyLines)    ],
 
+                // If true, buyers need no key. The built-in buyer's page depends on that.
+                "open_sales": \(shop != nil),
+            \(shopSettings)
                 // Nodes forward writes to the leader, so clients needn't reach every node.
                 "leader_routing": "forward",
 
@@ -191,7 +207,7 @@ struct NewCluster {
                     { "calls": "payments", "by": "address", "quota": 60, "window_seconds": 3600 },
                     { "calls": "door", "by": "key", "quota": 30000, "window_seconds": 60 },
                     { "calls": "back_office", "by": "key", "quota": 600, "window_seconds": 60 },
-                ],
+            \(shopLimits)    ],
 
                 "payment_provider": {
                     "kind": "\(payments.rawValue)",
@@ -203,10 +219,32 @@ struct NewCluster {
             """
     }
 
+    private var shopSettings: String {
+        guard let shop else { return "" }
+        return """
+                "sends_mail": \(shop.mailServer != nil),
+                // Keeps the node's address out of the pages.
+                "open_monitoring": false,
+                // There is no other node to which nginx could turn in the meantime.
+                "shutdown_delay_ms": 0,
+
+            """
+    }
+
+    /// A buyer without a key can choose a new `user_id` for each hold.
+    private var shopLimits: String {
+        guard shop != nil else { return "" }
+        return """
+                    { "calls": "holds", "by": "address", "quota": 200, "window_seconds": 60 },
+                    { "calls": "commits", "by": "address", "quota": 200, "window_seconds": 60 },
+
+            """
+    }
+
     /// Anyone who reaches the payment program can issue refunds, so it listens only on loopback if
     /// that is enough.
     private var paymentHost: String { payments == .simulated ? nodes[0].host : "127.0.0.1" }
-    private var paymentPort: Int { nodes[0].port + 1_999 }
+    var paymentPort: Int { nodes[0].port + 1_999 }
 
     /// For systemd and for shells.
     private var paymentSettings: String {
@@ -219,6 +257,7 @@ struct NewCluster {
         let targets =
             nodes.map { " --node \($0.url)" }.joined()
             + (returnURL.map { " --return-url \($0)" } ?? "")
+            + (publishableKey.map { " --publishable-key \($0)" } ?? "")
         return """
             # Arguments of `holdfast-payments`; see `man holdfast-payments`.
             ARGUMENTS="\(payments.rawValue) --listen \(host):\(paymentPort) \(own) \
@@ -263,7 +302,11 @@ extension NewCluster {
         guard !nodes.isEmpty else {
             return head + "Next:\n  kubectl apply -f \(directory)/kubernetes.yaml\n"
         }
-        return head + (isLocal ? localSteps(directory) : steps(directory))
+        if let shop { return head + shop.nextSteps(in: directory, payments: payments) }
+        return head + (isLocal ? localSteps(directory) : steps(directory)) + """
+            Buyers need a key. To use the built-in buyer's page, set "open_sales" in each node.json.
+
+            """
     }
 
     private func localSteps(_ directory: String) -> String {

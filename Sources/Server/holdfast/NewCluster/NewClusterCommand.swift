@@ -8,6 +8,7 @@ import SystemIO
 enum NewClusterCommand {
     private static let help = """
         USAGE: holdfast new-cluster --node HOST[:PORT] [--node HOST[:PORT] …] [OPTIONS]
+               holdfast new-cluster --shop DOMAIN --payments WORD [OPTIONS]
                holdfast new-cluster --kubernetes [--dir DIR]
 
         Generates the cluster's id, secrets and keys, and writes a folder for each node and one
@@ -18,10 +19,21 @@ enum NewClusterCommand {
         PORT + 1000, for the other nodes. Three nodes survive the loss of one, five the loss of
         two. Earlier versions can't read these files.
 
+        With --shop, it writes everything for a public shop on one machine: a node that sells to
+        anybody, payments, mail, the backup, and an nginx site with the pages. `holdfast-install`
+        then starts all of it, with HTTPS.
+
         OPTIONS
+          --shop DOMAIN      the shop's public name, such as tickets.example.org
+          --smtp ACCOUNT     with --shop: your mail provider, as USER@HOST or USER@HOST:PORT. The
+                             default port is 587. Leave out USER@ if the server needs no login.
+                             Without this option, buyers get no mail
+          --from ADDRESS     with --smtp: the sender, such as "Globe <tickets@globe.example>". The
+                             default is tickets@DOMAIN
           --dir DIR          folder to create, holdfast-cluster by default. It must not exist
-          --payments WORD    payment provider: stripe, razorpay or simulated. The default is
-                             simulated, where every card works and no money moves
+          --payments WORD    payment provider: stripe, razorpay or simulated. With simulated,
+                             every card works and no money moves. It is the default without --shop
+          --publishable-key KEY  for Stripe: pk_live_…, with which the pages show Stripe's form
           --return-url URL   for Stripe: your shop's public address, to which banks send buyers back
           --edge ADDRESS     your proxy in front of the nodes, such as nginx. Nodes trust the
                              client address that it reports. Repeat for each proxy that doesn't run
@@ -35,8 +47,8 @@ enum NewClusterCommand {
         """
 
     static let syntax = CommandSyntax(
-        options: ["--return-url"], repeatable: ["--node", "--dir", "--payments", "--edge"],
-        flags: ["--kubernetes"])
+        options: ["--return-url", "--publishable-key", "--shop", "--smtp", "--from"],
+        repeatable: ["--node", "--dir", "--payments", "--edge"], flags: ["--kubernetes"])
 
     static var command: Subcommand {
         Subcommand(
@@ -47,7 +59,8 @@ enum NewClusterCommand {
             let directory = arguments.value("--dir")?.withoutTrailingSlashes ?? "holdfast-cluster"
             let files =
                 cluster.nodes.isEmpty
-                ? cluster.kubernetesFiles : cluster.files + cluster.backupFiles
+                ? cluster.kubernetesFiles
+                : cluster.shop?.files(for: cluster) ?? cluster.files + cluster.backupFiles
             try makeFolder(directory)
             try writeFiles(cluster.keyFiles, to: directory)
             // A node's group reads them once they are in /etc. Until then the folder hides them.
@@ -89,8 +102,10 @@ extension NewCluster {
     /// The cluster that the options of `holdfast new-cluster` describe. Without nodes, it is for
     /// Kubernetes.
     init(_ arguments: ParsedArguments) throws(CommandFailure) {
+        let shop = try NewShop(arguments)
+        if shop != nil { try Self.checkShopOptions(arguments) }
         var nodes: [Node] = []
-        for text in arguments.values("--node") {
+        for text in shop == nil ? arguments.values("--node") : ["127.0.0.1"] {
             guard let node = Node(text, id: nodes.count + 1) else {
                 throw .misused("--node must be HOST or HOST:PORT, not \(text)")
             }
@@ -101,7 +116,7 @@ extension NewCluster {
             nodes.append(node)
         }
         guard arguments.has("--kubernetes") == nodes.isEmpty, nodes.count <= Self.nodesMax else {
-            throw .misused("--node is required, 1 to \(Self.nodesMax) times")
+            throw .misused("--node is required, 1 to \(Self.nodesMax) times, or else --shop")
         }
         guard let payments = Payments(rawValue: arguments.value("--payments") ?? "simulated") else {
             throw .misused("--payments must be stripe, razorpay or simulated")
@@ -117,7 +132,29 @@ extension NewCluster {
         {
             throw .misused("--return-url must be an http or https URL, and needs --payments stripe")
         }
+        let publishableKey = arguments.value("--publishable-key")
+        if let key = publishableKey,
+            !key.hasPrefix("pk_") || !NewShop.isPlain(key) || key.contains(" ")
+                || payments != .stripe
+        {
+            throw .misused("--publishable-key must begin with pk_, and needs --payments stripe")
+        }
         self.init(nodes: nodes, payments: payments, edges: edges)
-        self.returnURL = returnURL
+        self.returnURL = returnURL ?? (payments == .stripe ? shop.map { $0.url + "/" } : nil)
+        self.publishableKey = publishableKey
+        self.shop = shop
+    }
+
+    private static func checkShopOptions(_ arguments: ParsedArguments) throws(CommandFailure) {
+        guard arguments.values("--node").isEmpty, arguments.values("--edge").isEmpty,
+            !arguments.has("--kubernetes")
+        else { throw .misused("--shop can't be combined with --node, --edge or --kubernetes") }
+        // A public shop must not give its tickets away by default.
+        guard let payments = arguments.value("--payments") else {
+            throw .misused("--shop needs --payments stripe or razorpay, or simulated for a trial")
+        }
+        guard payments != "stripe" || arguments.value("--publishable-key") != nil else {
+            throw .misused("a shop with Stripe needs --publishable-key, or nobody can pay")
+        }
     }
 }

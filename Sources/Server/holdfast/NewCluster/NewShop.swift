@@ -1,0 +1,79 @@
+import CommandSupport
+import HTTPProtocol
+import SystemIO
+
+/// What `holdfast new-cluster --shop` adds to a cluster of one node: a public name, and mail.
+struct NewShop {
+    /// An account at a mail provider.
+    struct MailServer {
+        var user: String?
+        var host: String
+        var port: UInt16
+
+        /// Parses `[USER@]HOST[:PORT]`. The user is often an email address itself.
+        init?(_ text: String) {
+            let server = text.split(separator: "@", omittingEmptySubsequences: false).last ?? ""
+            let hasPort = server.contains(":")
+            guard let url = HTTPURL("http://\(server)\(hasPort ? "" : ":587")"),
+                NewShop.isHostName(url.host), NewShop.isPlain(text), !text.hasPrefix("@"),
+                !text.contains(" "), !server.contains(where: "/?".contains)
+            else { return nil }
+            user = server.count == text.count ? nil : String(text.dropLast(server.count + 1))
+            (host, port) = (url.host, url.port)
+        }
+
+        /// A password is never sent without TLS.
+        var needsTLS: Bool { user != nil || !["localhost", "127.0.0.1"].contains(host) }
+    }
+
+    let domain: String
+    let mailServer: MailServer?
+    /// The `From` of messages, with or without a name.
+    let sender: String
+
+    var url: String { "https://\(domain)" }
+
+    /// The sender's address without the name.
+    var senderAddress: Substring {
+        sender.hasSuffix(">") ? sender.drop { $0 != "<" }.dropFirst().dropLast() : sender[...]
+    }
+
+    /// Nil without `--shop`.
+    init?(_ arguments: ParsedArguments) throws(CommandFailure) {
+        let smtp = arguments.value("--smtp")
+        let from = arguments.value("--from")
+        guard smtp != nil || from == nil else { throw .misused("--from needs --smtp") }
+        guard let domain = arguments.value("--shop")?.lowercased() else {
+            guard smtp == nil else { throw .misused("--smtp needs --shop") }
+            return nil
+        }
+        guard Self.isHostName(domain), domain.contains("."), !NewCluster.isAddress(domain) else {
+            throw .misused("--shop must be a domain such as tickets.example.org, not \(domain)")
+        }
+        self.domain = domain
+        mailServer = smtp.flatMap(MailServer.init)
+        if let smtp, mailServer == nil {
+            throw .misused("--smtp must be USER@HOST, USER@HOST:PORT or HOST:PORT, not \(smtp)")
+        }
+        sender = from ?? "tickets@\(domain)"
+        let parts = senderAddress.split(separator: "@", omittingEmptySubsequences: false)
+        guard Self.isPlain(sender), parts.count == 2, !parts[0].isEmpty,
+            !parts[0].contains(where: " <>".contains), Self.isHostName(parts[1])
+        else {
+            throw .misused(
+                "--from must be an address or 'Name <address>', without \", \\, $ or `")
+        }
+    }
+
+    private static func isHostName(_ text: some StringProtocol) -> Bool {
+        text.split(separator: ".", omittingEmptySubsequences: false).allSatisfy { label in
+            !label.isEmpty && label.first != "-"
+                && label.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }
+        }
+    }
+
+    /// Whether systemd and shells read the text unchanged between double quotes.
+    static func isPlain(_ text: String) -> Bool {
+        text.utf8.allSatisfy { $0 >= 0x20 && !"\"$`\\".utf8.contains($0) }
+    }
+}
