@@ -58,9 +58,10 @@ def machine(debian, tmp_path):
     """It trusts /root/certificate.pem, and its mail arrives in /root."""
     run("cp", "-a", debian, tmp_path / "debian")
     with boot(tmp_path / "debian") as machine:
+        names = f"DNS:{DOMAIN},DNS:smtp.example.org,DNS:localhost"
         machine.run(f"""
             openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=own -out certificate.pem \
-                -keyout key.pem -addext subjectAltName=DNS:{DOMAIN},DNS:smtp.example.org,DNS:localhost
+                -keyout key.pem -addext subjectAltName={names}
             cat certificate.pem >>/etc/ssl/certs/ca-certificates.crt
             systemctl start nginx""")
         provider = [sys.executable, PARTS / "mail_provider.py", machine.root / "root"]
@@ -236,8 +237,8 @@ def test_a_shop_with_certbot_and_stripe_takes_a_payment_and_renews_its_certifica
     stripe = [PROGRAMS / "holdfast-stand-in", "stripe", "--listen", "127.0.0.1:8901"]
     stripe += ["--dir", home / "stripe", "--webhook-url", "http://127.0.0.1:10100/webhooks"]
     stripe += ["--key-file", home / "stripe-key", "--webhook-secret-file", home / "stripe-hook"]
-    machine.run(f"""{NEW_CLUSTER}
-        sed -i 's|"$| --provider-url http://127.0.0.1:8901"|' shop/etc/holdfast-payments/settings""")
+    machine.run(f"""{NEW_CLUSTER}; cd shop/etc/holdfast-payments
+        sed -i 's|"$| --provider-url http://127.0.0.1:8901"|' settings""")
     install = f"{INSTALL} -- {start_authority(machine)}"
     with running(*machine.network, *stripe):
         interrupted = machine.attempt(install, typed="sk_live_1\n")

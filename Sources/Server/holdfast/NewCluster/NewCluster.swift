@@ -154,17 +154,6 @@ struct NewCluster {
             let address = proxy.filter { !"[]".contains($0) }
             if !list.contains(address) { list.append(address) }
         }
-        var keys = [
-            ("operations", adminKey, "admin"), ("shop", shopKey, "buyer"),
-            ("seller", sellerKey, "seller"), ("backup", backupKey, "operator"),
-        ]
-        if shop?.mailServer != nil { keys.append(("mail", mailKey, "seller")) }
-        let keyLines = keys.map { name, key, role in
-            """
-                    { "name": "\(name)", "sha256": "\(Self.digest(key))", "role": "\(role)" },
-
-            """
-        }.joined()
         return """
             // Node \(node.id), written by `holdfast new-cluster`. For all other settings, see
             // /usr/share/holdfast/Sources/Documentation/Reference/Settings.md.
@@ -217,6 +206,20 @@ struct NewCluster {
             }
 
             """
+    }
+
+    private var keyLines: String {
+        var keys = [
+            ("operations", adminKey, "admin"), ("shop", shopKey, "buyer"),
+            ("seller", sellerKey, "seller"), ("backup", backupKey, "operator"),
+        ]
+        if shop?.mailServer != nil { keys.append(("mail", mailKey, "seller")) }
+        return keys.map { name, key, role in
+            """
+                    { "name": "\(name)", "sha256": "\(Self.digest(key))", "role": "\(role)" },
+
+            """
+        }.joined()
     }
 
     private var shopSettings: String {
