@@ -27,6 +27,8 @@ def make_debian(root: Path) -> None:
         *("apt-get", "indextargets", "--format", "$(SITE)", "Created-By: Packages"),
         *(f"Release: {release}", "Component: main"),
     )
+    # A temporary folder is private, but the machine's other users must be able to enter `/`.
+    root.chmod(0o755)
     options = ["--variant=minbase", "--include=systemd"]
     run(*ENCLOSED, "debootstrap", *options, release, root, mirrors.split()[0])
 
