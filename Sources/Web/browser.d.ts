@@ -49,8 +49,8 @@ interface Window {
     new (options: { formats: string[] }): BarcodeDetector;
     getSupportedFormats(): Promise<string[]>;
   };
-  /** The call that buyer/first.js starts and common/api.js takes over. */
-  firstCall?: { path: string; response: Promise<Response>; sentAt: number };
+  /** The calls that buyer/first.js starts and common/api.js takes over, by path. */
+  firstCalls?: Map<string, { response: Promise<Response>; sentAt: number }>;
   /** Defined by the provider's script, once that has loaded. */
   Razorpay: new (options: object) => import("./payment/razorpay.js").Checkout;
   Stripe(key: string | undefined, options: object): import("./payment/stripe.js").Stripe;

@@ -46,12 +46,22 @@ private func joined(_ files: [String: String]) -> JoinedPage? {
     #expect(page?.html == expected)
 }
 
+@Test func onlyCommentsThatFillWholeLinesAreLeftOut() {
+    let code = """
+        /** @type {A} */ (a).start(); /* soon */
+        go("https://example.org"); // now
+
+        """
+    let comments = "  // One.\n/** Two. */\n  /**\n   * Three.\n   */\n"
+    #expect(joined(["buyer/app.js": comments + code])?.html.contains("app.js\n\(code)") == true)
+}
+
 /// The page is then slow, but it works.
 @Test(arguments: [
     #"import { a } from "./missing.js";"#, #"import { a } from "./app.js";"#,
     #"import * as all from "./other.js";"#, #"import other from "./other.js";"#,
     "export let changing = 1;", "export default 1;", "export { a };", "import {",
-    #"write("</script>");"#, "// <!--", "start();\r\n",
+    #"write("</script>");"#, "a(); // <!--", "start();\r\n",
 ])
 func aScriptThatCannotBeJoinedKeepsItsTag(_ source: String) {
     let page = joined(["buyer/app.js": source, "buyer/other.js": "export const a = 1;"])

@@ -5,398 +5,450 @@
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
 static const unsigned char page_0[] = {
-#embed "../buyer/app.js"
+#embed "../buyer/about.js"
 };
 
 static const unsigned char page_1[] = {
-#embed "../buyer/basket.js"
+#embed "../buyer/app.js"
 };
 
 static const unsigned char page_2[] = {
-#embed "../buyer/choice.js"
+#embed "../buyer/basket.js"
 };
 
 static const unsigned char page_3[] = {
-#embed "../buyer/clock.js"
+#embed "../buyer/choice.js"
 };
 
 static const unsigned char page_4[] = {
-#embed "../buyer/event.js"
+#embed "../buyer/clock.js"
 };
 
 static const unsigned char page_5[] = {
-#embed "../buyer/first.js"
+#embed "../buyer/colour.js"
 };
 
 static const unsigned char page_6[] = {
-#embed "../buyer/geometry.js"
+#embed "../buyer/event.js"
 };
 
 static const unsigned char page_7[] = {
-#embed "../buyer/gestures.js"
+#embed "../buyer/first.js"
 };
 
 static const unsigned char page_8[] = {
-#embed "../buyer/hall.js"
+#embed "../buyer/geometry.js"
 };
 
 static const unsigned char page_9[] = {
-#embed "../buyer/holder.js"
+#embed "../buyer/gestures.js"
 };
 
 static const unsigned char page_10[] = {
-#embed "../buyer/home.js"
+#embed "../buyer/hall.js"
 };
 
 static const unsigned char page_11[] = {
-#embed "../buyer/identity.js"
+#embed "../buyer/holder.js"
 };
 
 static const unsigned char page_12[] = {
-#embed "../buyer/index.html"
+#embed "../buyer/home.js"
 };
 
 static const unsigned char page_13[] = {
-#embed "../buyer/lettering.js"
+#embed "../buyer/identity.js"
 };
 
 static const unsigned char page_14[] = {
-#embed "../buyer/list.js"
+#embed "../buyer/index.html"
 };
 
 static const unsigned char page_15[] = {
-#embed "../buyer/map.js"
+#embed "../buyer/lettering.js"
 };
 
 static const unsigned char page_16[] = {
-#embed "../buyer/memory.js"
+#embed "../buyer/list.js"
 };
 
 static const unsigned char page_17[] = {
-#embed "../buyer/offers.js"
+#embed "../buyer/map.js"
 };
 
 static const unsigned char page_18[] = {
-#embed "../buyer/order.js"
+#embed "../buyer/memory.js"
 };
 
 static const unsigned char page_19[] = {
-#embed "../buyer/paint.js"
+#embed "../buyer/offers.js"
 };
 
 static const unsigned char page_20[] = {
-#embed "../buyer/picker.js"
+#embed "../buyer/offline.js"
 };
 
 static const unsigned char page_21[] = {
-#embed "../buyer/plan.js"
+#embed "../buyer/order.js"
 };
 
 static const unsigned char page_22[] = {
-#embed "../buyer/presale.js"
+#embed "../buyer/paint.js"
 };
 
 static const unsigned char page_23[] = {
-#embed "../buyer/progress.js"
+#embed "../buyer/picker.js"
 };
 
 static const unsigned char page_24[] = {
-#embed "../buyer/purchase.js"
+#embed "../buyer/plan.js"
 };
 
 static const unsigned char page_25[] = {
-#embed "../buyer/qr.js"
+#embed "../buyer/play.js"
 };
 
 static const unsigned char page_26[] = {
-#embed "../buyer/queue.js"
+#embed "../buyer/presale.js"
 };
 
 static const unsigned char page_27[] = {
-#embed "../buyer/resend.js"
+#embed "../buyer/progress.js"
 };
 
 static const unsigned char page_28[] = {
-#embed "../buyer/sale.js"
+#embed "../buyer/purchase.js"
 };
 
 static const unsigned char page_29[] = {
-#embed "../buyer/seats.js"
+#embed "../buyer/qr.js"
 };
 
 static const unsigned char page_30[] = {
-#embed "../buyer/shelf.js"
+#embed "../buyer/queue.js"
 };
 
 static const unsigned char page_31[] = {
-#embed "../buyer/strings.de.js"
+#embed "../buyer/reach.js"
 };
 
 static const unsigned char page_32[] = {
-#embed "../buyer/strings.en.js"
+#embed "../buyer/resend.js"
 };
 
 static const unsigned char page_33[] = {
-#embed "../buyer/strings.es.js"
+#embed "../buyer/sale.js"
 };
 
 static const unsigned char page_34[] = {
-#embed "../buyer/strings.fr.js"
+#embed "../buyer/seats.js"
 };
 
 static const unsigned char page_35[] = {
-#embed "../buyer/strings.it.js"
+#embed "../buyer/shelf.js"
 };
 
 static const unsigned char page_36[] = {
-#embed "../buyer/style.css"
+#embed "../buyer/shop.css"
 };
 
 static const unsigned char page_37[] = {
-#embed "../buyer/ticket.js"
+#embed "../buyer/shop.js"
 };
 
 static const unsigned char page_38[] = {
-#embed "../buyer/trouble.js"
+#embed "../buyer/strings.de.js"
 };
 
 static const unsigned char page_39[] = {
-#embed "../buyer/venue.js"
+#embed "../buyer/strings.en.js"
 };
 
 static const unsigned char page_40[] = {
-#embed "../buyer/wish.js"
+#embed "../buyer/strings.es.js"
 };
 
 static const unsigned char page_41[] = {
-#embed "../buyer/wishes.js"
+#embed "../buyer/strings.fr.js"
 };
 
 static const unsigned char page_42[] = {
-#embed "../buyer/words.js"
+#embed "../buyer/strings.it.js"
 };
 
 static const unsigned char page_43[] = {
-#embed "../common/api.js"
+#embed "../buyer/style.css"
 };
 
 static const unsigned char page_44[] = {
-#embed "../common/dom.js"
+#embed "../buyer/ticket.js"
 };
 
 static const unsigned char page_45[] = {
-#embed "../common/times.js"
+#embed "../buyer/trouble.js"
 };
 
 static const unsigned char page_46[] = {
-#embed "../door/app.js"
+#embed "../buyer/venue.js"
 };
 
 static const unsigned char page_47[] = {
-#embed "../door/camera.js"
+#embed "../buyer/wish.js"
 };
 
 static const unsigned char page_48[] = {
-#embed "../door/gate.js"
+#embed "../buyer/wishes.js"
 };
 
 static const unsigned char page_49[] = {
-#embed "../door/index.html"
+#embed "../buyer/words.js"
 };
 
 static const unsigned char page_50[] = {
-#embed "../door/scanner.js"
+#embed "../buyer/worker.js"
 };
 
 static const unsigned char page_51[] = {
-#embed "../door/session.js"
+#embed "../common/api.js"
 };
 
 static const unsigned char page_52[] = {
-#embed "../door/setup.js"
+#embed "../common/dom.js"
 };
 
 static const unsigned char page_53[] = {
-#embed "../door/store.js"
+#embed "../common/times.js"
 };
 
 static const unsigned char page_54[] = {
-#embed "../door/style.css"
+#embed "../demo/earnest.svg"
 };
 
 static const unsigned char page_55[] = {
-#embed "../door/sync.js"
+#embed "../demo/logo.svg"
 };
 
 static const unsigned char page_56[] = {
-#embed "../door/verdict.js"
+#embed "../demo/snow-queen.svg"
 };
 
 static const unsigned char page_57[] = {
-#embed "../door/words.js"
+#embed "../demo/tempest.svg"
 };
 
 static const unsigned char page_58[] = {
-#embed "../door/worker.js"
+#embed "../demo/terms.txt"
 };
 
 static const unsigned char page_59[] = {
-#embed "../editor/board.js"
+#embed "../door/app.js"
 };
 
 static const unsigned char page_60[] = {
-#embed "../editor/controls.js"
+#embed "../door/camera.js"
 };
 
 static const unsigned char page_61[] = {
-#embed "../editor/desk.js"
+#embed "../door/gate.js"
 };
 
 static const unsigned char page_62[] = {
-#embed "../editor/dialogs.js"
+#embed "../door/index.html"
 };
 
 static const unsigned char page_63[] = {
-#embed "../editor/editor.js"
+#embed "../door/scanner.js"
 };
 
 static const unsigned char page_64[] = {
-#embed "../editor/edits.js"
+#embed "../door/session.js"
 };
 
 static const unsigned char page_65[] = {
-#embed "../editor/faults.js"
+#embed "../door/setup.js"
 };
 
 static const unsigned char page_66[] = {
-#embed "../editor/geometry.js"
+#embed "../door/store.js"
 };
 
 static const unsigned char page_67[] = {
-#embed "../editor/hall.js"
+#embed "../door/style.css"
 };
 
 static const unsigned char page_68[] = {
-#embed "../editor/handles.js"
+#embed "../door/sync.js"
 };
 
 static const unsigned char page_69[] = {
-#embed "../editor/keys.js"
+#embed "../door/verdict.js"
 };
 
 static const unsigned char page_70[] = {
-#embed "../editor/layout.js"
+#embed "../door/words.js"
 };
 
 static const unsigned char page_71[] = {
-#embed "../editor/numbering.js"
+#embed "../door/worker.js"
 };
 
 static const unsigned char page_72[] = {
-#embed "../editor/paint.js"
+#embed "../editor/board.js"
 };
 
 static const unsigned char page_73[] = {
-#embed "../editor/panel.js"
+#embed "../editor/controls.js"
 };
 
 static const unsigned char page_74[] = {
-#embed "../editor/parts.js"
+#embed "../editor/desk.js"
 };
 
 static const unsigned char page_75[] = {
-#embed "../editor/picking.js"
+#embed "../editor/dialogs.js"
 };
 
 static const unsigned char page_76[] = {
-#embed "../editor/reading.js"
+#embed "../editor/editor.js"
 };
 
 static const unsigned char page_77[] = {
-#embed "../editor/saving.js"
+#embed "../editor/edits.js"
 };
 
 static const unsigned char page_78[] = {
-#embed "../editor/style.css"
+#embed "../editor/faults.js"
 };
 
 static const unsigned char page_79[] = {
-#embed "../editor/writing.js"
+#embed "../editor/geometry.js"
 };
 
 static const unsigned char page_80[] = {
-#embed "../operator/app.js"
+#embed "../editor/hall.js"
 };
 
 static const unsigned char page_81[] = {
-#embed "../operator/ask.js"
+#embed "../editor/handles.js"
 };
 
 static const unsigned char page_82[] = {
-#embed "../operator/audit.js"
+#embed "../editor/keys.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "../operator/charts.js"
+#embed "../editor/layout.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "../operator/day.js"
+#embed "../editor/numbering.js"
 };
 
 static const unsigned char page_85[] = {
-#embed "../operator/drill.js"
+#embed "../editor/paint.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "../operator/event.js"
+#embed "../editor/panel.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "../operator/history.js"
+#embed "../editor/parts.js"
 };
 
 static const unsigned char page_88[] = {
-#embed "../operator/index.html"
+#embed "../editor/picking.js"
 };
 
 static const unsigned char page_89[] = {
-#embed "../operator/live.js"
+#embed "../editor/reading.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "../operator/members.js"
+#embed "../editor/saving.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "../operator/metrics.js"
+#embed "../editor/style.css"
 };
 
 static const unsigned char page_92[] = {
-#embed "../operator/minutes.js"
+#embed "../editor/writing.js"
 };
 
 static const unsigned char page_93[] = {
-#embed "../operator/nodes.js"
+#embed "../operator/app.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "../operator/overview.js"
+#embed "../operator/ask.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "../operator/queue.js"
+#embed "../operator/audit.js"
 };
 
 static const unsigned char page_96[] = {
-#embed "../operator/rates.js"
+#embed "../operator/charts.js"
 };
 
 static const unsigned char page_97[] = {
-#embed "../operator/runbook.js"
+#embed "../operator/day.js"
 };
 
 static const unsigned char page_98[] = {
+#embed "../operator/drill.js"
+};
+
+static const unsigned char page_99[] = {
+#embed "../operator/event.js"
+};
+
+static const unsigned char page_100[] = {
+#embed "../operator/history.js"
+};
+
+static const unsigned char page_101[] = {
+#embed "../operator/index.html"
+};
+
+static const unsigned char page_102[] = {
+#embed "../operator/live.js"
+};
+
+static const unsigned char page_103[] = {
+#embed "../operator/members.js"
+};
+
+static const unsigned char page_104[] = {
+#embed "../operator/metrics.js"
+};
+
+static const unsigned char page_105[] = {
+#embed "../operator/minutes.js"
+};
+
+static const unsigned char page_106[] = {
+#embed "../operator/nodes.js"
+};
+
+static const unsigned char page_107[] = {
+#embed "../operator/overview.js"
+};
+
+static const unsigned char page_108[] = {
+#embed "../operator/queue.js"
+};
+
+static const unsigned char page_109[] = {
+#embed "../operator/rates.js"
+};
+
+static const unsigned char page_110[] = {
+#embed "../operator/runbook.js"
+};
+
+static const unsigned char page_111[] = {
 #embed "../../Documentation/Operations/Runbook/Backups.md"
 ,
 #embed "../../Documentation/Operations/Runbook/Cluster.md"
@@ -420,326 +472,339 @@ static const unsigned char page_98[] = {
 #embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
-static const unsigned char page_99[] = {
+static const unsigned char page_112[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_100[] = {
+static const unsigned char page_113[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_101[] = {
+static const unsigned char page_114[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_102[] = {
+static const unsigned char page_115[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_103[] = {
+static const unsigned char page_116[] = {
 #embed "../operator/verdict.js"
 };
 
-static const unsigned char page_104[] = {
+static const unsigned char page_117[] = {
 #embed "../operator/watch.js"
 };
 
-static const unsigned char page_105[] = {
+static const unsigned char page_118[] = {
 #embed "../operator/words.js"
 };
 
-static const unsigned char page_106[] = {
+static const unsigned char page_119[] = {
 #embed "../organizer/admissions.js"
 };
 
-static const unsigned char page_107[] = {
+static const unsigned char page_120[] = {
 #embed "../organizer/amounts.js"
 };
 
-static const unsigned char page_108[] = {
+static const unsigned char page_121[] = {
 #embed "../organizer/app.js"
 };
 
-static const unsigned char page_109[] = {
+static const unsigned char page_122[] = {
 #embed "../organizer/booking.js"
 };
 
-static const unsigned char page_110[] = {
+static const unsigned char page_123[] = {
 #embed "../organizer/cancel.js"
 };
 
-static const unsigned char page_111[] = {
+static const unsigned char page_124[] = {
 #embed "../organizer/change.js"
 };
 
-static const unsigned char page_112[] = {
+static const unsigned char page_125[] = {
 #embed "../organizer/controls.js"
 };
 
-static const unsigned char page_113[] = {
+static const unsigned char page_126[] = {
 #embed "../organizer/corrections.js"
 };
 
-static const unsigned char page_114[] = {
+static const unsigned char page_127[] = {
 #embed "../organizer/details.js"
 };
 
-static const unsigned char page_115[] = {
+static const unsigned char page_128[] = {
 #embed "../organizer/fields.js"
 };
 
-static const unsigned char page_116[] = {
+static const unsigned char page_129[] = {
 #embed "../organizer/figures.js"
 };
 
-static const unsigned char page_117[] = {
+static const unsigned char page_130[] = {
 #embed "../organizer/halls.js"
 };
 
-static const unsigned char page_118[] = {
+static const unsigned char page_131[] = {
 #embed "../organizer/index.html"
 };
 
-static const unsigned char page_119[] = {
+static const unsigned char page_132[] = {
 #embed "../organizer/lists.js"
 };
 
-static const unsigned char page_120[] = {
+static const unsigned char page_133[] = {
 #embed "../organizer/order.js"
 };
 
-static const unsigned char page_121[] = {
+static const unsigned char page_134[] = {
 #embed "../organizer/orders.js"
 };
 
-static const unsigned char page_122[] = {
+static const unsigned char page_135[] = {
 #embed "../organizer/payouts.js"
 };
 
-static const unsigned char page_123[] = {
+static const unsigned char page_136[] = {
 #embed "../organizer/presales.js"
 };
 
-static const unsigned char page_124[] = {
+static const unsigned char page_137[] = {
 #embed "../organizer/prices.js"
 };
 
-static const unsigned char page_125[] = {
+static const unsigned char page_138[] = {
 #embed "../organizer/queue.js"
 };
 
-static const unsigned char page_126[] = {
+static const unsigned char page_139[] = {
 #embed "../organizer/sales.js"
 };
 
-static const unsigned char page_127[] = {
+static const unsigned char page_140[] = {
 #embed "../organizer/seating.js"
 };
 
-static const unsigned char page_128[] = {
+static const unsigned char page_141[] = {
 #embed "../organizer/session.js"
 };
 
-static const unsigned char page_129[] = {
+static const unsigned char page_142[] = {
 #embed "../organizer/show.js"
 };
 
-static const unsigned char page_130[] = {
+static const unsigned char page_143[] = {
 #embed "../organizer/shows.js"
 };
 
-static const unsigned char page_131[] = {
+static const unsigned char page_144[] = {
 #embed "../organizer/signin.js"
 };
 
-static const unsigned char page_132[] = {
+static const unsigned char page_145[] = {
 #embed "../organizer/status.js"
 };
 
-static const unsigned char page_133[] = {
+static const unsigned char page_146[] = {
 #embed "../organizer/style.css"
 };
 
-static const unsigned char page_134[] = {
+static const unsigned char page_147[] = {
 #embed "../organizer/till.js"
 };
 
-static const unsigned char page_135[] = {
+static const unsigned char page_148[] = {
 #embed "../organizer/types.js"
 };
 
-static const unsigned char page_136[] = {
+static const unsigned char page_149[] = {
 #embed "../organizer/wishes.js"
 };
 
-static const unsigned char page_137[] = {
+static const unsigned char page_150[] = {
 #embed "../organizer/zones.js"
 };
 
-static const unsigned char page_138[] = {
+static const unsigned char page_151[] = {
 #embed "../payment/form.js"
 };
 
-static const unsigned char page_139[] = {
+static const unsigned char page_152[] = {
 #embed "../payment/razorpay.js"
 };
 
-static const unsigned char page_140[] = {
+static const unsigned char page_153[] = {
 #embed "../payment/script.js"
 };
 
-static const unsigned char page_141[] = {
+static const unsigned char page_154[] = {
 #embed "../payment/simulated.js"
 };
 
-static const unsigned char page_142[] = {
+static const unsigned char page_155[] = {
 #embed "../payment/stripe.js"
 };
 
 static const struct holdfast_page pages[] = {
-    {"buyer/app.js", page_0, sizeof page_0},
-    {"buyer/basket.js", page_1, sizeof page_1},
-    {"buyer/choice.js", page_2, sizeof page_2},
-    {"buyer/clock.js", page_3, sizeof page_3},
-    {"buyer/event.js", page_4, sizeof page_4},
-    {"buyer/first.js", page_5, sizeof page_5},
-    {"buyer/geometry.js", page_6, sizeof page_6},
-    {"buyer/gestures.js", page_7, sizeof page_7},
-    {"buyer/hall.js", page_8, sizeof page_8},
-    {"buyer/holder.js", page_9, sizeof page_9},
-    {"buyer/home.js", page_10, sizeof page_10},
-    {"buyer/identity.js", page_11, sizeof page_11},
-    {"buyer/index.html", page_12, sizeof page_12},
-    {"buyer/lettering.js", page_13, sizeof page_13},
-    {"buyer/list.js", page_14, sizeof page_14},
-    {"buyer/map.js", page_15, sizeof page_15},
-    {"buyer/memory.js", page_16, sizeof page_16},
-    {"buyer/offers.js", page_17, sizeof page_17},
-    {"buyer/order.js", page_18, sizeof page_18},
-    {"buyer/paint.js", page_19, sizeof page_19},
-    {"buyer/picker.js", page_20, sizeof page_20},
-    {"buyer/plan.js", page_21, sizeof page_21},
-    {"buyer/presale.js", page_22, sizeof page_22},
-    {"buyer/progress.js", page_23, sizeof page_23},
-    {"buyer/purchase.js", page_24, sizeof page_24},
-    {"buyer/qr.js", page_25, sizeof page_25},
-    {"buyer/queue.js", page_26, sizeof page_26},
-    {"buyer/resend.js", page_27, sizeof page_27},
-    {"buyer/sale.js", page_28, sizeof page_28},
-    {"buyer/seats.js", page_29, sizeof page_29},
-    {"buyer/shelf.js", page_30, sizeof page_30},
-    {"buyer/strings.de.js", page_31, sizeof page_31},
-    {"buyer/strings.en.js", page_32, sizeof page_32},
-    {"buyer/strings.es.js", page_33, sizeof page_33},
-    {"buyer/strings.fr.js", page_34, sizeof page_34},
-    {"buyer/strings.it.js", page_35, sizeof page_35},
-    {"buyer/style.css", page_36, sizeof page_36},
-    {"buyer/ticket.js", page_37, sizeof page_37},
-    {"buyer/trouble.js", page_38, sizeof page_38},
-    {"buyer/venue.js", page_39, sizeof page_39},
-    {"buyer/wish.js", page_40, sizeof page_40},
-    {"buyer/wishes.js", page_41, sizeof page_41},
-    {"buyer/words.js", page_42, sizeof page_42},
-    {"common/api.js", page_43, sizeof page_43},
-    {"common/dom.js", page_44, sizeof page_44},
-    {"common/times.js", page_45, sizeof page_45},
-    {"door/app.js", page_46, sizeof page_46},
-    {"door/camera.js", page_47, sizeof page_47},
-    {"door/gate.js", page_48, sizeof page_48},
-    {"door/index.html", page_49, sizeof page_49},
-    {"door/scanner.js", page_50, sizeof page_50},
-    {"door/session.js", page_51, sizeof page_51},
-    {"door/setup.js", page_52, sizeof page_52},
-    {"door/store.js", page_53, sizeof page_53},
-    {"door/style.css", page_54, sizeof page_54},
-    {"door/sync.js", page_55, sizeof page_55},
-    {"door/verdict.js", page_56, sizeof page_56},
-    {"door/words.js", page_57, sizeof page_57},
-    {"door/worker.js", page_58, sizeof page_58},
-    {"editor/board.js", page_59, sizeof page_59},
-    {"editor/controls.js", page_60, sizeof page_60},
-    {"editor/desk.js", page_61, sizeof page_61},
-    {"editor/dialogs.js", page_62, sizeof page_62},
-    {"editor/editor.js", page_63, sizeof page_63},
-    {"editor/edits.js", page_64, sizeof page_64},
-    {"editor/faults.js", page_65, sizeof page_65},
-    {"editor/geometry.js", page_66, sizeof page_66},
-    {"editor/hall.js", page_67, sizeof page_67},
-    {"editor/handles.js", page_68, sizeof page_68},
-    {"editor/keys.js", page_69, sizeof page_69},
-    {"editor/layout.js", page_70, sizeof page_70},
-    {"editor/numbering.js", page_71, sizeof page_71},
-    {"editor/paint.js", page_72, sizeof page_72},
-    {"editor/panel.js", page_73, sizeof page_73},
-    {"editor/parts.js", page_74, sizeof page_74},
-    {"editor/picking.js", page_75, sizeof page_75},
-    {"editor/reading.js", page_76, sizeof page_76},
-    {"editor/saving.js", page_77, sizeof page_77},
-    {"editor/style.css", page_78, sizeof page_78},
-    {"editor/writing.js", page_79, sizeof page_79},
-    {"operator/app.js", page_80, sizeof page_80},
-    {"operator/ask.js", page_81, sizeof page_81},
-    {"operator/audit.js", page_82, sizeof page_82},
-    {"operator/charts.js", page_83, sizeof page_83},
-    {"operator/day.js", page_84, sizeof page_84},
-    {"operator/drill.js", page_85, sizeof page_85},
-    {"operator/event.js", page_86, sizeof page_86},
-    {"operator/history.js", page_87, sizeof page_87},
-    {"operator/index.html", page_88, sizeof page_88},
-    {"operator/live.js", page_89, sizeof page_89},
-    {"operator/members.js", page_90, sizeof page_90},
-    {"operator/metrics.js", page_91, sizeof page_91},
-    {"operator/minutes.js", page_92, sizeof page_92},
-    {"operator/nodes.js", page_93, sizeof page_93},
-    {"operator/overview.js", page_94, sizeof page_94},
-    {"operator/queue.js", page_95, sizeof page_95},
-    {"operator/rates.js", page_96, sizeof page_96},
-    {"operator/runbook.js", page_97, sizeof page_97},
-    {"operator/runbook.txt", page_98, sizeof page_98},
-    {"operator/session.js", page_99, sizeof page_99},
-    {"operator/strings.de.js", page_100, sizeof page_100},
-    {"operator/strings.en.js", page_101, sizeof page_101},
-    {"operator/style.css", page_102, sizeof page_102},
-    {"operator/verdict.js", page_103, sizeof page_103},
-    {"operator/watch.js", page_104, sizeof page_104},
-    {"operator/words.js", page_105, sizeof page_105},
-    {"organizer/admissions.js", page_106, sizeof page_106},
-    {"organizer/amounts.js", page_107, sizeof page_107},
-    {"organizer/app.js", page_108, sizeof page_108},
-    {"organizer/booking.js", page_109, sizeof page_109},
-    {"organizer/cancel.js", page_110, sizeof page_110},
-    {"organizer/change.js", page_111, sizeof page_111},
-    {"organizer/controls.js", page_112, sizeof page_112},
-    {"organizer/corrections.js", page_113, sizeof page_113},
-    {"organizer/details.js", page_114, sizeof page_114},
-    {"organizer/fields.js", page_115, sizeof page_115},
-    {"organizer/figures.js", page_116, sizeof page_116},
-    {"organizer/halls.js", page_117, sizeof page_117},
-    {"organizer/index.html", page_118, sizeof page_118},
-    {"organizer/lists.js", page_119, sizeof page_119},
-    {"organizer/order.js", page_120, sizeof page_120},
-    {"organizer/orders.js", page_121, sizeof page_121},
-    {"organizer/payouts.js", page_122, sizeof page_122},
-    {"organizer/presales.js", page_123, sizeof page_123},
-    {"organizer/prices.js", page_124, sizeof page_124},
-    {"organizer/queue.js", page_125, sizeof page_125},
-    {"organizer/sales.js", page_126, sizeof page_126},
-    {"organizer/seating.js", page_127, sizeof page_127},
-    {"organizer/session.js", page_128, sizeof page_128},
-    {"organizer/show.js", page_129, sizeof page_129},
-    {"organizer/shows.js", page_130, sizeof page_130},
-    {"organizer/signin.js", page_131, sizeof page_131},
-    {"organizer/status.js", page_132, sizeof page_132},
-    {"organizer/style.css", page_133, sizeof page_133},
-    {"organizer/till.js", page_134, sizeof page_134},
-    {"organizer/types.js", page_135, sizeof page_135},
-    {"organizer/wishes.js", page_136, sizeof page_136},
-    {"organizer/zones.js", page_137, sizeof page_137},
-    {"payment/form.js", page_138, sizeof page_138},
-    {"payment/razorpay.js", page_139, sizeof page_139},
-    {"payment/script.js", page_140, sizeof page_140},
-    {"payment/simulated.js", page_141, sizeof page_141},
-    {"payment/stripe.js", page_142, sizeof page_142},
+    {"buyer/about.js", page_0, sizeof page_0},
+    {"buyer/app.js", page_1, sizeof page_1},
+    {"buyer/basket.js", page_2, sizeof page_2},
+    {"buyer/choice.js", page_3, sizeof page_3},
+    {"buyer/clock.js", page_4, sizeof page_4},
+    {"buyer/colour.js", page_5, sizeof page_5},
+    {"buyer/event.js", page_6, sizeof page_6},
+    {"buyer/first.js", page_7, sizeof page_7},
+    {"buyer/geometry.js", page_8, sizeof page_8},
+    {"buyer/gestures.js", page_9, sizeof page_9},
+    {"buyer/hall.js", page_10, sizeof page_10},
+    {"buyer/holder.js", page_11, sizeof page_11},
+    {"buyer/home.js", page_12, sizeof page_12},
+    {"buyer/identity.js", page_13, sizeof page_13},
+    {"buyer/index.html", page_14, sizeof page_14},
+    {"buyer/lettering.js", page_15, sizeof page_15},
+    {"buyer/list.js", page_16, sizeof page_16},
+    {"buyer/map.js", page_17, sizeof page_17},
+    {"buyer/memory.js", page_18, sizeof page_18},
+    {"buyer/offers.js", page_19, sizeof page_19},
+    {"buyer/offline.js", page_20, sizeof page_20},
+    {"buyer/order.js", page_21, sizeof page_21},
+    {"buyer/paint.js", page_22, sizeof page_22},
+    {"buyer/picker.js", page_23, sizeof page_23},
+    {"buyer/plan.js", page_24, sizeof page_24},
+    {"buyer/play.js", page_25, sizeof page_25},
+    {"buyer/presale.js", page_26, sizeof page_26},
+    {"buyer/progress.js", page_27, sizeof page_27},
+    {"buyer/purchase.js", page_28, sizeof page_28},
+    {"buyer/qr.js", page_29, sizeof page_29},
+    {"buyer/queue.js", page_30, sizeof page_30},
+    {"buyer/reach.js", page_31, sizeof page_31},
+    {"buyer/resend.js", page_32, sizeof page_32},
+    {"buyer/sale.js", page_33, sizeof page_33},
+    {"buyer/seats.js", page_34, sizeof page_34},
+    {"buyer/shelf.js", page_35, sizeof page_35},
+    {"buyer/shop.css", page_36, sizeof page_36},
+    {"buyer/shop.js", page_37, sizeof page_37},
+    {"buyer/strings.de.js", page_38, sizeof page_38},
+    {"buyer/strings.en.js", page_39, sizeof page_39},
+    {"buyer/strings.es.js", page_40, sizeof page_40},
+    {"buyer/strings.fr.js", page_41, sizeof page_41},
+    {"buyer/strings.it.js", page_42, sizeof page_42},
+    {"buyer/style.css", page_43, sizeof page_43},
+    {"buyer/ticket.js", page_44, sizeof page_44},
+    {"buyer/trouble.js", page_45, sizeof page_45},
+    {"buyer/venue.js", page_46, sizeof page_46},
+    {"buyer/wish.js", page_47, sizeof page_47},
+    {"buyer/wishes.js", page_48, sizeof page_48},
+    {"buyer/words.js", page_49, sizeof page_49},
+    {"buyer/worker.js", page_50, sizeof page_50},
+    {"common/api.js", page_51, sizeof page_51},
+    {"common/dom.js", page_52, sizeof page_52},
+    {"common/times.js", page_53, sizeof page_53},
+    {"demo/earnest.svg", page_54, sizeof page_54},
+    {"demo/logo.svg", page_55, sizeof page_55},
+    {"demo/snow-queen.svg", page_56, sizeof page_56},
+    {"demo/tempest.svg", page_57, sizeof page_57},
+    {"demo/terms.txt", page_58, sizeof page_58},
+    {"door/app.js", page_59, sizeof page_59},
+    {"door/camera.js", page_60, sizeof page_60},
+    {"door/gate.js", page_61, sizeof page_61},
+    {"door/index.html", page_62, sizeof page_62},
+    {"door/scanner.js", page_63, sizeof page_63},
+    {"door/session.js", page_64, sizeof page_64},
+    {"door/setup.js", page_65, sizeof page_65},
+    {"door/store.js", page_66, sizeof page_66},
+    {"door/style.css", page_67, sizeof page_67},
+    {"door/sync.js", page_68, sizeof page_68},
+    {"door/verdict.js", page_69, sizeof page_69},
+    {"door/words.js", page_70, sizeof page_70},
+    {"door/worker.js", page_71, sizeof page_71},
+    {"editor/board.js", page_72, sizeof page_72},
+    {"editor/controls.js", page_73, sizeof page_73},
+    {"editor/desk.js", page_74, sizeof page_74},
+    {"editor/dialogs.js", page_75, sizeof page_75},
+    {"editor/editor.js", page_76, sizeof page_76},
+    {"editor/edits.js", page_77, sizeof page_77},
+    {"editor/faults.js", page_78, sizeof page_78},
+    {"editor/geometry.js", page_79, sizeof page_79},
+    {"editor/hall.js", page_80, sizeof page_80},
+    {"editor/handles.js", page_81, sizeof page_81},
+    {"editor/keys.js", page_82, sizeof page_82},
+    {"editor/layout.js", page_83, sizeof page_83},
+    {"editor/numbering.js", page_84, sizeof page_84},
+    {"editor/paint.js", page_85, sizeof page_85},
+    {"editor/panel.js", page_86, sizeof page_86},
+    {"editor/parts.js", page_87, sizeof page_87},
+    {"editor/picking.js", page_88, sizeof page_88},
+    {"editor/reading.js", page_89, sizeof page_89},
+    {"editor/saving.js", page_90, sizeof page_90},
+    {"editor/style.css", page_91, sizeof page_91},
+    {"editor/writing.js", page_92, sizeof page_92},
+    {"operator/app.js", page_93, sizeof page_93},
+    {"operator/ask.js", page_94, sizeof page_94},
+    {"operator/audit.js", page_95, sizeof page_95},
+    {"operator/charts.js", page_96, sizeof page_96},
+    {"operator/day.js", page_97, sizeof page_97},
+    {"operator/drill.js", page_98, sizeof page_98},
+    {"operator/event.js", page_99, sizeof page_99},
+    {"operator/history.js", page_100, sizeof page_100},
+    {"operator/index.html", page_101, sizeof page_101},
+    {"operator/live.js", page_102, sizeof page_102},
+    {"operator/members.js", page_103, sizeof page_103},
+    {"operator/metrics.js", page_104, sizeof page_104},
+    {"operator/minutes.js", page_105, sizeof page_105},
+    {"operator/nodes.js", page_106, sizeof page_106},
+    {"operator/overview.js", page_107, sizeof page_107},
+    {"operator/queue.js", page_108, sizeof page_108},
+    {"operator/rates.js", page_109, sizeof page_109},
+    {"operator/runbook.js", page_110, sizeof page_110},
+    {"operator/runbook.txt", page_111, sizeof page_111},
+    {"operator/session.js", page_112, sizeof page_112},
+    {"operator/strings.de.js", page_113, sizeof page_113},
+    {"operator/strings.en.js", page_114, sizeof page_114},
+    {"operator/style.css", page_115, sizeof page_115},
+    {"operator/verdict.js", page_116, sizeof page_116},
+    {"operator/watch.js", page_117, sizeof page_117},
+    {"operator/words.js", page_118, sizeof page_118},
+    {"organizer/admissions.js", page_119, sizeof page_119},
+    {"organizer/amounts.js", page_120, sizeof page_120},
+    {"organizer/app.js", page_121, sizeof page_121},
+    {"organizer/booking.js", page_122, sizeof page_122},
+    {"organizer/cancel.js", page_123, sizeof page_123},
+    {"organizer/change.js", page_124, sizeof page_124},
+    {"organizer/controls.js", page_125, sizeof page_125},
+    {"organizer/corrections.js", page_126, sizeof page_126},
+    {"organizer/details.js", page_127, sizeof page_127},
+    {"organizer/fields.js", page_128, sizeof page_128},
+    {"organizer/figures.js", page_129, sizeof page_129},
+    {"organizer/halls.js", page_130, sizeof page_130},
+    {"organizer/index.html", page_131, sizeof page_131},
+    {"organizer/lists.js", page_132, sizeof page_132},
+    {"organizer/order.js", page_133, sizeof page_133},
+    {"organizer/orders.js", page_134, sizeof page_134},
+    {"organizer/payouts.js", page_135, sizeof page_135},
+    {"organizer/presales.js", page_136, sizeof page_136},
+    {"organizer/prices.js", page_137, sizeof page_137},
+    {"organizer/queue.js", page_138, sizeof page_138},
+    {"organizer/sales.js", page_139, sizeof page_139},
+    {"organizer/seating.js", page_140, sizeof page_140},
+    {"organizer/session.js", page_141, sizeof page_141},
+    {"organizer/show.js", page_142, sizeof page_142},
+    {"organizer/shows.js", page_143, sizeof page_143},
+    {"organizer/signin.js", page_144, sizeof page_144},
+    {"organizer/status.js", page_145, sizeof page_145},
+    {"organizer/style.css", page_146, sizeof page_146},
+    {"organizer/till.js", page_147, sizeof page_147},
+    {"organizer/types.js", page_148, sizeof page_148},
+    {"organizer/wishes.js", page_149, sizeof page_149},
+    {"organizer/zones.js", page_150, sizeof page_150},
+    {"payment/form.js", page_151, sizeof page_151},
+    {"payment/razorpay.js", page_152, sizeof page_152},
+    {"payment/script.js", page_153, sizeof page_153},
+    {"payment/simulated.js", page_154, sizeof page_154},
+    {"payment/stripe.js", page_155, sizeof page_155},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

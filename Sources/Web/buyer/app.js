@@ -5,6 +5,7 @@ import { show as showHome } from "./home.js";
 import { takeToken } from "./identity.js";
 import { lastPaid } from "./memory.js";
 import { show as showOrder } from "./order.js";
+import { shopOf, showShop } from "./shop.js";
 import { explain } from "./trouble.js";
 import { words } from "./words.js";
 
@@ -33,19 +34,26 @@ async function show() {
   const [name, id] = location.hash.slice(1).split("/");
   const main = document.getElementById("main");
   document.title = words.title;
-  document.getElementById("home").textContent = views.has(name) ? words.back : words.title;
+  document.getElementById("home").textContent = views.has(name) ? words.back : "";
+  showShop();
+  // An order's view finds its shop by the order's event.
+  if (name !== "order") {
+    shopOf(name === "event" ? id : undefined).then((shop) => signal.aborted || showShop(shop));
+  }
   try {
     await (views.get(name) ?? showHome)(main, id, signal);
   } catch (error) {
     if (signal.aborted) return;
     const isFinal = error.status === 404 || error.status === 410;
-    fill(main, main.querySelector("h1") ?? undefined,
+    fill(main, [...main.querySelectorAll(":scope > .shelf, h1")],
       make("p.note", { role: "alert" }, explain(error)),
       !isFinal && make("button.quiet", { onclick: show }, words.again));
   }
 }
 
 addEventListener("hashchange", async () => {
+  // An answer that no view has taken is old by now.
+  window.firstCalls.clear();
   scrollTo(0, 0);
   fill(document.getElementById("main"));
   await show();

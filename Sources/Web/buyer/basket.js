@@ -10,6 +10,7 @@ import {
   checkConnection, drop, dropSeat, extend, finish, isPaying, isUnanswered, pay, prove, restore,
   setGivenUp, setHolder, setType,
 } from "./purchase.js";
+import { termsNotice } from "./shop.js";
 import { alertBox, button, explain, Explained } from "./trouble.js";
 import { alone, deadline, priceText, words } from "./words.js";
 
@@ -24,7 +25,7 @@ export class Basket {
   #alert = alertBox();
   /** Only what is above and below the payment form is written anew: the form must not be moved. */
   #form = new PaymentForm();
-  #holder = new HolderForm();
+  #holder;
   #above = make("div");
   #below = make("div");
   #closing = new AbortController();
@@ -33,8 +34,9 @@ export class Basket {
   #wantedTypes = new Map();
 
   /** Calls `changed()` when it has other seats, `ended(isLapsed)` when it has none. */
-  constructor(purchase, hold, { event, venue, signal }, { changed, ended }) {
-    Object.assign(this, { purchase, hold, event, venue, changed, ended });
+  constructor(purchase, hold, { event, venue, shop, signal }, { changed, ended }) {
+    Object.assign(this, { purchase, hold, event, venue, shop, changed, ended });
+    this.#holder = new HolderForm(undefined, shop.email_required);
     this.element.append(this.#heading, this.#above, this.#holder.element, this.#form.element,
       this.#alert.box, this.#below);
     signal.addEventListener("abort", () => this.close());
@@ -77,7 +79,13 @@ export class Basket {
   }
 
   #resume() {
-    return this.#settle(finish, "checking").catch((error) => this.#alert.tell(explain(error)));
+    return this.#settle(finish, "checking").catch((error) => this.#tell(explain(error)));
+  }
+
+  /** A payment makes the page shorter, so its end may find the buyer anywhere on it. */
+  #tell(text) {
+    this.#alert.tell(text);
+    if (text) this.#alert.box.scrollIntoView({ block: "nearest" });
   }
 
   close() {
@@ -110,12 +118,13 @@ export class Basket {
     const price = priceText(hold.amount, hold.currency);
     this.#tick();
     fill(this.#above, make("p", {}, this.#timeLabel, " ", this.#time), this.#seats(true),
-      this.#total());
+      this.#total(), Boolean(this.shop.price_note) && make("p.legal", {}, this.shop.price_note));
     this.#holder.show(hold.holder);
     this.#form.show(hold);
     fill(this.#below,
       this.#button(hold.amount > 0 ? words.pay(price) : words.book, () => this.#pay(),
         { kind: "main", id: "pay" }),
+      termsNotice(this.shop),
       make("div.more", {},
         this.#canExtend() && this.#button(words.extend, () => this.#extend(), { id: "extend" }),
         this.#button(this.purchase.isOffer ? words.decline : words.drop, () => this.#drop(),
@@ -129,7 +138,7 @@ export class Basket {
 
   /** Once the buyer pays, neither the seats nor their price may change. */
   #button(label, work, options) {
-    return button(label, () => !this.#isPaying && work(), this.#alert.tell, options);
+    return button(label, () => !this.#isPaying && work(), (text) => this.#tell(text), options);
   }
 
   #total() {

@@ -1,9 +1,11 @@
 // The view of an event: what, when, and its sale.
 import { call } from "../common/api.js";
+import { billing } from "./about.js";
 import { countdown, everySecond, learnTime, secondsUntil, serverTime } from "./clock.js";
 import { fill, make } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
-import { linkedPresale } from "./presale.js";
+import { otherDates } from "./play.js";
+import { codeForm, linkedPresale } from "./presale.js";
 import { ticketFinder } from "./resend.js";
 import { Sale } from "./sale.js";
 import { takeLinkedWish } from "./wish.js";
@@ -36,16 +38,19 @@ export async function show(main, id, signal) {
     time.textContent = seconds > 0 && seconds < 3_600
       ? `${words.beginsIn} ${countdown(seconds)}.` : "";
     // Before a sale, or while it pauses, people look around; afterwards there is nothing to choose.
-    const isOver = state === "cancelled" || state === "ended";
+    const isOver = ["cancelled", "ended", "past"].includes(state);
     view.classList.toggle("over", isOver);
     view.classList.toggle("later", Boolean(text) && !isOver);
   };
   tell();
   // The sale begins or ends while people look on.
   everySecond(tell, signal);
-  fill(main,
-    make("div", {}, make("h1", {}, event.name), when, sale.place),
-    presale && make("p.note", {}, words.presale(presale.allotment)), notice, view,
-    sendsMail && ticketFinder(id));
-  await sale.open();
+  // Before the sale and in a waiting room, the code is the only way to seats.
+  const isCodeFirst = event.waiting_room || saleState(event, serverTime()) === "coming";
+  const code = !presale && !view.matches(".over") && codeForm(id);
+  fill(main, billing(event, when, sale.place),
+    presale && make("p.note", {}, words.presale(presale.allotment)), notice, isCodeFirst && code,
+    view, sendsMail && ticketFinder(id));
+  await sale.open(!isCodeFirst && code);
+  otherDates(event, signal).then((dates) => dates && view.after(dates), () => {});
 }

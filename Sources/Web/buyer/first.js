@@ -9,20 +9,30 @@
   document.documentElement.lang = language;
   import(`/pages/buyer/strings.${language}.js`);
 
+  const calls = window.firstCalls = new Map();
+
   /**
-   * Makes the call that a view begins with. If the view asks for the same path, `call` in
+   * Makes a call that a view begins with. If the view asks for the same path, `call` in
    * common/api.js takes this answer.
+   * @param {string} path
+   */
+  const ask = (path) => {
+    const response = fetch(path, { cache: "no-cache" });
+    calls.set(path, { response, sentAt: performance.now() });
+    response.catch(() => {});
+    return response;
+  };
+
+  /**
    * @template Body
    * @param {string} path @param {(body: Body) => HTMLElement} draw
    */
   const begin = async (path, draw) => {
-    const response = fetch(path, { cache: "no-cache" });
-    window.firstCall = { path, response, sentAt: performance.now() };
     try {
-      const answer = (await response).clone();
+      const answer = (await ask(path)).clone();
       const body = await answer.json();
       const main = document.getElementById("main");
-      if (answer.ok && window.firstCall && !main?.firstChild) main?.append(draw(body));
+      if (answer.ok && calls.has(path) && !main?.firstChild) main?.append(draw(body));
     } catch {
       // The view asks again, and explains what is wrong.
     }
@@ -38,6 +48,7 @@
   /** @param {{data: {event_id: string, name: string, ends_at?: string}[]}} page */
   const list = ({ data }) => make("ul", { className: "events first" }, ...data
     .filter(({ ends_at: end }) => !end || Date.parse(end) >= Date.now())
+    .filter(({ name }, index, all) => all.findIndex((one) => one.name === name) === index)
     .map(({ event_id: id, name }) => make("li", {},
       make("a", { className: "card", href: `#event/${id}` }, make("h2", {}, name)))));
 
@@ -46,8 +57,10 @@
     // The call may need the shop's token, which app.js adds.
   } else if (view === "event") {
     begin(`/events/${id}`, (/** @type {{name: string}} */ { name }) => make("h1", {}, name));
+    ask(`/shop?event_id=${id}`);
   } else if (!view && !location.search.includes("payment_intent")) {
     const hour = 3_600_000, from = new Date((Math.floor(Date.now() / hour) - 6) * hour);
     begin(`/events?limit=20&from=${encodeURIComponent(from.toISOString())}`, list);
+    ask("/shop");
   }
 }

@@ -51,6 +51,8 @@ export function listen(canvas, { move, zoom, tap, twice, hover }) {
     const { x, y } = at(event);
     if (pointers.delete(event.pointerId) && travelled <= slackPixels && !isMouse) tap(x, y, true);
   });
+  // The click that follows a tap would hit the selection, if that has just appeared there.
+  canvas.addEventListener("touchend", (event) => event.cancelable && event.preventDefault());
   // Only this event counts clicks as the buyer's system does.
   canvas.addEventListener("click", (event) => {
     const { x, y } = at(event);

@@ -1,4 +1,5 @@
-// The buyer's name and email at checkout. Both are optional, and only the server stores them.
+// The buyer's name and email at checkout. Only the server stores them. Both are optional, unless
+// the shop requires the email.
 import { make } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
 import { alertBox } from "./trouble.js";
@@ -14,12 +15,15 @@ export class HolderForm {
   #name = input({ autocomplete: "name", maxLength: 75 });
   #email = emailInput();
   #alert = alertBox();
-  element = /** @type {HTMLDetailsElement} */ (make("details.holder", { open: sendsMail },
-    make("summary", {}, words.holder),
-    make("label", {}, words.holderName, this.#name),
-    make("label", {}, words.holderEmail, this.#email), this.#alert.box));
 
-  constructor(hint = sendsMail ? words.holderMailHint : words.holderHint) {
+  constructor(hint = sendsMail ? words.holderMailHint : words.holderHint, isEmailRequired = false) {
+    this.#email.required = isEmailRequired;
+    const name = make("label", {}, isEmailRequired ? words.nameOptional : words.holderName,
+      this.#name);
+    const email = make("label", {}, words.holderEmail, this.#email);
+    this.element = isEmailRequired ? make("div.holder", {}, email, this.#alert.box, name)
+      : make("details.holder", { open: sendsMail }, make("summary", {}, words.holder), name, email,
+        this.#alert.box);
     this.element.append(make("p.hint", {}, hint));
   }
 
@@ -31,22 +35,24 @@ export class HolderForm {
     this.#name.defaultValue = name;
     this.#email.defaultValue = email;
     this.element.hidden = false;
-    if (name || email) this.element.open = true;
+    if (name || email) this.element.toggleAttribute("open", true);
   }
 
   hide() {
     this.element.hidden = true;
   }
 
-  /** Returns false, and tells the buyer, if the email is mistyped. */
+  /** Returns false, and tells the buyer, if the email is mistyped or missing. */
   check() {
     const isValid = this.#email.validity.valid;
     this.#email.setAttribute("aria-invalid", String(!isValid));
     if (!isValid) {
-      this.element.open = true;
+      this.element.toggleAttribute("open", true);
       this.#email.focus();
     }
-    this.#alert.tell(isValid ? "" : words.emailInvalid);
+    const { required, value } = this.#email;
+    const fault = !required ? words.emailInvalid : value ? words.emailNeeded : words.emailMissing;
+    this.#alert.tell(isValid ? "" : fault);
     return isValid;
   }
 

@@ -95,8 +95,10 @@ export class SeatList {
   }
 
   #seat(seat) {
-    const button = make("button.seat", { type: "button", onclick: () => this.choose(seat) },
-      this.scene.venue.labels[seat]);
+    const { labels, accessible } = this.scene.venue;
+    const button = make(accessible.has(seat) ? "button.seat.wide" : "button.seat",
+      { type: "button", onclick: () => this.choose(seat) },
+      labels[seat], accessible.has(seat) && `, ${words.legendAccessible}`);
     this.#buttons.set(seat, button);
     this.#label(button, seat);
     return button;

@@ -4,8 +4,10 @@ import { call, fetchAnywhere, pause } from "../common/api.js";
 import { announce, fill, make } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
 import { ticketShown } from "./memory.js";
+import { copyAfterMs, copyOf, dropCopy, keepCopy } from "./offline.js";
+import { shopOf, showShop } from "./shop.js";
 import { ticketsOf } from "./ticket.js";
-import { money, words } from "./words.js";
+import { deadline, money, words } from "./words.js";
 
 /** The page follows this many exchanges at once, and then offers a link to go on. */
 const exchangesMax = 20;
@@ -18,14 +20,33 @@ export async function show(main, id, signal) {
     const state = JSON.stringify([orders, parts.map(({ event, isPast }) => [event, isPast])]);
     if (state !== shown) draw(main, orders, parts);
     shown = state;
+    shopOf(orders[0].event_id).then((shop) => {
+      if (!signal.aborted) showShop(shop);
+      keepCopy(id, { orders, parts, shop });
+    });
     return orders[0].status;
+  }
+  async function showCopy() {
+    const copy = await copyOf(id);
+    if (!copy || shown || signal.aborted) return;
+    shown = "copy";
+    draw(main, copy.orders, copy.parts, words.savedCopy(deadline(copy.savedAt)));
+    showShop(copy.shop);
   }
   // A phone keeps this page for weeks, in which seats can be refunded. If there is no network at
   // the door, the tickets stay as they are.
-  document.addEventListener("visibilitychange", () => {
-    if (!document.hidden) update().catch(() => {});
-  }, { signal });
-  while (await update() === "pending") await pause(2_000);
+  const refresh = () => document.hidden || update().catch(() => {});
+  document.addEventListener("visibilitychange", refresh, { signal });
+  addEventListener("online", refresh, { signal });
+  const timer = setTimeout(showCopy, navigator.onLine ? copyAfterMs : 0);
+  try {
+    while (await update() === "pending") await pause(2_000);
+  } catch (error) {
+    clearTimeout(timer);
+    const isGone = error.status === 404 || error.status === 410;
+    await (isGone ? dropCopy(id) : showCopy());
+    if (isGone || shown !== "copy") throw error;
+  }
 }
 
 /** Each part is an order that still has seats, with its event and venue. */
@@ -50,7 +71,7 @@ async function isArchived(event, signal) {
 }
 
 /** The order, then the one that has replaced its seats, and so on. */
-async function withSuccessors(order, read) {
+export async function withSuccessors(order, read) {
   const orders = [order];
   while (orders.at(-1).moved_to && orders.length <= exchangesMax) {
     try {
@@ -72,12 +93,13 @@ function exchangeNote([first], hasSeats) {
   return make("p.note", { role: "status" }, text);
 }
 
-function draw(main, orders, parts) {
+function draw(main, orders, parts, copyNote) {
   const count = parts.filter(admits).reduce((sum, { order }) => sum + order.seat_ids.length, 0);
   const next = orders.length > exchangesMax && orders.at(-1).moved_to;
   document.title = parts[0]?.event.name ?? words.title;
   fill(main, make("div.order", {},
     make("h1", {}, count > 0 ? words.yourTickets(count) : words.order),
+    copyNote && make("p.note", { role: "status" }, copyNote),
     exchangeNote(orders, parts.length > 0 || Boolean(next)),
     count > 0 && keepsake(),
     // At the door, the first code must be one that admits.

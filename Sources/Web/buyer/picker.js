@@ -87,7 +87,8 @@ export class Picker {
     const price = this.price = quote(this.scene, this.#wish());
     this.hasNoMatch = !price;
     const hasTypes = venue.event.ticket_types?.length > 1;
-    write(this.#label, this.#withPrice(words.find(this.quantity), price));
+    const label = this.scene.chosen.size > 0 ? words.findInstead : words.find(this.quantity);
+    write(this.#label, this.#withPrice(label, price));
     write(this.#hint, !price ? words.noMatch : [
       price.isExact && price.each > 0 && words.each(priceText(price.each, currency)),
       hasTypes ? words.typesNext : words.noRisk,

@@ -1,8 +1,9 @@
-// A presale, which buyers reach by a link: #event/evt_…/presale/NAME/CODE. The API calls it an
-// allotment, and its seats look blocked to everybody else.
-import { pause } from "../common/api.js";
+// A presale, which buyers reach by its code or a link: #event/evt_…/presale/NAME/CODE. The API
+// calls it an allotment, and its seats look blocked to everybody else.
+import { call, pause, Refusal } from "../common/api.js";
+import { make } from "../common/dom.js";
 import { blocked, free, Seats } from "./seats.js";
-import { Explained } from "./trouble.js";
+import { alertBox, button, Explained } from "./trouble.js";
 import { words } from "./words.js";
 
 /** @typedef {import("./plan.js").Section} Section */
@@ -13,6 +14,28 @@ const reloadEveryMs = 3_000;
 export function linkedPresale() {
   const [kind, allotment, code] = location.hash.split("/").slice(2).map(decodeURIComponent);
   return kind === "presale" && code ? { allotment, code } : undefined;
+}
+
+/**
+ * A field that leads from a code to its presale's link.
+ * @param {string} event
+ */
+export function codeForm(event) {
+  const input = /** @type {HTMLInputElement} */ (make("input",
+    { autocomplete: "off", autocapitalize: "characters", spellcheck: false, maxLength: 100 }));
+  const { box, tell } = alertBox();
+  const use = button(words.useCode, async () => {
+    const code = encodeURIComponent(input.value.trim());
+    const path = `/events/${event}/seatmap?include=availability&code=${code}`;
+    const map = code && await call("GET", path).then(({ body }) => body, (error) => {
+      if (!(error instanceof Refusal) || ![400, 403, 422].includes(error.status)) throw error;
+    });
+    if (!map?.allotment) throw new Explained(words.codeUnknown);
+    location.hash = `#event/${event}/presale/${encodeURIComponent(map.allotment)}/${code}`;
+  }, tell);
+  input.onkeydown = ({ key }) => { if (key === "Enter") use.click(); };
+  return make("details.holder.presale", {}, make("summary", {}, words.haveCode),
+    make("label", {}, words.presaleCode, input), box, use);
 }
 
 /** The hall with only the presale's seats free. */

@@ -1,6 +1,7 @@
 // The sale of one event: what this buyer holds, what he has chosen, and where he chooses. The parts
 // have their own modules; this one tells each what the others did.
 import { call, NoAnswer } from "../common/api.js";
+import { fares } from "./about.js";
 import { Basket } from "./basket.js";
 import { Choice, seatLimit } from "./choice.js";
 import { everySecond, serverTime } from "./clock.js";
@@ -12,7 +13,9 @@ import { loadDrawing } from "./plan.js";
 import { linkedPresale, PresaleSeats } from "./presale.js";
 import { addSeats, begin, isPaying, restore } from "./purchase.js";
 import { endOfTurn, waitForTurn } from "./queue.js";
+import { keepInReach } from "./reach.js";
 import { Seats } from "./seats.js";
+import { shopOf } from "./shop.js";
 import { explain } from "./trouble.js";
 import { Venue } from "./venue.js";
 import { Wishes } from "./wishes.js";
@@ -71,7 +74,8 @@ export class Sale {
     this.#news.hidden = !text;
   }
 
-  async open() {
+  /** @param below is shown under the prices, once there are seats to choose */
+  async open(below) {
     await this.#restore(() => true);
     this.wishes.follow();
     // What another tab has yet to be answered is that tab's.
@@ -80,13 +84,13 @@ export class Sale {
     const mustWait = this.event.waiting_room && !this.#isDraft && !linkedPresale();
     const turn = mustWait ? await waitForTurn(this.hall, this.event, this.signal) : {};
     if (!turn || this.signal.aborted) return;
-    await this.#sell(turn);
+    await this.#sell(turn, below);
   }
 
   async #loadVenue() {
     this.venueLoading ??= call("GET", `/venues/${this.event.venue_id}`);
     const { body } = await this.venueLoading;
-    this.place.textContent = body.name;
+    this.place.textContent = [body.name, body.address].filter(Boolean).join(" · ");
     this.venue ??= new Venue(body.sections, this.event);
     return this.venue;
   }
@@ -105,7 +109,7 @@ export class Sale {
     if (shown?.purchase.key !== hold) await this.#restore(({ key }) => key === hold);
   }
 
-  async #sell({ until }) {
+  async #sell({ until }, below) {
     this.#hasTurn = true;
     fill(this.hall, make("p.hint", { role: "status" }, words.loading));
     const drawing = loadDrawing(this.event.venue_id, this.signal);
@@ -124,14 +128,21 @@ export class Sale {
       () => this.wishes.update());
     this.wishes.update();
     this.#until = until;
+    const keepSelectionInReach = keepInReach(this.hall, this.choice.element);
     const view = new Hall(this.hall, this.scene, {
-      choose: (seat) => this.choice.toggle(seat),
+      choose: (seat) => {
+        this.choice.toggle(seat);
+        keepSelectionInReach();
+      },
       enter: (section) => this.picker.choosePlace(section),
     }, signal);
     this.view = view;
     // Baskets stay where they are: a payment form that is moved loads again, and is empty.
-    this.side.append(...[until && this.#showTurn(), this.picker.element, this.choice.element]
-      .filter(Boolean));
+    const priceNote = make("p.hint", { hidden: true });
+    shopOf(event.event_id).then(({ price_note: note }) =>
+      Object.assign(priceNote, { textContent: note, hidden: !note }));
+    this.side.append(...[until && this.#showTurn(), this.picker.element, this.choice.element,
+      fares(venue), priceNote, below].filter(Boolean));
     this.#changed();
     for (const { request, error } of this.#refusals) {
       await this.#refused(request, error).catch(() => this.#tell(explain(error)));
@@ -202,7 +213,7 @@ export class Sale {
   }
 
   async #addBasket({ purchase, hold }) {
-    await this.#loadVenue();
+    [this.shop] = await Promise.all([shopOf(this.event.event_id), this.#loadVenue()]);
     if (this.signal.aborted || this.#baskets.has(purchase.key)) return undefined;
     const basket = new Basket(purchase, hold, this, {
       changed: () => this.#changed(),
@@ -294,6 +305,7 @@ export class Sale {
     }
     this.picker.element.hidden = hasBasket;
     this.choice.show(hasBasket);
+    this.picker.update();
     this.view.redraw(hasBasket);
   }
 }

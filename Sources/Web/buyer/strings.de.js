@@ -4,12 +4,18 @@ const notCharged = "Es wurde nichts abgebucht, und Ihre Plätze sind weiterhin r
 
 export default {
   title: "Tickets",
+  soldBy: "Ticketverkauf:",
+  terms: "AGB",
+  privacy: "Datenschutz",
+  acceptTerms: "Mit der Buchung akzeptieren Sie die AGB des Anbieters.",
   // Veranstaltungen
   events: "Programm",
   search: "Veranstaltung suchen",
   noEvents: "Zu Ihrer Suche gibt es keine Veranstaltung.",
   nothingOn: "Zurzeit gibt es keine Veranstaltungen.",
   more: "Weitere Veranstaltungen",
+  otherDates: "Weitere Termine",
+  allDates: (count) => `Alle ${count} Termine`,
   from: (price) => `ab ${price}`,
   freeOfCharge: "Kostenlos",
   labels: {
@@ -20,6 +26,8 @@ export default {
     ended: "Verkauf beendet",
     cancelled: "Abgesagt",
     partlyRefunded: "Teilweise erstattet",
+    past: "Vorbei",
+    exchanged: "Umgetauscht",
   },
   yours: "Ihre Buchungen",
   toBasket: "Zum Warenkorb",
@@ -27,11 +35,18 @@ export default {
   toTicket: "Ticket anzeigen",
   notPaid: "Zahlung nicht abgeschlossen, keine Tickets",
   notValid: "Bestellung storniert",
+  eventCancelled: "Veranstaltung abgesagt",
   back: "‹ Alle Veranstaltungen",
   // Eine Veranstaltung
   onSaleFrom: (time) => `Vorverkauf ab ${time}.`,
   presale: (name) => `Vorverkauf: ${name}`,
   presaleUnknown: "Dieser Vorverkaufslink ist ungültig oder unvollständig.",
+  haveCode: "Haben Sie einen Vorverkaufscode?",
+  presaleCode: "Vorverkaufscode",
+  useCode: "Code einlösen",
+  codeUnknown: "Dieser Code ist ungültig, oder sein Vorverkauf läuft gerade nicht.",
+  readMore: "Weiterlesen",
+  readLess: "Weniger anzeigen",
   beginsIn: "Der Vorverkauf startet in",
   draft: "Vorschau: Diese Veranstaltung ist noch nicht im Verkauf.",
   paused: "Der Verkauf ist unterbrochen. Sobald es weitergeht, sehen Sie es hier.",
@@ -42,6 +57,7 @@ export default {
     + "zurück.",
   // Auswahl
   chooseForMe: "Beste Plätze",
+  findInstead: "Stattdessen Bestplätze",
   howMany: "Wie viele Plätze?",
   fewer: "Ein Platz weniger",
   moreSeats: "Ein Platz mehr",
@@ -89,6 +105,7 @@ export default {
   legendChosen: "ausgewählt",
   legendAccessible: "Rollstuhlplatz",
   yourChoice: "Ihre Auswahl",
+  toSelection: "Zu Ihrer Auswahl",
   removeSeat: (seat) => `${seat} entfernen`,
   hold: (count, price) => `${seats(count)} reservieren · ${price}`,
   add: (count, price) => `${seats(count)} hinzufügen · ${price}`,
@@ -125,6 +142,7 @@ export default {
   ticketType: (seat) => `Ticketart für ${seat}`,
   holder: "Name und E-Mail (optional)",
   holderName: "Name",
+  nameOptional: "Name (optional)",
   holderEmail: "E-Mail",
   holderHint: "Ihr Name steht auf dem Ticket. Tickets werden nicht per E-Mail verschickt, aber "
     + "Sie erhalten eventuell einen Zahlungsbeleg.",
@@ -138,6 +156,7 @@ export default {
   boughtWith: "Adresse, mit der Sie gekauft haben",
   sendTickets: "Tickets senden",
   emailNeeded: "Bitte prüfen Sie Ihre E-Mail-Adresse.",
+  emailMissing: "Bitte geben Sie Ihre E-Mail-Adresse ein.",
   ticketsSent: "Wenn es zu dieser Adresse Tickets für diese Veranstaltung gibt, sind sie "
     + "unterwegs. In zehn Minuten können Sie erneut fragen.",
   signInAgain: "Ihre Anmeldung ist abgelaufen. Bitte öffnen Sie diese Seite erneut über den Shop.",
@@ -279,6 +298,7 @@ export default {
     past: "Abgelaufen",
   },
   print: "Drucken",
+  savedCopy: (time) => `Keine Verbindung. Sie sehen den Stand von ${time}.`,
   // Wartelisten und Verlosungen
   waitingList: "Warteliste",
   listHint: "Wenn solche Plätze frei werden, gehen sie zuerst an die Warteliste. Sie müssen sie "

@@ -4,12 +4,18 @@ const notCharged = "You haven’t been charged, and your seats are still reserve
 
 export default {
   title: "Tickets",
+  soldBy: "Tickets sold by",
+  terms: "Terms and conditions",
+  privacy: "Privacy policy",
+  acceptTerms: "By booking, you accept the seller’s terms.",
   // Events
   events: "What’s on",
   search: "Search events",
   noEvents: "No events match your search.",
   nothingOn: "There are no upcoming events.",
   more: "Show more events",
+  otherDates: "Other dates",
+  allDates: (count) => `Show all ${count} dates`,
   from: (price) => `from ${price}`,
   freeOfCharge: "Free",
   labels: {
@@ -20,6 +26,8 @@ export default {
     ended: "Sales ended",
     cancelled: "Cancelled",
     partlyRefunded: "Partly refunded",
+    past: "Over",
+    exchanged: "Exchanged",
   },
   yours: "Your bookings",
   toBasket: "Go to your basket",
@@ -27,11 +35,18 @@ export default {
   toTicket: "View your ticket",
   notPaid: "Payment not completed, no tickets",
   notValid: "Order cancelled",
+  eventCancelled: "Event cancelled",
   back: "‹ All events",
   // An event
   onSaleFrom: (time) => `On sale from ${time}.`,
   presale: (name) => `Presale: ${name}`,
   presaleUnknown: "This presale link isn’t valid. Please check that it’s complete.",
+  haveCode: "Have a presale code?",
+  presaleCode: "Presale code",
+  useCode: "Use code",
+  codeUnknown: "This code isn’t valid, or its presale isn’t open right now.",
+  readMore: "Read more",
+  readLess: "Show less",
   beginsIn: "Sales start in",
   draft: "Preview: this event isn’t on sale yet.",
   paused: "Ticket sales are paused. This page updates as soon as they resume.",
@@ -41,6 +56,7 @@ export default {
   cancelled: "This event has been cancelled. If you’ve paid, you’ll get your money back.",
   // Choosing
   chooseForMe: "Best available",
+  findInstead: "Let us choose instead",
   howMany: "How many seats?",
   fewer: "One fewer seat",
   moreSeats: "One more seat",
@@ -85,6 +101,7 @@ export default {
   legendChosen: "selected",
   legendAccessible: "wheelchair space",
   yourChoice: "Your selection",
+  toSelection: "Go to your selection",
   removeSeat: (seat) => `Remove ${seat}`,
   hold: (count, price) => `Reserve ${seats(count)} · ${price}`,
   add: (count, price) => `Add ${seats(count)} · ${price}`,
@@ -120,6 +137,7 @@ export default {
   ticketType: (seat) => `Ticket type for ${seat}`,
   holder: "Name and email (optional)",
   holderName: "Name",
+  nameOptional: "Name (optional)",
   holderEmail: "Email",
   holderHint: "Your name appears on the ticket. Tickets aren’t sent by email, but you may get "
     + "a payment receipt.",
@@ -132,6 +150,7 @@ export default {
   boughtWith: "Address that you bought with",
   sendTickets: "Send my tickets",
   emailNeeded: "Please check your email address.",
+  emailMissing: "Please enter your email address.",
   ticketsSent: "If this address has tickets for this event, they are on their way. You can ask "
     + "again in ten minutes.",
   signInAgain: "Your sign-in has expired. Please open this page from the shop again.",
@@ -263,6 +282,7 @@ export default {
   stillValid: (price) => `You’ve been refunded ${price}. The tickets below are still valid.`,
   stamps: { pending: "Not valid yet", unpaid: "Not paid", cancelled: "Cancelled", past: "Expired" },
   print: "Print",
+  savedCopy: (time) => `No connection. This is the copy saved on ${time}.`,
   // Waiting lists and ballots
   waitingList: "Waiting list",
   listHint: "If seats like these come back, people on the list get them first. You don’t have to "

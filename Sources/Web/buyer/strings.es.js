@@ -7,12 +7,18 @@ const notCharged = "No se te ha cobrado nada y tus asientos siguen reservados.";
 /** @type {typeof import("./strings.en.js").default} */
 const words = {
   title: "Entradas",
+  soldBy: "Entradas vendidas por",
+  terms: "Condiciones de venta",
+  privacy: "Privacidad",
+  acceptTerms: "Al comprar, aceptas las condiciones del vendedor.",
   // Eventos
   events: "Próximos eventos",
   search: "Buscar eventos",
   noEvents: "Ningún evento coincide con tu búsqueda.",
   nothingOn: "Ahora mismo no hay eventos programados.",
   more: "Mostrar más eventos",
+  otherDates: "Otras fechas",
+  allDates: (count) => `Ver las ${count} fechas`,
   from: (price) => `desde ${price}`,
   freeOfCharge: "Gratis",
   labels: {
@@ -23,6 +29,8 @@ const words = {
     ended: "Venta finalizada",
     cancelled: "Cancelado",
     partlyRefunded: "Reembolsado en parte",
+    past: "Finalizado",
+    exchanged: "Cambiado",
   },
   yours: "Tus reservas",
   toBasket: "Ver tu cesta",
@@ -30,11 +38,18 @@ const words = {
   toTicket: "Ver tu entrada",
   notPaid: "Pago sin completar, no hay entradas",
   notValid: "Pedido cancelado",
+  eventCancelled: "Evento cancelado",
   back: "‹ Todos los eventos",
   // Un evento
   onSaleFrom: (time) => `A la venta a partir del ${time}.`,
   presale: (name) => `Preventa: ${name}`,
   presaleUnknown: "Este enlace de preventa no es válido o está incompleto.",
+  haveCode: "¿Tienes un código de preventa?",
+  presaleCode: "Código de preventa",
+  useCode: "Usar el código",
+  codeUnknown: "Este código no es válido o su preventa no está abierta.",
+  readMore: "Leer más",
+  readLess: "Mostrar menos",
   beginsIn: "La venta empieza en",
   draft: "Vista previa: este evento aún no está a la venta.",
   paused: "La venta está en pausa. Esta página se actualizará en cuanto se reanude.",
@@ -44,6 +59,7 @@ const words = {
   cancelled: "Este evento se ha cancelado. Si ya has pagado, te devolveremos el dinero.",
   // La elección
   chooseForMe: "Mejores asientos",
+  findInstead: "Elegir por mí",
   howMany: "¿Cuántas entradas?",
   fewer: "Una entrada menos",
   moreSeats: "Una entrada más",
@@ -90,6 +106,7 @@ const words = {
   legendChosen: "seleccionado",
   legendAccessible: "espacio para silla de ruedas",
   yourChoice: "Tu selección",
+  toSelection: "Ir a tu selección",
   removeSeat: (seat) => `Quitar ${seat}`,
   hold: (count, price) => `Reservar ${seats(count)} · ${price}`,
   add: (count, price) => `Añadir ${seats(count)} · ${price}`,
@@ -126,6 +143,7 @@ const words = {
   ticketType: (seat) => `Tipo de entrada para ${seat}`,
   holder: "Nombre y correo (opcional)",
   holderName: "Nombre",
+  nameOptional: "Nombre (opcional)",
   holderEmail: "Correo electrónico",
   holderHint: "Tu nombre aparece en la entrada. Las entradas no se envían por correo, pero "
     + "puede que recibas un recibo del pago.",
@@ -138,6 +156,7 @@ const words = {
   boughtWith: "Dirección con la que compraste",
   sendTickets: "Enviar mis entradas",
   emailNeeded: "Revisa tu dirección de correo.",
+  emailMissing: "Escribe tu dirección de correo.",
   ticketsSent: "Si esta dirección tiene entradas para este evento, ya están en camino. Puedes "
     + "volver a pedirlas en diez minutos.",
   signInAgain: "Tu sesión ha caducado. Vuelve a abrir esta página desde la tienda.",
@@ -273,6 +292,7 @@ const words = {
     pending: "Aún no válida", unpaid: "Sin pagar", cancelled: "Cancelada", past: "Caducada",
   },
   print: "Imprimir",
+  savedCopy: (time) => `Sin conexión. Esta es la copia guardada el ${time}.`,
   // Listas de espera y sorteos
   waitingList: "Lista de espera",
   listHint: "Si se liberan entradas como estas, se ofrecen primero a quienes están en la lista, "

@@ -6,12 +6,18 @@ const notCharged = "Vous n’avez pas été débité et vos places restent rése
 /** @type {typeof import("./strings.en.js").default} */
 const words = {
   title: "Billetterie",
+  soldBy: "Billets vendus par",
+  terms: "Conditions de vente",
+  privacy: "Confidentialité",
+  acceptTerms: "En réservant, vous acceptez les conditions du vendeur.",
   // Les événements
   events: "À l’affiche",
   search: "Rechercher un événement",
   noEvents: "Aucun événement ne correspond à votre recherche.",
   nothingOn: "Aucun événement n’est programmé pour le moment.",
   more: "Afficher plus d’événements",
+  otherDates: "Autres dates",
+  allDates: (count) => `Voir les ${count} dates`,
   from: (price) => `dès ${price}`,
   freeOfCharge: "Gratuit",
   labels: {
@@ -22,6 +28,8 @@ const words = {
     ended: "Vente terminée",
     cancelled: "Annulé",
     partlyRefunded: "Remboursé en partie",
+    past: "Terminé",
+    exchanged: "Échangé",
   },
   yours: "Vos réservations",
   toBasket: "Voir votre panier",
@@ -29,11 +37,18 @@ const words = {
   toTicket: "Voir votre billet",
   notPaid: "Paiement non abouti, aucun billet",
   notValid: "Commande annulée",
+  eventCancelled: "Événement annulé",
   back: "‹ Tous les événements",
   // Un événement
   onSaleFrom: (time) => `En vente à partir du ${time}.`,
   presale: (name) => `Prévente : ${name}`,
   presaleUnknown: "Ce lien de prévente est incorrect ou incomplet.",
+  haveCode: "Vous avez un code de prévente ?",
+  presaleCode: "Code de prévente",
+  useCode: "Valider le code",
+  codeUnknown: "Ce code est incorrect, ou sa prévente n’est pas ouverte.",
+  readMore: "Lire la suite",
+  readLess: "Réduire",
   beginsIn: "Ouverture des ventes dans",
   draft: "Aperçu\u00a0: cet événement n’est pas encore en vente.",
   paused: "La vente est suspendue. Cette page se met à jour dès qu’elle reprend.",
@@ -43,6 +58,7 @@ const words = {
   cancelled: "Cet événement est annulé. Si vous avez payé, vous serez remboursé.",
   // Le choix
   chooseForMe: "Meilleures places",
+  findInstead: "Choisir pour moi",
   howMany: "Combien de places ?",
   fewer: "Une place de moins",
   moreSeats: "Une place de plus",
@@ -90,6 +106,7 @@ const words = {
   legendChosen: "sélectionnée",
   legendAccessible: "place pour fauteuil roulant",
   yourChoice: "Votre sélection",
+  toSelection: "Aller à votre sélection",
   removeSeat: (seat) => `Retirer ${seat}`,
   hold: (count, price) => `Réserver ${seats(count)} · ${price}`,
   add: (count, price) => `Ajouter ${seats(count)} · ${price}`,
@@ -127,6 +144,7 @@ const words = {
   ticketType: (seat) => `Tarif pour ${seat}`,
   holder: "Nom et e-mail (facultatif)",
   holderName: "Nom",
+  nameOptional: "Nom (facultatif)",
   holderEmail: "E-mail",
   holderHint: "Votre nom figure sur le billet. Les billets ne sont pas envoyés par e-mail, mais "
     + "vous recevrez peut-être un reçu de paiement.",
@@ -139,6 +157,7 @@ const words = {
   boughtWith: "Adresse utilisée lors de l’achat",
   sendTickets: "Envoyer mes billets",
   emailNeeded: "Vérifiez votre adresse e-mail.",
+  emailMissing: "Saisissez votre adresse e-mail.",
   ticketsSent: "Si cette adresse a des billets pour cet événement, ils sont en route. Vous pourrez "
     + "les redemander dans dix minutes.",
   signInAgain: "Votre connexion a expiré. Rouvrez cette page depuis la boutique.",
@@ -276,6 +295,7 @@ const words = {
     pending: "Pas encore valable", unpaid: "Non payé", cancelled: "Annulé", past: "Expiré",
   },
   print: "Imprimer",
+  savedCopy: (time) => `Pas de connexion. Voici la copie enregistrée le ${time}.`,
   // Les listes d’attente et les tirages au sort
   waitingList: "Liste d’attente",
   listHint: "Si de telles places se libèrent, elles sont d’abord proposées aux inscrits, sans "

@@ -5,12 +5,18 @@ const notCharged = "Non ti è stato addebitato nulla e i tuoi posti sono ancora 
 /** @type {typeof import("./strings.en.js").default} */
 const words = {
   title: "Biglietti",
+  soldBy: "Biglietti venduti da",
+  terms: "Condizioni di vendita",
+  privacy: "Privacy",
+  acceptTerms: "Acquistando, accetti le condizioni del venditore.",
   // Eventi
   events: "In programma",
   search: "Cerca un evento",
   noEvents: "Nessun evento corrisponde alla ricerca.",
   nothingOn: "Al momento non ci sono eventi in programma.",
   more: "Mostra altri eventi",
+  otherDates: "Altre date",
+  allDates: (count) => `Tutte le ${count} date`,
   from: (price) => `da ${price}`,
   freeOfCharge: "Gratis",
   labels: {
@@ -21,6 +27,8 @@ const words = {
     ended: "Vendita terminata",
     cancelled: "Annullato",
     partlyRefunded: "Rimborsato in parte",
+    past: "Concluso",
+    exchanged: "Cambiato",
   },
   yours: "Le tue prenotazioni",
   toBasket: "Vai al carrello",
@@ -28,11 +36,18 @@ const words = {
   toTicket: "Vedi il biglietto",
   notPaid: "Pagamento non completato, nessun biglietto",
   notValid: "Ordine annullato",
+  eventCancelled: "Evento annullato",
   back: "‹ Tutti gli eventi",
   // Un evento
   onSaleFrom: (time) => `In vendita da ${time}.`,
   presale: (name) => `Prevendita: ${name}`,
   presaleUnknown: "Questo link di prevendita non è valido o è incompleto.",
+  haveCode: "Hai un codice di prevendita?",
+  presaleCode: "Codice di prevendita",
+  useCode: "Usa il codice",
+  codeUnknown: "Questo codice non è valido o la sua prevendita non è aperta.",
+  readMore: "Leggi tutto",
+  readLess: "Mostra meno",
   beginsIn: "La vendita inizia tra",
   draft: "Anteprima: questo evento non è ancora in vendita.",
   paused: "La vendita è sospesa. Questa pagina si aggiorna appena riprende.",
@@ -42,6 +57,7 @@ const words = {
   cancelled: "Questo evento è stato annullato. Se hai già pagato, sarai rimborsato.",
   // La scelta
   chooseForMe: "Posti migliori",
+  findInstead: "Scegli per me",
   howMany: "Quanti posti?",
   fewer: "Un posto in meno",
   moreSeats: "Un posto in più",
@@ -88,6 +104,7 @@ const words = {
   legendChosen: "selezionato",
   legendAccessible: "posto per sedia a rotelle",
   yourChoice: "La tua selezione",
+  toSelection: "Vai alla tua selezione",
   removeSeat: (seat) => `Rimuovi ${seat}`,
   hold: (count, price) => `Riserva ${seats(count)} · ${price}`,
   add: (count, price) => `Aggiungi ${seats(count)} · ${price}`,
@@ -124,6 +141,7 @@ const words = {
   ticketType: (seat) => `Tipo di biglietto per ${seat}`,
   holder: "Nome ed email (facoltativi)",
   holderName: "Nome",
+  nameOptional: "Nome (facoltativo)",
   holderEmail: "Email",
   holderHint: "Il tuo nome compare sul biglietto. I biglietti non vengono inviati per email, ma "
     + "potresti ricevere una ricevuta di pagamento.",
@@ -136,6 +154,7 @@ const words = {
   boughtWith: "Indirizzo usato per l’acquisto",
   sendTickets: "Invia i miei biglietti",
   emailNeeded: "Controlla il tuo indirizzo email.",
+  emailMissing: "Inserisci il tuo indirizzo email.",
   ticketsSent: "Se questo indirizzo ha dei biglietti per questo evento, sono in arrivo. Puoi "
     + "richiederli di nuovo tra dieci minuti.",
   signInAgain: "Il tuo accesso è scaduto. Riapri questa pagina dal negozio.",
@@ -272,6 +291,7 @@ const words = {
     pending: "Non ancora valido", unpaid: "Non pagato", cancelled: "Annullato", past: "Scaduto",
   },
   print: "Stampa",
+  savedCopy: (time) => `Nessuna connessione. Questa è la copia salvata: ${time}.`,
   // Liste d’attesa e sorteggi
   waitingList: "Lista d’attesa",
   listHint: "Se si liberano posti come questi, li offriamo prima a chi è in lista, senza obbligo "

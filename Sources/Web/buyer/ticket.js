@@ -18,7 +18,8 @@ import { priceText, showTime, words } from "./words.js";
  */
 
 /**
- * @param {{order: Order, event: Show, place: {name: string, sections: object[]}}} part
+ * @param {{order: Order, event: Show,
+ *   place: {name: string, address?: string | null, sections: object[]}}} part
  * @param {string} [stamp] says why these tickets don't admit, and takes the place of their codes
  */
 export function ticketsOf({ order, event, place }, stamp) {
@@ -31,7 +32,8 @@ export function ticketsOf({ order, event, place }, stamp) {
     return make("article.ticket", {},
       make("div.facts", {},
         make("h2", {}, event.name),
-        make("p.when", {}, showTime(event), make("br"), place.name),
+        make("p.when", {}, showTime(event), make("br"),
+          [place.name, place.address].filter(Boolean).join(" · ")),
         make("p.where", {}, venue.name(seat)),
         make("p.fare", {}, Boolean(type) && make("bdi.type", {}, type),
           typeof amount === "number" && make("span.price", {}, priceText(amount, order.currency))),

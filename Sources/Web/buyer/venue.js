@@ -55,6 +55,16 @@ export class Venue {
     return this.#priceAt(section, row, type);
   }
 
+  /**
+   * The lowest and the highest price of a ticket type, or its only one.
+   * @returns {number[]}
+   */
+  priceRange(type) {
+    const prices = this.sections.flatMap((section) => (section.standing ? [undefined]
+      : section.rows).map((row) => this.#priceAt(section, row, type)));
+    return [...new Set([Math.min(...prices), Math.max(...prices)])];
+  }
+
   /** The map and the picker show the prices of the default ticket type. */
   #setPrices(type) {
     this.price = new Float64Array(this.count);
@@ -102,6 +112,7 @@ export class Venue {
 
   name(seat) {
     const { section, row } = this.find(seat);
-    return words.seat(alone(section.name), row && alone(row.id), alone(this.labels[seat]));
+    const name = words.seat(alone(section.name), row && alone(row.id), alone(this.labels[seat]));
+    return this.accessible.has(seat) ? `${name}, ${words.legendAccessible}` : name;
   }
 }

@@ -17,7 +17,8 @@ const askAfterMs = { withWish: 4_000, withList: 15_000, withoutList: 60_000 };
  * The parts of the event's `Sale` that this module uses.
  * @typedef {object} Sale
  * @property {{event_id: string, name: string, currency: string, on_sale_at: string,
- *   time_zone: string | null, status: string, listed: boolean, off_sale_at: string | null}} event
+ *   time_zone: string | null, status: string, listed: boolean, off_sale_at: string | null,
+ *   starts_at: string}} event
  * @property {AbortSignal} signal
  * @property {import("./plan.js").Venue & import("./offers.js").Scene["venue"]} venue
  * @property {import("./picker.js").Picker} [picker]
@@ -65,7 +66,9 @@ export class Wishes {
   /** Buyers who can simply take seats are spared all questions about the list. */
   get #mayWish() {
     const { picker, isInLine, isPresale } = this.sale;
-    if (isPresale || ["draft", "ended", "cancelled"].includes(this.#state)) return false;
+    if (isPresale || ["draft", "ended", "past", "cancelled"].includes(this.#state)) {
+      return false;
+    }
     return this.#state === "coming" || isInLine || picker?.hasNoMatch;
   }
 

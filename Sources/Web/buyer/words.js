@@ -62,6 +62,8 @@ export function duration(seconds) {
   return format({ style: "unit", unit, unitDisplay: "long" }).format(count);
 }
 
+const hourMs = 3_600_000;
+
 const day = (span) => localTime(span, locale, {
   weekday: "long", day: "numeric", month: "long", year: "numeric", hour: "numeric",
   minute: "2-digit", timeZoneName: "long",
@@ -70,6 +72,16 @@ const day = (span) => localTime(span, locale, {
 /** When an event begins and, if it has an end, when it ends. */
 export const showTime = ({ starts_at: from, ends_at: until, time_zone: zone }) =>
   day({ from, until, zone });
+
+const shortDay = (from, zone) => localTime({ from, zone }, locale, {
+  weekday: "short", day: "numeric", month: "short", hour: "numeric", minute: "2-digit",
+  // The year goes without saying for the next ten months.
+  year: Date.parse(from) - Date.now() > 300 * 24 * hourMs ? "numeric" : undefined,
+  timeZoneName: "short",
+});
+
+/** When one of several dates begins. */
+export const shortTime = ({ starts_at: from, time_zone: zone }) => shortDay(from, zone);
 
 const marks = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 const fromTheRight = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/;
@@ -85,18 +97,28 @@ export function alone(name) {
 
 /**
  * Whether seats can be bought at that time, or why not. Events of earlier versions have no status:
- * they are on sale.
- * @returns {"onSale" | "draft" | "coming" | "paused" | "ended" | "cancelled"}
+ * they are on sale. The API sells until an event is archived, and the page only until the show is
+ * over. If the organizer has set no end, latecomers have an hour.
+ * @param {{starts_at: string, status?: string, listed?: boolean, ends_at?: string | null,
+ *   on_sale_at?: string | null, off_sale_at?: string | null}} event
+ * @param {number} now
+ * @returns {"onSale" | "draft" | "coming" | "paused" | "ended" | "past" | "cancelled"}
  */
-export function saleState({ status, listed, on_sale_at: from, off_sale_at: until }, now) {
+export function saleState(event, now) {
+  const { status, listed, on_sale_at: from, off_sale_at: until, ends_at: end } = event;
+  const start = Date.parse(event.starts_at);
+  const closing = until || end ? Date.parse(until ?? end) : start + hourMs;
+  if (status === "cancelled") return status;
+  if (now > (end ? Date.parse(end) : Math.max(start + 6 * hourMs, closing))) return "past";
   if (status === "paused" && listed === false) return "draft";
-  if (["paused", "ended", "cancelled"].includes(status)) return status;
-  if (until && Date.parse(until) < now) return "ended";
+  if (status === "ended" || closing < now) return "ended";
+  if (status === "paused") return status;
   return from && Date.parse(from) > now ? "coming" : "onSale";
 }
 
-export const onSaleFrom = ({ on_sale_at: from, time_zone: zone }) =>
-  words.onSaleFrom(day({ from, zone }));
+/** @param {{on_sale_at?: string | null, time_zone?: string | null}} event */
+export const onSaleFrom = ({ on_sale_at: from, time_zone: zone }, isShort = false) =>
+  words.onSaleFrom(isShort ? shortDay(from, zone) : day({ from, zone }));
 
 /** The buyer's own deadlines are on the buyer's own clock. */
 export const clockTime = (time) =>

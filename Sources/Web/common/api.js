@@ -87,11 +87,11 @@ export async function call(method, path, {
   }
 }
 
-/** The read that buyer/first.js began before this module had arrived, if it is for this path. */
+/** The read of this path that buyer/first.js began before this module had arrived, if any. */
 function takeFirstCall(path) {
-  const first = globalThis.firstCall;
-  delete globalThis.firstCall;
-  return first?.path === path ? first : undefined;
+  const first = globalThis.firstCalls?.get(path);
+  globalThis.firstCalls?.delete(path);
+  return first;
 }
 
 async function read(response) {

@@ -287,7 +287,7 @@ def test_a_party_gets_one_wheelchair_space_with_seats_beside_it(browser, cluster
         for _ in range(2):
             page.get_by_role("button", name="One fewer seat").click()
         page.get_by_role("button", name="Reserve the best 3 seats").click()
-        see_seats(page, 2, 3, 4)
+        see_seats(page, "2, wheelchair space", 3, 4)
 
 
 def test_every_language_has_the_same_strings(browser, cluster):

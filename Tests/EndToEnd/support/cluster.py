@@ -41,7 +41,8 @@ class Cluster:
         environment: dict[str, str] | None = None,
     ) -> None:
         self.folder = folder
-        self.environment = os.environ | {"HOLDFAST_MAIL": "no"} | (environment or {})
+        plain = {"HOLDFAST_MAIL": "no", "HOLDFAST_THEATRE": "no"}
+        self.environment = os.environ | plain | (environment or {})
         self.cleanup = contextlib.ExitStack()
         self.base_port = base_port or self.cleanup.enter_context(reserve_base_port())
         self.options = ["--base-port", str(self.base_port), "--nodes", str(node_count), *options]

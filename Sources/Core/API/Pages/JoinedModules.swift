@@ -11,7 +11,7 @@
 ///
 /// This is not a parser. It reads `import { a, b as c } from "./file.js";` and `export` before a
 /// `const`, `function` or `class`, each at the start of a line. Modules behind `import()` stay
-/// separate files.
+/// separate files. Comments that fill whole lines are left out, so that the page arrives sooner.
 struct JoinedModules {
     private let read: (String) -> String?
     private var blocks: [(path: String, code: String)] = []
@@ -37,7 +37,7 @@ struct JoinedModules {
         guard !importers.contains(path), let source = read(path) else { return false }
         let folder = path.prefix { $0 != "/" }
         var code = ""
-        var lines = source.sourceLines[...]
+        var lines = Self.withoutComments(source.sourceLines[...])
         while var line = lines.popFirst() {
             if line.hasPrefix("import ") {
                 while !line.contains("\""), let next = lines.popFirst() { line += next }
@@ -54,6 +54,23 @@ struct JoinedModules {
         }
         blocks.append((path, code))
         return true
+    }
+
+    private static func withoutComments(_ source: ArraySlice<Substring>) -> ArraySlice<Substring> {
+        var (rest, kept) = (source, ArraySlice<Substring>())
+        while let line = rest.first {
+            let start = line.utf8.drop { $0 == UInt8(ascii: " ") }
+            if start.starts(with: "/*".utf8),
+                let end = rest.firstIndex(where: { $0.includes("*/") }),
+                rest[end].hasSuffix("*/"), !rest[end].dropLast().includes("*/")
+            {
+                rest = rest[(end + 1)...]
+                continue
+            }
+            if !start.starts(with: "//".utf8) { kept.append(line) }
+            rest.removeFirst()
+        }
+        return kept
     }
 
     /// The joined script has the page's address, so a relative `import()` needs its folder.

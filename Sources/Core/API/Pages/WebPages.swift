@@ -119,8 +119,9 @@ package struct WebPages: Sendable {
             headers.add("Cache-Control", "no-cache")
             headers.add("Content-Security-Policy", policy(of: path))
             headers.add("X-Content-Type-Options", "nosniff")
-            // Otherwise the scanner's service worker could only serve pages in its own folder.
+            // Otherwise a service worker could only serve pages in its own folder.
             if path.starts(with: "door/") { headers.add("Service-Worker-Allowed", "/door") }
+            if path == "buyer/worker.js" { headers.add("Service-Worker-Allowed", "/") }
             // Some providers accept payments only from websites that they know. Some forms open the
             // bank's page in another window, and wait for its result.
             let isAlone = path != Self.buyerPath || !hasForm

@@ -1,0 +1,45 @@
+// The shop's colour. The header has it as it is. Links and buttons have it as much darker or
+// lighter as text needs to be readable.
+
+/** WCAG asks for 4.5. The rest is for tinted backgrounds, such as a button's under the mouse. */
+const contrastMin = 5.5;
+const white = [255, 255, 255], black = [0, 0, 0];
+/** `--card` in style.css. */
+const darkCard = [0x1a, 0x20, 0x2d];
+
+/** @param {number[]} colour */
+function luminance(colour) {
+  const [red, green, blue] = colour.map((part) => part / 255)
+    .map((part) => (part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4));
+  return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
+}
+
+/** @param {number[][]} pair */
+function contrast(...pair) {
+  const both = pair.map((colour) => luminance(colour) + 0.05);
+  return Math.max(...both) / Math.min(...both);
+}
+
+/** @param {number[]} colour @param {number[]} ground @param {number[]} towards */
+function readableOn(colour, ground, towards) {
+  for (let share = 0; share < 1; share += 0.02) {
+    const mixed = colour.map((part, index) => Math.round(part + (towards[index] - part) * share));
+    if (contrast(mixed, ground) >= contrastMin) return mixed;
+  }
+  return towards;
+}
+
+/** @param {string | null | undefined} hex such as `#7a1f3d` */
+export function paintShop(hex) {
+  const { style } = document.documentElement;
+  style.cssText = "";
+  const colour = hex?.match(/\w\w/g)?.map((part) => parseInt(part, 16));
+  if (!colour) return;
+  const shades = {
+    "--shop": colour,
+    "--on-shop": contrast(colour, white) >= contrast(colour, black) ? white : black,
+    "--shop-on-light": readableOn(colour, white, black),
+    "--shop-on-dark": readableOn(colour, darkCard, white),
+  };
+  for (const [name, shade] of Object.entries(shades)) style.setProperty(name, `rgb(${shade})`);
+}
