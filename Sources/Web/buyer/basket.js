@@ -12,7 +12,7 @@ import {
 } from "./purchase.js";
 import { termsNotice } from "./shop.js";
 import { alertBox, button, explain, Explained } from "./trouble.js";
-import { alone, deadline, priceText, words } from "./words.js";
+import { alone, deadline, priceText, shortTime, words } from "./words.js";
 
 /** Those who don't see the time hear it when so many seconds are left. */
 const spokenSeconds = [300, 120, 60];
@@ -37,8 +37,8 @@ export class Basket {
   constructor(purchase, hold, { event, venue, shop, signal }, { changed, ended }) {
     Object.assign(this, { purchase, hold, event, venue, shop, changed, ended });
     this.#holder = new HolderForm(undefined, shop.email_required);
-    this.element.append(this.#heading, this.#above, this.#holder.element, this.#form.element,
-      this.#alert.box, this.#below);
+    this.element.append(this.#heading, make("p.when", {}, shortTime(event)), this.#above,
+      this.#holder.element, this.#form.element, this.#alert.box, this.#below);
     signal.addEventListener("abort", () => this.close());
     everySecond(() => this.#tick(), this.#closing.signal);
     // The page was reloaded during the payment, or the buyer comes back from his bank.

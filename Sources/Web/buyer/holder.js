@@ -21,7 +21,7 @@ export class HolderForm {
     const name = make("label", {}, isEmailRequired ? words.nameOptional : words.holderName,
       this.#name);
     const email = make("label", {}, words.holderEmail, this.#email);
-    this.element = isEmailRequired ? make("div.holder", {}, email, this.#alert.box, name)
+    this.element = isEmailRequired ? make("div.holder", {}, name, email, this.#alert.box)
       : make("details.holder", { open: sendsMail }, make("summary", {}, words.holder), name, email,
         this.#alert.box);
     this.element.append(make("p.hint", {}, hint));

@@ -1,28 +1,70 @@
-"""A purchase in Debian's Firefox, which Playwright controls through WebDriver BiDi."""
+"""A purchase in Debian's Firefox. Playwright controls only its own build of Firefox, so this speaks
+Marionette, which is WebDriver's commands over a socket."""
+
+import contextlib
+import json
+import socket
+import subprocess
 
 import pytest
-from commands import require
-from playwright.sync_api import expect, sync_playwright
+from cluster import wait_until
+from commands import require, running
+from ports import free_port
 from visit import PATIENCE_MS
 
 
+@contextlib.contextmanager
+def firefox(profile):
+    """Gives a function that sends one command, and returns its value."""
+    port = free_port()
+    (profile / "user.js").write_text(f'user_pref("marionette.port", {port});\n')
+
+    def connect():
+        with contextlib.suppress(ConnectionError):
+            return socket.create_connection(("127.0.0.1", port))
+
+    with (running(require("firefox-esr", "firefox-esr"), "--headless", "--marionette",
+                  "--profile", profile, stderr=subprocess.DEVNULL),
+          wait_until(connect, "Firefox") as connection, connection.makefile("rb") as answers):
+        def read():
+            length = b"".join(iter(lambda: answers.read(1) or b":", b":"))
+            return json.loads(answers.read(int(length)))
+
+        def send(command, **parameters):
+            message = json.dumps([0, 1, f"WebDriver:{command}", parameters]).encode()
+            connection.sendall(b"%d:%b" % (len(message), message))
+            _, _, error, result = read()
+            assert not error, (command, parameters, error)
+            return result.get("value")
+
+        read()
+        send("NewSession", timeouts={"implicit": PATIENCE_MS})
+        yield send
+
+
 @pytest.mark.slow
-def test_a_ticket_can_be_bought_in_firefox(start_cluster):
+def test_a_ticket_can_be_bought_in_firefox(start_cluster, tmp_path):
     shop = start_cluster(
         node_count=1, environment={"HOLDFAST_THEATRE": "yes", "HOLDFAST_MAIL": "yes"})
-    program = require("firefox-esr", "firefox-esr")
-    with sync_playwright() as playwright:
-        firefox = playwright.firefox.launch(channel="moz-firefox", executable_path=program)
-        page, errors = firefox.new_page(), []
-        page.set_default_timeout(PATIENCE_MS)
-        page.on("pageerror", errors.append)
-        page.goto(shop.url)
-        page.get_by_role("link", name="The Tempest").first.click()
-        page.locator("canvas.whole").wait_for()
-        page.get_by_role("button", name="Reserve the best 2 seats").click()
-        page.get_by_label("Ticket type for").last.select_option("child")
-        page.get_by_label("Email", exact=True).fill("ann@example.org")
-        page.get_by_role("button", name="Pay €67").click()
-        expect(page.locator(".ticket .qr")).to_have_count(2, timeout=PATIENCE_MS)
-        assert not errors
-        firefox.close()
+    with firefox(tmp_path) as send:
+        def find(selector):
+            using = "xpath" if selector.startswith("//") else "css selector"
+            (element,) = send("FindElement", using=using, value=selector).values()
+            return element
+
+        send("Navigate", url=shop.url)
+        send("ElementClick", id=find("a.date"))
+        find("canvas.whole")
+        send("ElementClick", id=find("#find"))
+        send("ElementClick", id=find("#type-1 [value=child]"))
+        pay = find("//button[. = 'Pay €67']")
+        send("ElementSendKeys", id=find(".basket [type=email]"), text="ann@example.org")
+        find("#tok_visa")
+        send("ElementClick", id=pay)
+        find(".ticket + .ticket .qr")
+        send("ExecuteScript", script="return navigator.serviceWorker.ready.then(() => true)")
+        (order,) = shop.ask("GET", f"/events/{shop.demo_event}/orders")["data"]
+        assert (order["amount"], order["holder"]["email"]) == (6700, "ann@example.org")
+        shop.do("down")
+        send("Refresh")
+        find(".ticket + .ticket .qr")
