@@ -66,5 +66,7 @@ def test_a_ticket_can_be_bought_in_firefox(start_cluster, tmp_path):
         (order,) = shop.ask("GET", f"/events/{shop.demo_event}/orders")["data"]
         assert (order["amount"], order["holder"]["email"]) == (6700, "ann@example.org")
         shop.do("down")
-        send("Refresh")
+        # Marionette's `Refresh` is a forced reload, which passes the service worker by.
+        for url in ("about:blank", f"{shop.url}/#order/{order['order_id']}"):
+            send("Navigate", url=url)
         find(".ticket + .ticket .qr")
