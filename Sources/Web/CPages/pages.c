@@ -453,146 +453,194 @@ static const unsigned char page_106[] = {
 };
 
 static const unsigned char page_107[] = {
-#embed "../organizer/amounts.js"
+#embed "../organizer/allotments.js"
 };
 
 static const unsigned char page_108[] = {
-#embed "../organizer/app.js"
+#embed "../organizer/amounts.js"
 };
 
 static const unsigned char page_109[] = {
-#embed "../organizer/booking.js"
+#embed "../organizer/app.js"
 };
 
 static const unsigned char page_110[] = {
-#embed "../organizer/cancel.js"
+#embed "../organizer/basket.js"
 };
 
 static const unsigned char page_111[] = {
-#embed "../organizer/change.js"
+#embed "../organizer/booking.js"
 };
 
 static const unsigned char page_112[] = {
-#embed "../organizer/controls.js"
+#embed "../organizer/cancel.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "../organizer/corrections.js"
+#embed "../organizer/change.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "../organizer/details.js"
+#embed "../organizer/controls.js"
 };
 
 static const unsigned char page_115[] = {
-#embed "../organizer/fields.js"
+#embed "../organizer/corrections.js"
 };
 
 static const unsigned char page_116[] = {
-#embed "../organizer/figures.js"
+#embed "../organizer/counter.js"
 };
 
 static const unsigned char page_117[] = {
-#embed "../organizer/halls.js"
+#embed "../organizer/details.js"
 };
 
 static const unsigned char page_118[] = {
-#embed "../organizer/index.html"
+#embed "../organizer/downloads.js"
 };
 
 static const unsigned char page_119[] = {
-#embed "../organizer/lists.js"
+#embed "../organizer/fields.js"
 };
 
 static const unsigned char page_120[] = {
-#embed "../organizer/order.js"
+#embed "../organizer/figures.js"
 };
 
 static const unsigned char page_121[] = {
-#embed "../organizer/orders.js"
+#embed "../organizer/halls.js"
 };
 
 static const unsigned char page_122[] = {
-#embed "../organizer/payouts.js"
+#embed "../organizer/index.html"
 };
 
 static const unsigned char page_123[] = {
-#embed "../organizer/presales.js"
+#embed "../organizer/ledger.js"
 };
 
 static const unsigned char page_124[] = {
-#embed "../organizer/prices.js"
+#embed "../organizer/lists.js"
 };
 
 static const unsigned char page_125[] = {
-#embed "../organizer/queue.js"
+#embed "../organizer/newshow.js"
 };
 
 static const unsigned char page_126[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/order.js"
 };
 
 static const unsigned char page_127[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/orders.js"
 };
 
 static const unsigned char page_128[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/payouts.js"
 };
 
 static const unsigned char page_129[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/pictures.js"
 };
 
 static const unsigned char page_130[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/presales.js"
 };
 
 static const unsigned char page_131[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/prices.js"
 };
 
 static const unsigned char page_132[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_133[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/run.js"
 };
 
 static const unsigned char page_134[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/runlists.js"
 };
 
 static const unsigned char page_135[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_136[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/saving.js"
 };
 
 static const unsigned char page_137[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_138[] = {
-#embed "../payment/form.js"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_139[] = {
-#embed "../payment/razorpay.js"
+#embed "../organizer/shop.js"
 };
 
 static const unsigned char page_140[] = {
-#embed "../payment/script.js"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_141[] = {
-#embed "../payment/simulated.js"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_142[] = {
+#embed "../organizer/signin.js"
+};
+
+static const unsigned char page_143[] = {
+#embed "../organizer/status.js"
+};
+
+static const unsigned char page_144[] = {
+#embed "../organizer/style.css"
+};
+
+static const unsigned char page_145[] = {
+#embed "../organizer/takings.js"
+};
+
+static const unsigned char page_146[] = {
+#embed "../organizer/till.js"
+};
+
+static const unsigned char page_147[] = {
+#embed "../organizer/types.js"
+};
+
+static const unsigned char page_148[] = {
+#embed "../organizer/wishes.js"
+};
+
+static const unsigned char page_149[] = {
+#embed "../organizer/zones.js"
+};
+
+static const unsigned char page_150[] = {
+#embed "../payment/form.js"
+};
+
+static const unsigned char page_151[] = {
+#embed "../payment/razorpay.js"
+};
+
+static const unsigned char page_152[] = {
+#embed "../payment/script.js"
+};
+
+static const unsigned char page_153[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_154[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -704,42 +752,54 @@ static const struct holdfast_page pages[] = {
     {"operator/watch.js", page_104, sizeof page_104},
     {"operator/words.js", page_105, sizeof page_105},
     {"organizer/admissions.js", page_106, sizeof page_106},
-    {"organizer/amounts.js", page_107, sizeof page_107},
-    {"organizer/app.js", page_108, sizeof page_108},
-    {"organizer/booking.js", page_109, sizeof page_109},
-    {"organizer/cancel.js", page_110, sizeof page_110},
-    {"organizer/change.js", page_111, sizeof page_111},
-    {"organizer/controls.js", page_112, sizeof page_112},
-    {"organizer/corrections.js", page_113, sizeof page_113},
-    {"organizer/details.js", page_114, sizeof page_114},
-    {"organizer/fields.js", page_115, sizeof page_115},
-    {"organizer/figures.js", page_116, sizeof page_116},
-    {"organizer/halls.js", page_117, sizeof page_117},
-    {"organizer/index.html", page_118, sizeof page_118},
-    {"organizer/lists.js", page_119, sizeof page_119},
-    {"organizer/order.js", page_120, sizeof page_120},
-    {"organizer/orders.js", page_121, sizeof page_121},
-    {"organizer/payouts.js", page_122, sizeof page_122},
-    {"organizer/presales.js", page_123, sizeof page_123},
-    {"organizer/prices.js", page_124, sizeof page_124},
-    {"organizer/queue.js", page_125, sizeof page_125},
-    {"organizer/sales.js", page_126, sizeof page_126},
-    {"organizer/seating.js", page_127, sizeof page_127},
-    {"organizer/session.js", page_128, sizeof page_128},
-    {"organizer/show.js", page_129, sizeof page_129},
-    {"organizer/shows.js", page_130, sizeof page_130},
-    {"organizer/signin.js", page_131, sizeof page_131},
-    {"organizer/status.js", page_132, sizeof page_132},
-    {"organizer/style.css", page_133, sizeof page_133},
-    {"organizer/till.js", page_134, sizeof page_134},
-    {"organizer/types.js", page_135, sizeof page_135},
-    {"organizer/wishes.js", page_136, sizeof page_136},
-    {"organizer/zones.js", page_137, sizeof page_137},
-    {"payment/form.js", page_138, sizeof page_138},
-    {"payment/razorpay.js", page_139, sizeof page_139},
-    {"payment/script.js", page_140, sizeof page_140},
-    {"payment/simulated.js", page_141, sizeof page_141},
-    {"payment/stripe.js", page_142, sizeof page_142},
+    {"organizer/allotments.js", page_107, sizeof page_107},
+    {"organizer/amounts.js", page_108, sizeof page_108},
+    {"organizer/app.js", page_109, sizeof page_109},
+    {"organizer/basket.js", page_110, sizeof page_110},
+    {"organizer/booking.js", page_111, sizeof page_111},
+    {"organizer/cancel.js", page_112, sizeof page_112},
+    {"organizer/change.js", page_113, sizeof page_113},
+    {"organizer/controls.js", page_114, sizeof page_114},
+    {"organizer/corrections.js", page_115, sizeof page_115},
+    {"organizer/counter.js", page_116, sizeof page_116},
+    {"organizer/details.js", page_117, sizeof page_117},
+    {"organizer/downloads.js", page_118, sizeof page_118},
+    {"organizer/fields.js", page_119, sizeof page_119},
+    {"organizer/figures.js", page_120, sizeof page_120},
+    {"organizer/halls.js", page_121, sizeof page_121},
+    {"organizer/index.html", page_122, sizeof page_122},
+    {"organizer/ledger.js", page_123, sizeof page_123},
+    {"organizer/lists.js", page_124, sizeof page_124},
+    {"organizer/newshow.js", page_125, sizeof page_125},
+    {"organizer/order.js", page_126, sizeof page_126},
+    {"organizer/orders.js", page_127, sizeof page_127},
+    {"organizer/payouts.js", page_128, sizeof page_128},
+    {"organizer/pictures.js", page_129, sizeof page_129},
+    {"organizer/presales.js", page_130, sizeof page_130},
+    {"organizer/prices.js", page_131, sizeof page_131},
+    {"organizer/queue.js", page_132, sizeof page_132},
+    {"organizer/run.js", page_133, sizeof page_133},
+    {"organizer/runlists.js", page_134, sizeof page_134},
+    {"organizer/sales.js", page_135, sizeof page_135},
+    {"organizer/saving.js", page_136, sizeof page_136},
+    {"organizer/seating.js", page_137, sizeof page_137},
+    {"organizer/session.js", page_138, sizeof page_138},
+    {"organizer/shop.js", page_139, sizeof page_139},
+    {"organizer/show.js", page_140, sizeof page_140},
+    {"organizer/shows.js", page_141, sizeof page_141},
+    {"organizer/signin.js", page_142, sizeof page_142},
+    {"organizer/status.js", page_143, sizeof page_143},
+    {"organizer/style.css", page_144, sizeof page_144},
+    {"organizer/takings.js", page_145, sizeof page_145},
+    {"organizer/till.js", page_146, sizeof page_146},
+    {"organizer/types.js", page_147, sizeof page_147},
+    {"organizer/wishes.js", page_148, sizeof page_148},
+    {"organizer/zones.js", page_149, sizeof page_149},
+    {"payment/form.js", page_150, sizeof page_150},
+    {"payment/razorpay.js", page_151, sizeof page_151},
+    {"payment/script.js", page_152, sizeof page_152},
+    {"payment/simulated.js", page_153, sizeof page_153},
+    {"payment/stripe.js", page_154, sizeof page_154},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

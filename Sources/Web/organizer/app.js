@@ -1,14 +1,16 @@
 // Which view is shown. The address names it, so a reload and the back button find it again.
 import { fill, make } from "../common/dom.js";
 import { button, explain, title } from "./controls.js";
-import { showNewShow } from "./details.js";
 import { showEditor, showHalls } from "./halls.js";
+import { showNewShow } from "./newshow.js";
 import { showOrder } from "./order.js";
 import { showOrders } from "./orders.js";
 import { key, signOut } from "./session.js";
+import { showShop } from "./shop.js";
 import { showShow } from "./show.js";
 import { showShows } from "./shows.js";
 import { showSignIn } from "./signin.js";
+import { showTakings } from "./takings.js";
 import { showExchange } from "./till.js";
 
 /**
@@ -26,6 +28,8 @@ const views = new Map([
   ["orders", [showOrders, "#orders"]],
   ["order", [showOrder, "#orders"]],
   ["exchange", [showExchange, "#orders"]],
+  ["takings", [showTakings, "#takings"]],
+  ["shop", [showShop, "#shop"]],
   ["halls", [showHalls, "#halls"]],
   ["hall", [showEditor, "#halls"]],
 ]);

@@ -16,8 +16,11 @@ import { ask, keep, kept } from "./session.js";
 
 const resumeWithinMs = 60_000;
 
-/** @param {unknown} error */
-const isFinal = (error) => error instanceof Mistake
+/**
+ * Whether it is certain that a request has done nothing.
+ * @param {unknown} error
+ */
+export const isFinal = (error) => error instanceof Mistake
   || error instanceof Refusal && error.status < 500 && ![401, 429].includes(error.status);
 
 /**

@@ -93,6 +93,16 @@ export function bound(fields, name, properties) {
 }
 
 /**
+ * Like `bound`, for a text of several lines.
+ * @param {Record<string, unknown>} fields @param {string} name
+ */
+export function boundLines(fields, name, rows = 5) {
+  const element = make("textarea", { id: name, rows, value: fields[name] ?? "" });
+  element.oninput = () => { fields[name] = element.value; };
+  return element;
+}
+
+/**
  * @param {string[][]} options each a value and its text
  * @param {string | null} [value] @returns {HTMLSelectElement}
  */

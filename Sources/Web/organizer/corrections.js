@@ -7,7 +7,7 @@ import { parseAmount, total, worth } from "./amounts.js";
 import { book, unanswered } from "./booking.js";
 import { button, entry, input, Mistake, question, select, toast } from "./controls.js";
 import { moneyBack } from "./order.js";
-import { numberOf } from "./seating.js";
+import { numberOf, seatName } from "./seating.js";
 import { ask, refresh } from "./session.js";
 
 /**
@@ -123,7 +123,7 @@ function askForTypes(orders, show, venue) {
   for (const { menu } of lines) menu.onchange = tell;
   tell();
   return question("Change ticket types", [
-    ...lines.map(({ seat, menu }) => entry(venue.name(numberOf(venue, seat)), menu)),
+    ...lines.map(({ seat, menu }) => entry(seatName(venue, numberOf(venue, seat)), menu)),
     payment, outcome,
   ], { label: "Change types", work });
 }

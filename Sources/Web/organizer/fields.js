@@ -1,6 +1,7 @@
 // A show as the texts of its form, and back.
 import { amountText, parseAmount } from "./amounts.js";
 import { Mistake } from "./controls.js";
+import { webAddress } from "./pictures.js";
 import { fromClock, toClock } from "./zones.js";
 
 /**
@@ -9,6 +10,8 @@ import { fromClock, toClock } from "./zones.js";
  * @typedef {Record<string, string>} PriceTexts by the keys of the API's `prices`
  * @typedef {ReturnType<typeof fieldsOf>} Fields
  */
+
+const descriptionBytesMax = 2_000;
 
 /** The API's own limits, for a show that has none yet. */
 const usualHoldSeconds = { min: 1, default: 600, max: 900 };
@@ -36,6 +39,7 @@ export function fieldsOf(show, hall) {
   const holdSeconds = show.hold_ttl_seconds ?? usualHoldSeconds;
   return {
     name: show.name ?? "", currency: show.currency,
+    description: show.description ?? "", image_url: show.image_url ?? "",
     starts_at: clock(show.starts_at), ends_at: clock(show.ends_at),
     on_sale_at: clock(show.on_sale_at), off_sale_at: clock(show.off_sale_at),
     prices: texts(show.prices),
@@ -66,7 +70,9 @@ export function bodyOf(fields, hall) {
   const time = (name) => fromClock(fields[name], hall.time_zone, name);
   const { min, max } = fields.holdSeconds, seconds = Number(fields.holdMinutes) * 60;
   return {
-    name: fields.name.trim(), starts_at: time("starts_at"), ends_at: time("ends_at"),
+    name: fields.name.trim(), description: fields.description.trim() || null,
+    image_url: webAddress(fields.image_url, "image_url"),
+    starts_at: time("starts_at"), ends_at: time("ends_at"),
     on_sale_at: time("on_sale_at"), off_sale_at: time("off_sale_at"),
     prices: amounts(fields.prices),
     ticket_types: fields.types.map(({ id, name, prices: texts }) => {
@@ -86,6 +92,9 @@ export function bodyOf(fields, hall) {
  */
 export function checkBody(body, hall) {
   if (!body.name) throw new Mistake("Give the show a name.", "name");
+  if (new Blob([body.description ?? ""]).size > descriptionBytesMax) {
+    throw new Mistake("Please shorten the description to about 300 words.", "description");
+  }
   if (body.starts_at && body.ends_at && body.ends_at <= body.starts_at) {
     throw new Mistake("The show has to end after it starts.", "ends_at");
   }

@@ -1,4 +1,4 @@
-// The list of halls, their names and time zones, and the place of the editor.
+// The list of halls, their names, addresses and time zones, and the place of the editor.
 import { fill, make } from "../common/dom.js";
 import {
   button, counted, entry, hint, input, link, question, select, title, toast,
@@ -15,9 +15,10 @@ export async function showHalls(main, _, signal) {
     halls.length === 0 && hint("You have no halls yet. Draw one, and use it for all its shows."),
     make("ul.lines", {}, halls.map((hall) => make("li", {}, make("div", {},
       make("div.about", {}, make("strong", {}, hall.name),
-        hint(`${counted(hall.seat_count, "seat")} · ${hall.time_zone ?? "no time zone"}`)),
+        hint([counted(hall.seat_count, "seat"), hall.time_zone ?? "no time zone",
+          hall.address ?? "no address"].join(" · "))),
       make("div.actions", {}, link("Edit drawing", `#hall/${hall.venue_id}`),
-        button("Name and time zone", () => rename(hall)),
+        button("Name and address", () => rename(hall)),
         link("New show", `#new/${hall.venue_id}`)))))));
 }
 
@@ -27,11 +28,14 @@ function rename(hall) {
   const current = hall.time_zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
   const known = new Set([current, ...Intl.supportedValuesOf("timeZone")]);
   const zone = select([...known].sort().map((id) => [id, id.replaceAll("_", " ")]), current);
-  question("Name and time zone", [entry("Name", name), entry("Time zone", zone,
-    "If you change the zone, check the times of this hall’s shows afterwards.")], {
+  const address = input({ value: hall.address ?? "", maxLength: 256 });
+  question("Name and address", [entry("Name", name),
+    entry("Address", address, "Buyers see it with each show."), entry("Time zone", zone,
+      "If you change the zone, check the times of this hall’s shows afterwards.")], {
     label: "Save",
     async work() {
-      const body = { name: name.value.trim(), time_zone: zone.value };
+      const body =
+        { name: name.value.trim(), address: address.value.trim() || null, time_zone: zone.value };
       await ask("PATCH", `/venues/${hall.venue_id}`, { body });
       toast("Saved.");
       refresh();

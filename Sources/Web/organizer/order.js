@@ -1,14 +1,15 @@
 // One order: whose it is, its seats, and the ways to refund or exchange them.
 import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
-import { parseAmount, worth } from "./amounts.js";
+import { parseAmount, total, worth } from "./amounts.js";
 import {
   button, card, choice, counted, entry, hint, input, link, Mistake, note, question, title, toast,
 } from "./controls.js";
 import { correctionButtons } from "./corrections.js";
+import { isOwed, wayOf } from "./ledger.js";
 import { orderBadge } from "./orders.js";
 import { buyerOf, payouts } from "./payouts.js";
-import { nameSeats, numberOf, venueOf } from "./seating.js";
+import { nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
 import { ask, isRefusal, keep, read, readAll, refresh } from "./session.js";
 import { when } from "./zones.js";
 
@@ -68,10 +69,6 @@ function wayBack(orders) {
     : "The part that was paid online goes back automatically, and you pay out the rest.";
 }
 
-/** @param {Show} show @param {PricedSeat} seat */
-export const typeName = (show, { ticket_type: id }) =>
-  show.ticket_types.find((type) => type.id === id)?.name ?? id ?? "";
-
 /** @param {Order[]} orders @param {AbortSignal} signal */
 async function refundsOf(orders, signal) {
   if (!orders.some((order) => order.refunded || order.exchange || order.moved_to)) return [];
@@ -81,8 +78,24 @@ async function refundsOf(orders, signal) {
     type === "refund" && orders.some((order) => order.order_id === id));
 }
 
-/** @type {import("./app.js").View} */
-export async function showOrder(main, [id], signal) {
+/**
+ * Says what to take from the buyer, and leads back to the till.
+ * @param {Order} order
+ */
+function receipt({ event_id: event, seats, amount, currency, payment }) {
+  const price = amount > 0 && payment ? `${money(amount, currency)} · ${wayOf(payment)}`
+    : "No charge";
+  return make("div.card.done.screen", {}, make("div.title", {},
+    make("div", {}, make("h2", {}, `Sold. ${counted(seats.length, "ticket")} · ${price}`),
+      make("p.hint.keys", {}, "Press Enter for the next sale.")),
+    Object.assign(link("Next sale", `#show/${event}/sell`, ".primary"), { id: "next-sale" })));
+}
+
+/**
+ * After a sale at the till, the address ends in `sold`.
+ * @type {import("./app.js").View}
+ */
+export async function showOrder(main, [id, occasion], signal) {
   /** @type {Order} */
   const order = await read(`/orders/${id}`, signal);
   /** @type {Show} */
@@ -92,17 +105,19 @@ export async function showOrder(main, [id], signal) {
   const [refunds, admitted] =
     await Promise.all([refundsOf(orders, signal), admissionsOf(order, signal)]);
   const isValid = order.status === "confirmed", venue = venueOf({ show, hall });
-  fill(main,
+  const owed = total(refunds.filter(isOwed));
+  fill(main, occasion === "sold" && isValid && receipt(order),
     make("div", {}, title(buyerOf(order), isValid && link("Open ticket", `/#order/${id}`)),
-      hint(make("span", {}, orderBadge(order), " ",
-        make("a", { href: `#show/${show.event_id}/orders` }, show.name),
+      hint(make("span", {}, orderBadge(order, refunds.map((one) => ({ ...one, order_id: id }))),
+        " ", make("a", { href: `#show/${show.event_id}/orders` }, show.name),
         ` · ${when(show.starts_at, show.time_zone)}`))),
     payouts(refunds, order.currency, new Map(orders.map((one) => [one.order_id, one]))),
     make("div.halves", {},
       order.seats.length > 0 && seatsCard(orders, show, venue, admitted),
-      card("Details", facts(order, show), order.confirmed_at !== null
+      card("Details", facts(order, show, owed), order.confirmed_at !== null
         && make("div.actions", {}, button("Change name or email", () => rename(order)),
           correctionButtons(orders, show, venue, !admitted)))));
+  document.getElementById("next-sale")?.focus();
 }
 
 /**
@@ -122,9 +137,9 @@ function seatsCard(orders, show, venue, admitted) {
     location.hash = `#exchange/${order.order_id}`;
   }
   const lines = order.seats.map((seat, index) => {
-    const name = venue.name(numberOf(venue, seat)), time = admitted?.get(seat.seat_id);
+    const name = seatName(venue, numberOf(venue, seat)), time = admitted?.get(seat.seat_id);
     return make("li", {}, isValid ? choice(name, boxes[index]) : make("span", {}, name),
-      make("span.hint", {}, [typeName(show, seat), money(seat.amount, order.currency),
+      make("span.hint", {}, [seatType(show, seat), money(seat.amount, order.currency),
         seat.refunded && `${money(seat.refunded, order.currency)} given back`]
         .filter(Boolean).join(" · ")),
       Boolean(time) && make("span.hint.below", {},
@@ -136,16 +151,17 @@ function seatsCard(orders, show, venue, admitted) {
       ".danger")));
 }
 
-/** @param {Order} order @param {Show} show */
-function facts(order, show) {
+/** @param {Order} order @param {Show} show @param {number} owed to the buyer */
+function facts(order, show, owed) {
   const { payment, exchange, moved_to: next, confirmed_at: time } = order;
   const another = (/** @type {string} */ id, /** @type {string} */ text) =>
     make("a", { href: `#order/${id}` }, text);
   const all = {
     Email: order.holder?.email, Reference: order.reference,
     Ordered: time && when(time, show.time_zone),
-    Payment: payment && (payment.provider === "external" ? payment.method ?? "to you" : "online"),
-    Refunded: order.refunded > 0 && money(order.refunded, order.currency),
+    Payment: payment && wayOf(payment),
+    Refunded: order.refunded > owed && money(order.refunded - owed, order.currency),
+    "Still owed": owed > 0 && money(owed, order.currency),
     "Exchanged from": exchange && another(exchange.order_id, "the earlier order"),
     "Exchanged for": next && another(next, "the new order"),
     "Order number": order.order_id,
@@ -198,7 +214,8 @@ function askToRefund(orders, seats, venue, admitted) {
       toast("Some of these seats were already refunded or exchanged. Please check the order.");
     } else {
       await ask("POST", `/orders/${id}/cancel`, { body });
-      toast(`${counted(seats.length, "ticket")} ${body.refund ? "refunded" : "cancelled"}.`);
+      const isPaid = body.refund && orders.every((one) => one.payment?.provider !== "external");
+      toast(`${counted(seats.length, "ticket")} ${isPaid ? "refunded" : "cancelled"}.`);
     }
     refresh();
   }

@@ -1,7 +1,8 @@
 // Finds orders, in one show or in all current ones.
 import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
-import { counted, entry, form, hint, input, title } from "./controls.js";
+import { button, counted, entry, form, hint, input, title } from "./controls.js";
+import { isOwed } from "./ledger.js";
 import { buyerOf } from "./payouts.js";
 import { nameSeats, venueOf } from "./seating.js";
 import { keep, kept, read, readAll } from "./session.js";
@@ -12,6 +13,7 @@ import { when } from "./zones.js";
  * @typedef {import("./types.js").Order} Order
  * @typedef {import("./types.js").Show} Show
  * @typedef {import("./types.js").Venue} Venue
+ * @typedef {import("./types.js").Transfer} Transfer
  */
 
 const shownMax = 50, readingsMax = 10;
@@ -25,24 +27,62 @@ export const latest = (orders, count) => orders.filter((order) => order.confirme
   .sort((one, other) => (String(one.confirmed_at) < String(other.confirmed_at) ? 1 : -1))
   .slice(0, count);
 
-/** @param {Order} order */
-export function orderBadge({ status, reason, refunded, disputed }) {
+/**
+ * An order's `refunded` includes money that is still owed, so only its refunds say what was paid.
+ * Those of an exchanged order may belong to another show.
+ * @param {Order} order @param {Transfer[]} refunds of this order and others
+ */
+export function orderBadge({ order_id: id, status, reason, exchange, disputed }, refunds) {
+  const own = refunds.filter((one) => [id, exchange?.order_id].includes(one.order_id));
   const [text, kind] = disputed ? ["Disputed", ".bad"] : {
     confirmed: ["Valid", ".good"], pending: ["Being paid", ".waiting"], failed: ["Not paid", ""],
     cancelled: reason === "exchanged" ? ["Exchanged", ""]
-      : [refunded ? "Refunded" : "Cancelled", ".bad"],
+      : own.some(isOwed) ? ["Refund owed", ".waiting"]
+        : [own.length > 0 && !exchange ? "Refunded" : "Cancelled", ".bad"],
   }[status];
   return make(`span.badge${kind}`, {}, text);
 }
 
-/** @param {Order} order @param {Show} show @param {Venue} venue */
-export const orderLine = (order, show, venue) => make("li", {},
+/**
+ * The show's refunds, if the badge of one of these orders needs them.
+ * @param {Order[]} orders @param {Show} show @param {AbortSignal} signal
+ * @returns {Promise<Transfer[]>}
+ */
+async function refundsFor(orders, show, signal) {
+  if (!orders.some(({ status, refunded }) => status === "cancelled" && refunded)) return [];
+  return (await readAll(`/events/${show.event_id}/payments`, signal))
+    .filter(({ type }) => type === "refund");
+}
+
+/** @param {Order} order @param {Show} show @param {Venue} venue @param {Transfer[]} refunds */
+export const orderLine = (order, show, venue, refunds) => make("li", {},
   make("a", { href: `#order/${order.order_id}`, id: order.order_id },
     make("div.about", {}, make("strong", {}, buyerOf(order)), hint([
       nameSeats(venue, order.seat_ids), order.reference,
       order.confirmed_at && when(order.confirmed_at, show.time_zone, shortDay),
     ].filter(Boolean).join(" · "))),
-    make("div.end", {}, make("span", {}, money(order.amount, order.currency)), orderBadge(order))));
+    make("div.end", {}, make("span", {}, money(order.amount, order.currency)),
+      orderBadge(order, refunds))));
+
+/**
+ * A list that begins with the first orders, and grows on request.
+ * @param {Order[]} orders @param {Show} show @param {Venue} venue @param {AbortSignal} signal
+ */
+async function orderList(orders, show, venue, signal) {
+  const refunds = await refundsFor(orders, show, signal), list = make("ul.lines");
+  const more = button("", () => grow()[0].firstChild.focus());
+  function grow() {
+    const lines = orders.slice(list.children.length, list.children.length + shownMax)
+      .map((order) => orderLine(order, show, venue, refunds));
+    list.append(...lines);
+    const rest = orders.length - list.children.length;
+    more.textContent = `Show ${counted(Math.min(rest, shownMax), "more order")}`;
+    more.hidden = rest === 0;
+    return lines;
+  }
+  grow();
+  return make("div.stack", {}, list, make("div.actions", {}, more));
+}
 
 /**
  * The search text stays out of the address, because the browser's history shouldn't keep names.
@@ -58,7 +98,7 @@ async function search(panel, place, find) {
     keep(place, wanted);
     const { count, lists } = await find(wanted) ?? { count: 0, lists: [] };
     fill(results, lists);
-    outcome.textContent = !wanted ? count ? "The latest orders" : ""
+    outcome.textContent = !wanted ? count ? `${counted(count, "order")}, latest first` : ""
       : count >= shownMax ? "There may be more orders. Type more to narrow the search."
         : count ? `${counted(count, "order")} found` : `No order matches “${wanted}”.`;
   }
@@ -106,9 +146,8 @@ export function showOrdersOfShow(panel, opened, signal) {
   const { show } = opened, venue = venueOf(opened);
   return search(panel, `search/${show.event_id}`, async (text) => {
     const orders = text ? await findIn(show, venue, text, signal)
-      : latest(await readAll(`/events/${show.event_id}/orders`, signal), shownMax);
-    const lines = orders.map((order) => orderLine(order, show, venue));
-    return { count: orders.length, lists: [make("ul.lines", {}, lines)] };
+      : latest(await readAll(`/events/${show.event_id}/orders`, signal), Infinity);
+    return { count: orders.length, lists: [await orderList(orders, show, venue, signal)] };
   });
 }
 
@@ -131,7 +170,7 @@ export async function showOrders(main, _, signal) {
       count += orders.length;
       if (orders.length === 0) continue;
       lists.push(make("h2", {}, `${show.name} · ${when(show.starts_at, show.time_zone)}`),
-        make("ul.lines", {}, orders.map((order) => orderLine(order, show, venue))));
+        await orderList(orders, show, venue, signal));
     }
     return { count, lists };
   });

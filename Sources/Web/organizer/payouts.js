@@ -1,7 +1,8 @@
 // Refunds that no payment provider can make, so the theatre has to pay them out itself.
 import { money } from "../buyer/words.js";
 import { make } from "../common/dom.js";
-import { button, card, hint, question, toast } from "./controls.js";
+import { button, card, entry, hint, question, select, toast } from "./controls.js";
+import { isOwed, payoutPrefix, ways } from "./ledger.js";
 import { ask, refresh } from "./session.js";
 
 /**
@@ -18,8 +19,7 @@ export const buyerOf = (order) => order?.holder?.name || order?.holder?.email ||
  * @param {Map<string, Order>} orders by id
  */
 export function payouts(refunds, currency, orders) {
-  const owed = refunds.filter(({ status, provider }) =>
-    status === "failed" || status === "due" && provider === "external");
+  const owed = refunds.filter(isOwed);
   return owed.length > 0 && card("Refunds for you to pay out",
     make("ul.lines", {}, owed.map((refund) => make("li", {}, make("div", {},
       make("div.about", {},
@@ -27,18 +27,22 @@ export function payouts(refunds, currency, orders) {
         hint(refund.status === "failed" ? "The payment provider couldn’t refund this."
           : "You took this money yourself.")),
       make("strong", {}, money(refund.amount, currency)),
-      button("Mark as paid out", () => confirmPayout(refund, currency)))))));
+      button("Mark as paid out",
+        () => confirmPayout(refund, currency, orders.get(refund.order_id))))))));
 }
 
-/** @param {Transfer} refund @param {string} currency */
-function confirmPayout(refund, currency) {
-  question(`Have you paid out ${money(refund.amount, currency)}?`, [], {
-    label: "Yes, it’s paid out",
-    async work() {
-      await ask("POST", `/payments/${refund.refund_id}/refunded`,
-        { body: { reference: "box office" } });
-      toast("The refund is marked as paid out.");
-      refresh();
-    },
-  });
+/** @param {Transfer} refund @param {string} currency @param {Order | undefined} order */
+function confirmPayout(refund, currency, order) {
+  const paid = refund.provider === "external" ? order?.payment?.method ?? "" : "";
+  const way = select([...ways], ways.has(paid) ? paid : "transfer");
+  question(`Have you paid out ${money(refund.amount, currency)}?`,
+    [entry("Paid out by", way, "It counts in today’s takings.")], {
+      label: "Yes, it’s paid out",
+      async work() {
+        await ask("POST", `/payments/${refund.refund_id}/refunded`,
+          { body: { reference: payoutPrefix + way.value } });
+        toast("The refund is marked as paid out.");
+        refresh();
+      },
+    });
 }

@@ -1,28 +1,38 @@
 // Seats that the public can't buy: presales, which are the API's allotments, and blocked seats.
 import { blocked, free } from "../buyer/seats.js";
 import { fill, make } from "../common/dom.js";
+import { block, isClosed, setPresale } from "./allotments.js";
 import {
-  button, card, copyLink, counted, entry, form, hint, input, link, Mistake, note, question, select,
-  toast,
+  button, card, choice, copyLink, counted, entry, form, hint, input, link, Mistake, note, question,
+  select, toast,
 } from "./controls.js";
 import { loadSeats, seatPicker, seatsIn } from "./seating.js";
-import { ask, isRefusal, keep, kept, read, refresh } from "./session.js";
-import { isOver } from "./status.js";
+import { isRefusal, keep, kept, read, refresh } from "./session.js";
+import { isOver, isPast } from "./status.js";
 import { fromClock, toClock, when, zoneHint } from "./zones.js";
 
 /**
  * @typedef {import("./show.js").Opened} Opened
  * @typedef {import("./types.js").Seats} Seats
- * @typedef {object} Presale
- * @property {string} allotment its name
- * @property {string | null} code
- * @property {string | null} opens_at
- * @property {string | null} closes_at
- * @property {number} seats
- * @property {number} available
+ * @typedef {import("./types.js").Presale} Presale
  */
 
-const seatsPerCallMax = 1_000;
+/**
+ * Warns of presales that have closed and kept their seats, because nobody can buy those.
+ * @param {Opened} opened
+ */
+export function strandedNotices({ show, presales }) {
+  const stranded = isOver(show) || isPast(show) ? []
+    : presales.filter((one) => isClosed(one) && !one.then && one.available > 0);
+  return stranded.map(({ allotment, available }) => make("div.note.title.screen", {},
+    make("p", {},
+      `The presale “${allotment}” has closed, and keeps ${counted(available, "seat")}.`),
+    button("Put them on general sale", async () => {
+      await setPresale(show.event_id, allotment, { then: "public" });
+      toast("The seats go on general sale.");
+      refresh();
+    })));
+}
 
 /**
  * The part of the address that follows the tab names whose seats to choose: `blocked`, or `of:` and
@@ -30,11 +40,9 @@ const seatsPerCallMax = 1_000;
  * @type {import("./show.js").Tab}
  */
 export async function showPresales(panel, opened, signal, part) {
-  const { show } = opened, here = `#show/${show.event_id}/presales`;
+  const { show, presales } = opened, here = `#show/${show.event_id}/presales`;
   if (isOver(show)) return fill(panel, note("Sales are over, so there is nothing to hold back."));
   const seats = await loadSeats(opened, signal);
-  /** @type {Presale[]} */
-  const presales = (await read(`/events/${show.event_id}/allotments`, signal)).data;
   const edited = presales.find((one) => part === `of:${encodeURIComponent(one.allotment)}`);
   if (edited || part === "blocked") {
     const own = await ownSeats(seats, presales, edited, signal);
@@ -66,9 +74,10 @@ const addressOf = (show, { allotment, code }) => `${location.origin}/#event/${sh
   + ["presale", allotment, code ?? ""].map(encodeURIComponent).join("/");
 
 /** @param {Presale} presale @param {string | null} zone */
-const describe = ({ code, opens_at: from, closes_at: until, seats, available }, zone) => [
+const describe = ({ code, opens_at: from, closes_at: until, then, seats, available }, zone) => [
   `${available} of ${counted(seats, "seat")} left`, code ? `code ${code}` : "no code",
   from && `from ${when(from, zone)}`, until && `until ${when(until, zone)}`,
+  until && then && "then general sale",
 ].filter(Boolean).join(" · ");
 
 /**
@@ -83,6 +92,9 @@ function editPresale({ show }, presales, presale) {
   const code = input({ value: presale?.code ?? "", required: !presale, maxLength: 64 });
   const [opens, closes] = /** @type {const} */ (["opens_at", "closes_at"]).map((id) =>
     input({ id, type: "datetime-local", defaultValue: toClock(presale?.[id] ?? null, zone) }));
+  const release = input({ type: "checkbox", defaultChecked: !presale || Boolean(presale.then) });
+  // A presale without an end never had the choice.
+  if (presale && !presale.closes_at) release.checked = true;
   async function work() {
     const title = name.value.trim(), part = encodeURIComponent(title);
     if (/^\.*$/.test(title) || !presale && presales.some((one) => one.allotment === title)) {
@@ -97,16 +109,18 @@ function editPresale({ show }, presales, presale) {
       code: presale && code.value === presale.code ? undefined : code.value.trim() || null,
       opens_at: opens.value === opens.defaultValue ? undefined : from,
       closes_at: closes.value === closes.defaultValue ? undefined : until,
+      then: closes.value === closes.defaultValue && (!until || release.checked
+        === release.defaultChecked) ? undefined : until && release.checked ? "public" : null,
     };
     if (Object.values(body).some((value) => value !== undefined)) {
-      await ask("PUT", `/events/${show.event_id}/allotments/${part}`, { body });
+      await setPresale(show.event_id, title, body);
     }
     if (presale) refresh();
     else location.hash = `#show/${show.event_id}/presales/of:${part}`;
   }
   question(presale ? "Code and times" : "New presale", [entry("Name", name), entry("Code", code),
     entry("Opens", opens, "If empty, together with the public sale."),
-    entry("Closes", closes, "Unsold seats stay in the presale until you take them out."),
+    entry("Closes", closes), choice("Then put unsold seats on general sale", release),
     hint(zoneHint(zone))], { label: presale ? "Save" : "Next: choose seats", work });
 }
 
@@ -160,9 +174,10 @@ function chooseSeats(panel, opened, { seats, own, name }, signal) {
   };
   async function work() {
     const { added, removed } = difference();
+    const ids = (/** @type {number[]} */ some) => some.map((seat) => seats.venue.id(seat));
     try {
-      await block(seats, removed, { blocked: false });
-      await block(seats, added, { blocked: true, allotment: name });
+      await block(id, ids(removed), { blocked: false });
+      await block(id, ids(added), { blocked: true, allotment: name });
     } catch (error) {
       if (!isRefusal(error, "seats_unavailable")) throw error;
       toast("Some of these seats were just bought. Check the others, and save again.");
@@ -199,15 +214,4 @@ function manyAtOnce(seats, chosen, redraw) {
   return make("div.part.stack", {}, entry("Section or row", group), entry("How many seats", count),
     make("div.actions", {}, button("Select", () => turn(true)),
       button("Deselect", () => turn(false))));
-}
-
-/**
- * @param {Seats} seats @param {number[]} numbers
- * @param {{blocked: boolean, allotment?: string}} how
- */
-async function block(seats, numbers, how) {
-  for (let first = 0; first < numbers.length; first += seatsPerCallMax) {
-    const ids = numbers.slice(first, first + seatsPerCallMax).map((seat) => seats.venue.id(seat));
-    await ask("POST", `/events/${seats.event}/blocks`, { body: { seat_ids: ids, ...how } });
-  }
 }

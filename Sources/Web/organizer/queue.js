@@ -3,7 +3,8 @@ import { fill, make } from "../common/dom.js";
 import { bound, card, choice, entry, form, hint, input, note, toast } from "./controls.js";
 import { figures } from "./figures.js";
 import { ask, isRefusal, read, readAll, refresh, watch } from "./session.js";
-import { isAhead, isOver } from "./status.js";
+import { isOver } from "./status.js";
+import { isAhead } from "./zones.js";
 
 /** @returns {HTMLElement} what a draw without a beacon is worth */
 export const drawHint = () => hint("Arriving early then gives no advantage. But somebody with "

@@ -141,10 +141,11 @@ export async function showSales(panel, opened, signal) {
       const orders = [...books.orders.values()], newest = latest(orders, latestCount);
       sold = soldBySection(venue, orders);
       advice.hidden = !seats || orders.length > 0;
-      fill(lists, payouts([...books.refunds.values()], show.currency, books.orders),
+      const refunds = [...books.refunds.values()];
+      fill(lists, payouts(refunds, show.currency, books.orders),
         make("h2", {}, "Latest orders"),
         newest.length === 0 && hint("No orders yet. They appear here as they come in."),
-        make("ul.lines", {}, newest.map((order) => orderLine(order, show, venue))));
+        make("ul.lines", {}, newest.map((order) => orderLine(order, show, venue, refunds))));
     }
     if (!haveBooksChanged && states === shownStates) return;
     shownStates = states;

@@ -2,6 +2,7 @@
 import { Hall } from "../buyer/hall.js";
 import { free, Seats } from "../buyer/seats.js";
 import { Venue } from "../buyer/venue.js";
+import { alone, words } from "../buyer/words.js";
 import { make } from "../common/dom.js";
 import { key, read } from "./session.js";
 
@@ -15,6 +16,20 @@ export const venueOf = ({ show, hall }) =>
   /** @type {import("./types.js").Venue} */ (
     /** @type {unknown} */ (new Venue(hall.sections, show)));
 
+/** @param {import("./types.js").Venue} venue @param {number} seat */
+const wheelchair = (venue, seat) => (venue.accessible.has(seat) ? " (wheelchair space)" : "");
+
+/** @param {import("./types.js").Venue} venue @param {number} seat */
+export function seatName(venue, seat) {
+  const { section, row } = venue.find(seat);
+  return words.seat(alone(section.name), row && alone(row.id), alone(venue.labels[seat]))
+    + wheelchair(venue, seat);
+}
+
+/** @param {import("./types.js").Show} show @param {import("./types.js").PricedSeat} seat */
+export const seatType = (show, { ticket_type: id }) =>
+  show.ticket_types.find((type) => type.id === id)?.name ?? id ?? "";
+
 /**
  * Names seats as briefly as a person would: "Stalls, row A: 1, 2; Balcony, row C: 7".
  * @param {import("./types.js").Venue} venue @param {string[]} ids
@@ -25,7 +40,7 @@ export function nameSeats(venue, ids) {
   for (const seat of inOrder(venue.numbers(ids))) {
     const { section, row } = venue.find(seat);
     const name = row ? `${section.name}, row ${row.id}` : section.name;
-    rows.set(name, [...rows.get(name) ?? [], venue.labels[seat]]);
+    rows.set(name, [...rows.get(name) ?? [], venue.labels[seat] + wheelchair(venue, seat)]);
   }
   return Array.from(rows, ([name, labels]) => `${name}: ${labels.join(", ")}`).join("; ");
 }
@@ -55,10 +70,12 @@ export async function loadSeats(staged, signal) {
 /**
  * A map on which a click chooses a free seat, or gives a chosen one back.
  * @param {Staged} staged @param {import("./types.js").Seats} seats
- * @param {{chosen: Set<number>, mine?: Set<number>, changed: () => void}} choice
+ * @param {{chosen: Set<number>, mine?: Set<number>, changed: () => void, seatsMax?: number,
+ *   refused?: (seat: number) => void}} choice `refused` gets a seat that is taken or one too many
  * @param {AbortSignal} signal
  */
-export function seatPicker(staged, seats, { chosen, mine = new Set(), changed }, signal) {
+export function seatPicker(staged, seats, choice, signal) {
+  const { chosen, mine = new Set(), changed, seatsMax = Infinity, refused } = choice;
   const { venue } = seats;
   // Without a drawing, the map shows blocks of seats.
   const drawing = read(`/venues/${staged.hall.venue_id}/drawing`, signal).catch(() => undefined);
@@ -70,8 +87,12 @@ export function seatPicker(staged, seats, { chosen, mine = new Set(), changed },
   };
   const isFree = (/** @type {number} */ seat) => seats.states[seat] === free && !chosen.has(seat);
   const choose = (/** @type {number | undefined} */ seat) => {
-    if (seat !== undefined && !chosen.delete(seat) && isFree(seat)) chosen.add(seat);
-    redraw();
+    if (seat === undefined) return undefined;
+    if (!chosen.delete(seat)) {
+      if (!isFree(seat) || chosen.size >= seatsMax) return refused?.(seat);
+      chosen.add(seat);
+    }
+    return redraw();
   };
   /** A click on a standing area takes one more of its places. */
   const enter = (/** @type {import("./types.js").Section} */ section) =>

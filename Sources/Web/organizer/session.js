@@ -3,6 +3,7 @@ import { call, pause, Refusal } from "../common/api.js";
 
 const keyPlace = "holdfast-organizer-key";
 const staleAfterMs = 5_000;
+const callsAtOnceMax = 4;
 
 export const key = () => sessionStorage.getItem(keyPlace) ?? undefined;
 
@@ -86,6 +87,21 @@ export async function readAll(path, signal, query, countMax = Infinity) {
     all.push(...page.data);
   }
   return all;
+}
+
+/**
+ * Works on a few things at a time, which leaves the browser connections for other calls.
+ * @template Thing, Result
+ * @param {Thing[]} things @param {(thing: Thing) => Promise<Result>} work
+ */
+export async function eachOf(things, work) {
+  /** @type {Result[]} */
+  const results = [];
+  const waiting = things.entries();
+  await Promise.all(Array.from({ length: callsAtOnceMax }, async () => {
+    for (const [index, thing] of waiting) results[index] = await work(thing);
+  }));
+  return results;
 }
 
 /**

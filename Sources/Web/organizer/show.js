@@ -1,23 +1,25 @@
 // The frame around one show: its name, its state, and the tabs.
 import { fill, make } from "../common/dom.js";
 import { showAdmissions } from "./admissions.js";
+import { presalesOf } from "./allotments.js";
 import { cancellationNotice } from "./cancel.js";
 import { explain, hint, link, note, title } from "./controls.js";
 import { showDetails } from "./details.js";
 import { showLists } from "./lists.js";
 import { showOrdersOfShow } from "./orders.js";
-import { showPresales } from "./presales.js";
+import { showPresales, strandedNotices } from "./presales.js";
 import { showQueue } from "./queue.js";
 import { showSales } from "./sales.js";
 import { ask, isRefusal, newest, read } from "./session.js";
-import { badge, isAhead, isDraft, statusButtons } from "./status.js";
+import { badge, isDraft, statusButtons } from "./status.js";
 import { showBoxOffice } from "./till.js";
 import { showWishes } from "./wishes.js";
-import { when } from "./zones.js";
+import { isAhead, when } from "./zones.js";
 
 /**
  * A show as it was read, with the `ETag` that changes of it have to name.
- * @typedef {{show: import("./types.js").Show, tag: string, hall: import("./types.js").Hall}} Opened
+ * @typedef {import("./seating.js").Staged
+ *   & {tag: string, presales: import("./types.js").Presale[]}} Opened
  * @typedef {(panel: HTMLElement, opened: Opened, signal: AbortSignal, part?: string) => any} Tab
  */
 
@@ -49,23 +51,26 @@ async function checkArchived(show, signal) {
 /** @type {import("./app.js").View} */
 export async function showShow(main, [id, wanted, part], signal) {
   const { body: show, headers } = await ask("GET", newest(`/events/${id}`), { signal });
-  const [hall, isArchived] =
-    await Promise.all([read(`/venues/${show.venue_id}`, signal), checkArchived(show, signal)]);
-  const opened = { show, hall, tag: headers.get("ETag") ?? "" };
+  const [hall, isArchived, presales] = await Promise.all([read(`/venues/${show.venue_id}`, signal),
+    checkArchived(show, signal), presalesOf(id, signal)]);
+  const opened = { show, hall, presales, tag: headers.get("ETag") ?? "" };
+  const map = presales.length > 0 && !isArchived
+    && await read(`/events/${id}/seatmap`, signal, { include: "availability" });
+  const freeCount = map ? map.availability.counts.available : undefined;
   const offered = isArchived ? tabsWhenArchived : [...tabs.keys()];
   const current = offered.includes(wanted) ? wanted : "sales";
   const panel = make("div.stack");
-  const actions = isArchived ? link("Copy to another date", `#new/${hall.venue_id}/${id}`)
+  const actions = isArchived ? link("Add dates", `#new/${hall.venue_id}/${id}`)
     : make("div.actions", {},
       link(isDraft(show) ? "Preview" : "Buyer’s page", `/#event/${id}`), statusButtons(opened));
   fill(main,
     make("div.title.screen", {},
       make("div", {}, title(show.name), hint(make("span", {},
         isArchived && show.status !== "cancelled"
-          ? make("span.badge", {}, "Archived") : badge(show),
+          ? make("span.badge", {}, "Archived") : badge(show, { presales, freeCount }),
         ` ${when(show.starts_at, show.time_zone)} · ${hall.name}`))),
       current === "sales" && actions),
-    cancellationNotice(opened, signal),
+    cancellationNotice(opened, signal), strandedNotices(opened),
     make("nav.tabs.screen", { "aria-label": "This show" }, offered.map((name) =>
       make("a", { href: `#show/${id}/${name}`, ariaCurrent: name === current ? "page" : null },
         tabs.get(name)?.[0]))),

@@ -1,45 +1,140 @@
-// The list of shows, which also leads a new theatre to its first hall and its first show.
+// The list of shows with their sales, which also leads a new theatre through its first steps.
+import { money, number } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
-import { button, card, hint, link, title } from "./controls.js";
-import { readAll } from "./session.js";
-import { badge } from "./status.js";
+import { presalesOf } from "./allotments.js";
+import { total } from "./amounts.js";
+import { button, card, counted, hint, link, question, title } from "./controls.js";
+import { ask, eachOf, isRefusal, read, readAll, refresh } from "./session.js";
+import { badge, isDraft, isOver, isPast } from "./status.js";
 import { dayMs, when } from "./zones.js";
 
-/** @typedef {import("./types.js").Show} Show */
+/**
+ * @typedef {import("./types.js").Show} Show
+ * @typedef {import("./types.js").Hall} Hall
+ */
+
+/** The revenue is the sum of all orders, which for a stadium are too many to read for a list. */
+const summedSeatsMax = 5_000;
 
 /** A show stays current for a day after it began or ended, for the work of the morning after. */
 const yesterday = () => new Date(Date.now() - dayMs).toISOString();
 
 /**
  * Drafts are included.
- * @param {AbortSignal} signal @returns {Promise<Show[]>}
+ * @param {AbortSignal} signal @param {Record<string, string>} [query] @returns {Promise<Show[]>}
  */
-export const currentShows = (signal) =>
-  readAll("/events", signal, { listed: "any", limit: "200", from: yesterday() });
+export const allShows = (signal, query) =>
+  readAll("/events", signal, { listed: "any", limit: "200", ...query });
+
+/** @param {AbortSignal} signal */
+export const currentShows = (signal) => allShows(signal, { from: yesterday() });
+
+/**
+ * The dates of one play have the same name and hall.
+ * @param {Show} show
+ */
+export const playOf = (show) => `${show.venue_id}/${show.name}`;
+
+/** @param {Show} show @param {number} seatCount @param {AbortSignal} signal */
+async function salesOf(show, seatCount, signal) {
+  const path = `/events/${show.event_id}`;
+  const map = await read(`${path}/seatmap`, signal, { include: "availability" })
+    .catch((error) => { if (!isRefusal(error, "event_archived")) throw error; });
+  const counts = map?.availability.counts;
+  /** @type {import("./types.js").Order[] | undefined} */
+  const orders = (counts?.booked ?? seatCount) > summedSeatsMax ? undefined
+    : counts?.booked === 0 ? [] : await readAll(`${path}/orders`, signal, { status: "confirmed" });
+  const seats = orders?.flatMap((order) => order.seats);
+  return {
+    sold: seats?.length ?? counts?.booked, revenue: seats && total(seats),
+    freeCount: counts && counts.available + counts.held,
+    presales: counts?.blocked ? await presalesOf(show.event_id, signal) : [],
+  };
+}
+
+/**
+ * A date's line, and the function that adds its sales.
+ * @param {Show} show @param {number} seatCount @param {AbortSignal} signal
+ */
+function dateLine(show, seatCount, signal) {
+  const [sales, state] = [make("span.sold"), make("span.state-of", {}, badge(show))];
+  const date = when(show.starts_at, show.time_zone);
+  async function load() {
+    const { sold, revenue, ...stock } = await salesOf(show, seatCount, signal);
+    fill(state, badge(show, stock));
+    if (sold === undefined) return;
+    fill(sales, make("span", {}, `${number(sold)} of ${number(seatCount)} sold`),
+      revenue !== undefined && make("strong", {}, money(revenue, show.currency)),
+      make("progress", { max: seatCount, value: sold, ariaHidden: "true" }));
+  }
+  const sells = show.status === "on_sale" && !isPast(show);
+  const element = make("li.performance", {},
+    make("a", { href: `#show/${show.event_id}` },
+      make("span.about", {}, make("span.unseen", {}, `${show.name}, `), date), sales, state),
+    sells && Object.assign(link("Sell", `#show/${show.event_id}/sell`),
+      { ariaLabel: `Sell for ${date}` }));
+  return { element, load };
+}
+
+/** @param {Show[]} drafts of one play */
+function askToSell(drafts) {
+  question(`Put ${drafts[0].name} on sale?`, [
+    make("ul", {}, drafts.map((show) => make("li", {}, when(show.starts_at, show.time_zone)))),
+    make("p", {}, "These dates appear in the public list. Scheduled sales keep their times."),
+  ], {
+    label: "Start selling",
+    async work() {
+      for (const { event_id: id } of drafts) {
+        await ask("PATCH", `/events/${id}`, { body: { status: "on_sale", listed: true } });
+      }
+      refresh();
+    },
+  });
+}
+
+/** @param {Show[]} shows @param {Hall[]} halls @param {AbortSignal} signal */
+function plays(shows, halls, signal) {
+  /** @type {(() => Promise<void>)[]} */
+  const loads = [];
+  const sections = Array.from(Map.groupBy(shows, playOf).values(), (dates) => {
+    const model = dates.findLast((show) => !isOver(show)) ?? dates[0];
+    const hall = halls.find((one) => one.venue_id === model.venue_id);
+    const lines = dates.map((show) => dateLine(show, hall?.seat_count ?? 0, signal));
+    const drafts = dates.filter((show) => isDraft(show) && !isPast(show));
+    loads.push(...lines.map(({ load }) => load));
+    return make("section.play", {},
+      make("div.title", {},
+        make("div", {}, make("h2", {}, model.name),
+          hint([hall?.name, counted(dates.length, "date")].filter(Boolean).join(" · "))),
+        make("div.actions", {}, link("Add dates", `#new/${model.venue_id}/${model.event_id}`),
+          drafts.length > 1
+            && button(`Put ${drafts.length} drafts on sale`, () => askToSell(drafts), ".primary"))),
+      make("ul.lines", {}, lines.map(({ element }) => element)));
+  });
+  // A line whose sales can't be read still leads to its show.
+  eachOf(loads, (load) => load().catch(() => {}));
+  return sections;
+}
 
 /** @type {import("./app.js").View} */
 export async function showShows(main, _, signal) {
-  const [shows, halls] = await Promise.all([currentShows(signal), readAll("/venues", signal)]);
+  const [shows, halls, shop] = await Promise.all([currentShows(signal), readAll("/venues", signal),
+    read("/shop", signal).catch(() => undefined)]);
+  const naming = shop?.name === null && make("p.note", {},
+    "Buyers can’t see yet who sells the tickets. ",
+    make("a", { href: "#shop" }, "Add your name, logo and terms"), ".");
   if (halls.length === 0 && shows.length === 0) {
     return fill(main, title("Welcome"), card("First, draw your hall",
       hint("Lay out its seats once. Then create a show in it, set the prices, and put it on sale."),
-      make("div.actions", {}, link("Draw a hall", "#hall/new", ".primary"))));
+      make("div.actions", {}, link("Draw a hall", "#hall/new", ".primary"))), naming);
   }
-  const hallNames = new Map(halls.map((hall) => [hall.venue_id, hall.name]));
-  /** @param {Show[]} some */
-  const list = (some) => make("ul.lines", {}, some.map((show) => make("li", {},
-    make("a", { href: `#show/${show.event_id}` },
-      make("div.about", {}, make("strong", {}, show.name),
-        hint([when(show.starts_at, show.time_zone), hallNames.get(show.venue_id)]
-          .filter(Boolean).join(" · "))),
-      badge(show)))));
   const past = make("div.stack", {}, make("div.actions", {}, button("Past shows", async () => {
-    const all = await readAll("/events", signal, { listed: "any", limit: "200", to: yesterday() });
-    const over = all.filter((one) => !shows.some((show) => show.event_id === one.event_id));
+    const over = (await allShows(signal, { to: yesterday() }))
+      .filter((one) => !shows.some((show) => show.event_id === one.event_id));
     fill(past, make("h2", {}, "Past shows"),
-      over.length ? list(over.reverse()) : hint("There are no past shows."));
+      over.length ? plays(over.reverse(), halls, signal) : hint("There are no past shows."));
   })));
-  fill(main, title("Shows", link("New show", "#new", ".primary")),
-    shows.length ? list(shows) : card("Next, create a show",
-      hint("It starts as a draft, so nothing is sold until you put it on sale.")), past);
+  return fill(main, title("Shows", link("New show", "#new", ".primary")), naming,
+    shows.length ? plays(shows, halls, signal) : card("Next, create a show",
+      hint("Enter the play once, and add all its dates.")), past);
 }

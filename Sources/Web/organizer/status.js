@@ -1,10 +1,11 @@
 // Whether a show is on sale, and the buttons that change it.
 import { make } from "../common/dom.js";
+import { isOpen } from "./allotments.js";
 import { cancelButton } from "./cancel.js";
 import { changeShow } from "./change.js";
 import { button, choice, input, question, toast } from "./controls.js";
 import { readAll, refresh } from "./session.js";
-import { when } from "./zones.js";
+import { isAhead, when } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Show} Show
@@ -20,22 +21,30 @@ export const isDraft = (show) => show.status === "paused" && !show.listed && !sh
 /** @param {Show} show */
 export const isOver = (show) => show.status === "ended" || show.status === "cancelled";
 
-/** @param {string | null} time */
-export const isAhead = (time) => time !== null && Date.parse(time) > Date.now();
-
 /** @param {Show} show */
-export function badge(show) {
+export const isPast = (show) => Date.now()
+  > (show.ends_at ? Date.parse(show.ends_at) : Date.parse(show.starts_at) + usualLengthMs);
+
+/**
+ * @param {Show} show
+ * @param {{presales?: import("./types.js").Presale[], freeCount?: number}} [stock] if it is known.
+ *   `freeCount` is the seats on general sale that aren't sold
+ */
+export function badge(show, stock = {}) {
+  const { presales = [], freeCount } = stock;
   /** @param {string} text */
   const sign = (text, kind = "") => make(`span.badge${kind}`, {}, text);
   if (show.status === "cancelled") return sign("Cancelled", ".bad");
   if (show.cancel_at) return sign("About to be cancelled", ".bad");
+  if (isPast(show)) return sign("Over");
   if (show.status === "ended") return sign("Sales ended");
   if (show.status === "paused") return sign(isDraft(show) ? "Draft" : "Paused", ".waiting");
-  if (isAhead(show.on_sale_at)) return sign("Scheduled", ".waiting");
-  const end = show.ends_at ? Date.parse(show.ends_at) : Date.parse(show.starts_at) + usualLengthMs;
-  if (end < Date.now()) return sign("Over");
   if (show.off_sale_at && !isAhead(show.off_sale_at)) return sign("Box office only");
-  return sign("On sale", ".good");
+  const isEarly = isAhead(show.on_sale_at), kept = presales.filter((one) => one.available > 0);
+  if (!isEarly && freeCount !== 0) return sign("On sale", ".good");
+  if (kept.some((one) => isOpen(one, show))) return sign("Presale", ".good");
+  if (isEarly) return sign("Scheduled", ".waiting");
+  return kept.length ? sign("Seats held back", ".waiting") : sign("Sold out");
 }
 
 /** @param {Opened} opened */

@@ -7,6 +7,8 @@
  * @typedef {object} Show an event of the API
  * @property {string} event_id
  * @property {string} name
+ * @property {string | null} description
+ * @property {string | null} image_url
  * @property {string} venue_id
  * @property {string | null} time_zone
  * @property {string} starts_at
@@ -24,10 +26,20 @@
  * @property {boolean} waiting_room
  * @property {{due: number, done: number}} [refunds]
  *
+ * @typedef {object} Presale an allotment of the API
+ * @property {string} allotment its name
+ * @property {string | null} code
+ * @property {string | null} opens_at
+ * @property {string | null} closes_at
+ * @property {"public" | null} then
+ * @property {number} seats
+ * @property {number} available
+ *
  * @typedef {object} Hall a venue of the API
  * @property {string} venue_id
  * @property {string} name
  * @property {string | null} time_zone
+ * @property {string | null} address
  * @property {number} seat_count only in lists
  * @property {{id: string, name: string, rows?: {id: string}[]}[]} sections not in lists
  *
@@ -36,6 +48,7 @@
  * @property {Section[]} sections
  * @property {number} count
  * @property {string[]} labels
+ * @property {Set<number>} accessible the wheelchair spaces
  * @property {Uint16Array} sectionOf
  * @property {(seat: number) => {section: Section, row?: Section["rows"][0]}} find
  * @property {(seat: number) => string} id
@@ -72,7 +85,11 @@
  * @typedef {object} Transfer a payment or a refund
  * @property {"payment" | "refund"} type
  * @property {string} order_id
+ * @property {string} payment_id
  * @property {string} [refund_id]
+ * @property {string | null} reference
+ * @property {string} created_at
+ * @property {string | null} settled_at
  * @property {string} provider
  * @property {string} [method]
  * @property {string} status

@@ -6,8 +6,8 @@ import { bound, card, choice, entry, form, hint, input, Mistake, note, select, t
 import { figures } from "./figures.js";
 import { drawHint } from "./queue.js";
 import { ask, isRefusal, read, refresh, watch } from "./session.js";
-import { isAhead, isOver } from "./status.js";
-import { when } from "./zones.js";
+import { isOver } from "./status.js";
+import { isAhead, when } from "./zones.js";
 
 const refreshEveryMs = 2_000;
 const offerSecondsMax = 604_800;

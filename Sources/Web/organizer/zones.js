@@ -3,7 +3,10 @@ import { locale } from "../buyer/words.js";
 import { localTime } from "../common/times.js";
 import { Mistake } from "./controls.js";
 
-export const dayMs = 86_400_000;
+export const minuteMs = 60_000, dayMs = 86_400_000;
+
+/** @param {string | null} time */
+export const isAhead = (time) => time !== null && Date.parse(time) > Date.now();
 
 /** @typedef {string | null} Zone null for a hall without one, which gets the browser's */
 
@@ -49,6 +52,16 @@ export function fromClock(clock, zone, id) {
   if (time !== undefined) return new Date(time).toISOString();
   throw new Mistake(
     `There is no ${clock.slice(11)} on that day, because the clocks go forward.`, id);
+}
+
+/**
+ * Moves the value of a `datetime-local` input on the clock's face, so a day later is the same time
+ * of day even if the clocks change in between. An empty value stays empty.
+ * @param {string} clock @param {number} ms
+ */
+export function shiftClock(clock, ms) {
+  const time = Date.parse(`${clock}Z`) + ms;
+  return clock && Number.isFinite(time) ? new Date(time).toISOString().slice(0, 16) : "";
 }
 
 /** @param {Zone} zone */

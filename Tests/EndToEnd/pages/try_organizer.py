@@ -64,7 +64,7 @@ def buy(cluster, event, name, *seats):
     return cluster.ask("POST", f"/reservations/{hold}/commit", {"payment_token": "tok_visa"})
 
 
-def lose_answer(page, path):
+def lose_answer(page, path, button):
     """Lets the next POST to `path` happen, and reloads the page before it is answered."""
     with page.expect_request(lambda one: one.method == "POST" and re.search(path, one.url)):
         page.evaluate("""(path) => {
@@ -73,7 +73,7 @@ def lose_answer(page, path):
             ? send(url, options).then(() => new Promise(() => { window.isLost = true; }))
             : send(url, options);
         }""", path)
-        page.locator("button[type=submit]").click()
+        press(page, button)
     page.wait_for_function("() => window.isLost")
     page.reload()
 
@@ -98,7 +98,7 @@ def create_show(page, cluster):
     cluster.ask("POST", "/venues", {"name": "Globe", "sections": HALL})
     follow(page, "Halls")
     hall = page.get_by_role("listitem").filter(has_text="Globe")
-    press(hall, "Name and time zone")
+    press(hall, "Name and address")
     page.get_by_label("Time zone", exact=True).select_option("Europe/Berlin")
     press(page, "Save")
     see(hall, "68 seats · Europe/Berlin")
@@ -115,8 +115,8 @@ def create_show(page, cluster):
     press(page, "Add a ticket type")
     enter(page, Name_of_the_type="Child", Stalls="20")
     look(page, "a new show")
-    lose_answer(page, "/events$")
-    page.get_by_role("button", name="Save as draft").dblclick()
+    lose_answer(page, "/events$", "Save as draft")
+    page.get_by_role("button", name="Finish saving").dblclick()
     see(page, "This is a draft")
     (show,) = cluster.ask("GET", "/events?listed=any&q=Hamlet&consistency=linearizable")["data"]
     assert show["starts_at"] == "2031-03-30T17:30:00.000Z", show
@@ -213,7 +213,7 @@ def sell_at_box_office(page, cluster, event):
     see(page, "Some of these seats were just taken")
     see(page, "The buyer pays €60.10.")
     look(page, "the box office")
-    lose_answer(page, "/commit$")
+    lose_answer(page, "/commit$", "Sell tickets")
     page.get_by_role("heading", name="Bo Cash").wait_for()
     page.get_by_label("Stalls, row A, seat 5").uncheck()
     press(page, "Refund selected seats")
@@ -267,7 +267,7 @@ def exchange(page, cluster, _event):
 
 def print_lists(page, cluster, event):
     page.goto(f"{cluster.url}/organize#show/{event}/lists")
-    expect(page.locator("tbody th")).to_have_text(["Bo Cash", "Quick"])
+    expect(page.locator("tbody th")).to_have_text(["Cash, Bo", "Quick"])
     look(page, "the door list")
     with page.expect_download() as download:
         press(page, "Download orders (CSV)")
@@ -275,7 +275,7 @@ def print_lists(page, cluster, event):
     page.get_by_label("List", exact=True).select_option(label="Door list by seat")
     expect(page.locator("tbody th")).to_have_text([f"Stalls, row A, seat {n}" for n in (4, 5)])
     page.get_by_label("List", exact=True).select_option(label="Sales summary")
-    expect(page.get_by_role("row", name="Balance")).to_contain_text("€162.90")
+    expect(page.get_by_role("row", name="Total").last).to_contain_text("€162.90")
     page.emulate_media(media="print")
     expect(page.get_by_role("link")).to_have_count(0)
     page.emulate_media(media="screen")

@@ -1,0 +1,87 @@
+// A show's presales, which the API calls allotments, and the seats that are held back.
+import { blocked, free, Seats } from "../buyer/seats.js";
+import { pause } from "../common/api.js";
+import { venueOf } from "./seating.js";
+import { ask, isRefusal, key, read, readAll } from "./session.js";
+import { isAhead } from "./zones.js";
+
+/**
+ * @typedef {import("./types.js").Presale} Presale
+ * @typedef {import("./types.js").Show} Show
+ */
+
+const seatsPerCallMax = 1_000;
+const reloadEveryMs = 2_000;
+
+/**
+ * An archived show has none.
+ * @param {string} event @param {AbortSignal} [signal] @returns {Promise<Presale[]>}
+ */
+export const presalesOf = (event, signal) => read(`/events/${event}/allotments`, signal)
+  .then(({ data }) => data,
+    (error) => (isRefusal(error, "event_archived") ? [] : Promise.reject(error)));
+
+/** @param {Presale} presale */
+export const isClosed = ({ closes_at: until }) => until !== null && !isAhead(until);
+
+/** @param {Presale} presale @param {Show} show */
+export const isOpen = (presale, show) =>
+  !isClosed(presale) && !isAhead(presale.opens_at ?? show.on_sale_at);
+
+/** @param {string} event @param {string} name @param {Record<string, unknown>} body */
+export const setPresale = (event, name, body) =>
+  ask("PUT", `/events/${event}/allotments/${encodeURIComponent(name)}`, { body });
+
+/**
+ * @param {string} event @param {string[]} ids
+ * @param {{blocked: boolean, allotment?: string}} how
+ */
+export async function block(event, ids, how) {
+  for (let first = 0; first < ids.length; first += seatsPerCallMax) {
+    const body = { seat_ids: ids.slice(first, first + seatsPerCallMax), ...how };
+    await ask("POST", `/events/${event}/blocks`, { body });
+  }
+}
+
+/**
+ * The ids of the seats that were held back, by presale, and under "" those that were blocked. They
+ * come from the show's log, because a map doesn't say which presale a sold seat was in.
+ * @param {string} event @param {AbortSignal} signal @returns {Promise<Map<string, string[]>>}
+ */
+export async function heldBackSeats(event, signal) {
+  /** @type {Map<string, string>} */
+  const owners = new Map();
+  for (const { type, changes } of await readAll(`/events/${event}/log`, signal)) {
+    for (const id of type === "seats.blocked" ? changes.seat_ids : []) {
+      if (changes.blocked) owners.set(id, changes.allotment ?? "");
+      else owners.delete(id);
+    }
+  }
+  return Map.groupBy(owners.keys(), (id) => owners.get(id) ?? "");
+}
+
+/**
+ * The hall with only this presale's seats free.
+ * @param {import("./seating.js").Staged} staged @param {Presale} presale
+ * @param {AbortSignal} signal
+ */
+export async function loadPresaleSeats(staged, { allotment, code }, signal) {
+  const venue = venueOf(staged);
+  const [seats, general, own] = [1, 2, 3].map(() => new Seats(staged.show.event_id, venue, key()));
+  own.query = `&${new URLSearchParams({ allotment, ...code && { code } })}`;
+  seats.load = async () => {
+    await Promise.all([general.load(signal, true), own.load(signal, true)]);
+    seats.states = own.states.map((state, seat) =>
+      (state === free && general.states[seat] !== blocked ? blocked : state));
+    seats.free = venue.sections.map(({ first, count }) =>
+      seats.states.subarray(first, first + count).filter((state) => state === free).length);
+  };
+  // The stream knows only the public map.
+  seats.follow = async (tell) => {
+    for (await pause(reloadEveryMs); !signal.aborted; await pause(reloadEveryMs)) {
+      if (!document.hidden) await seats.load(signal).then(tell, () => {});
+    }
+  };
+  await seats.load(signal);
+  return /** @type {import("./types.js").Seats} */ (seats);
+}

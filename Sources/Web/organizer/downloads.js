@@ -1,0 +1,95 @@
+// Tables that people open in a spreadsheet. Programs get theirs from the API, in minor units.
+import { decimalsOf } from "../buyer/words.js";
+import { make } from "../common/dom.js";
+import { signed } from "./ledger.js";
+import { seatType } from "./seating.js";
+import { toClock } from "./zones.js";
+
+/**
+ * @typedef {string | null | undefined | {amount: number, currency: string}} Cell
+ * @typedef {import("./types.js").Show} Show
+ * @typedef {import("./types.js").Order} Order
+ */
+
+// Where the decimal mark is a comma, spreadsheets expect semicolons between the cells.
+const hasDecimalComma = (1.5).toLocaleString(navigator.language).includes(",");
+
+/**
+ * Buyers choose their own names, and a spreadsheet runs a cell that begins with = + - or @ as a
+ * formula, even in quotes. An apostrophe makes it text. A spreadsheet that splits lines at the
+ * other separator would begin a cell in the middle of a name, so those places get one, too.
+ * @param {Cell} cell
+ */
+function written(cell) {
+  if (cell && typeof cell === "object") {
+    const decimals = decimalsOf(cell.currency);
+    return (cell.amount / 10 ** decimals).toFixed(decimals)
+      .replace(".", hasDecimalComma ? "," : ".");
+  }
+  const text = (cell ?? "").replace(/\s+/g, " ")
+    .replace(/(^|[,;])(?=[ "]*[=+\-@＝＋－＠])/g, "$1'");
+  return `"${text.replaceAll('"', '""')}"`;
+}
+
+/** @param {string} name @param {Cell[][]} rows */
+function download(name, rows) {
+  const lines = rows.map((row) => `${row.map(written).join(hasDecimalComma ? ";" : ",")}\r\n`);
+  // Without the byte order mark, Excel garbles names with accents.
+  const href = URL.createObjectURL(new Blob(["\ufeff", ...lines], { type: "text/csv" }));
+  make("a", { href, download: `${name}.csv` }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
+/** @param {string | null} time @param {Show} show */
+const clock = (time, show) => toClock(time, show.time_zone).replace("T", " ");
+
+/** @param {Show} show @param {string} list */
+export const fileName = (show, list) =>
+  `${show.name} ${clock(show.starts_at, show).replace(":", ".")} ${list}`;
+
+/**
+ * A row for each ticket of the orders.
+ * @param {Show} show @param {import("./types.js").Venue} venue @param {Order[]} orders
+ * @param {(order: Order) => string} paidBy
+ */
+export function downloadOrders(show, venue, orders, paidBy) {
+  const { currency } = show;
+  download(fileName(show, "orders"), [
+    ["Show", "Date", "Name", "Email", "Section", "Row", "Seat", "Wheelchair space", "Ticket type",
+      "Price", "Given back", "Currency", "Paid by", "Ordered", "Reference", "Order number"],
+    ...orders.flatMap((order) => order.seats.map((seat) => {
+      const [number] = venue.numbers([seat.seat_id]), { section, row } = venue.find(number);
+      return [
+        show.name, clock(show.starts_at, show), order.holder?.name, order.holder?.email,
+        section.name, row?.id, venue.labels[number], venue.accessible.has(number) ? "yes" : "",
+        seatType(show, seat), { amount: seat.amount, currency },
+        { amount: seat.refunded ?? 0, currency }, currency, paidBy(order),
+        clock(order.confirmed_at, show), order.reference, order.order_id,
+      ];
+    })),
+  ]);
+}
+
+/**
+ * Refunds are negative, so the column of amounts adds up to the balance. A refund that hasn't been
+ * paid yet has a column of its own.
+ * @param {string} name @param {import("./ledger.js").Movement[]} movements
+ * @param {Map<string, Order>} orders by id
+ */
+export function downloadMovements(name, movements, orders) {
+  const timeOf = (/** @type {(typeof movements)[0]} */ one) => one.settled_at ?? one.created_at;
+  download(name, [
+    ["Time", "Show", "Date", "Name", "Kind", "Paid by", "Amount", "Still to pay back", "Currency",
+      "Order number"],
+    ...[...movements].sort((one, other) => Date.parse(timeOf(one)) - Date.parse(timeOf(other)))
+      .map((one) => {
+        const { show } = one, { currency } = show, isDone = one.status === "succeeded";
+        return [
+          clock(timeOf(one), show), show.name, clock(show.starts_at, show),
+          orders.get(one.order_id)?.holder?.name, one.type === "refund" ? "Refund" : "Payment",
+          one.way, isDone ? { amount: signed(one), currency } : "",
+          isDone ? "" : { amount: one.amount, currency }, currency, one.order_id,
+        ];
+      }),
+  ]);
+}

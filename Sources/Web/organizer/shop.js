@@ -1,0 +1,45 @@
+// The form for what buyers learn about the seller.
+import { fill, make } from "../common/dom.js";
+import { bound, card, choice, entry, form, link, Mistake, title, toast } from "./controls.js";
+import { pictureEntry, webAddress } from "./pictures.js";
+import { ask, read } from "./session.js";
+
+const usualColor = "#1d4ed8";
+
+/** @type {import("./app.js").View} */
+export async function showShop(main, _, signal) {
+  const shop = await read("/shop", signal);
+  /** @param {string} name @param {object} [properties] */
+  const text = (name, properties) =>
+    bound(shop, name, { id: name, maxLength: 256, ...properties });
+  /** @param {string} name */
+  const address = (name) =>
+    text(name, { inputMode: "url", placeholder: "https://", maxLength: 1_000 });
+  const color = text("color", { type: "color" });
+  color.value = shop.color ?? usualColor;
+  async function work() {
+    const trimmed = (/** @type {string} */ name) => shop[name]?.trim() || null;
+    if (!trimmed("name")) throw new Mistake("Give the shop a name.", "name");
+    const body = {
+      ...Object.fromEntries(["name", "contact", "price_note", "color"]
+        .map((name) => [name, trimmed(name)])),
+      ...Object.fromEntries(["logo_url", "terms_url", "privacy_url"]
+        .map((name) => [name, webAddress(shop[name] ?? "", name)])),
+      email_required: shop.email_required,
+    };
+    await ask("PUT", "/shop", { body });
+    toast("Saved. Buyers see it within a minute.");
+  }
+  fill(main, title("Your shop", link("Buyer’s page", "/")), form([
+    make("div.halves", {},
+      card("Look", entry("Name", text("name", { required: true }), "It heads every page."),
+        pictureEntry("Logo", shop, "logo_url"), entry("Colour", color, "For buttons and links.")),
+      card("Small print",
+        entry("Contact", text("contact"), "How buyers reach you: an email address or a phone."),
+        entry("Link to your terms", address("terms_url")),
+        entry("Link to your privacy policy", address("privacy_url")),
+        entry("Note on prices", text("price_note"), "For example: Prices include VAT."),
+        choice("Buyers must give an email address",
+          bound(shop, "email_required", { type: "checkbox" })))),
+  ], { label: "Save", work }));
+}
