@@ -505,146 +505,194 @@ static const unsigned char page_119[] = {
 };
 
 static const unsigned char page_120[] = {
-#embed "../organizer/amounts.js"
+#embed "../organizer/allotments.js"
 };
 
 static const unsigned char page_121[] = {
-#embed "../organizer/app.js"
+#embed "../organizer/amounts.js"
 };
 
 static const unsigned char page_122[] = {
-#embed "../organizer/booking.js"
+#embed "../organizer/app.js"
 };
 
 static const unsigned char page_123[] = {
-#embed "../organizer/cancel.js"
+#embed "../organizer/basket.js"
 };
 
 static const unsigned char page_124[] = {
-#embed "../organizer/change.js"
+#embed "../organizer/booking.js"
 };
 
 static const unsigned char page_125[] = {
-#embed "../organizer/controls.js"
+#embed "../organizer/cancel.js"
 };
 
 static const unsigned char page_126[] = {
-#embed "../organizer/corrections.js"
+#embed "../organizer/change.js"
 };
 
 static const unsigned char page_127[] = {
-#embed "../organizer/details.js"
+#embed "../organizer/controls.js"
 };
 
 static const unsigned char page_128[] = {
-#embed "../organizer/fields.js"
+#embed "../organizer/corrections.js"
 };
 
 static const unsigned char page_129[] = {
-#embed "../organizer/figures.js"
+#embed "../organizer/counter.js"
 };
 
 static const unsigned char page_130[] = {
-#embed "../organizer/halls.js"
+#embed "../organizer/details.js"
 };
 
 static const unsigned char page_131[] = {
-#embed "../organizer/index.html"
+#embed "../organizer/downloads.js"
 };
 
 static const unsigned char page_132[] = {
-#embed "../organizer/lists.js"
+#embed "../organizer/fields.js"
 };
 
 static const unsigned char page_133[] = {
-#embed "../organizer/order.js"
+#embed "../organizer/figures.js"
 };
 
 static const unsigned char page_134[] = {
-#embed "../organizer/orders.js"
+#embed "../organizer/halls.js"
 };
 
 static const unsigned char page_135[] = {
-#embed "../organizer/payouts.js"
+#embed "../organizer/index.html"
 };
 
 static const unsigned char page_136[] = {
-#embed "../organizer/presales.js"
+#embed "../organizer/ledger.js"
 };
 
 static const unsigned char page_137[] = {
-#embed "../organizer/prices.js"
+#embed "../organizer/lists.js"
 };
 
 static const unsigned char page_138[] = {
-#embed "../organizer/queue.js"
+#embed "../organizer/newshow.js"
 };
 
 static const unsigned char page_139[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/order.js"
 };
 
 static const unsigned char page_140[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/orders.js"
 };
 
 static const unsigned char page_141[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/payouts.js"
 };
 
 static const unsigned char page_142[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/pictures.js"
 };
 
 static const unsigned char page_143[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/presales.js"
 };
 
 static const unsigned char page_144[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/prices.js"
 };
 
 static const unsigned char page_145[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_146[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/run.js"
 };
 
 static const unsigned char page_147[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/runlists.js"
 };
 
 static const unsigned char page_148[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_149[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/saving.js"
 };
 
 static const unsigned char page_150[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_151[] = {
-#embed "../payment/form.js"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_152[] = {
-#embed "../payment/razorpay.js"
+#embed "../organizer/shop.js"
 };
 
 static const unsigned char page_153[] = {
-#embed "../payment/script.js"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_154[] = {
-#embed "../payment/simulated.js"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_155[] = {
+#embed "../organizer/signin.js"
+};
+
+static const unsigned char page_156[] = {
+#embed "../organizer/status.js"
+};
+
+static const unsigned char page_157[] = {
+#embed "../organizer/style.css"
+};
+
+static const unsigned char page_158[] = {
+#embed "../organizer/takings.js"
+};
+
+static const unsigned char page_159[] = {
+#embed "../organizer/till.js"
+};
+
+static const unsigned char page_160[] = {
+#embed "../organizer/types.js"
+};
+
+static const unsigned char page_161[] = {
+#embed "../organizer/wishes.js"
+};
+
+static const unsigned char page_162[] = {
+#embed "../organizer/zones.js"
+};
+
+static const unsigned char page_163[] = {
+#embed "../payment/form.js"
+};
+
+static const unsigned char page_164[] = {
+#embed "../payment/razorpay.js"
+};
+
+static const unsigned char page_165[] = {
+#embed "../payment/script.js"
+};
+
+static const unsigned char page_166[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_167[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -769,42 +817,54 @@ static const struct holdfast_page pages[] = {
     {"operator/watch.js", page_117, sizeof page_117},
     {"operator/words.js", page_118, sizeof page_118},
     {"organizer/admissions.js", page_119, sizeof page_119},
-    {"organizer/amounts.js", page_120, sizeof page_120},
-    {"organizer/app.js", page_121, sizeof page_121},
-    {"organizer/booking.js", page_122, sizeof page_122},
-    {"organizer/cancel.js", page_123, sizeof page_123},
-    {"organizer/change.js", page_124, sizeof page_124},
-    {"organizer/controls.js", page_125, sizeof page_125},
-    {"organizer/corrections.js", page_126, sizeof page_126},
-    {"organizer/details.js", page_127, sizeof page_127},
-    {"organizer/fields.js", page_128, sizeof page_128},
-    {"organizer/figures.js", page_129, sizeof page_129},
-    {"organizer/halls.js", page_130, sizeof page_130},
-    {"organizer/index.html", page_131, sizeof page_131},
-    {"organizer/lists.js", page_132, sizeof page_132},
-    {"organizer/order.js", page_133, sizeof page_133},
-    {"organizer/orders.js", page_134, sizeof page_134},
-    {"organizer/payouts.js", page_135, sizeof page_135},
-    {"organizer/presales.js", page_136, sizeof page_136},
-    {"organizer/prices.js", page_137, sizeof page_137},
-    {"organizer/queue.js", page_138, sizeof page_138},
-    {"organizer/sales.js", page_139, sizeof page_139},
-    {"organizer/seating.js", page_140, sizeof page_140},
-    {"organizer/session.js", page_141, sizeof page_141},
-    {"organizer/show.js", page_142, sizeof page_142},
-    {"organizer/shows.js", page_143, sizeof page_143},
-    {"organizer/signin.js", page_144, sizeof page_144},
-    {"organizer/status.js", page_145, sizeof page_145},
-    {"organizer/style.css", page_146, sizeof page_146},
-    {"organizer/till.js", page_147, sizeof page_147},
-    {"organizer/types.js", page_148, sizeof page_148},
-    {"organizer/wishes.js", page_149, sizeof page_149},
-    {"organizer/zones.js", page_150, sizeof page_150},
-    {"payment/form.js", page_151, sizeof page_151},
-    {"payment/razorpay.js", page_152, sizeof page_152},
-    {"payment/script.js", page_153, sizeof page_153},
-    {"payment/simulated.js", page_154, sizeof page_154},
-    {"payment/stripe.js", page_155, sizeof page_155},
+    {"organizer/allotments.js", page_120, sizeof page_120},
+    {"organizer/amounts.js", page_121, sizeof page_121},
+    {"organizer/app.js", page_122, sizeof page_122},
+    {"organizer/basket.js", page_123, sizeof page_123},
+    {"organizer/booking.js", page_124, sizeof page_124},
+    {"organizer/cancel.js", page_125, sizeof page_125},
+    {"organizer/change.js", page_126, sizeof page_126},
+    {"organizer/controls.js", page_127, sizeof page_127},
+    {"organizer/corrections.js", page_128, sizeof page_128},
+    {"organizer/counter.js", page_129, sizeof page_129},
+    {"organizer/details.js", page_130, sizeof page_130},
+    {"organizer/downloads.js", page_131, sizeof page_131},
+    {"organizer/fields.js", page_132, sizeof page_132},
+    {"organizer/figures.js", page_133, sizeof page_133},
+    {"organizer/halls.js", page_134, sizeof page_134},
+    {"organizer/index.html", page_135, sizeof page_135},
+    {"organizer/ledger.js", page_136, sizeof page_136},
+    {"organizer/lists.js", page_137, sizeof page_137},
+    {"organizer/newshow.js", page_138, sizeof page_138},
+    {"organizer/order.js", page_139, sizeof page_139},
+    {"organizer/orders.js", page_140, sizeof page_140},
+    {"organizer/payouts.js", page_141, sizeof page_141},
+    {"organizer/pictures.js", page_142, sizeof page_142},
+    {"organizer/presales.js", page_143, sizeof page_143},
+    {"organizer/prices.js", page_144, sizeof page_144},
+    {"organizer/queue.js", page_145, sizeof page_145},
+    {"organizer/run.js", page_146, sizeof page_146},
+    {"organizer/runlists.js", page_147, sizeof page_147},
+    {"organizer/sales.js", page_148, sizeof page_148},
+    {"organizer/saving.js", page_149, sizeof page_149},
+    {"organizer/seating.js", page_150, sizeof page_150},
+    {"organizer/session.js", page_151, sizeof page_151},
+    {"organizer/shop.js", page_152, sizeof page_152},
+    {"organizer/show.js", page_153, sizeof page_153},
+    {"organizer/shows.js", page_154, sizeof page_154},
+    {"organizer/signin.js", page_155, sizeof page_155},
+    {"organizer/status.js", page_156, sizeof page_156},
+    {"organizer/style.css", page_157, sizeof page_157},
+    {"organizer/takings.js", page_158, sizeof page_158},
+    {"organizer/till.js", page_159, sizeof page_159},
+    {"organizer/types.js", page_160, sizeof page_160},
+    {"organizer/wishes.js", page_161, sizeof page_161},
+    {"organizer/zones.js", page_162, sizeof page_162},
+    {"payment/form.js", page_163, sizeof page_163},
+    {"payment/razorpay.js", page_164, sizeof page_164},
+    {"payment/script.js", page_165, sizeof page_165},
+    {"payment/simulated.js", page_166, sizeof page_166},
+    {"payment/stripe.js", page_167, sizeof page_167},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {
