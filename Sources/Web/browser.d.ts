@@ -49,6 +49,8 @@ interface Window {
     new (options: { formats: string[] }): BarcodeDetector;
     getSupportedFormats(): Promise<string[]>;
   };
+  /** Defined by door/jsQR.js, if the operator has installed it. */
+  jsQR?: (pixels: Uint8ClampedArray, width: number, height: number) => { data: string } | null;
   /** The call that buyer/first.js starts and common/api.js takes over. */
   firstCall?: { path: string; response: Promise<Response>; sentAt: number };
   /** Defined by the provider's script, once that has loaded. */

@@ -41,6 +41,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
             .listEventPayments, .readSeatHistory, .listVenues, .amendVenue,
             .readSeatingPlan,
             .erasePersonalData, .setDrawing, .admitGuests, .letOut, .readAttendance, .listTickets,
+            .searchTickets, .readTicketEvent,
         ], [401, 403, 403, 200, 403, 403, 200]
     ),
     ([.listUserOrders, .issueKey, .listKeys, .revokeKey], [401, 403, 403, 403, 403, 403, 200]),

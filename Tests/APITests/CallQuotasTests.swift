@@ -130,11 +130,11 @@ private struct Door {
         #expect(try door.call("POST", commit) != nil)
     }
 
-    @Test func backOfficeQuotaCountsScansUnlessTheDoorHasItsOwn() throws {
+    @Test func doorGetsFiftyTimesTheBackOfficeQuotaUnlessItHasItsOwn() throws {
         let scans = "/events/\(Sample.eventText)/admissions"
         let office = CallLimit(.backOffice, by: .key, quota: 1, windowSeconds: 60)
         var shared = try Door(office)
-        #expect(try shared.call("POST", scans, key: Client.organizer) == nil)
+        for _ in 0..<50 { #expect(try shared.call("POST", scans, key: Client.organizer) == nil) }
         #expect(try shared.call("POST", scans, key: Client.organizer) != nil)
         var own = try Door(office, CallLimit(.door, by: .key, quota: 2, windowSeconds: 60))
         for _ in 0..<2 { #expect(try own.call("POST", scans, key: Client.organizer) == nil) }

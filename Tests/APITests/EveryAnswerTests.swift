@@ -24,6 +24,7 @@ private func request(_ endpoint: Endpoint) -> String {
         case .removeMember: "2"
         case .listVenues, .beginSession: ""
         case .admitGuests, .letOut, .readAttendance, .listTickets: Sample.eventText
+        case .searchTickets, .readTicketEvent: Sample.eventText
         case .readVenue, .amendVenue, .setDrawing, .readDrawing: Sample.venueText
         case .readEvent, .amendEvent, .setBlocked, .readSeatMap, .hold, .listEventOrders,
             .listEventPayments, .followEvent, .listUserHolds, .readSeatHistory:
@@ -73,11 +74,12 @@ private let verdicts: [ScanVerdict] = [
     .alreadyAdmitted(seat: "P-A-1", checkIn), .cancelled(seat: "P-A-1"), .unknown,
 ]
 
-private let attendance = Attendance(layout: Sample.layout, sections: [(2, 1)], duplicates: [])
+private let attendance = Attendance(
+    layout: Sample.layout, sections: [(2, 1, 0)], duplicates: [], voids: [])
 
 private let tickets = TicketPage(
-    layout: Sample.layout, tickets: Sample.orderView().tickets.map { ($0, $1, nil, checkIn) },
-    next: 3)
+    layout: Sample.layout,
+    tickets: Sample.orderView().tickets.map { TicketPage.Ticket(seat: $0, code: $1) }, next: 3)
 
 /// The answers that the core may give to any request.
 private let forAll: [Answer] = [
@@ -111,6 +113,8 @@ private let reads: [(Endpoint, Answer)] = [
     (.readBallotHall, .feature(.ballotHall(Sample.ballotHall))),
     (.readAttendance, .feature(.attendance(attendance))),
     (.listTickets, .feature(.tickets(tickets))),
+    (.searchTickets, .feature(.tickets(tickets))),
+    (.readTicketEvent, .feature(.eventOfTicket(Sample.eventView()))),
 ]
 
 private let writes: [(Endpoint, Answer)] = [

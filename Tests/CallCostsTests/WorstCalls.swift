@@ -52,7 +52,8 @@ struct WorstCalls {
             [Call(endpoint, "one", path(.great, "/resend"), #"{"email":"a@@example.org"}"#)]
         case .issueCertificate, .readCertificate: certificates(endpoint)
         case .setDrawing, .readDrawing: drawings(endpoint)
-        case .admitGuests, .letOut, .readAttendance, .listTickets: door(endpoint)
+        case .admitGuests, .letOut, .readAttendance, .listTickets, .searchTickets, .readTicketEvent:
+            door(endpoint)
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries:
             waitingRoom(endpoint)
         case .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,

@@ -95,6 +95,8 @@ extension FeatureLevel {
     var boundsWishes: Bool { self >= .recoveries }
     /// Whether no later change alters an issued certificate, or an offer's way in.
     var sealsCertificates: Bool { self >= .recoveries }
+    /// Whether the door remembers every conflict, and an exit whose entry isn't reported yet.
+    var keepsDoorRecords: Bool { self >= .recoveries }
     /// Whether a text can replace another one that looks the same.
     var storesLookalikes: Bool { self >= .wholeLives }
 }

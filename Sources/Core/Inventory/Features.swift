@@ -156,7 +156,7 @@ extension EventShard {
         switch command {
         case .allotments(let command): decideAllotment(command, level).answer
         case .waitingRoom(let command): judge(command, at: now, level)
-        case .door(let command): judge(command, at: now)
+        case .door(let command): judge(command, at: now, level)
         case .wishes(let command): judge(command, at: now, level)
         case .certificate(let command): decideCertificate(command, at: now).answer
         case .resend(let command): decideResending(command).answer
@@ -170,7 +170,7 @@ extension EventShard {
         case .allotments(let command):
             perform(decideAllotment(command, level)) { $0.performAllotment($1) }
         case .waitingRoom(let command): apply(command, at: now, level)
-        case .door(let command): apply(command, at: now)
+        case .door(let command): apply(command, at: now, level)
         case .wishes(let command): apply(command, at: now, level)
         case .certificate(let command):
             perform(decideCertificate(command, at: now)) {

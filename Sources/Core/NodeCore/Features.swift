@@ -44,6 +44,7 @@ package enum FeatureAnswer: Sendable {
     case keys([KeyRow], hasMore: Bool)
     case attendance(Attendance)
     case tickets(TicketPage)
+    case eventOfTicket(EventView)
     case ballotHall(HallRow)
 }
 

@@ -34,6 +34,7 @@ struct ShardDifference {
         compare(one.features.keys, other.features.keys, by: \.content.id) { _, row in
             Item("key").with("key_id", row.content.id.text).with("name", row.content.name)
                 .with("role", row.content.role).with("organization", row.content.organization)
+                .with("event_id", row.content.event?.text)
         }
         compare(
             one.features.checkIns, other.features.checkIns,
@@ -41,6 +42,7 @@ struct ShardDifference {
         ) { _, row in
             Item("admission").with("seat_no", row.seat.rawValue).with("order_no", row.orderNumber)
                 .with("admitted_at", row.inside?.at).with("gate", row.inside?.gate)
+                .with("last_void_at", row.voids.last?.at)
         }
         compare(
             one.features.drawings, other.features.drawings,

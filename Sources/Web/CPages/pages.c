@@ -197,206 +197,222 @@ static const unsigned char page_47[] = {
 };
 
 static const unsigned char page_48[] = {
-#embed "../door/gate.js"
+#embed "../door/decoder.js"
 };
 
 static const unsigned char page_49[] = {
-#embed "../door/index.html"
+#embed "../door/entry.js"
 };
 
 static const unsigned char page_50[] = {
-#embed "../door/scanner.js"
+#embed "../door/gate.js"
 };
 
 static const unsigned char page_51[] = {
-#embed "../door/session.js"
+#embed "../door/guests.js"
 };
 
 static const unsigned char page_52[] = {
-#embed "../door/setup.js"
+#embed "../door/index.html"
 };
 
 static const unsigned char page_53[] = {
-#embed "../door/store.js"
+#embed "../door/keyboard.js"
 };
 
 static const unsigned char page_54[] = {
-#embed "../door/style.css"
+#embed "../door/scanner.js"
 };
 
 static const unsigned char page_55[] = {
-#embed "../door/sync.js"
+#embed "../door/session.js"
 };
 
 static const unsigned char page_56[] = {
-#embed "../door/verdict.js"
+#embed "../door/setup.js"
 };
 
 static const unsigned char page_57[] = {
-#embed "../door/words.js"
+#embed "../door/store.js"
 };
 
 static const unsigned char page_58[] = {
-#embed "../door/worker.js"
+#embed "../door/style.css"
 };
 
 static const unsigned char page_59[] = {
-#embed "../editor/board.js"
+#embed "../door/sync.js"
 };
 
 static const unsigned char page_60[] = {
-#embed "../editor/controls.js"
+#embed "../door/verdict.js"
 };
 
 static const unsigned char page_61[] = {
-#embed "../editor/desk.js"
+#embed "../door/words.js"
 };
 
 static const unsigned char page_62[] = {
-#embed "../editor/dialogs.js"
+#embed "../door/worker.js"
 };
 
 static const unsigned char page_63[] = {
-#embed "../editor/editor.js"
+#embed "../editor/board.js"
 };
 
 static const unsigned char page_64[] = {
-#embed "../editor/edits.js"
+#embed "../editor/controls.js"
 };
 
 static const unsigned char page_65[] = {
-#embed "../editor/faults.js"
+#embed "../editor/desk.js"
 };
 
 static const unsigned char page_66[] = {
-#embed "../editor/geometry.js"
+#embed "../editor/dialogs.js"
 };
 
 static const unsigned char page_67[] = {
-#embed "../editor/hall.js"
+#embed "../editor/editor.js"
 };
 
 static const unsigned char page_68[] = {
-#embed "../editor/handles.js"
+#embed "../editor/edits.js"
 };
 
 static const unsigned char page_69[] = {
-#embed "../editor/keys.js"
+#embed "../editor/faults.js"
 };
 
 static const unsigned char page_70[] = {
-#embed "../editor/layout.js"
+#embed "../editor/geometry.js"
 };
 
 static const unsigned char page_71[] = {
-#embed "../editor/numbering.js"
+#embed "../editor/hall.js"
 };
 
 static const unsigned char page_72[] = {
-#embed "../editor/paint.js"
+#embed "../editor/handles.js"
 };
 
 static const unsigned char page_73[] = {
-#embed "../editor/panel.js"
+#embed "../editor/keys.js"
 };
 
 static const unsigned char page_74[] = {
-#embed "../editor/parts.js"
+#embed "../editor/layout.js"
 };
 
 static const unsigned char page_75[] = {
-#embed "../editor/picking.js"
+#embed "../editor/numbering.js"
 };
 
 static const unsigned char page_76[] = {
-#embed "../editor/reading.js"
+#embed "../editor/paint.js"
 };
 
 static const unsigned char page_77[] = {
-#embed "../editor/saving.js"
+#embed "../editor/panel.js"
 };
 
 static const unsigned char page_78[] = {
-#embed "../editor/style.css"
+#embed "../editor/parts.js"
 };
 
 static const unsigned char page_79[] = {
-#embed "../editor/writing.js"
+#embed "../editor/picking.js"
 };
 
 static const unsigned char page_80[] = {
-#embed "../operator/app.js"
+#embed "../editor/reading.js"
 };
 
 static const unsigned char page_81[] = {
-#embed "../operator/ask.js"
+#embed "../editor/saving.js"
 };
 
 static const unsigned char page_82[] = {
-#embed "../operator/audit.js"
+#embed "../editor/style.css"
 };
 
 static const unsigned char page_83[] = {
-#embed "../operator/charts.js"
+#embed "../editor/writing.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "../operator/day.js"
+#embed "../operator/app.js"
 };
 
 static const unsigned char page_85[] = {
-#embed "../operator/drill.js"
+#embed "../operator/ask.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "../operator/event.js"
+#embed "../operator/audit.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "../operator/history.js"
+#embed "../operator/charts.js"
 };
 
 static const unsigned char page_88[] = {
-#embed "../operator/index.html"
+#embed "../operator/day.js"
 };
 
 static const unsigned char page_89[] = {
-#embed "../operator/live.js"
+#embed "../operator/drill.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "../operator/members.js"
+#embed "../operator/event.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "../operator/metrics.js"
+#embed "../operator/history.js"
 };
 
 static const unsigned char page_92[] = {
-#embed "../operator/minutes.js"
+#embed "../operator/index.html"
 };
 
 static const unsigned char page_93[] = {
-#embed "../operator/nodes.js"
+#embed "../operator/live.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "../operator/overview.js"
+#embed "../operator/members.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "../operator/queue.js"
+#embed "../operator/metrics.js"
 };
 
 static const unsigned char page_96[] = {
-#embed "../operator/rates.js"
+#embed "../operator/minutes.js"
 };
 
 static const unsigned char page_97[] = {
-#embed "../operator/runbook.js"
+#embed "../operator/nodes.js"
 };
 
 static const unsigned char page_98[] = {
+#embed "../operator/overview.js"
+};
+
+static const unsigned char page_99[] = {
+#embed "../operator/queue.js"
+};
+
+static const unsigned char page_100[] = {
+#embed "../operator/rates.js"
+};
+
+static const unsigned char page_101[] = {
+#embed "../operator/runbook.js"
+};
+
+static const unsigned char page_102[] = {
 #embed "../../Documentation/Operations/Runbook/Backups.md"
 ,
 #embed "../../Documentation/Operations/Runbook/Cluster.md"
@@ -420,179 +436,179 @@ static const unsigned char page_98[] = {
 #embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
-static const unsigned char page_99[] = {
+static const unsigned char page_103[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_100[] = {
+static const unsigned char page_104[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_101[] = {
+static const unsigned char page_105[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_102[] = {
+static const unsigned char page_106[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_103[] = {
+static const unsigned char page_107[] = {
 #embed "../operator/verdict.js"
 };
 
-static const unsigned char page_104[] = {
+static const unsigned char page_108[] = {
 #embed "../operator/watch.js"
 };
 
-static const unsigned char page_105[] = {
+static const unsigned char page_109[] = {
 #embed "../operator/words.js"
 };
 
-static const unsigned char page_106[] = {
+static const unsigned char page_110[] = {
 #embed "../organizer/admissions.js"
 };
 
-static const unsigned char page_107[] = {
+static const unsigned char page_111[] = {
 #embed "../organizer/amounts.js"
 };
 
-static const unsigned char page_108[] = {
+static const unsigned char page_112[] = {
 #embed "../organizer/app.js"
 };
 
-static const unsigned char page_109[] = {
+static const unsigned char page_113[] = {
 #embed "../organizer/booking.js"
 };
 
-static const unsigned char page_110[] = {
+static const unsigned char page_114[] = {
 #embed "../organizer/cancel.js"
 };
 
-static const unsigned char page_111[] = {
+static const unsigned char page_115[] = {
 #embed "../organizer/change.js"
 };
 
-static const unsigned char page_112[] = {
+static const unsigned char page_116[] = {
 #embed "../organizer/controls.js"
 };
 
-static const unsigned char page_113[] = {
+static const unsigned char page_117[] = {
 #embed "../organizer/corrections.js"
 };
 
-static const unsigned char page_114[] = {
+static const unsigned char page_118[] = {
 #embed "../organizer/details.js"
 };
 
-static const unsigned char page_115[] = {
+static const unsigned char page_119[] = {
 #embed "../organizer/fields.js"
 };
 
-static const unsigned char page_116[] = {
+static const unsigned char page_120[] = {
 #embed "../organizer/figures.js"
 };
 
-static const unsigned char page_117[] = {
+static const unsigned char page_121[] = {
 #embed "../organizer/halls.js"
 };
 
-static const unsigned char page_118[] = {
+static const unsigned char page_122[] = {
 #embed "../organizer/index.html"
 };
 
-static const unsigned char page_119[] = {
+static const unsigned char page_123[] = {
 #embed "../organizer/lists.js"
 };
 
-static const unsigned char page_120[] = {
+static const unsigned char page_124[] = {
 #embed "../organizer/order.js"
 };
 
-static const unsigned char page_121[] = {
+static const unsigned char page_125[] = {
 #embed "../organizer/orders.js"
 };
 
-static const unsigned char page_122[] = {
+static const unsigned char page_126[] = {
 #embed "../organizer/payouts.js"
 };
 
-static const unsigned char page_123[] = {
+static const unsigned char page_127[] = {
 #embed "../organizer/presales.js"
 };
 
-static const unsigned char page_124[] = {
+static const unsigned char page_128[] = {
 #embed "../organizer/prices.js"
 };
 
-static const unsigned char page_125[] = {
+static const unsigned char page_129[] = {
 #embed "../organizer/queue.js"
 };
 
-static const unsigned char page_126[] = {
+static const unsigned char page_130[] = {
 #embed "../organizer/sales.js"
 };
 
-static const unsigned char page_127[] = {
+static const unsigned char page_131[] = {
 #embed "../organizer/seating.js"
 };
 
-static const unsigned char page_128[] = {
+static const unsigned char page_132[] = {
 #embed "../organizer/session.js"
 };
 
-static const unsigned char page_129[] = {
+static const unsigned char page_133[] = {
 #embed "../organizer/show.js"
 };
 
-static const unsigned char page_130[] = {
+static const unsigned char page_134[] = {
 #embed "../organizer/shows.js"
 };
 
-static const unsigned char page_131[] = {
+static const unsigned char page_135[] = {
 #embed "../organizer/signin.js"
 };
 
-static const unsigned char page_132[] = {
+static const unsigned char page_136[] = {
 #embed "../organizer/status.js"
 };
 
-static const unsigned char page_133[] = {
+static const unsigned char page_137[] = {
 #embed "../organizer/style.css"
 };
 
-static const unsigned char page_134[] = {
+static const unsigned char page_138[] = {
 #embed "../organizer/till.js"
 };
 
-static const unsigned char page_135[] = {
+static const unsigned char page_139[] = {
 #embed "../organizer/types.js"
 };
 
-static const unsigned char page_136[] = {
+static const unsigned char page_140[] = {
 #embed "../organizer/wishes.js"
 };
 
-static const unsigned char page_137[] = {
+static const unsigned char page_141[] = {
 #embed "../organizer/zones.js"
 };
 
-static const unsigned char page_138[] = {
+static const unsigned char page_142[] = {
 #embed "../payment/form.js"
 };
 
-static const unsigned char page_139[] = {
+static const unsigned char page_143[] = {
 #embed "../payment/razorpay.js"
 };
 
-static const unsigned char page_140[] = {
+static const unsigned char page_144[] = {
 #embed "../payment/script.js"
 };
 
-static const unsigned char page_141[] = {
+static const unsigned char page_145[] = {
 #embed "../payment/simulated.js"
 };
 
-static const unsigned char page_142[] = {
+static const unsigned char page_146[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -645,101 +661,105 @@ static const struct holdfast_page pages[] = {
     {"common/times.js", page_45, sizeof page_45},
     {"door/app.js", page_46, sizeof page_46},
     {"door/camera.js", page_47, sizeof page_47},
-    {"door/gate.js", page_48, sizeof page_48},
-    {"door/index.html", page_49, sizeof page_49},
-    {"door/scanner.js", page_50, sizeof page_50},
-    {"door/session.js", page_51, sizeof page_51},
-    {"door/setup.js", page_52, sizeof page_52},
-    {"door/store.js", page_53, sizeof page_53},
-    {"door/style.css", page_54, sizeof page_54},
-    {"door/sync.js", page_55, sizeof page_55},
-    {"door/verdict.js", page_56, sizeof page_56},
-    {"door/words.js", page_57, sizeof page_57},
-    {"door/worker.js", page_58, sizeof page_58},
-    {"editor/board.js", page_59, sizeof page_59},
-    {"editor/controls.js", page_60, sizeof page_60},
-    {"editor/desk.js", page_61, sizeof page_61},
-    {"editor/dialogs.js", page_62, sizeof page_62},
-    {"editor/editor.js", page_63, sizeof page_63},
-    {"editor/edits.js", page_64, sizeof page_64},
-    {"editor/faults.js", page_65, sizeof page_65},
-    {"editor/geometry.js", page_66, sizeof page_66},
-    {"editor/hall.js", page_67, sizeof page_67},
-    {"editor/handles.js", page_68, sizeof page_68},
-    {"editor/keys.js", page_69, sizeof page_69},
-    {"editor/layout.js", page_70, sizeof page_70},
-    {"editor/numbering.js", page_71, sizeof page_71},
-    {"editor/paint.js", page_72, sizeof page_72},
-    {"editor/panel.js", page_73, sizeof page_73},
-    {"editor/parts.js", page_74, sizeof page_74},
-    {"editor/picking.js", page_75, sizeof page_75},
-    {"editor/reading.js", page_76, sizeof page_76},
-    {"editor/saving.js", page_77, sizeof page_77},
-    {"editor/style.css", page_78, sizeof page_78},
-    {"editor/writing.js", page_79, sizeof page_79},
-    {"operator/app.js", page_80, sizeof page_80},
-    {"operator/ask.js", page_81, sizeof page_81},
-    {"operator/audit.js", page_82, sizeof page_82},
-    {"operator/charts.js", page_83, sizeof page_83},
-    {"operator/day.js", page_84, sizeof page_84},
-    {"operator/drill.js", page_85, sizeof page_85},
-    {"operator/event.js", page_86, sizeof page_86},
-    {"operator/history.js", page_87, sizeof page_87},
-    {"operator/index.html", page_88, sizeof page_88},
-    {"operator/live.js", page_89, sizeof page_89},
-    {"operator/members.js", page_90, sizeof page_90},
-    {"operator/metrics.js", page_91, sizeof page_91},
-    {"operator/minutes.js", page_92, sizeof page_92},
-    {"operator/nodes.js", page_93, sizeof page_93},
-    {"operator/overview.js", page_94, sizeof page_94},
-    {"operator/queue.js", page_95, sizeof page_95},
-    {"operator/rates.js", page_96, sizeof page_96},
-    {"operator/runbook.js", page_97, sizeof page_97},
-    {"operator/runbook.txt", page_98, sizeof page_98},
-    {"operator/session.js", page_99, sizeof page_99},
-    {"operator/strings.de.js", page_100, sizeof page_100},
-    {"operator/strings.en.js", page_101, sizeof page_101},
-    {"operator/style.css", page_102, sizeof page_102},
-    {"operator/verdict.js", page_103, sizeof page_103},
-    {"operator/watch.js", page_104, sizeof page_104},
-    {"operator/words.js", page_105, sizeof page_105},
-    {"organizer/admissions.js", page_106, sizeof page_106},
-    {"organizer/amounts.js", page_107, sizeof page_107},
-    {"organizer/app.js", page_108, sizeof page_108},
-    {"organizer/booking.js", page_109, sizeof page_109},
-    {"organizer/cancel.js", page_110, sizeof page_110},
-    {"organizer/change.js", page_111, sizeof page_111},
-    {"organizer/controls.js", page_112, sizeof page_112},
-    {"organizer/corrections.js", page_113, sizeof page_113},
-    {"organizer/details.js", page_114, sizeof page_114},
-    {"organizer/fields.js", page_115, sizeof page_115},
-    {"organizer/figures.js", page_116, sizeof page_116},
-    {"organizer/halls.js", page_117, sizeof page_117},
-    {"organizer/index.html", page_118, sizeof page_118},
-    {"organizer/lists.js", page_119, sizeof page_119},
-    {"organizer/order.js", page_120, sizeof page_120},
-    {"organizer/orders.js", page_121, sizeof page_121},
-    {"organizer/payouts.js", page_122, sizeof page_122},
-    {"organizer/presales.js", page_123, sizeof page_123},
-    {"organizer/prices.js", page_124, sizeof page_124},
-    {"organizer/queue.js", page_125, sizeof page_125},
-    {"organizer/sales.js", page_126, sizeof page_126},
-    {"organizer/seating.js", page_127, sizeof page_127},
-    {"organizer/session.js", page_128, sizeof page_128},
-    {"organizer/show.js", page_129, sizeof page_129},
-    {"organizer/shows.js", page_130, sizeof page_130},
-    {"organizer/signin.js", page_131, sizeof page_131},
-    {"organizer/status.js", page_132, sizeof page_132},
-    {"organizer/style.css", page_133, sizeof page_133},
-    {"organizer/till.js", page_134, sizeof page_134},
-    {"organizer/types.js", page_135, sizeof page_135},
-    {"organizer/wishes.js", page_136, sizeof page_136},
-    {"organizer/zones.js", page_137, sizeof page_137},
-    {"payment/form.js", page_138, sizeof page_138},
-    {"payment/razorpay.js", page_139, sizeof page_139},
-    {"payment/script.js", page_140, sizeof page_140},
-    {"payment/simulated.js", page_141, sizeof page_141},
-    {"payment/stripe.js", page_142, sizeof page_142},
+    {"door/decoder.js", page_48, sizeof page_48},
+    {"door/entry.js", page_49, sizeof page_49},
+    {"door/gate.js", page_50, sizeof page_50},
+    {"door/guests.js", page_51, sizeof page_51},
+    {"door/index.html", page_52, sizeof page_52},
+    {"door/keyboard.js", page_53, sizeof page_53},
+    {"door/scanner.js", page_54, sizeof page_54},
+    {"door/session.js", page_55, sizeof page_55},
+    {"door/setup.js", page_56, sizeof page_56},
+    {"door/store.js", page_57, sizeof page_57},
+    {"door/style.css", page_58, sizeof page_58},
+    {"door/sync.js", page_59, sizeof page_59},
+    {"door/verdict.js", page_60, sizeof page_60},
+    {"door/words.js", page_61, sizeof page_61},
+    {"door/worker.js", page_62, sizeof page_62},
+    {"editor/board.js", page_63, sizeof page_63},
+    {"editor/controls.js", page_64, sizeof page_64},
+    {"editor/desk.js", page_65, sizeof page_65},
+    {"editor/dialogs.js", page_66, sizeof page_66},
+    {"editor/editor.js", page_67, sizeof page_67},
+    {"editor/edits.js", page_68, sizeof page_68},
+    {"editor/faults.js", page_69, sizeof page_69},
+    {"editor/geometry.js", page_70, sizeof page_70},
+    {"editor/hall.js", page_71, sizeof page_71},
+    {"editor/handles.js", page_72, sizeof page_72},
+    {"editor/keys.js", page_73, sizeof page_73},
+    {"editor/layout.js", page_74, sizeof page_74},
+    {"editor/numbering.js", page_75, sizeof page_75},
+    {"editor/paint.js", page_76, sizeof page_76},
+    {"editor/panel.js", page_77, sizeof page_77},
+    {"editor/parts.js", page_78, sizeof page_78},
+    {"editor/picking.js", page_79, sizeof page_79},
+    {"editor/reading.js", page_80, sizeof page_80},
+    {"editor/saving.js", page_81, sizeof page_81},
+    {"editor/style.css", page_82, sizeof page_82},
+    {"editor/writing.js", page_83, sizeof page_83},
+    {"operator/app.js", page_84, sizeof page_84},
+    {"operator/ask.js", page_85, sizeof page_85},
+    {"operator/audit.js", page_86, sizeof page_86},
+    {"operator/charts.js", page_87, sizeof page_87},
+    {"operator/day.js", page_88, sizeof page_88},
+    {"operator/drill.js", page_89, sizeof page_89},
+    {"operator/event.js", page_90, sizeof page_90},
+    {"operator/history.js", page_91, sizeof page_91},
+    {"operator/index.html", page_92, sizeof page_92},
+    {"operator/live.js", page_93, sizeof page_93},
+    {"operator/members.js", page_94, sizeof page_94},
+    {"operator/metrics.js", page_95, sizeof page_95},
+    {"operator/minutes.js", page_96, sizeof page_96},
+    {"operator/nodes.js", page_97, sizeof page_97},
+    {"operator/overview.js", page_98, sizeof page_98},
+    {"operator/queue.js", page_99, sizeof page_99},
+    {"operator/rates.js", page_100, sizeof page_100},
+    {"operator/runbook.js", page_101, sizeof page_101},
+    {"operator/runbook.txt", page_102, sizeof page_102},
+    {"operator/session.js", page_103, sizeof page_103},
+    {"operator/strings.de.js", page_104, sizeof page_104},
+    {"operator/strings.en.js", page_105, sizeof page_105},
+    {"operator/style.css", page_106, sizeof page_106},
+    {"operator/verdict.js", page_107, sizeof page_107},
+    {"operator/watch.js", page_108, sizeof page_108},
+    {"operator/words.js", page_109, sizeof page_109},
+    {"organizer/admissions.js", page_110, sizeof page_110},
+    {"organizer/amounts.js", page_111, sizeof page_111},
+    {"organizer/app.js", page_112, sizeof page_112},
+    {"organizer/booking.js", page_113, sizeof page_113},
+    {"organizer/cancel.js", page_114, sizeof page_114},
+    {"organizer/change.js", page_115, sizeof page_115},
+    {"organizer/controls.js", page_116, sizeof page_116},
+    {"organizer/corrections.js", page_117, sizeof page_117},
+    {"organizer/details.js", page_118, sizeof page_118},
+    {"organizer/fields.js", page_119, sizeof page_119},
+    {"organizer/figures.js", page_120, sizeof page_120},
+    {"organizer/halls.js", page_121, sizeof page_121},
+    {"organizer/index.html", page_122, sizeof page_122},
+    {"organizer/lists.js", page_123, sizeof page_123},
+    {"organizer/order.js", page_124, sizeof page_124},
+    {"organizer/orders.js", page_125, sizeof page_125},
+    {"organizer/payouts.js", page_126, sizeof page_126},
+    {"organizer/presales.js", page_127, sizeof page_127},
+    {"organizer/prices.js", page_128, sizeof page_128},
+    {"organizer/queue.js", page_129, sizeof page_129},
+    {"organizer/sales.js", page_130, sizeof page_130},
+    {"organizer/seating.js", page_131, sizeof page_131},
+    {"organizer/session.js", page_132, sizeof page_132},
+    {"organizer/show.js", page_133, sizeof page_133},
+    {"organizer/shows.js", page_134, sizeof page_134},
+    {"organizer/signin.js", page_135, sizeof page_135},
+    {"organizer/status.js", page_136, sizeof page_136},
+    {"organizer/style.css", page_137, sizeof page_137},
+    {"organizer/till.js", page_138, sizeof page_138},
+    {"organizer/types.js", page_139, sizeof page_139},
+    {"organizer/wishes.js", page_140, sizeof page_140},
+    {"organizer/zones.js", page_141, sizeof page_141},
+    {"payment/form.js", page_142, sizeof page_142},
+    {"payment/razorpay.js", page_143, sizeof page_143},
+    {"payment/script.js", page_144, sizeof page_144},
+    {"payment/simulated.js", page_145, sizeof page_145},
+    {"payment/stripe.js", page_146, sizeof page_146},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -2,7 +2,7 @@
 import { Refusal } from "../common/api.js";
 import { showScanner } from "./scanner.js";
 import { change, readShow, settings } from "./session.js";
-import { explain, showSetup, showSignIn } from "./setup.js";
+import { explain, isForAnotherShow, showSetup, showSignIn } from "./setup.js";
 import { keepInSync, publish, state, syncSoon } from "./sync.js";
 
 const main = /** @type {HTMLElement} */ (document.getElementById("main"));
@@ -24,8 +24,8 @@ async function start() {
   const link = new URLSearchParams(location.hash.slice(1));
   const [key, event] = [link.get("key"), link.get("event")];
   history.replaceState(null, "", location.pathname + (event ? `#event=${event}` : ""));
-  if (key) change({ key });
   await publish();
+  if (key) takeKey(key, event);
   if (!event || !settings.key) return show();
   try {
     if (event !== settings.show?.event_id) change({ show: await readShow(event) });
@@ -37,12 +37,25 @@ async function start() {
 }
 
 /**
+ * A key may be for only one show, so the former show goes, and its unsent scans keep their key.
+ * @param {string} key @param {string | null} event
+ */
+function takeKey(key, event) {
+  const former = settings.show?.event_id;
+  const keys = { ...settings.formerKeys, ...former && settings.key && { [former]: settings.key } };
+  const formerKeys = Object.fromEntries(Object.entries(keys)
+    .filter(([id]) => state.stored.unsent.some((scan) => scan.event === id)));
+  change({ key, formerKeys, show: event && event !== former ? undefined : settings.show });
+}
+
+/**
  * Drops a key or a show that the cluster refuses. Unsent scans stay.
  * @param {unknown} refusal
  */
 function giveUp(refusal) {
   if (!(refusal instanceof Refusal) || ![401, 403, 404].includes(refusal.status)) return false;
-  change(refusal.status === 404 ? { show: undefined } : { key: undefined });
+  change(refusal.status === 404 || isForAnotherShow(refusal) ? { show: undefined }
+    : { key: undefined });
   show({ problem: explain(refusal) });
   return true;
 }

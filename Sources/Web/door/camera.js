@@ -1,19 +1,12 @@
-// Reads QR codes with the camera and the browser's own `BarcodeDetector`.
+// Reads QR codes with the camera.
 import { pause } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
+import { newDetector } from "./decoder.js";
 
 const framePauseMs = 100;
 /** A code counts as a new scan only after it has been out of view for this long. */
 const absenceMs = 2_000;
 const instead = "Type the code, or use a hand scanner.";
-
-/** Some browsers have the class but no formats, because their system has no detector. */
-async function newDetector() {
-  const { BarcodeDetector } = window;
-  if (!BarcodeDetector) return undefined;
-  const formats = await BarcodeDetector.getSupportedFormats().catch(() => undefined);
-  return formats?.includes("qr_code") ? new BarcodeDetector({ formats: ["qr_code"] }) : undefined;
-}
 
 /**
  * Fills `box` with the camera's picture, or with the reason why there is none.
@@ -24,7 +17,12 @@ export async function runCamera(box, onCode, signal) {
   const explain = (/** @type {string} */ why) => fill(box, make("p.hint", {}, `${why} ${instead}`));
   if (!isSecureContext) return explain("The camera needs HTTPS.");
   const detector = await newDetector();
-  if (!detector) return explain("This browser can’t read QR codes. Chrome on Android can.");
+  if (!detector) {
+    return fill(box, make("p.hint", {}, `This browser can’t read QR codes. ${instead} To use the `
+      + "camera here, ask whoever runs this site to install jsQR, as Holdfast’s guide “Scan "
+      + "tickets at the door” describes."));
+  }
+  if (signal.aborted) return;
   try {
     await watch(box, detector, onCode, signal);
   } catch (error) {
@@ -52,7 +50,8 @@ async function watch(box, detector, onCode, signal) {
     await video.play();
     for (; !signal.aborted; await pause(framePauseMs)) {
       if (!stream.active) throw new Error("The camera has stopped.");
-      if (document.hidden) continue;
+      // A list of guests hides the picture.
+      if (document.hidden || !video.clientWidth) continue;
       const codes = await detector.detect(video);
       const now = performance.now();
       for (const [text, seen] of held) {

@@ -6,9 +6,11 @@ import { canWorkOffline, currentList, noteFailure, report, scanPatienceMs, state
 
 /**
  * @typedef {"admitted" | "alreadyIn" | "cancelled" | "unknown" | "unlisted" | "notACode" | "out"
- *   | "notOut" | "unchecked" | "unsaved" | "showCancelled" | "showOver" | "refused"} Kind
+ *   | "notOut" | "unchecked" | "unsaved" | "showCancelled" | "showOver" | "refused"
+ *   | "otherShow"} Kind
+ * @typedef {{event_id: string, name: string, starts_at: string, time_zone: string | null}} Other
  * @typedef {Partial<import("./store.js").Ticket> & {
- *   kind: Kind, holder?: {name?: string} | null, isOffline?: boolean}} Verdict
+ *   kind: Kind, holder?: {name?: string} | null, isOffline?: boolean, other?: Other}} Verdict
  */
 
 /**
@@ -32,6 +34,33 @@ async function digestOf(code) {
   const hash = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(code));
   return Array.from(new Uint8Array(hash, 0, 8), (byte) => byte.toString(16).padStart(2, "0"))
     .join("");
+}
+
+/** The reading that was right last time. A scanner keeps its layout, so it goes first. */
+let favourite = 0;
+
+/**
+ * Tries the ways to read a code until one is a ticket, of this show or else of another.
+ * @param {string} event @param {string[]} texts @param {typeof checkIn} decide
+ * @returns {Promise<Verdict>}
+ */
+export async function judge(event, texts, decide) {
+  const read = texts.map(codeOf);
+  const codes = new Set([read[favourite], ...read].flatMap((code) => code ?? []));
+  /** @type {Verdict} */
+  let verdict = { kind: "notACode" };
+  for (const code of codes) {
+    verdict = await decide(event, code);
+    if (verdict.kind === "unknown" || verdict.kind === "unlisted") continue;
+    if (read[favourite] !== code) favourite = read.indexOf(code);
+    return verdict;
+  }
+  if (verdict.kind !== "unknown") return verdict;
+  const others = await Promise.all([...codes].map((code) =>
+    ask("GET", `/events/${event}/admissions/${code}`, { patienceMs: scanPatienceMs })
+      .catch(() => {})));
+  const other = others.find((one) => one && one.event_id !== event);
+  return other ? { kind: "otherShow", other } : verdict;
 }
 
 /** @param {string} event @param {string} code @returns {Promise<Verdict>} */

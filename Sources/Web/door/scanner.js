@@ -1,12 +1,14 @@
 // The view at the gate: the verdict, the camera, the field for a code, and how things stand.
 import { fill, make } from "../common/dom.js";
 import { runCamera } from "./camera.js";
-import { checkIn, checkOut, codeOf } from "./gate.js";
+import { entryField } from "./entry.js";
+import { checkIn, checkOut, judge } from "./gate.js";
+import { guestList } from "./guests.js";
 import { isShowCancelled, settings } from "./session.js";
 import { markSeen } from "./store.js";
 import { canWorkOffline, currentList, publish, state, syncSoon } from "./sync.js";
 import { soundHint, verdictPanel } from "./verdict.js";
-import { ago, counted, number, seatName, showTime, timeAtVenue } from "./words.js";
+import { ago, counted, notToday, number, seatName, showTime, timeAtVenue } from "./words.js";
 
 /** @typedef {import("./session.js").Show} Show */
 
@@ -20,14 +22,13 @@ export function showScanner(main, show, onLeave, signal) {
   let queue = Promise.resolve();
   /**
    * Scans take turns, so the verdict on the screen is always the latest guest's.
-   * @param {string} text
+   * @param {string[]} texts the ways to read one code
    */
-  function scan(text) {
-    const [code, decide] = [codeOf(text), check];
+  function scan(texts) {
+    const decide = check;
     const turn = queue.then(async () => {
       panel.wait("Checking …");
-      /** @type {import("./gate.js").Verdict} */
-      const verdict = code ? await decide(show.event_id, code) : { kind: "notACode" };
+      const verdict = await judge(show.event_id, texts, decide);
       panel.show(verdict);
       await publish();
       if (state.isOnline) syncSoon();
@@ -36,11 +37,13 @@ export function showScanner(main, show, onLeave, signal) {
     queue = turn.then(() => {}, () => {});
     return turn;
   }
+  const guests = guestList(show.event_id, (code) => scan([code]), () => check === checkOut);
   /** @type {(label: string, action: typeof checkIn, hint: string) => HTMLElement} */
   const mode = (label, action, hint) => {
     const onchange = () => {
       check = action;
       panel.wait("Ready", hint);
+      guests.refresh();
     };
     if (action === check) onchange();
     return make("label", {},
@@ -54,43 +57,13 @@ export function showScanner(main, show, onLeave, signal) {
         make("p", {}, [showTime(show), settings.gate].filter(Boolean).join(" · "))),
       make("button", { type: "button", onclick: onLeave }, "Change")),
     follow(network), follow(trouble), panel.element, soundHint, follow(conflicts), camera,
-    codeField(scan, signal),
+    entryField(scan, guests.search, signal), guests.element,
     make("div.modes", { role: "radiogroup", "aria-label": "Direction" },
       mode("Check in", checkIn, "Scan a ticket."),
       mode("Check out", checkOut, "Scan the ticket of a guest who wants to come back later.")),
     follow(attendance));
-  runCamera(camera, scan, signal);
+  runCamera(camera, (text) => scan([text]), signal);
   keepAwake(signal);
-}
-
-/**
- * A hand scanner is a keyboard that types the code and Enter, wherever the focus is.
- * @param {(text: string) => Promise<string>} scan @param {AbortSignal} signal
- */
-function codeField(scan, signal) {
-  const input = make("input", {
-    id: "code", placeholder: "Ticket code", "aria-label": "Ticket code", autocomplete: "off",
-    autocapitalize: "characters", spellcheck: false, enterKeyHint: "go",
-  });
-  function submit() {
-    const text = input.value.trim();
-    input.value = "";
-    if (!text) return;
-    scan(text).then((kind) => {
-      if (input.value || !["unknown", "unlisted", "notACode"].includes(kind)) return;
-      // It may have a typo, so it comes back. It is selected, so the next code replaces it.
-      input.value = text;
-      input.select();
-    });
-  }
-  addEventListener("keydown", (event) => {
-    if (event.key === "Enter" && event.target === input) submit();
-    if (event.target === input || event.ctrlKey || event.metaKey || !/^\w$/.test(event.key)) return;
-    input.value = "";
-    input.focus({ preventScroll: true });
-  }, { signal });
-  return make("div.entry", {}, input,
-    make("button.main", { type: "button", onclick: submit }, "Check"));
 }
 
 /**
@@ -130,7 +103,8 @@ function network() {
 function trouble() {
   const text = isShowCancelled() ? "This show is cancelled. No ticket is valid."
     : state.refusal?.status === 410 ? "This show is over. Its tickets can’t be scanned any more."
-      : state.isStorageBroken && "This device can’t store scans, so don’t use it offline.";
+      : state.isStorageBroken && "This device can’t store scans, so don’t use it offline."
+        || notToday();
   return text && make("p.note", { role: "alert" }, text);
 }
 
@@ -165,9 +139,10 @@ function attendance(show) {
   const unsent = stored.unsent.filter(({ event }) => event === show.event_id).length;
   /** @type {(admitted: number, tickets: number) => string} */
   const share = (admitted, tickets) => `${number(admitted)} of ${number(tickets)}`;
+  const away = counts.checked_out ? `, ${number(counts.checked_out)} checked out` : "";
   const inside = Math.min(counts.admitted + unsent, counts.tickets);
   return make("details", {},
-    make("summary", {}, make("strong", {}, share(inside, counts.tickets)), " inside",
+    make("summary", {}, make("strong", {}, share(inside, counts.tickets)), " inside", away,
       !isOnline && " (estimate)"),
     make("ul.sections", {}, counts.sections.filter(({ tickets }) => tickets > 0).map((section) =>
       make("li", {}, show.sections.find(({ id }) => id === section.id)?.name ?? section.id,

@@ -6,15 +6,18 @@ import { call, newKey, NoAnswer, Refusal } from "../common/api.js";
  * @property {string} event_id
  * @property {string} name
  * @property {string} starts_at
+ * @property {string | null} [ends_at]
  * @property {string | null} time_zone
  * @property {string} status
  * @property {{id: string, name: string}[]} [ticket_types]
  * @property {{id: string, name: string, rows?: string[]}[]} sections
+ * @property {string[]} [wheelchairSpaces] their seat ids
  *
  * @typedef {object} Settings
  * @property {string} scanner begins each `scan_id`, so the scanner recognizes its own scans
  * @property {string} gate
  * @property {string} [key]
+ * @property {Record<string, string>} [formerKeys] by event, for scans that are still unsent
  * @property {Show} [show]
  */
 
@@ -60,9 +63,12 @@ export async function ask(method, path, { body, key = settings.key, patienceMs =
 /** @param {string} id @returns {Promise<Show>} */
 export async function readShow(id) {
   const event = await ask("GET", `/events/${encodeURIComponent(id)}`);
-  /** @type {{sections: {id: string, name: string, rows?: {id: string}[]}[]}} */
+  /** @type {{sections: {id: string, name: string, rows?: {id: string, seats: any}[]}[]}} */
   const venue = await ask("GET", `/venues/${event.venue_id}`);
   const sections = venue.sections
     .map(({ id, name, rows }) => ({ id, name, rows: rows?.map((row) => row.id) }));
-  return { ...event, sections };
+  const wheelchairSpaces = venue.sections.flatMap(({ id, rows = [] }) => rows.flatMap((row) =>
+    (Array.isArray(row.seats) ? row.seats : []).filter((seat) => seat?.accessible)
+      .map((seat) => [id, row.id, seat.id].filter(Boolean).join("-"))));
+  return { ...event, sections, wheelchairSpaces };
 }

@@ -1,9 +1,9 @@
 // The two views before scanning: the key, and then the gate and the show.
-import { NoAnswer } from "../common/api.js";
+import { NoAnswer, Refusal } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
 import { ask, change, readShow, settings } from "./session.js";
 import { state } from "./sync.js";
-import { counted, showTime } from "./words.js";
+import { counted, isToday, showTime } from "./words.js";
 
 /** The list has shows that began up to so long ago, and longer ones until they end. */
 const lookBackMs = 12 * 3_600_000;
@@ -11,7 +11,12 @@ const lookBackMs = 12 * 3_600_000;
 const gateBytesMax = 64;
 
 /** @param {unknown} error */
+export const isForAnotherShow = (error) =>
+  error instanceof Refusal && error.status === 403 && /another event/.test(error.problem.detail);
+
+/** @param {unknown} error */
 export function explain(error) {
+  if (isForAnotherShow(error)) return "This key is for another show.";
   if (error instanceof NoAnswer) return "There’s no network. Please try again.";
   switch (/** @type {{status?: number}} */ (error).status) {
     case 401: return "This key isn’t valid. It may be mistyped, expired or revoked.";
@@ -63,6 +68,8 @@ export function showSetup(main, onDone, problem, signal) {
     { type: "search", placeholder: "Search", "aria-label": "Search shows" });
   const list = make("ul.shows");
   const current = settings.show;
+  const others = make("div.others", { hidden: Boolean(current) },
+    make("h2", {}, current ? "Or choose another show" : "Choose the show"), search, list);
   /** @param {import("./session.js").Show} show */
   const item = (show) => {
     const isCurrent = show.event_id === current?.event_id;
@@ -71,7 +78,9 @@ export function showSetup(main, onDone, problem, signal) {
       : readShow(show.event_id).then((whole) => change({ show: whole })).then(onDone, fail));
     return make("li", {}, make(isCurrent ? "button.main" : "button", { type: "button", onclick },
       make("strong", {}, isCurrent ? `Scan ${show.name}` : show.name), showTime(show),
-      show.status === "cancelled" && " · cancelled"));
+      show.status === "cancelled" && " · cancelled",
+      make(isToday(show) ? "span.day.today" : "span.day", {},
+        isToday(show) ? "Today" : "Not today")));
   };
   async function find() {
     const text = search.value;
@@ -81,13 +90,16 @@ export function showSetup(main, onDone, problem, signal) {
     /** @type {{data: import("./session.js").Show[], has_more: boolean}} */
     const { data, has_more } = await ask("GET", `/events?${query}`);
     if (text !== search.value) return;
-    fill(list, data.filter((show) => show.event_id !== current?.event_id).map(item),
+    const rest = data.filter((show) => show.event_id !== current?.event_id);
+    // A key for one show lists no others.
+    if (rest.length > 0) others.hidden = false;
+    fill(list, rest.map(item),
       data.length === 0 && make("li.hint", {}, "No shows found."),
       has_more && make("li.hint", {}, "Search to find later shows."));
   }
   search.oninput = () => find().catch(fail);
   const signOut = () => {
-    change({ key: undefined, show: undefined });
+    change({ key: undefined, formerKeys: undefined, show: undefined });
     onDone();
   };
   fill(main,
@@ -96,8 +108,7 @@ export function showSetup(main, onDone, problem, signal) {
     alert, unsentNote("as soon as it can", signal),
     make("label.field", {}, "Name of this gate", gate),
     make("p.hint", {}, "If a ticket is scanned twice, the other gates see this name."),
-    current && make("ul.shows", {}, item(current)),
-    make("h2", {}, current ? "Or choose another show" : "Choose the show"), search, list);
+    current && make("ul.shows", {}, item(current)), others);
   find().catch(fail);
 }
 

@@ -9,7 +9,7 @@ import { overview, replaceList, settle } from "./store.js";
  * @typedef {{tickets: number, admitted: number}} Count
  * @typedef {{admitted_at: string, gate: string | null, scan_id: string | null}} Admission
  * @typedef {Count & {
- *   event: string, sections: (Count & {id: string})[],
+ *   event: string, checked_out?: number, sections: (Count & {id: string})[],
  *   duplicates: {seat_id: string, admissions: Admission[]}[]}} Counts
  */
 
@@ -105,12 +105,26 @@ export async function report() {
   }
 }
 
+/**
+ * Today's key may be only for today's show, so an earlier show's scans fall back to its own key.
+ * @param {string} event @param {object[]} admissions
+ */
+function send(event, admissions) {
+  const sendWith = (/** @type {string | undefined} */ key) =>
+    ask("POST", `/events/${event}/admissions`, { body: { admissions }, key });
+  return sendWith(settings.key).catch((error) => {
+    const former = settings.formerKeys?.[event];
+    if (!former || !(error instanceof Refusal) || error.status !== 403) throw error;
+    return sendWith(former).catch(() => { throw error; });
+  });
+}
+
 /** @param {string} event @param {Scan[]} scans */
 async function reportBatch(event, scans) {
   const admissions = scans.map(({ code, admitted_at, gate, scan_id }) =>
     ({ code, admitted_at, gate, scan_id }));
   /** @type {{conflicts: (Admission & {code: string, problem: string})[]}} */
-  const { conflicts } = await ask("POST", `/events/${event}/admissions`, { body: { admissions } })
+  const { conflicts } = await send(event, admissions)
     .catch((error) => {
       // An archived show has no admissions any more.
       if (error.code === "event_archived") return { conflicts: [] };

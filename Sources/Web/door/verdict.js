@@ -3,7 +3,7 @@
 import { fill, make } from "../common/dom.js";
 import { settings } from "./session.js";
 import { currentList } from "./sync.js";
-import { ago, seatName, timeAtVenue } from "./words.js";
+import { ago, notToday, seatName, showTime, ticketWords, timeAtVenue } from "./words.js";
 
 /** @typedef {import("./gate.js").Verdict} Verdict */
 
@@ -19,16 +19,19 @@ const gapMs = 80;
 const freshMs = 6_000;
 
 /** @param {Verdict} verdict @returns {[tone: keyof typeof tones, title: string, text?: string]} */
-function wording({ kind, admitted_at: at, gate }) {
+function wording({ kind, admitted_at: at, gate, other }) {
   switch (kind) {
-    case "admitted": return ["yes", "Admit"];
+    case "admitted": return notToday() ? ["doubt", "Admit", notToday()] : ["yes", "Admit"];
     case "out": return ["out", "Checked out", "The guest can come back with this ticket."];
     case "alreadyIn": return ["no", "Already in",
       `Scanned at ${timeAtVenue(at ?? 0)} (${ago(at ?? 0)}).${gate ? `\nGate: ${gate}` : ""}`];
     case "cancelled": return ["no", "Not valid", "This ticket was refunded or exchanged."];
     case "showCancelled": return ["no", "Not valid", "This show is cancelled."];
     case "showOver": return ["no", "Not valid", "This show is over."];
-    case "unknown": return ["no", "Unknown ticket", "It’s for another show, or the code is wrong."];
+    case "otherShow": return ["no", other?.name === settings.show?.name ? "Wrong date"
+      : "Wrong show", other && `This ticket is for ${other.name},\n${showTime(other)}.`];
+    case "unknown":
+      return ["no", "Unknown ticket", "The code is mistyped, or isn’t for any current show."];
     case "notACode": return ["no", "Not a ticket", "A ticket’s code has 20 letters and digits."];
     case "unlisted": return ["doubt", "Not on the list", "It may be refunded, for another show, or "
       + `sold after ${timeAtVenue(currentList()?.at ?? 0)}. Only the network can tell.`];
@@ -82,14 +85,13 @@ export function verdictPanel() {
     /** @param {Verdict} verdict */
     show(verdict) {
       const [tone, title, text] = wording(verdict);
-      const { seat_id: seat, ticket_type: typeID, holder, isOffline } = verdict;
-      const type = settings.show?.ticket_types?.find(({ id }) => id === typeID)?.name ?? typeID;
-      const guest = [type, holder?.name].filter(Boolean).join(" · ");
+      const { seat_id: seat, holder, isOffline } = verdict;
+      const guest = [ticketWords(verdict), holder?.name].filter(Boolean).join(" · ");
       const sign = make("span.sign", { "aria-hidden": "true" }, tones[tone].sign);
       draw(tone, make("h2", {}, sign, title),
         Boolean(seat) && make("p.seat", {}, seatName(seat ?? "")),
         Boolean(guest) && make("p.guest", {}, guest), text && make("p", {}, text),
-        isOffline && tone !== "doubt" && make("p.aside", {}, "Checked without the network"));
+        isOffline && Boolean(seat) && make("p.aside", {}, "Checked without the network"));
       element.scrollIntoView({ block: "nearest" });
       signal(tones[tone]);
       timer = setTimeout(() => { element.dataset.tone = "old"; }, freshMs);

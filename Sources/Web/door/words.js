@@ -23,8 +23,30 @@ export function timeAtVenue(time) {
   /** @type {(when: string | number, look: Intl.DateTimeFormatOptions) => string} */
   const write = (when, look) =>
     localTime({ from: new Date(when).toISOString(), zone: settings.show?.time_zone }, locale, look);
-  const isToday = write(time, {}) === write(Date.now(), {});
-  return write(time, isToday ? clock : { ...clock, day: "numeric", month: "short" });
+  const isSameDay = write(time, {}) === write(Date.now(), {});
+  return write(time, isSameDay ? clock : { ...clock, day: "numeric", month: "short" });
+}
+
+/** Doors may open before midnight, and a show may last beyond it. */
+const nearMs = 4 * 3_600_000;
+
+/** @param {import("./session.js").Show} show */
+export function isToday({ starts_at: start, ends_at: end, time_zone: zone }) {
+  const day = (/** @type {string} */ from) => localTime({ from, zone }, locale, {});
+  const [now, from] = [new Date(), Date.parse(start)];
+  return day(start) === day(now.toISOString())
+    || from - nearMs < now.getTime() && now.getTime() < (end ? Date.parse(end) : from + nearMs);
+}
+
+/** The warning for a scanner that is set to another day's show, or else an empty text. */
+export const notToday = ({ show } = settings) =>
+  (show && !isToday(show) ? `This scanner is set to ${showTime(show)}, which isn’t today.` : "");
+
+/** @param {{seat_id?: string, ticket_type?: string | null}} ticket */
+export function ticketWords({ seat_id: seat = "", ticket_type: type }) {
+  const { ticket_types: types, wheelchairSpaces } = settings.show ?? {};
+  return [wheelchairSpaces?.includes(seat) && "Wheelchair space",
+    types?.find(({ id }) => id === type)?.name ?? type].filter(Boolean).join(" · ");
 }
 
 /** @param {string | number} time */

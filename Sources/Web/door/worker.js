@@ -3,11 +3,13 @@
 
 const files = [
   "/door",
-  ...["app", "camera", "gate", "scanner", "session", "setup", "store", "sync", "verdict", "words"]
-    .map((name) => `/pages/door/${name}.js`),
+  ...["app", "camera", "decoder", "entry", "gate", "guests", "keyboard", "scanner", "session",
+    "setup", "store", "sync", "verdict", "words"].map((name) => `/pages/door/${name}.js`),
   "/pages/door/style.css",
   ...["api", "dom", "nodes", "times"].map((name) => `/pages/common/${name}.js`),
 ];
+/** Only some sites have this file, and only some phones need it. `decoder.js` stores it. */
+const decoder = "/pages/door/jsQR.js";
 const cacheName = "holdfast-door";
 /** If the network hangs, the page starts from the cache after this time. */
 const patienceMs = 3_000;
@@ -36,8 +38,19 @@ async function answer(request) {
     ?? fetch(request);
 }
 
+/** @param {Request} request */
+async function answerDecoder(request) {
+  const stored = await caches.match(decoder, { ignoreVary: true });
+  if (!stored) return fetch(request);
+  const late = new Promise((resolve) => setTimeout(resolve, patienceMs));
+  const fresh = await Promise.race([fetch(request).catch(() => {}), late]);
+  return fresh?.ok ? fresh : stored;
+}
+
 worker.oninstall = (/** @type {WorkerEvent} */ event) =>
   event.waitUntil(replaceFiles().then(() => worker.skipWaiting()));
 worker.onfetch = (/** @type {WorkerEvent} */ event) => {
-  if (files.includes(new URL(event.request.url).pathname)) event.respondWith(answer(event.request));
+  const path = new URL(event.request.url).pathname;
+  if (files.includes(path)) event.respondWith(answer(event.request));
+  else if (path === decoder) event.respondWith(answerDecoder(event.request));
 };

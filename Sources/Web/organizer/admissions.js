@@ -1,4 +1,4 @@
-// The door: who is inside, tickets that were admitted twice, and links for the scanners.
+// The door: who has come, what offline scanners let in by mistake, and links for the scanners.
 import { fill, make } from "../common/dom.js";
 import { button, card, copyLink, entry, hint, input, link, question } from "./controls.js";
 import { figures, table } from "./figures.js";
@@ -8,9 +8,9 @@ import { dayMs, when } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Show} Show
- * @typedef {{tickets: number, admitted: number}} Count
+ * @typedef {{tickets: number, admitted: number, checked_out: number}} Count
  * @typedef {{admitted_at: string, gate: string | null}} Scan
- * @typedef {{seat_id: string, admissions: Scan[]}} Duplicate
+ * @typedef {{seat_id: string, admissions: Scan[]}} Conflict
  */
 
 const refreshEveryMs = 2_000;
@@ -28,25 +28,32 @@ export async function showAdmissions(panel, opened, signal) {
 }
 
 /**
- * @param {Count & {sections: (Count & {id: string})[], duplicates: Duplicate[]}} now
+ * @param {Count & {
+ *   sections: (Count & {id: string})[], duplicates: Conflict[], cancelled: Conflict[]}} now
  * @param {Show} show @param {import("./types.js").Venue} venue
  */
-function admissions({ tickets, admitted, sections, duplicates }, show, venue) {
+function admissions(now, show, venue) {
+  const { tickets, sections, duplicates, cancelled } = now;
+  const came = (/** @type {Count} */ count) => count.admitted + count.checked_out;
   const scan = (/** @type {Scan} */ { admitted_at: time, gate }) =>
     `${when(time, show.time_zone, {})}${gate ? ` at ${gate}` : ""}`;
+  const line = (/** @type {string} */ problem) => (/** @type {Conflict} */ one) =>
+    [venue.name(numberOf(venue, one)), problem, one.admissions.map(scan).join(", then ")];
+  const conflicts =
+    [...duplicates.map(line("Admitted twice")), ...cancelled.map(line("Refunded or replaced"))];
   return [
     figures({
-      Tickets: tickets, Admitted: admitted, "Still to come": tickets - admitted,
-      "Admitted twice": duplicates.length,
+      Tickets: tickets, Admitted: came(now), "Checked out": now.checked_out,
+      "Still to come": tickets - came(now), Conflicts: conflicts.length,
     }),
-    duplicates.length > 0 && card("Admitted twice",
-      hint("A scanner without a network let these tickets in although they were already used."),
-      table(["Seat", "Scans"], duplicates.map((one) => [venue.name(numberOf(venue, one)),
-        one.admissions.map(scan).join(", then ")]), "")),
+    conflicts.length > 0 && card("Conflicts",
+      hint("A scanner without a network let these tickets in, although they were already used or "
+        + "no longer valid."),
+      table(["Seat", "Ticket", "Scans"], conflicts, "")),
     sections.length > 1 && card("By section", table(["Section", "Tickets", "Admitted"],
       sections.map((one) => [
         venue.sections.find(({ id }) => id === one.id)?.name ?? one.id,
-        one.tickets, one.admitted]))),
+        one.tickets, came(one)]))),
   ];
 }
 
@@ -56,15 +63,17 @@ async function scanners(show, signal) {
   const keys = await readAll("/keys", signal).catch((error) => {
     if (!isRefusal(error, "forbidden")) throw error;
   });
-  const valid = (keys ?? []).filter(({ role, expires_at: end }) =>
-    role === "door" && (!end || Date.parse(end) > Date.now()));
+  const valid = (keys ?? []).filter(({ role, event_id: event, expires_at: end }) =>
+    role === "door" && (!event || event === show.event_id)
+      && (!end || Date.parse(end) > Date.now()));
   // The API shows a key only once, so this tab keeps the newest one.
   const made = kept(`door-key/${show.event_id}`);
   const key = valid.some((one) => one.key_id === made?.key_id) ? made.key : undefined;
   const url = input({ readOnly: true, value: key ? `${address}&key=${key}` : address });
   return card("Scanners",
     entry("Link for the door staff", url, key
-      ? "Open it on each phone. It contains a door key, so send it only to your staff."
+      ? "Open it on each phone. It works only for this show, and can find your guests by name, so "
+        + "send it only to your staff."
       : `The scanner asks for a door key. ${keys ? "Create one to get a link that includes it."
         : "Your admin can create one here."}`),
     make("div.actions", {},
@@ -72,8 +81,9 @@ async function scanners(show, signal) {
       button("Copy link", () => copyLink(url.value), key ? ".primary" : ""),
       link("Open scanner", url.value)),
     make("ul.lines", { ariaLabel: "Door keys" }, valid.map((one) => make("li", {}, make("div", {},
-      make("div.about", {}, make("strong", {}, one.name), hint(one.expires_at
-        ? `Works until ${when(one.expires_at, show.time_zone)}` : "Doesn’t expire")),
+      make("div.about", {}, make("strong", {}, one.name), hint(
+        `${one.event_id ? "For this show" : "For all shows"}${one.expires_at
+          ? `, until ${when(one.expires_at, show.time_zone)}` : ""}`)),
       button("Revoke", () => askToRevoke(one), ".danger"))))));
 }
 
@@ -82,7 +92,7 @@ async function createKey(show) {
   const end = Math.max(Date.now(), Date.parse(show.ends_at ?? show.starts_at));
   const { body } = await ask("POST", "/keys", { body: {
     name: `Door: ${[...show.name].slice(0, 14).join("").trim()}`, role: "door",
-    expires_at: new Date(end + dayMs).toISOString(),
+    event_id: show.event_id, expires_at: new Date(end + dayMs).toISOString(),
   } });
   keep(`door-key/${show.event_id}`, body);
   refresh();

@@ -37,7 +37,7 @@ export async function admissionsOf({ event_id: event, status }, signal) {
   if (status !== "confirmed") return new Map();
   const tickets = await readAll(`/events/${event}/admissions/list`, signal)
     .catch((error) => { if (!isRefusal(error, "event_archived")) throw error; });
-  return tickets ? new Map(tickets.map((one) => [one.seat_id, one.admitted_at])) : undefined;
+  return tickets ? new Map(tickets.map((one) => [one.seat_id, one.last_admitted_at])) : undefined;
 }
 
 /**

@@ -7,7 +7,9 @@ extension WorstCalls {
         let report = Call.repeated(#"{"admissions":["#, "]}", countMax: 500) { _ in scan }
         return switch endpoint {
         case .admitGuests: [Call(endpoint, "a full report", path(.sold, "/admissions"), report)]
-        case .letOut: [Call(endpoint, "unknown", path(.sold, "/admissions/\(code)"))]
+        case .searchTickets: [Call(endpoint, "nobody", path(.sold, "/admissions/search?q=zz"))]
+        case .letOut, .readTicketEvent:
+            [Call(endpoint, "unknown", path(.sold, "/admissions/\(code)"))]
         case .readAttendance: [Call(endpoint, "a great hall", path(.great, "/admissions"))]
         case .listTickets: [Call(endpoint, "a full page", path(.sold, "/admissions/list"))]
         default: []

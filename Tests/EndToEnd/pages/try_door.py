@@ -2,6 +2,7 @@
 
 import base64
 import contextlib
+import datetime
 import hashlib
 import io
 import json
@@ -41,18 +42,22 @@ def new_key(cluster, role="door"):
     return cluster.ask("POST", "/keys", {"name": "Door", "role": role})
 
 
+def soon(hours=1):
+    return (datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=hours)).isoformat()
+
+
 def show_with_tickets(cluster, name, count):
-    event = make_show(cluster, name, ticket_types=TYPES)
+    event = make_show(cluster, name, starts_at=soon(), ticket_types=TYPES)
     order = sell(cluster, event, *range(1, count + 1), holder={"name": "Zoë <b>Ng</b>"})
     return event, order, codes_of(cluster, order)
 
 
 @contextlib.contextmanager
-def scanner(browser, cluster, event, gate, key=None, **options):
+def scanner(browser, cluster, event, gate, key=None, phone=True, **options):
     """Gives a phone that is ready to work offline, and its own network."""
     link = f"/door#event={event}&key={key or new_key(cluster)['key']}"
     with Network(cluster.url) as network, visit(
-            browser, network.url + link, phone=True, refusals=REFUSALS, **options) as page:
+            browser, network.url + link, phone=phone, refusals=REFUSALS, **options) as page:
         page.get_by_label("Name of this gate").fill(gate)
         assert page.url == f"{network.url}/door", page.url
         page.get_by_role("button", name=re.compile("^Scan ")).click()
@@ -116,7 +121,8 @@ def test_each_kind_of_ticket_gets_its_verdict(browser, cluster):
         assert page.evaluate("beeps") == [1320, 220, 220, 220]
         check_looks(page, "the scanner on a desktop")
         scan(page, codes[2], "Not valid", "seat 3", "refunded or exchanged")
-        scan(page, foreign, "Unknown ticket")
+        scan(page, foreign, "Wrong show", "Another Night")
+        scan(page, "7" * 20, "Unknown ticket")
         scan(page, "https://example.com/?a", "Not a ticket")
         page.get_by_label("Check out").check()
         scan(page, codes[0], "Checked out", "seat 1")

@@ -50,7 +50,7 @@ def scan_twice(page, code):
     enter(page, Name_of_this_gate="Foyer")
     page.get_by_role("button", name=re.compile("^Scan ")).click()
     for verdict in ("Admit", "Already in"):
-        enter(page, Ticket_code=code)
+        enter(page, Ticket_code_or_name=code)
         press(page, "Check")
         page.get_by_role("heading", name=verdict, exact=True).wait_for()
         see(page, "Balcony, row")

@@ -37,6 +37,7 @@ extension SampleSale {
         "readWishes $wished", "readWish $wished $wish", "listBallotEntries $wished",
         "listBallotResults $wished", "readBallotHall $wished", "withdrawWish $wished $wish",
         "readCertificate $closed $certificate", "letOut $event $code", "erasePersonalData ann",
+        "readTicketEvent $event $code",
         "listChanges", "listChanges as:$ann", "listEventOrders $event",
         "listEventOrders $event as:$till",
     ]

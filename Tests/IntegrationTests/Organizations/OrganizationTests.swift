@@ -44,6 +44,8 @@ private struct Belongings {
             ("letOut", .delete(event + "/admissions/\(code)")),
             ("readAttendance", .get(event + "/admissions")),
             ("listTickets", .get(event + "/admissions/list")),
+            ("searchTickets", .get(event + "/admissions/search?q=S-A-1")),
+            ("readTicketEvent", .get(event + "/admissions/\(code)")),
             ("readVenue", .get("/venues/\(tenant.venue)")),
             ("amendVenue", Call(.patch, "/venues/\(tenant.venue)", #"{"name":"Ours"}"#)),
             ("readLayout", .get("/layouts/\(layout)")),

@@ -117,6 +117,56 @@ import Testing
         #expect(admit(Scan(code: code), new) == "cancelled, S-A-1")
     }
 
+    @Test mutating func visitStaysOnRecordAfterTheGuestLeaves() throws {
+        let time = world.now
+        _ = admit(Scan(code: code))
+        for _ in 1...20 { letOut() }
+        let inventory = try world.restored()
+        #expect(inventory.attendance(at: event)?.sections.map(\.checkedOut) == [1, 0])
+        let ticket = inventory.tickets(of: event, from: 0, limit: 1)?.tickets[0]
+        #expect(ticket?.inside == nil && ticket?.lastVisit?.at == time)
+    }
+
+    @Test(arguments: [FeatureLevel.wholeLives, .recoveries])
+    mutating func guestWhoLeftBeforeTheirEntryWasReportedCanReenter(level: FeatureLevel) throws {
+        world.level = level
+        let offline = Scan(code: code, gate: "north", id: "1", at: world.now)
+        letOut()
+        #expect(world.inventory.attendance(at: event)?.sections[0].checkedOut == 0)
+        for _ in 1...2 { #expect(admit(offline) == "S-A-1") }
+        #expect(admit(Scan(code: code)) == (level == .recoveries ? "S-A-1" : "in at north"))
+        try world.expectSameAfterRestart()
+    }
+
+    @Test mutating func exitDoesNotEndALaterVisit() {
+        letOut()
+        _ = admit(Scan(code: code, gate: "north", at: world.now + .seconds(1)))
+        #expect(admit(Scan(code: code)) == "in at north")
+    }
+
+    @Test mutating func conflictOutlastsManyVisits() {
+        _ = admit(Scan(code: code, gate: "north"), Scan(code: code, gate: "south", at: world.now))
+        for _ in 1...20 {
+            letOut()
+            _ = admit(Scan(code: code))
+        }
+        #expect(attendance() == "1/1 0/1 north+south")
+    }
+
+    @Test(arguments: [FeatureLevel.wholeLives, .recoveries])
+    mutating func cancelledTicketThatGotInStaysOnRecord(level: FeatureLevel) throws {
+        world.level = level
+        _ = world.cancel(order.id, seats: [0])
+        let offline = Scan(code: code, gate: "north", at: world.now)
+        #expect(admit(Scan(code: code), offline, offline) == "cancelled, cancelled, cancelled")
+        try world.expectSameAfterRestart()
+        let hold = try world.held(event, [0])
+        let resold = try #require(world.sell(hold.id, for: hold.amount, key: "again").order)
+        #expect(admit(Scan(code: resold.tickets[0].code.text)) == "S-A-1")
+        let gates = try world.restored().attendance(at: event)?.voids.flatMap(\.voids).map(\.gate)
+        #expect(gates == (level == .recoveries ? ["north"] : []))
+    }
+
     @Test(arguments: [EventStatus.paused, .ended, .cancelled])
     mutating func onlyACancellationClosesTheDoor(status: EventStatus) {
         var change = AmendEvent(event: event)

@@ -28,6 +28,11 @@ extension Attempt {
                 + codes(show).prefix(3).map {
                     .feature(.door(.letOut(LetOut(event: show.event, code: $0))))
                 }
-        }
+        },
+        Attempt("before the entry is reported") { show, sale in
+            codes(show).prefix(3).map {
+                .feature(.door(.letOut(LetOut(event: show.event, code: $0))))
+            } + [admit(show, gate: "south", at: sale.now)]
+        },
     ]
 }

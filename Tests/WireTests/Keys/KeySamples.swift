@@ -13,6 +13,12 @@ extension CommandSamples {
             "that expires": { $0.expiresAt = WallTime(9) },
         ]),
         CommandForms(
+            "unreleased", "issueEventKey",
+            IssueKey(
+                digest: Digest256(high: 1, low: .max), name: "gate", role: "door", issuer: "root",
+                event: id(1)), system: { .keys(.issue($0)) }
+        ).with(),
+        CommandForms(
             "15d7e71", "revokeKey", RevokeKey(key: KeyID(shard: .system, bits: 1)),
             system: { .keys(.revoke($0)) }
         ).with(),

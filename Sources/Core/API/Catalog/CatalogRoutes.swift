@@ -63,6 +63,7 @@ extension RouteGroup {
                         .forbidden, field: "listed",
                         "requires a key with role organizer, door or admin")
                 }
+                events.only = request.exchange.issued?.event
                 // No cache keeps a linearizable read.
                 request.exchange.consistency = .linearizable
                 return .submit(.read(.events(events), .linearizable))

@@ -33,13 +33,18 @@ extension NamedSchema {
         "Attendance",
         [
             .always("tickets", .count), .always("admitted", .count),
+            .always("checked_out", .count),
             .always("sections", .list(of: .named(.sectionAttendance))),
             .always("duplicates", .list(of: .named(.duplicateAdmission))),
+            .always("cancelled", .list(of: .named(.duplicateAdmission))),
         ])
 
     static let sectionAttendance = NamedSchema(
         "SectionAttendance",
-        [.always("id", .word), .always("tickets", .count), .always("admitted", .count)])
+        [
+            .always("id", .word), .always("tickets", .count), .always("admitted", .count),
+            .always("checked_out", .count),
+        ])
 
     static let duplicateAdmission = NamedSchema(
         "DuplicateAdmission",
@@ -52,11 +57,30 @@ extension NamedSchema {
     static let ticketDigest = NamedSchema(
         "TicketDigest",
         [
-            .always("digest", .word.saying("The first 16 hex digits of the code's SHA-256.")),
-            .always("seat_id", .word), .always("ticket_type", .word.orNull),
-        ] + timeAndGate)
+            .always("digest", .word.saying("The first 16 hex digits of the code's SHA-256."))
+        ] + listedTicket)
 
     static let ticketDigestPage = NamedSchema("TicketDigestPage", pageOf: .ticketDigest)
+
+    static let foundTicket = NamedSchema(
+        "FoundTicket",
+        [.always("code", .ticketCode), .always("holder", .object([.maybe("name", .word)]).orNull)]
+            + listedTicket)
+
+    static let foundTicketPage = NamedSchema("FoundTicketPage", pageOf: .foundTicket)
+
+    static let ticketEvent = NamedSchema(
+        "TicketEvent",
+        [
+            .always("event_id", .id(EventID.self)), .always("name", .word),
+            .always("starts_at", .time), .always("time_zone", .word.orNull),
+        ])
+
+    private static let listedTicket: [Schema.Field] =
+        [
+            .always("seat_id", .word), .always("ticket_type", .word.orNull),
+            .always("last_admitted_at", .time.orNull),
+        ] + timeAndGate
 
     private static let timeAndGate: [Schema.Field] = [
         .always("admitted_at", .time.orNull), .always("gate", .word.orNull),
@@ -81,6 +105,15 @@ extension JSONObjectWriter {
         field("admitted_at", admission.map { Timestamp($0.at) })
         field("gate", admission?.gate)
     }
+
+    /// The door needs no email address.
+    fileprivate mutating func holder(named name: String?) {
+        if let name {
+            object("holder") { $0.field("name", name) }
+        } else {
+            field("holder", String?.none)
+        }
+    }
 }
 
 extension ScanVerdict {
@@ -104,12 +137,7 @@ extension Rendering {
             return uncached { body in
                 body.field("seat_id", seat)
                 body.field("ticket_type", type)
-                // The door needs no email address.
-                if let name = annotations.holder?.name {
-                    body.object("holder") { $0.field("name", name) }
-                } else {
-                    body.field("holder", String?.none)
-                }
+                body.holder(named: annotations.holder?.name)
                 body.timeAndGate(of: admission)
             }
         case .verdict(let verdict):
@@ -149,18 +177,25 @@ extension Rendering {
         uncached { body in
             body.field("tickets", attendance.sections.reduce(0) { $0 + $1.tickets })
             body.field("admitted", attendance.sections.reduce(0) { $0 + $1.admitted })
+            body.field("checked_out", attendance.sections.reduce(0) { $0 + $1.checkedOut })
             body.array("sections") { list in
                 for (section, counts) in zip(attendance.layout.sections, attendance.sections) {
                     list.object { object in
                         object.field("id", section.id)
                         object.field("tickets", counts.tickets)
                         object.field("admitted", counts.admitted)
+                        object.field("checked_out", counts.checkedOut)
                     }
                 }
             }
             body.array("duplicates") { list in
                 for row in attendance.duplicates {
-                    list.object { row.writeDuplicate(to: &$0, attendance.layout) }
+                    list.object { row.write(row.conflicting, to: &$0, attendance.layout) }
+                }
+            }
+            body.array("cancelled") { list in
+                for row in attendance.voids {
+                    list.object { row.write(row.voids, to: &$0, attendance.layout) }
                 }
             }
         }
@@ -168,19 +203,36 @@ extension Rendering {
 
     func tickets(_ tickets: TicketPage) -> HTTPResponse {
         page(tickets.tickets, next: tickets.next.map(EventOrderCursor.text)) { ticket, object in
-            object.field("digest", ticket.code.digest)
+            if exchange.endpoint == .searchTickets {
+                object.field("code", ticket.code.text)
+                object.holder(named: ticket.name)
+            } else {
+                object.field("digest", ticket.code.digest)
+            }
             object.field("seat_id", SeatName(seat: ticket.seat, layout: tickets.layout))
             object.field("ticket_type", ticket.type)
             object.timeAndGate(of: ticket.inside)
+            object.field("last_admitted_at", ticket.lastVisit.map { Timestamp($0.at) })
+        }
+    }
+
+    func ticketEvent(_ view: EventView) -> HTTPResponse {
+        uncached { body in
+            body.field("event_id", view.content.event.event)
+            body.field("name", view.content.event.name.visible)
+            body.field("starts_at", Timestamp(view.content.event.startsAt))
+            body.field("time_zone", view.timeZone)
         }
     }
 }
 
 extension CheckInRow {
-    fileprivate func writeDuplicate(to duplicate: inout JSONObjectWriter, _ layout: Layout) {
-        duplicate.field("seat_id", SeatName(seat: seat, layout: layout))
-        duplicate.array("admissions") { list in
-            for admission in conflicting {
+    fileprivate func write(
+        _ admissions: [CheckIn], to conflict: inout JSONObjectWriter, _ layout: Layout
+    ) {
+        conflict.field("seat_id", SeatName(seat: seat, layout: layout))
+        conflict.array("admissions") { list in
+            for admission in admissions {
                 list.object { object in
                     object.timeAndGate(of: admission)
                     object.field("scan_id", admission.scanID)

@@ -51,16 +51,49 @@ extension RouteGroup {
                 return try request.read(
                     .feature(.door(try request.id(.event), page)), query, normally: .linearizable)
             },
+            Route(
+                .searchTickets, .get, "/events/{id}/admissions/search", for: .door,
+                "Find a guest's tickets by name", [.read, .long],
+                query: [
+                    DescribedParameter(
+                        "q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)), .cursor,
+                ], answers: [.json(.ok, .foundTicketPage)], refusals: [.forbidden, .eventArchived]
+            ) { request, _ throws(Problem) in
+                // The answer has codes, and a key for all events is too wide for that.
+                guard request.exchange.role != .door || request.exchange.issued?.event != nil else {
+                    throw Problem(.forbidden, "A door key needs an event_id to search.")
+                }
+                let query = try request.query()
+                let search = try query.search()
+                let skipped = try query.cursor(EventOrderCursor.skipped) ?? 0
+                // A text without words finds nobody.
+                let page = DoorRead.search(
+                    OrderSearch(search.text), skipped: search.words.isEmpty ? .max : skipped)
+                return try request.read(
+                    .feature(.door(try request.id(.event), page)), query, normally: .linearizable)
+            },
+            Route(
+                .readTicketEvent, .get, "/events/{id}/admissions/{code}",
+                [.id(EventID.self), .ticketCode], for: .door,
+                "Find out which event a ticket is for", [.read],
+                answers: [.json(.ok, .ticketEvent)], refusals: [.eventArchived]
+            ) { request, _ throws(Problem) in
+                let (event, code) = try request.exchange.eventAndName()
+                return try request.read(
+                    .feature(.door(event, .event(ofCode: code.asCode))), normally: .linearizable)
+            },
         ],
         documents: [
             .scans, .offlineScan, .admission, .scanConflict, .attendance, .sectionAttendance,
-            .duplicateAdmission, .ticketDigest, .ticketDigestPage, .seatTicket,
+            .duplicateAdmission, .ticketDigest, .ticketDigestPage, .seatTicket, .foundTicket,
+            .foundTicketPage, .ticketEvent,
         ],
         response: { answer, rendering in
             switch answer {
             case .outcome(.feature(.door(let outcome))): rendering.door(outcome)
             case .feature(.attendance(let attendance)): rendering.attendance(attendance)
             case .feature(.tickets(let page)): rendering.tickets(page)
+            case .feature(.eventOfTicket(let event)): rendering.ticketEvent(event)
             default: nil
             }
         })

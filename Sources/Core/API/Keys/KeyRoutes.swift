@@ -9,7 +9,7 @@ extension RouteGroup {
         routes: [
             Route(
                 .issueKey, .post, "/keys", for: .admin, "Create an API key", body: .json(.newKey),
-                answers: [.json(.created, .key)], refusals: [.limitExceeded]
+                answers: [.json(.created, .key)], refusals: [.limitExceeded, .notFound]
             ) { request, draw throws(Problem) in
                 let text = Base32.encode(draw(), after: KnownKeys.prefix) + Base32.encode(draw())
                 let key = try request.body(KeyBody()).command(text, for: request)
@@ -64,6 +64,7 @@ private struct KeyBody: RequestBody {
     private var role = KeyRole.buyer
     private var organization: String?
     private var expiresAt: WallTime?
+    private var event: String?
     private var restriction: String?
 
     private static let restrictionWords: Set = [
@@ -79,6 +80,9 @@ private struct KeyBody: RequestBody {
             .choice(roles, "must be one of \(roles.map(\.word).joined(separator: ", "))"))
         fields.nullable("organization", &organization, .label)
         fields.nullable("expires_at", &expiresAt, .time)
+        fields.nullable(
+            "event_id", &event,
+            .text(.id(EventID.self)).saying("Limits a door key to this event."))
     }
 
     /// If a restriction were ignored, the key would allow more than its creator thinks, and what
@@ -94,8 +98,12 @@ private struct KeyBody: RequestBody {
 
     func check() throws(Problem) {
         if let restriction {
-            throw .invalid(restriction, "is unknown; use role, organization or expires_at")
+            throw .invalid(
+                restriction, "is unknown; use role, organization, event_id or expires_at")
         }
+        guard let event else { return }
+        guard role == .door else { throw .invalid("event_id", "is only for the role door") }
+        guard EventID(event) != nil else { throw .invalid("event_id", "must be an event's id") }
     }
 
     func command(_ text: String, for request: Request) throws(Problem) -> IssueKey {
@@ -103,7 +111,7 @@ private struct KeyBody: RequestBody {
         let key = IssueKey(
             digest: SHA256.digest(Array(text.utf8)), name: name, role: role.rawValue,
             organization: organization ?? own, expiresAt: expiresAt,
-            issuer: Owner(request.exchange.owner).name)
+            issuer: Owner(request.exchange.owner).name, event: event.flatMap { EventID($0) })
         guard key.isVisible(to: own) else {
             throw Problem(.forbidden, field: "organization", "must be your own organization")
         }
@@ -124,7 +132,7 @@ extension KeyRefusal {
         case .invalid:
             Problem(.unauthenticated, "The API key has expired or was revoked.").with(.authenticate)
         case .notFound: Problem(.notFound, "There is no key with this id.")
-        case .otherEvent: Problem(.forbidden, "The token is for another event.")
+        case .otherEvent: Problem(.forbidden, "The key or token is for another event.")
         case .tooMany(let inOrganization):
             Problem(
                 .limitExceeded,
@@ -149,7 +157,8 @@ extension NamedSchema {
             .always("key_id", .id(KeyID.self)), .always("name", .word),
             .always("role", .oneOf(KeyRole.allCases.map(\.rawValue))),
             .always("organization", .word.orNull), .always("expires_at", .time.orNull),
-            .always("created_at", .time), .always("created_by", .word),
+            .always("event_id", .id(EventID.self).orNull), .always("created_at", .time),
+            .always("created_by", .word),
             .maybe("key", .word.saying("Only in the response that creates the key.")),
         ])
     fileprivate static let keyPage = NamedSchema("KeyPage", pageOf: .key)
@@ -173,6 +182,7 @@ extension KeyRow {
         key.field("name", content.name)
         key.field("role", content.role)
         key.field("organization", content.organization)
+        key.field("event_id", content.event?.text)
         key.field("expires_at", content.expiresAt.map(Timestamp.init))
         key.field("created_at", Timestamp(createdAt))
         key.field("created_by", content.issuer)

@@ -33,7 +33,7 @@ package struct KnownKeys: Sendable {
         guard row.isValid(at: now) else { throw KeyRefusal.invalid.problem }
         let requester = Requester(
             name: row.content.name, organization: row.content.organization,
-            issuedKey: row.content.id, maySell: role.permits(.seller),
+            issuedKey: row.content.id, event: row.content.event, maySell: role.permits(.seller),
             mayOrganize: role.permits(.organizer))
         return Credential(caller: .holder(of: requester.owner), role: role, issued: requester)
     }

@@ -71,4 +71,18 @@ package struct CallRules: Equatable, Sendable {
     /// Proxies that are trusted to name the client.
     package var trustedProxies: [IPNetwork] = []
     package init() {}
+
+    /// A door's gates share a key, and make this many times as many calls as an office.
+    private static let doorFactor = 50
+
+    /// Without a limit of its own, the door gets one that follows from the back office's.
+    func limitingDoor() -> CallRules {
+        guard !limits.contains(where: { $0.calls == .door }) else { return self }
+        var rules = self
+        for var limit in limits where limit.calls == .backOffice {
+            (limit.calls, limit.quota) = (.door, limit.quota * Self.doorFactor)
+            rules.limits.append(limit)
+        }
+        return rules
+    }
 }

@@ -18,7 +18,7 @@ package struct CallQuotas: Sendable {
     /// - Parameter key: at least 16 random bytes.
     package init?(_ rules: CallRules, key: [UInt8]) {
         guard !rules.limits.isEmpty else { return nil }
-        self.rules = rules
+        self.rules = rules.limitingDoor()
         buckets = CallBuckets(key: SipHash.Key(key))
         if isLimited(.payments) { notes = HoldNotes(key: SipHash.Key(key)) }
     }
@@ -34,9 +34,7 @@ package struct CallQuotas: Sendable {
         guard var calls = exchange.endpoint.callClass else { return nil }
         // A buyer's own orders are no work for the back office.
         if exchange.buyer != nil, calls == .backOffice { calls = .reads }
-        // The door leaves the back office only for a limit of its own, so that a configuration
-        // without one keeps its meaning.
-        let counted = calls == .door && isLimited(.door) ? calls : calls.broad
+        let counted = calls == .door ? calls : calls.broad
         return take(charges(counted, of: exchange, from: peer), at: now)
     }
 

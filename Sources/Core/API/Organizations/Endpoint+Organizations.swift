@@ -20,7 +20,8 @@ extension Endpoint {
             .listEventOrders, .listEventPayments, .listChanges, .readEventLog, .issueKey,
             .listKeys, .revokeKey, .listVenues, .amendVenue, .erasePersonalData, .setDrawing,
             .issueCertificate, .readCertificate,
-            .readDrawing, .admitGuests, .letOut, .readAttendance, .listTickets,
+            .readDrawing, .admitGuests, .letOut, .readAttendance, .listTickets, .searchTickets,
+            .readTicketEvent,
             .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
             .listBallotResults, .readBallotHall:
             .sale

@@ -18,7 +18,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case reissueOrder, refundOrder
     case erasePersonalData
     case beginSession, resendTickets
-    case admitGuests, letOut, readAttendance, listTickets
+    case admitGuests, letOut, readAttendance, listTickets, searchTickets, readTicketEvent
     case issueCertificate, readCertificate
     case listChanges, readEventLog
     case issueKey, listKeys, revokeKey

@@ -8,6 +8,8 @@ package enum CommandKind: UInt8, Sendable {
     case expireSystem = 4
     case issueKey = 5
     case revokeKey = 6
+    /// `issueKey` for one event's door.
+    case issueEventKey = 13
     case amendVenue = 7
     /// `publishVenue` with a time zone.
     case publishZonedVenue = 8
@@ -133,6 +135,7 @@ package enum CommandKind: UInt8, Sendable {
             .pledgeSeats, .releasePledge, .finishMove, .refundMove, .admitGuests, .letOut,
             .setWishes, .makeWish, .withdrawWish, .setRejoin, .issueCertificate:
             .wholeLives
+        case .issueEventKey: .recoveries
         case .scheduleCancellation, .reissueOrder, .refundOrder, .typedExchange, .pledgeForPayment,
             .bookPledged, .passGoodwill, .namedWish, .resendTickets:
             .recoveries

@@ -73,7 +73,7 @@ extension FieldVisitor {
         case .amendVenue: .system(.amendVenue(try read(kind)))
         case .drawingPart: .system(.drawingPart(try read(kind)))
         case .keepWebhook: .system(.keepWebhook(try read(kind)))
-        case .issueKey: .system(.keys(.issue(try read(kind))))
+        case .issueKey, .issueEventKey: .system(.keys(.issue(try read(kind))))
         case .revokeKey: .system(.keys(.revoke(try read(kind))))
         case .expireSystem: .system(.expireDue(try read(kind, isOwnKind: false)))
         case .createEvent, .createEventWithTerms: .shard(shard, .createEvent(try read(kind)))

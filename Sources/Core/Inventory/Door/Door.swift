@@ -15,18 +15,29 @@ package struct CheckIn: Hashable, Sendable {
         self.scanID = scanID
     }
 
+    /// A guest went out whom nobody had admitted, perhaps because that scan isn't reported yet.
+    init(bareExitAt time: WallTime) {
+        // No scan has an empty id.
+        self.init(at: time, gate: nil, scanID: "")
+        leftAt = time
+    }
+
     package var isInside: Bool { leftAt == nil && !isDuplicate }
+    var isBareExit: Bool { scanID == "" }
 }
 
-/// The check-ins of one seat. If the seat is sold again, its new ticket replaces the row.
+/// The check-ins of one seat. If the seat is sold again, only `voids` outlast the former ticket.
 package struct CheckInRow: Hashable, Sendable {
     static let checkInsMax = 8
 
     package var eventNumber: UInt32
     package var seat: SeatIndex
+    /// Zero if the row has only `voids`.
     package var orderNumber: UInt64
     /// The latest ones, in the order in which the cluster learned of them. At most one is inside.
     package var checkIns: [CheckIn] = []
+    /// The latest guests whom a scanner without a network let in with a ticket that is cancelled.
+    package var voids: [CheckIn] = []
 
     package init(eventNumber: UInt32, seat: SeatIndex, orderNumber: UInt64) {
         self.eventNumber = eventNumber
@@ -36,20 +47,40 @@ package struct CheckInRow: Hashable, Sendable {
 
     package var inside: CheckIn? { checkIns.first(where: \.isInside) }
 
+    /// The latest time that the ticket let somebody in, even if they have left.
+    var lastVisit: CheckIn? { checkIns.last { !$0.isBareExit } }
+
     /// The duplicates, and before each one the check-in that it clashed with.
     package var conflicting: [CheckIn] {
-        checkIns.indices.filter { place in
-            checkIns[place...].prefix(2).contains(where: \.isDuplicate)
-        }.map { checkIns[$0] }
+        checkIns.indices.filter(isInConflict).map { checkIns[$0] }
     }
 
-    mutating func append(_ checkIn: CheckIn) {
-        if checkIns.count == Self.checkInsMax,
-            let oldest = checkIns.firstIndex(where: { !$0.isInside })
-        {
-            checkIns.remove(at: oldest)
+    private func isInConflict(_ place: Int) -> Bool {
+        checkIns[place...].prefix(2).contains(where: \.isDuplicate)
+    }
+
+    mutating func append(_ checkIn: CheckIn, _ level: FeatureLevel) {
+        if checkIns.count == Self.checkInsMax {
+            let ended = checkIns.indices.filter { !checkIns[$0].isInside }
+            let plain = level.keepsDoorRecords ? ended.dropLast().first { !isInConflict($0) } : nil
+            if let oldest = plain ?? ended.first { checkIns.remove(at: oldest) }
         }
         checkIns.append(checkIn)
+    }
+
+    mutating func appendVoid(_ checkIn: CheckIn) {
+        if voids.count == Self.checkInsMax { voids.removeFirst() }
+        voids.append(CheckIn(at: checkIn.at, gate: checkIn.gate, scanID: checkIn.scanID))
+    }
+
+    /// The row for the seat's next ticket.
+    func passed(toOrder number: UInt64, _ level: FeatureLevel) -> CheckInRow {
+        var row = CheckInRow(eventNumber: eventNumber, seat: seat, orderNumber: number)
+        row.voids = voids
+        for checkIn in checkIns where checkIn.isDuplicate && level.keepsDoorRecords {
+            row.appendVoid(checkIn)
+        }
+        return row
     }
 
     var hash: UInt64 {
@@ -62,23 +93,44 @@ package struct CheckInRow: Hashable, Sendable {
             hash.combine(checkIn.leftAt)
             hash.combine(UInt64(checkIn.isDuplicate ? 1 : 0))
         }
+        for checkIn in voids {
+            hash.combine("void")
+            hash.combine(checkIn.at)
+            hash.combine(checkIn.gate ?? "")
+            hash.combine(checkIn.scanID ?? "")
+        }
         return hash.value
     }
 
     /// Its place among the duplicates. Nil if it has none.
-    fileprivate var duplicate: Door.Duplicate? {
+    fileprivate var duplicate: Door.Conflict? {
         checkIns.last(where: \.isDuplicate).map { ($0.at, seat) }
+    }
+
+    fileprivate var void: Door.Conflict? { voids.last.map { ($0.at, seat) } }
+}
+
+extension [Door.Conflict] {
+    fileprivate mutating func replace(_ old: Door.Conflict?, with new: Door.Conflict?) {
+        if let old { remove(at: partitionIndex { $0 >= old }) }
+        if let new { insert(new, at: partitionIndex { $0 >= new }) }
     }
 }
 
 extension [CheckInRow] {
+    /// The place of the seat's row among sorted rows. Inserts `row` if the seat has none.
+    package mutating func makePlace(for row: CheckInRow) -> Int {
+        let place = partitionIndex { ($0.eventNumber, $0.seat) >= (row.eventNumber, row.seat) }
+        let isThere = place < count && self[place].eventNumber == row.eventNumber
+        if !isThere || self[place].seat != row.seat { insert(row, at: place) }
+        return place
+    }
+
     /// Applies changes to rows that stand in for a shard's file.
     mutating func applyCheckIns(_ changes: RowChanges) {
         for row in changes.features.checkIns {
-            let place = partitionIndex { ($0.eventNumber, $0.seat) >= (row.eventNumber, row.seat) }
-            let isThere = place < count && self[place].eventNumber == row.eventNumber
-            replaceSubrange(
-                place..<place + (isThere && self[place].seat == row.seat ? 1 : 0), with: [row])
+            let place = makePlace(for: row)
+            self[place] = row
         }
         for event in changes.events where event.archivedAt != nil {
             removeAll { $0.eventNumber == event.number }
@@ -88,7 +140,7 @@ extension [CheckInRow] {
 
 /// One event's check-ins. An event has no door until its first guest is admitted.
 struct Door: Sendable {
-    typealias Duplicate = (at: WallTime, seat: SeatIndex)
+    typealias Conflict = (at: WallTime, seat: SeatIndex)
 
     /// By seat. An array, because a dictionary would stall the node each time that it grows.
     private var places: [UInt32]
@@ -96,13 +148,18 @@ struct Door: Sendable {
     /// By seat: the slot of the hold whose guest is inside. If another hold claims the seat now,
     /// the ticket was cancelled since. This way, counting guests needs no look at their orders.
     private(set) var guests: [Int32]
+    /// The same for guests who have gone out.
+    private(set) var leavers: [Int32]
     /// Rising.
-    private(set) var duplicates: [Duplicate] = []
+    private(set) var duplicates: [Conflict] = []
+    /// Rising.
+    private(set) var voids: [Conflict] = []
     private(set) var hash: UInt64 = 0
 
     init(seatCount: Int) {
         places = Array(repeating: .max, count: seatCount)
         guests = Array(repeating: -1, count: seatCount)
+        leavers = guests
     }
 
     subscript(seat: SeatIndex) -> CheckInRow? {
@@ -120,12 +177,9 @@ struct Door: Sendable {
             rows[Int(places[seat])] = row
         }
         guests[seat] = row.inside == nil ? -1 : Int32(slot)
-        if let old = former?.duplicate {
-            duplicates.remove(at: duplicates.partitionIndex { $0 >= old })
-        }
-        if let new = row.duplicate {
-            duplicates.insert(new, at: duplicates.partitionIndex { $0 >= new })
-        }
+        leavers[seat] = row.inside == nil && row.lastVisit != nil ? Int32(slot) : -1
+        duplicates.replace(former?.duplicate, with: row.duplicate)
+        voids.replace(former?.void, with: row.void)
         let change = row.hash &- (former?.hash ?? 0)
         hash &+= change
         return change
@@ -137,7 +191,7 @@ extension EventShard {
     @discardableResult
     mutating func put(_ row: CheckInRow) -> UInt64 {
         let seatCount = Int(events[Int(row.eventNumber) - 1].row.seatCount)
-        let slot = holdSlot(ofOrder: Int(row.orderNumber) - 1)
+        let slot = row.checkIns.isEmpty ? -1 : holdSlot(ofOrder: Int(row.orderNumber) - 1)
         return doors[row.eventNumber, default: Door(seatCount: seatCount)].put(row, ofHold: slot)
     }
 
@@ -148,8 +202,11 @@ extension EventShard {
     mutating func loadCheckIns(_ rows: [CheckInRow]) throws(InventoryRestoreError) {
         for row in rows {
             let (event, order) = (Int(row.eventNumber) - 1, Int(row.orderNumber) - 1)
-            guard events.contains(event), !events[event].isArchived, orders.contains(order),
-                orders[order].row.eventNumber == row.eventNumber, orders[order].holdSlot != nil,
+            let hasOrder =
+                orders.contains(order) && orders[order].row.eventNumber == row.eventNumber
+                && orders[order].holdSlot != nil
+            guard events.contains(event), !events[event].isArchived,
+                hasOrder || row.checkIns.isEmpty,
                 row.seat.rawValue < events[event].row.seatCount
             else { throw .inconsistent("a check-in for order \(row.orderNumber)") }
             put(row)

@@ -2,32 +2,48 @@ package import Primitives
 
 /// How many guests are inside.
 package struct Attendance: Sendable {
-    package static let duplicatesMax = 500
+    package typealias Counts = (tickets: Int, admitted: Int, checkedOut: Int)
+    package static let conflictsMax = 500
 
     package var layout: Layout
     /// In the layout's order.
-    package var sections: [(tickets: Int, admitted: Int)]
+    package var sections: [Counts]
     /// The tickets that were most recently admitted twice.
     package var duplicates: [CheckInRow]
+    /// The seats whose cancelled tickets were most recently admitted.
+    package var voids: [CheckInRow]
 
     package init(
-        layout: Layout, sections: [(tickets: Int, admitted: Int)], duplicates: [CheckInRow]
+        layout: Layout, sections: [Counts], duplicates: [CheckInRow], voids: [CheckInRow]
     ) {
         self.layout = layout
         self.sections = sections
         self.duplicates = duplicates
+        self.voids = voids
     }
 }
 
-/// Some of an event's valid tickets, in the order of their seats.
+/// Some of an event's valid tickets.
 package struct TicketPage: Sendable {
-    package typealias Ticket = (
-        seat: SeatIndex, code: TicketCode, type: String?, inside: CheckIn?
-    )
+    package struct Ticket: Sendable {
+        package var seat: SeatIndex
+        package var code: TicketCode
+        package var type: String?
+        package var inside: CheckIn?
+        /// Also set if the guest has gone out.
+        package var lastVisit: CheckIn?
+        /// The holder's name. Only a search sets it.
+        package var name: String?
+
+        package init(seat: SeatIndex, code: TicketCode) {
+            self.seat = seat
+            self.code = code
+        }
+    }
 
     package var layout: Layout
     package var tickets: [Ticket]
-    /// The seat at which the next page begins. Nil at the end.
+    /// The seat at which the next page begins, or in a search the order. Nil at the end.
     package var next: Int?
 
     package init(layout: Layout, tickets: [Ticket], next: Int?) {
@@ -50,7 +66,7 @@ extension Inventory {
         }
     }
 
-    private func live(_ id: EventID) -> (shard: Int, event: Int, layout: Layout)? {
+    func live(_ id: EventID) -> (shard: Int, event: Int, layout: Layout)? {
         guard stage(of: id) == .live, let shard = place(id.shard),
             let event = eventShards[shard].eventIndex(id), let view = self.event(id)
         else { return nil }
@@ -61,29 +77,32 @@ extension Inventory {
 extension EventShard {
     fileprivate func attendance(ofEvent index: Int, _ layout: Layout) -> Attendance {
         let (event, door) = (events[index], doors[events[index].row.number])
-        let guests = door?.guests ?? []
+        let (guests, leavers) = (door?.guests ?? [], door?.leavers ?? [])
         let sections = layout.sections.indices.map { section in
-            var counts = (tickets: 0, admitted: 0)
+            var counts = (tickets: 0, admitted: 0, checkedOut: 0)
             for number in event.isCancelled ? 0..<0 : layout.seats(ofSection: section) {
                 let seat = SeatIndex(UInt32(number))
                 guard event.state(of: seat) == .booked else { continue }
                 counts.tickets += 1
-                if !guests.isEmpty, event.claim(of: seat) == Int(guests[number]) {
-                    counts.admitted += 1
-                }
+                guard !guests.isEmpty, let claim = event.claim(of: seat) else { continue }
+                if claim == Int(guests[number]) { counts.admitted += 1 }
+                if claim == Int(leavers[number]) { counts.checkedOut += 1 }
             }
             return counts
         }
-        let latest = door?.duplicates.suffix(Attendance.duplicatesMax) ?? []
+        func latest(_ conflicts: [Door.Conflict]?) -> [CheckInRow] {
+            (conflicts ?? []).suffix(Attendance.conflictsMax).compactMap { door?[$0.seat] }
+        }
         return Attendance(
-            layout: layout, sections: sections, duplicates: latest.compactMap { door?[$0.seat] })
+            layout: layout, sections: sections, duplicates: latest(door?.duplicates),
+            voids: latest(door?.voids))
     }
 
     fileprivate func tickets(
         ofEvent index: Int, _ layout: Layout, from first: Int, limit: Int
     ) -> TicketPage {
         var page = TicketPage(layout: layout, tickets: [], next: nil)
-        let (event, door) = (events[index], doors[events[index].row.number])
+        let event = events[index]
         for number in (0..<layout.seatCount).dropFirst(event.isCancelled ? .max : first) {
             let seat = SeatIndex(UInt32(number))
             guard event.state(of: seat) == .booked,
@@ -93,15 +112,19 @@ extension EventShard {
                 page.next = number
                 break
             }
-            let (id, orderNumber) = (orders[order].row.id, orders[order].row.number)
-            let row = door?[seat]
-            page.tickets.append(
-                (
-                    seat, TicketCode(order: id, number: orderNumber, seat: seat),
-                    ticketType(of: seat, inOrder: order),
-                    row?.orderNumber == orderNumber ? row?.inside : nil
-                ))
+            page.tickets.append(listedTicket(for: seat, inOrder: order))
         }
         return page
+    }
+
+    func listedTicket(for seat: SeatIndex, inOrder order: Int) -> TicketPage.Ticket {
+        let (id, number) = (orders[order].row.id, orders[order].row.number)
+        var ticket = TicketPage.Ticket(
+            seat: seat, code: TicketCode(order: id, number: number, seat: seat))
+        ticket.type = ticketType(of: seat, inOrder: order)
+        if let row = doors[orders[order].row.eventNumber]?[seat], row.orderNumber == number {
+            (ticket.inside, ticket.lastVisit) = (row.inside, row.lastVisit)
+        }
+        return ticket
     }
 }

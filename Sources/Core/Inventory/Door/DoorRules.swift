@@ -6,36 +6,37 @@ extension EventShard {
     private typealias Step = (verdict: ScanVerdict, row: CheckInRow?)
 
     /// The command's answer if it changes nothing.
-    func judge(_ command: DoorCommand, at now: WallTime) -> Outcome? {
+    func judge(_ command: DoorCommand, at now: WallTime, _ level: FeatureLevel) -> Outcome? {
         let decision = decideDoor(of: command.traits.event)
         guard case .perform(let event) = decision else { return decision.answer }
         switch command {
         case .admit(let admission):
             var verdicts: [ScanVerdict] = []
             for scan in admission.scans {
-                let step = step(of: scan, in: admission, event, at: now)
+                let step = step(of: scan, in: admission, event, at: now, level)
                 guard step.row == nil else { return nil }
                 verdicts.append(step.verdict)
             }
             return admission.outcome(verdicts)
-        case .letOut(let exit): return decideExit(exit, event, at: now).answer
+        case .letOut(let exit): return decideExit(exit, event, at: now, level).answer
         }
     }
 
-    mutating func apply(_ command: DoorCommand, at now: WallTime) -> Outcome {
+    mutating func apply(_ command: DoorCommand, at now: WallTime, _ level: FeatureLevel) -> Outcome
+    {
         let decision = decideDoor(of: command.traits.event)
         return perform(decision) { shard, event in
             switch command {
             case .admit(let admission):
                 var verdicts: [ScanVerdict] = []
                 for scan in admission.scans {
-                    let step = shard.step(of: scan, in: admission, event, at: now)
+                    let step = shard.step(of: scan, in: admission, event, at: now, level)
                     if let row = step.row { shard.record(row) }
                     verdicts.append(step.verdict)
                 }
                 return admission.outcome(verdicts)
             case .letOut(let exit):
-                return shard.perform(shard.decideExit(exit, event, at: now)) { shard, row in
+                return shard.perform(shard.decideExit(exit, event, at: now, level)) { shard, row in
                     shard.record(row)
                     return .done
                 }
@@ -65,48 +66,70 @@ extension EventShard {
 
     private enum Ticket {
         case valid(CheckInRow)
-        case invalid(ScanVerdict)
+        case cancelled(SeatIndex)
+        case unknown
     }
 
-    private func ticket(_ text: String, ofEvent index: Int) -> Ticket {
+    private func ticket(_ text: String, ofEvent index: Int, _ level: FeatureLevel) -> Ticket {
         guard let code = TicketCode(text), code.seat.rawValue < events[index].row.seatCount,
             let order = order(with: code, ofEvent: index)
-        else { return .invalid(.unknown) }
+        else { return .unknown }
         // A cancelled event's orders are cancelled step by step, but none of them admits.
         guard !events[index].isCancelled, self.order(booking: code.seat, ofEvent: index) == order
-        else { return .invalid(.cancelled(seat: name(of: code.seat, ofEvent: index))) }
-        let unused = CheckInRow(
-            eventNumber: events[index].row.number, seat: code.seat,
-            orderNumber: orders[order].row.number)
-        let row = doors[unused.eventNumber]?[code.seat]
-        return .valid(row?.orderNumber == unused.orderNumber ? row ?? unused : unused)
+        else { return .cancelled(code.seat) }
+        let (row, number) = (checkIns(of: code.seat, ofEvent: index), orders[order].row.number)
+        return .valid(row.orderNumber == number ? row : row.passed(toOrder: number, level))
+    }
+
+    private func checkIns(of seat: SeatIndex, ofEvent index: Int) -> CheckInRow {
+        let event = events[index].row.number
+        return doors[event]?[seat] ?? CheckInRow(eventNumber: event, seat: seat, orderNumber: 0)
     }
 
     private func step(
-        of scan: Scan, in command: AdmitGuests, _ event: Int, at now: WallTime
+        of scan: Scan, in command: AdmitGuests, _ event: Int, at now: WallTime,
+        _ level: FeatureLevel
     ) -> Step {
-        switch ticket(scan.code, ofEvent: event) {
-        case .invalid(let verdict): (verdict, nil)
-        case .valid(let row): step(of: scan, row, isReport: command.isBatch, at: now)
+        switch ticket(scan.code, ofEvent: event, level) {
+        case .unknown: return (.unknown, nil)
+        case .cancelled(let seat):
+            let verdict = ScanVerdict.cancelled(seat: name(of: seat, ofEvent: event))
+            var row = checkIns(of: seat, ofEvent: event)
+            guard level.keepsDoorRecords, let time = scan.admittedAt,
+                !(row.checkIns + row.voids).contains(where: { $0.isFrom(scan) })
+            else { return (verdict, nil) }
+            row.appendVoid(CheckIn(at: time, gate: scan.gate, scanID: scan.id))
+            return (verdict, row)
+        case .valid(let row): return step(of: scan, row, isReport: command.isBatch, at: now, level)
         }
     }
 
-    /// Scanners' clocks aren't trusted. Only the log's order decides who is inside.
-    private func step(of scan: Scan, _ row: CheckInRow, isReport: Bool, at now: WallTime) -> Step {
+    /// Scanners' clocks aren't trusted. The log's order decides who is inside, except that a late
+    /// report may be the entry that an exit lacks.
+    private func step(
+        of scan: Scan, _ row: CheckInRow, isReport: Bool, at now: WallTime, _ level: FeatureLevel
+    ) -> Step {
         let known = row.checkIns.first { $0.isFrom(scan) }
         // A single scan without an id could be another guest, even with the same time and gate.
         let repeated = isReport || scan.id != nil ? known : nil
         if let repeated, !repeated.isDuplicate { return (admitted(repeated, row), nil) }
         var checkIn = CheckIn(at: scan.admittedAt ?? now, gate: scan.gate, scanID: scan.id)
         var changed = row
+        if known == nil, let time = scan.admittedAt,
+            let exit = row.checkIns.firstIndex(where: { $0.isBareExit && time <= $0.at })
+        {
+            checkIn.leftAt = row.checkIns[exit].leftAt
+            changed.checkIns[exit] = checkIn
+            return (admitted(checkIn, changed), changed)
+        }
         guard let other = row.inside ?? repeated, !Mutant.admittedTwice.isPlanted else {
-            changed.append(checkIn)
+            changed.append(checkIn, level)
             return (admitted(checkIn, changed), changed)
         }
         let seat = name(of: row.seat, ofEvent: Int(row.eventNumber) - 1)
         // If this guest was let in, too, the gate that admitted the other one must learn of it.
         checkIn.isDuplicate = true
-        changed.append(checkIn)
+        changed.append(checkIn, level)
         let isNews = scan.admittedAt != nil && known == nil
         return (.alreadyAdmitted(seat: seat, other), isNews ? changed : nil)
     }
@@ -120,15 +143,24 @@ extension EventShard {
     }
 
     private func decideExit(
-        _ exit: LetOut, _ event: Int, at now: WallTime
+        _ exit: LetOut, _ event: Int, at now: WallTime, _ level: FeatureLevel
     ) -> Decision<CheckInRow> {
-        switch ticket(exit.code, ofEvent: event) {
-        case .invalid(let verdict): return .answer(.feature(.door(.verdict(verdict))))
+        switch ticket(exit.code, ofEvent: event, level) {
+        case .unknown: return .answer(.feature(.door(.verdict(.unknown))))
+        case .cancelled(let seat):
+            let verdict = ScanVerdict.cancelled(seat: name(of: seat, ofEvent: event))
+            return .answer(.feature(.door(.verdict(verdict))))
         case .valid(var row):
-            guard let place = row.checkIns.firstIndex(where: \.isInside) else {
+            if let place = row.checkIns.firstIndex(where: \.isInside) {
+                row.checkIns[place].leftAt = now
+                return .perform(row)
+            }
+            guard level.keepsDoorRecords, row.checkIns.last?.leftAt != now else {
                 return .answer(.done)
             }
-            row.checkIns[place].leftAt = now
+            // Repeated exits take one place, so that they can't push out the visits.
+            if row.checkIns.last?.isBareExit == true { row.checkIns.removeLast() }
+            row.append(CheckIn(bareExitAt: now), level)
             return .perform(row)
         }
     }
@@ -153,7 +185,7 @@ extension EventShard {
 extension CheckIn {
     /// Two gates may choose the same ids. A scan without an id is recognised by its time.
     fileprivate func isFrom(_ scan: Scan) -> Bool {
-        guard (gate ?? "").hasSameUTF8(as: scan.gate ?? "") else { return false }
+        guard !isBareExit, (gate ?? "").hasSameUTF8(as: scan.gate ?? "") else { return false }
         return scan.id.map { scanID?.hasSameUTF8(as: $0) == true } ?? (scan.admittedAt == at)
     }
 }

@@ -33,10 +33,12 @@ package struct IssueKey: Hashable, Sendable {
     package var expiresAt: WallTime?
     /// The name of the key that asked for this key.
     package var issuer: String
+    /// The only event that the key may name. Nil for all.
+    package var event: EventID?
 
     package init(
         digest: Digest256, name: String, role: String, organization: String? = nil,
-        expiresAt: WallTime? = nil, issuer: String
+        expiresAt: WallTime? = nil, issuer: String, event: EventID? = nil
     ) {
         self.digest = digest
         self.name = name
@@ -44,18 +46,19 @@ package struct IssueKey: Hashable, Sendable {
         self.organization = organization
         self.expiresAt = expiresAt
         self.issuer = issuer
+        self.event = event
     }
 
     package var id: KeyID { KeyID(digest: digest) }
 }
 
 extension IssueKey: CommandRecord {
-    package var kind: CommandKind { .issueKey }
+    package var kind: CommandKind { event == nil ? .issueKey : .issueEventKey }
 
     package static var blank: Self { IssueKey(digest: .zero, name: "", role: "", issuer: "") }
 
     package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
+        of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         try visitor.field("name", &name)
         try visitor.field("role", &role)
@@ -63,6 +66,7 @@ extension IssueKey: CommandRecord {
         try visitor.field("expires_at", &expiresAt)
         try visitor.field("created_by", &issuer)
         try visitor.field("", &digest)
+        if kind == .issueEventKey { try visitor.field("event_id", &event) }
     }
 }
 
@@ -89,7 +93,7 @@ package enum KeyRefusal: Hashable, Sendable {
     case invalid
     /// The request names a key that doesn't exist.
     case notFound
-    /// A buyer's token is for another event.
+    /// A buyer's token or a door key is for another event.
     case otherEvent
     case tooMany(inOrganization: Bool)
 }

@@ -44,6 +44,8 @@ package struct OrderSearch: Sendable {
             && (text.utf8.count >= Self.idPrefixBytesMin || id.utf8.count == text.utf8.count)
     }
 
+    fileprivate func isAddress(_ email: String) -> Bool { email.lowercased() == text.lowercased() }
+
     fileprivate func isIn(_ texts: [String]) -> Bool {
         if let sign = text.firstIndex(of: "@"), !text.contains(" ") {
             // As words, one address would also find all that begin alike.
@@ -68,6 +70,24 @@ extension OrderSearch.Pass {
         if let seat, row.seats.contains(seat) { return true }
         let notes = shard.annotations(ofHold: row.holdNumber)
         let texts = [notes.holder?.name, notes.holder?.email, notes.reference].compactMap(\.self)
+        return findsWords(in: texts)
+    }
+
+    /// The door finds a name, a seat or a whole email address. It may not read ids and addresses,
+    /// so it can't try their beginnings either.
+    mutating func findsGuest(ofOrder index: Int, in shard: borrowing EventShard) -> Bool {
+        let row = shard.orders[index].row
+        effortLeft -= OrderSearch.effortPerOrder
+        if let seat, row.seats.contains(seat) { return true }
+        let holder = shard.annotations(ofHold: row.holdNumber).holder
+        if let email = holder?.email {
+            effortLeft -= email.utf8.count
+            if search.isAddress(email) { return true }
+        }
+        return findsWords(in: [holder?.name].compactMap(\.self))
+    }
+
+    private mutating func findsWords(in texts: [String]) -> Bool {
         for text in texts {
             effortLeft -= text.utf8.count * (text.utf8.allSatisfy { $0 < 0x80 } ? 2 : 20)
         }

@@ -1,8 +1,10 @@
-import Inventory
+package import Inventory
 
 package enum DoorRead: Sendable {
     case attendance
     case tickets(fromSeat: Int, limit: Int)
+    case search(OrderSearch, skipped: Int)
+    case event(ofCode: String)
 }
 
 extension NodeCore {
@@ -16,6 +18,13 @@ extension NodeCore {
                 inventory.tickets(of: event, from: seat, limit: limit).map {
                     .feature(.tickets($0))
                 }
+            case .search(let search, let skipped):
+                inventory.tickets(of: event, matching: search, skipping: skipped).map {
+                    .feature(.tickets($0))
+                }
+            case .event(let code):
+                inventory.event(ofCode: code, near: event).map { .feature(.eventOfTicket($0)) }
+                    ?? .outcome(.feature(.door(.verdict(.unknown))))
             }
         }
     }

@@ -311,6 +311,8 @@ package struct EventQuery: Sendable {
     /// 1…200.
     package var limit: Int
     package var hasUnlisted = false
+    /// The event of a key that has one. The list is then that event, whatever else is asked.
+    package var only: EventID?
     /// Events already found for this page, if `after` is a position within it.
     var found: [EventView] = []
     package init(

@@ -1,6 +1,7 @@
 import Inventory
 
-// A buyer's token with the claim `event` may only name that event, and its holds and orders.
+// A buyer's token with the claim `event`, and a door key with an `event_id`, may only name that
+// event, and its holds and orders.
 extension NodeCore {
     func refusal(of operation: WriteOperation, outside event: EventID) -> Refusal? {
         switch operation {
@@ -21,7 +22,7 @@ extension NodeCore {
         switch operation {
         case .event(let named), .seatMap(let named, _), .followedSeats(let named),
             .userHolds(_, let named), .feature(.wishes(let named, _)),
-            .feature(.waitingRoom(.ticket(_, let named))):
+            .feature(.door(let named, _)), .feature(.waitingRoom(.ticket(_, let named))):
             refusal(unless: named, is: event)
         case .hold(let id):
             refusal(

@@ -8,7 +8,7 @@ package final class Requester: Sendable {
     package let organization: String?
     /// Nil for a key from the configuration.
     package let issuedKey: KeyID?
-    /// The only event that a buyer's token may name. Nil for all.
+    /// The only event that a buyer's token or a door key may name. Nil for all.
     package let event: EventID?
     /// Whether the key's role is `seller` or above.
     package let maySell: Bool
@@ -52,7 +52,14 @@ extension NodeCore {
         if case .revoke(let revocation) = command, inventory.keyring[revocation.key] == nil {
             return .refuse(.feature(.keys(.notFound)))
         }
-        guard members.featureLevel >= .wholeLives else {
+        var level = FeatureLevel.wholeLives
+        if case .issue(let key) = command, let event = key.event {
+            guard isOurs(event), inventory.stage(of: event) != nil,
+                Owner.isVisible(inventory.owner(of: event), to: key.organization)
+            else { return .refuse(.notFound(.event)) }
+            level = key.kind.level
+        }
+        guard members.featureLevel >= level else {
             return .answer(.unavailable(.membersAreOlder))
         }
         return .propose(.system(.keys(command)))

@@ -162,6 +162,9 @@ extension NodeCore {
 
     /// Looks for one event more than requested, to find out whether there is a next page.
     private func events(_ query: EventQuery, in organization: String?) -> Answer {
+        if let id = query.only {
+            return .events(EventPage(events: inventory.event(id).map { [$0] } ?? [], next: nil))
+        }
         var query = query
         var rest: EventPosition?
         query.found += inventory.events(

@@ -12,9 +12,11 @@ struct DoorAudit {
             let guest = former?.orderNumber == row.orderNumber ? former?.inside : nil
             // The guest may have gone out, but can't vanish.
             let isKnown = row.checkIns.contains { $0.at == guest?.at && $0.scanID == guest?.scanID }
-            guard row.checkIns.count(where: \.isInside) > 1 || guest != nil && !isKnown else {
-                return nil
-            }
+            // A cancelled ticket's guest stays on record, even if the seat is sold again.
+            let losesVoids = row.voids.count < former?.voids.count ?? 0
+            guard
+                row.checkIns.count(where: \.isInside) > 1 || guest != nil && !isKnown || losesVoids
+            else { return nil }
             return Violation(.oneGuestATicket, "\(row) follows \(String(describing: former))")
         }
     }

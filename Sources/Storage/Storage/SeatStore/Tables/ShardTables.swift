@@ -9,11 +9,13 @@ struct ShardTables {
         RefundTable.self, RetiredTable.self, CheckoutTables.self, QueueTables.self,
         EventChangeTables.self, AllotmentTables.self, TermsTables.self, ForgottenEventsTable.self,
         AddedFieldsTable.self, EventLogTable.self, CheckInTable.self, WishTables.self,
+        VoidCheckInTable.self,
         ScheduledCancellationFormat.self, ShelfTables.self,
     ]
     static let ofSystem: [any TableGroup.Type] = [
         VenueTable.self, WebhookTable.self, MembersTable.self, AgreementTable.self,
         FormerHistoryTable.self, KeyTable.self, VenueZoneTable.self, DrawingTable.self,
+        KeyEventTable.self,
     ]
 
     /// The statements that create what a format adds to a shard's file.

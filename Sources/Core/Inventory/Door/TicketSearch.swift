@@ -1,0 +1,74 @@
+import Primitives
+
+// Help for guests whose code doesn't admit them: they have lost it, or it is for another evening.
+
+extension Inventory {
+    /// The valid tickets of the orders that match, after the event's first `skipped` orders. Nil
+    /// unless the event is live.
+    package func tickets(
+        of id: EventID, matching search: OrderSearch, skipping skipped: Int
+    ) -> TicketPage? {
+        live(id).map {
+            eventShards[$0.shard].tickets(
+                ofEvent: $0.event, $0.layout, matching: search, skipping: skipped)
+        }
+    }
+
+    /// The event that a code was made for, among the live events of this event's organization.
+    package func event(ofCode text: String, near id: EventID) -> EventView? {
+        guard let code = TicketCode(text), let owner = owner(of: id) else { return nil }
+        let organization = Owner(owner).organization.map { Array($0.utf8) }
+        for shard in eventShards.indices {
+            guard let found = eventShards[shard].liveEvent(of: code).flatMap({ event($0) }),
+                Owner(found.content.event.owner).organization.map({ Array($0.utf8) })
+                    == organization
+            else { continue }
+            return found
+        }
+        return nil
+    }
+}
+
+extension EventShard {
+    /// A page ends with the order that reaches this many tickets.
+    private static let foundTicketsMax = 50
+
+    fileprivate func tickets(
+        ofEvent index: Int, _ layout: Layout, matching search: OrderSearch, skipping skipped: Int
+    ) -> TicketPage {
+        var page = TicketPage(layout: layout, tickets: [], next: nil)
+        let numbers = events[index].isCancelled ? [] : events[index].orders
+        var pass = search.pass(overEvent: index, in: self)
+        for place in numbers.indices.dropFirst(skipped) {
+            guard page.tickets.count < Self.foundTicketsMax, pass.effortLeft > 0 else {
+                page.next = place
+                break
+            }
+            let order = Int(numbers[place]) - 1
+            guard pass.findsGuest(ofOrder: order, in: self) else { continue }
+            let row = orders[order].row
+            for seat in row.seats where self.order(booking: seat, ofEvent: index) == order {
+                var ticket = listedTicket(for: seat, inOrder: order)
+                ticket.name = annotations(ofHold: row.holdNumber).holder?.name
+                page.tickets.append(ticket)
+            }
+        }
+        return page
+    }
+
+    fileprivate func liveEvent(of code: TicketCode) -> EventID? {
+        let last = events.places.reduce(0) { max($0, events[$1].orders.last ?? 0) }
+        for number in stride(
+            from: code.orderNumber, through: last, by: Int(TicketCode.numberPeriod))
+        where orders.contains(Int(number) - 1) {
+            let row = orders[Int(number) - 1].row
+            let event = Int(row.eventNumber) - 1
+            if !events[event].isArchived,
+                TicketCode(order: row.id, number: number, seat: code.seat) == code
+            {
+                return events[event].row.content.event
+            }
+        }
+        return nil
+    }
+}
