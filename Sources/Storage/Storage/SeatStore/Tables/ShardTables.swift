@@ -10,11 +10,13 @@ struct ShardTables {
         EventChangeTables.self, AllotmentTables.self, TermsTables.self, ForgottenEventsTable.self,
         AddedFieldsTable.self, EventLogTable.self, CheckInTable.self, WishTables.self,
         ScheduledCancellationFormat.self, ShelfTables.self, PublicAllotmentTable.self,
+        VoidCheckInTable.self,
     ]
     static let ofSystem: [any TableGroup.Type] = [
         VenueTable.self, WebhookTable.self, MembersTable.self, AgreementTable.self,
         FormerHistoryTable.self, KeyTable.self, VenueZoneTable.self, DrawingTable.self,
         ShopTables.self,
+        KeyEventTable.self,
     ]
 
     /// The statements that create what a format adds to a shard's file.
