@@ -6,10 +6,10 @@ extension Attempt {
     private static func allotment(
         _ name: String, _ change: @escaping @Sendable (inout SetAllotment) -> Void
     ) -> Attempt {
-        Attempt(name) { show, _ in
+        Attempt(name) { show, sale in
             var command = SetAllotment(event: show.event, name: Show.allotment)
             change(&command)
-            return [.setAllotment(command)]
+            return command.kind.level <= sale.level ? [.setAllotment(command)] : []
         }
     }
 
