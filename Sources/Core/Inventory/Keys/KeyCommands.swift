@@ -66,7 +66,11 @@ extension IssueKey: CommandRecord {
         try visitor.field("expires_at", &expiresAt)
         try visitor.field("created_by", &issuer)
         try visitor.field("", &digest)
-        if kind == .issueEventKey { try visitor.field("event_id", &event) }
+        guard kind == .issueEventKey else { return }
+        // The event is in another shard than the key.
+        var remote = event.map { RemoteID($0) }
+        try visitor.present("event_id", &remote)
+        event = remote?.id
     }
 }
 
