@@ -10,7 +10,8 @@ private let event = "/events/\(Sample.eventText)"
 private let venue = "/venues/\(Sample.venueText)"
 private let venueJSON =
     #"{"venue_id":"\#(Sample.venueText)","name":"Hall","time_zone":null,"#
-    + #""layout_hash":"\#(Sample.layoutHashText)","sections":\#(Sample.sectionsJSON)}"#
+    + #""layout_hash":"\#(Sample.layoutHashText)","sections":\#(Sample.sectionsJSON),"#
+    + #""address":null}"#
 
 @Test func newVenueAndItsReplayAreRendered() throws {
     var client = Client()

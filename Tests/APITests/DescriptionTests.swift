@@ -89,6 +89,10 @@ func everyBodyThatFitsItsSchemaIsAccepted(_ endpoint: Endpoint, _ edge: Describe
     let bodies = DescribedBodies(description: try #require(Description.ordinary))
     let schema = try #require(endpoint.route.request.flatMap(bodies.description.schema))
     for body in bodies.sound(schema, edge) {
+        // Only a door key may have an event.
+        if endpoint == .issueKey, body["event_id"]?.text != nil, body["role"]?.text != "door" {
+            continue
+        }
         let refusal = try refusal(body, endpoint, bodies)
         #expect(refusal == nil, "\(body): \(refusal?.body ?? "")")
     }
