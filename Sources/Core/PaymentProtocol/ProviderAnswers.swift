@@ -129,7 +129,7 @@ package struct ProviderRefund: Hashable, Sendable {
         case failed
     }
 
-    /// Whether it is pending until the shop tops up its balance. Nodes aren't told.
+    /// Whether it is pending until the shop tops up its balance.
     package var lacksFunds = false
     /// Our id, set when the refund was requested.
     package var id: String
@@ -159,6 +159,7 @@ package struct ProviderRefund: Hashable, Sendable {
         object.field("payment_id", paymentReference)
         object.field("amount", amount)
         object.field("status", status.rawValue)
+        if lacksFunds { object.field("lacks_funds", true) }
     }
 
     /// Nil if a member is missing or invalid. `payment_id` is optional, and so is `status`, which
@@ -172,6 +173,7 @@ package struct ProviderRefund: Hashable, Sendable {
         self.init(
             id: id, reference: reference, paymentReference: value["payment_id"]?.text ?? "",
             amount: amount, status: status)
+        lacksFunds = value["lacks_funds"] == .boolean(true)
     }
 }
 

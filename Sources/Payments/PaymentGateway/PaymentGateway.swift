@@ -91,7 +91,9 @@ package final class PaymentGateway {
         server = try HTTPServer(
             loop: loop, listener: try ListeningSocket(at: configuration.listen),
             limits: HTTPServerLimits(), service: self)
-        reviewer = Reviewer(loop: loop, adapter: adapter, runner: runner) {
+        reviewer = Reviewer(
+            loop: loop, adapter: adapter, runner: runner, nodeCount: configuration.nodes.count
+        ) {
             [unowned self] event, completion in tell(event, completion: completion)
         }
     }
@@ -299,16 +301,27 @@ package final class PaymentGateway {
 
     /// A stand-in serves the form's script, but a proxy in front of the provider doesn't.
     private func giveForm(at place: ResponsePlace) {
-        if let form { return respond(.json { form.writeForm(to: &$0) }, at: place) }
+        if let form { return respond(withProblem(.json { form.writeForm(to: &$0) }), at: place) }
         runner.make(adapter.formCall) { [weak self] response in
             guard let self else { return }
             switch response?.status {
             case 200?: form = adapter.form(from: providerURL)
             case (201...428)?: form = adapter.form(from: nil)
-            default: return respond(Self.isSlow.response, at: place)
+            default: return respond(withProblem(Self.isSlow.response), at: place)
             }
             giveForm(at: place)
         }
+    }
+
+    /// Nodes ask for the form all the time, so its answer also tells them how the account is.
+    private func withProblem(_ response: HTTPResponse) -> HTTPResponse {
+        let lack = runner.forbidden.isEmpty ? nil : AccountCheck.lacksPermission
+        guard let text = reviewer?.problem ?? lack, let value = HTTPHeaderValue(text) else {
+            return response
+        }
+        var response = response
+        response.headers.add("Holdfast-Problem", value)
+        return response
     }
 
     // MARK: the provider's webhooks, and notices

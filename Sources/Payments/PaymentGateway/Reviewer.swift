@@ -6,7 +6,7 @@ import SystemIO
 
 /// Polls the provider each minute for events that webhooks may have missed, and notifies the nodes.
 /// While nobody pays, it polls less and less often. It doesn't repeat a notice that a node has
-/// accepted, as long as it remembers it.
+/// accepted, as long as it remembers it. Its calls also show whether the account works.
 final class Reviewer {
     typealias Tell = (PaymentEvent, _ completion: @escaping (Bool) -> Void) -> Void
 
@@ -20,17 +20,26 @@ final class Reviewer {
     private var hasTraffic = false
     private var told: Set<String> = []
     private var toldBefore: Set<String> = []
+    private let pauseMax: Milliseconds
+    /// Why the last review's call failed, and how many have failed in a row.
+    private var failure: (reason: String, count: Int)?
 
     private static let firstPause = Milliseconds.seconds(5)
     private static let pauseMin = Milliseconds.seconds(60)
+    private static let pauseWhileFailing = Milliseconds.seconds(20)
+    /// One idle program then finds a revoked key within five minutes, and stays below Stripe's
+    /// 10,000 reads a month. A cluster usually has a program for each node.
+    private static let idlePausePerNode: Int64 = 265
     private static let notifiedMax = 50_000
     /// Counts pages with news, of a hundred items each. The rest follow a minute later.
     private static let pagesMax = 20
 
     init(
         loop: EventLoop, adapter: any ProviderAdapter, runner: ConversationRunner,
-        tell: @escaping Tell
+        nodeCount: Int, tell: @escaping Tell
     ) {
+        pauseMax = min(
+            adapter.reviewPauseMax, .seconds(Self.idlePausePerNode * Int64(max(1, nodeCount))))
         self.loop = loop
         self.adapter = adapter
         self.runner = runner
@@ -59,10 +68,18 @@ final class Reviewer {
         schedule(after: pause)
     }
 
+    /// Why the account doesn't work. A single failure is normal.
+    var problem: String? { failure.flatMap { $0.count > 1 ? $0.reason : nil } }
+
     private func finish() {
         pause =
-            hasTraffic
-            ? Self.pauseMin : min(adapter.reviewPauseMax, Milliseconds(pause.rawValue * 2))
+            if let failure {
+                failure.count > 1 ? Self.pauseWhileFailing : Self.firstPause
+            } else if hasTraffic {
+                Self.pauseMin
+            } else {
+                min(pauseMax, max(Self.pauseMin, pause + pause))
+            }
         schedule(after: pause)
     }
 
@@ -73,7 +90,15 @@ final class Reviewer {
             guard let self else { return }
             guard let response,
                 let found = adapter.reviewPage(response, page: page, at: loop.instant.wall)
-            else { return finish() }
+            else {
+                // In a rush, payments use up the provider's limits, and this call may get no turn.
+                let isRush =
+                    response?.status == 429 || loop.now < runner.lastSuccessAt + Self.firstPause
+                let count = (failure?.count ?? 0) + 1
+                failure = isRush ? nil : (AccountCheck.reason(for: response), count)
+                return finish()
+            }
+            failure = nil
             let new = found.items.filter {
                 !self.told.contains($0.id) && !self.toldBefore.contains($0.id)
             }

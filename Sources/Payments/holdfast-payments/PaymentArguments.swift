@@ -22,6 +22,7 @@ struct PaymentArguments {
     }
 
     let kind: Kind
+    let isCheck: Bool
     /// All addresses of one name.
     let listen: [SocketAddress]
     let nodeSecretFile: String
@@ -55,7 +56,8 @@ struct PaymentArguments {
             arguments,
             CommandSyntax(
                 options: kind == .stripe ? Self.options.union(Self.stripeOptions) : Self.options,
-                repeatable: ["--node"]))
+                repeatable: ["--node"], flags: ["--check"]))
+        isCheck = words.has("--check")
         listen = try words.addresses("--listen")
         nodeSecretFile = try words.needed("--node-secret-file")
         nodes = try words.webhookURLs("--node", path: "/payments/webhooks/\(kind.rawValue)")

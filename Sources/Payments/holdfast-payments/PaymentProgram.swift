@@ -13,7 +13,7 @@ enum PaymentProgram {
                                  [--provider-url URL] [--return-url URL]
                                  [--calls-per-second N] [--calls-at-once N] [--groups N]
                                  [--payment-methods automatic|card] [--publishable-key KEY]
-                                 [--statement-suffix TEXT]
+                                 [--statement-suffix TEXT] [--check]
                holdfast-payments simulated --listen HOST:PORT --node-secret-file FILE
                                  [--node URL]... --dir DIR
                holdfast-payments --version
@@ -43,6 +43,8 @@ enum PaymentProgram {
           --publishable-key KEY       only for Stripe: lets the buyers' pages show its payment form
           --statement-suffix TEXT     only for Stripe: text after the account's name on card
                                       statements
+          --check                     don't serve. Make one call that only reads, and exit with 0
+                                      if it succeeds, or say what is wrong
           --dir DIR                   folder of the simulated provider's ledger
 
         It stores no data, so you can kill it at any time and run several at once. After SIGTERM or
@@ -86,7 +88,21 @@ enum PaymentProgram {
         }
     }
 
+    private static func check(_ arguments: PaymentArguments) -> Int32 {
+        do {
+            let configuration = try arguments.configuration()
+            try Tunnel.requireLibrary(for: [configuration.providerURL])
+            if let reason = try AccountCheck.run(configuration) { throw UsageError(reason) }
+            writeToStandardOutput("\(configuration.providerURL) accepts the API key\n")
+            return ExitCode.success
+        } catch {
+            writeToStandardError("holdfast-payments: \(error)\n")
+            return ExitCode.failure
+        }
+    }
+
     private static func serve(_ arguments: PaymentArguments, _ logger: Logger) -> Int32 {
+        if arguments.isCheck { return check(arguments) }
         do {
             let configuration = try arguments.configuration()
             try Tunnel.requireLibrary(for: [configuration.providerURL])
