@@ -11,6 +11,8 @@ package enum FileSystem {
     /// Whether there is a file or directory of this name.
     package static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
+    package static func removeEmptyFolder(_ path: String) { _ = rmdir(path) }
+
     /// Whether it is a regular file, or a link to one.
     package static func isFile(_ path: String) -> Bool { kind(of: path) == S_IFREG }
 

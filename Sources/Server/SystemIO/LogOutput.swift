@@ -30,6 +30,7 @@ package struct LogOutput: Sendable {
 
     /// Writes a line. Up to 4 KiB are written whole or not at all (pipe(7)).
     package func writeLine(_ line: [UInt8]) {
+        let line = descriptor == STDERR_FILENO ? JournalPriority.marked(json: line) : line
         _ = uninterrupted {
             line.withUnsafeBytes { bytes in
                 switch kind {

@@ -112,7 +112,7 @@ package struct Subcommand {
     private func report(_ error: any Error) -> Int32 {
         let isMisuse = error is UsageError || (error as? CommandFailure)?.isMisuse == true
         let advice = isMisuse ? "; see `holdfast \(name) --help`" : ""
-        writeToStandardError("holdfast \(name): \(error)\(advice)\n")
+        writeToStandardError("\(JournalPriority.error.prefix)holdfast \(name): \(error)\(advice)\n")
         return isMisuse ? ExitCode.usage : ExitCode.failure
     }
 }
