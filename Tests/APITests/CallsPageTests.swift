@@ -41,6 +41,7 @@ private func row(_ route: Route) -> String {
 private func role(_ access: Access) -> String {
     switch access {
     case .open: "no key"
+    case .sellerOrOperator: "seller or operator"
     case .keyedBuyer: "buyer, always with a key"
     case .organizerOrOperator: "organizer or operator"
     case .monitoring, .buyer, .seller, .organizer, .door, .operator, .admin: "\(access)"

@@ -6,13 +6,16 @@ import email
 import email.policy
 import itertools
 import re
+import shutil
 import socket
 import uuid
 
 import pytest
 from aiosmtpd.controller import Controller
 from cluster import wait_until
-from commands import PROGRAMS, require, running
+from commands import PROGRAMS, require, run, running
+from problems import await_problems, health
+from test_restore import restore_cluster
 
 HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 99}}]}]
 TITLE = "Œdipe, =?utf-8?q?x?=; <b> 劇場 " * 3
@@ -234,3 +237,59 @@ def test_resending_floods_nobody_and_reveals_nobody(post):
             assert (answer.status, answer.json) == (202, {"status": "accepted"})
         post.drain()
     assert [len(post.of(user)) for user in ("ann", "bob", "typo", "nobody")] == [1, 1, 0, 0]
+
+
+def test_a_wrong_password_pauses_all_mail_and_loses_none(post):
+    script, logins = post.folder / "sendmail", post.folder / "logins"
+    working = script.read_text()
+    script.write_text(f"#!/bin/sh\necho >>{logins}\nexit 77\n")
+    users = [uuid.uuid4().hex for _ in range(40)]
+    with post.mailing():
+        for user in users:
+            post.buy(user)
+        wait_until(lambda: logins.exists() and logins.stat().st_size > 1, "a second login")
+        assert logins.stat().st_size < 10
+        await_problems(post.cluster, "mail_failing")
+        script.write_text(working)
+        for user in users:
+            post.wait(user, "Your tickets")
+        await_problems(post.cluster)
+
+
+def test_a_refused_address_is_tried_rarely_and_is_no_problem(post):
+    post.refused.add("typo@example.org")
+    with post.mailing():
+        post.buy("typo")
+        post.drain()
+        log = post.folder / "mail.log"
+        wait_until(lambda: "retrying" in log.read_text(), "the refusal")
+        assert "no such user" in log.read_text() and "retrying in 60 s" in log.read_text()
+        assert "typo" not in log.read_text() and health(post.cluster.url)[0] == 200
+
+
+def test_an_old_name_of_a_time_zone_works_without_its_file(post, monkeypatch):
+    (post.folder / "Asia").mkdir()
+    # With Tokyo's rules, so that this machine's own files can't give the right answer.
+    shutil.copy("/usr/share/zoneinfo/Asia/Tokyo", post.folder / "Asia/Kolkata")
+    shutil.copy("/usr/share/zoneinfo/tzdata.zi", post.folder)
+    monkeypatch.setenv("TZDIR", str(post.folder))
+    venue = post.ask("GET", post.event)["venue_id"]
+    post.ask("PATCH", f"/venues/{venue}", {"time_zone": "Asia/Calcutta"})
+    with post.mailing():
+        post.buy("ravi")
+        assert "04:30 (Asia/Calcutta)" in text_of(post.wait("ravi", "Your tickets"))
+
+
+def test_mail_continues_from_the_restored_moment_with_or_without_its_cursor(post):
+    with post.mailing():
+        post.buy("kept")
+        run(PROGRAMS / "holdfast", "backup", post.cluster.url, "--to", post.folder / "file",
+            "--key-file", post.cluster.folder / "admin-key")
+        post.drain()
+    restore_cluster(post.cluster, post.folder / "file", "--open")
+    for user in ("first", "second"):
+        post.buy(user)
+        with post.mailing():
+            post.wait(user, "Your tickets")
+        (post.folder / "cursor").unlink()
+    assert len(post.of("kept")) == 1

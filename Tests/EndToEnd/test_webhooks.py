@@ -10,8 +10,9 @@ import threading
 
 import pytest
 from cluster import wait_until
-from commands import PROGRAMS, make_certificate, running, trusting
+from commands import PROGRAMS, make_certificate, run, running, trusting
 from standardwebhooks import Webhook, WebhookVerificationError
+from test_restore import restore_cluster
 from wire import Server, answer
 
 BUYERS = 12
@@ -127,3 +128,29 @@ def test_every_change_is_delivered_signed_and_in_order_despite_failures(cluster,
             change["event"] = change["event"]["event_id"]
     assert distinct == [
         {"type": one["type"], "timestamp": one["at"], "data": one} for one in changes]
+
+
+def test_webhooks_go_on_after_a_restore_only_if_asked(cluster, tmp_path):
+    types = []
+
+    def receive(request, connection):
+        types.append(json.loads(request.body)["type"])
+        connection.sendall(answer(200, {}))
+
+    cluster.do("up")
+    with contextlib.ExitStack() as stack:
+        sender = Sender(stack, tmp_path, cluster, stack.enter_context(Server(receive)).url)
+        sender.command += ["--from", "latest"]
+        run(PROGRAMS / "holdfast", "backup", cluster.url, "--to", tmp_path / "file",
+            "--key-file", cluster.folder / "admin-key")
+        sender.restart([])
+        sender.wait_for("its cursor", (tmp_path / "cursor").exists)
+        cluster.make_event("Lost", HALL, {"*": 1})
+        sender.wait_for("the lost change", lambda: types)
+        restore_cluster(cluster, tmp_path / "file", "--open")
+        cluster.ask("PATCH", f"/events/{cluster.demo_event}", {"name": "Later"})
+        assert sender.process.wait() == 1
+        sender.command += ["--after-restore", "continue"]
+        sender.restart([])
+        sender.wait_for("the later change", lambda: types[2:])
+    assert types == ["event.created", "cluster.restored", "event.changed"]

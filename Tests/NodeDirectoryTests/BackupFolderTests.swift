@@ -153,6 +153,17 @@ private func bytes(_ indexes: ClosedRange<UInt64>, from source: LogSource = sour
         #expect(try spans() == [[3, 6], [20, 20]])
     }
 
+    @Test func aClosedFileCountsOnlyIfItIsWhole() throws {
+        try addSnapshot(3)
+        let whole =
+            LogFile.head(of: source, first: LogIndex(4), needsClosing: true)
+            + LogFile.records(of: entries(4...5), from: source) + Array("HFCLOSED".utf8)
+        for count in 0...whole.count {
+            try addLog(4...5) { $0 = Array(whole.prefix(count)) }
+            #expect(try folder.way(to: .end).end.index == LogIndex(count == whole.count ? 5 : 3))
+        }
+    }
+
     @Test func aBrokenSnapshotStopsOnlyARestoreThatNeedsIt() throws {
         for index: UInt64 in [3, 8] { try addSnapshot(index) }
         try addLog(4...6)

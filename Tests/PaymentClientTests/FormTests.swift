@@ -20,7 +20,7 @@ struct FormTests {
         let stub = try StubServer(loop: loop) { _ in answer }
         let client = try ClientFixture(to: stub, loop: loop, timeout: Milliseconds(200))
         var answers: [PaymentForm?] = []
-        client.client.askForForm(of: "stripe") { answers.append($0) }
+        client.client.askForForm(of: "stripe") { form, _ in answers.append(form) }
         try loop.turn { !answers.isEmpty }
         #expect(answers.count == 1)
         #expect(stub.requests.first?.path == "/v1/form")

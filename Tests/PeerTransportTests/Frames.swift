@@ -69,6 +69,7 @@ extension PeerFrame {
         case .raft(let message):
             return "\(message)"
         case .gossip(let gossip): return "\(gossip)"
+        case .health(let report): return "\(report)"
         case .snapshotRequest(let part): return "\(part)"
         case .snapshotPiece(let piece):
             guard case .bytes(let bytes) = piece.content else { return "\(piece)" }

@@ -96,6 +96,7 @@ func encoded(_ frames: [PeerFrame], at clock: WallTime = WallTime(1_000)) throws
         switch frame {
         case .raft(let message): encoder.encode(message, sentAt: clock, into: &bytes)
         case .gossip(let gossip): encoder.encode(gossip, sentAt: clock, into: &bytes)
+        case .health(let report): encoder.encode(report, sentAt: clock, into: &bytes)
         case .snapshotRequest(let part): encoder.encode(part, sentAt: clock, into: &bytes)
         case .snapshotPiece(let piece): encoder.encode(piece, sentAt: clock, into: &bytes)
         case .forwardRequest(let request):

@@ -27,6 +27,13 @@ extension Inventory {
         system.formerHistories.contains { $0.id == former && index <= $0.lastIndex }
     }
 
+    /// The last entry that a restore has kept of that history, or of the latest one if this state
+    /// never had it. Nil if the state didn't begin with a backup.
+    package func restoredIndex(of former: HistoryID?) -> LogIndex? {
+        system.formerHistories.first { $0.id == former }?.lastIndex
+            ?? system.formerHistories.map(\.lastIndex).max()
+    }
+
     /// Whether the state began with a backup, as far as this version can tell from the log.
     package var continuesBackup: Bool { !system.formerHistories.isEmpty }
 }

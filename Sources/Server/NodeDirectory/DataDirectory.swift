@@ -82,8 +82,8 @@ package struct DataDirectory {
         throw configuration.unusable(
             "members", "\(bootstrap)",
             "the node in data_dir was initialised to found a cluster with the members "
-                + "\(identity.bootstrap) (\(identityFile)); restore these node_ids, or delete the "
-                + "directory and initialise the node again")
+                + "\(identity.bootstrap) (\(identityFile)); restore these node_ids, or move the "
+                + "directory away and initialise the node again")
     }
 
     /// Wraps an error of the log.

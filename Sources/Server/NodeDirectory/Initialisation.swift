@@ -126,8 +126,8 @@ extension DataDirectory {
         if hasIdentity { throw alreadyHasNodeError }
         if hasData {
             throw unusable(
-                "holds data but no identity file. If you don't need the data, delete `wal` and "
-                    + "`shards`. If a `holdfast restore` was interrupted, run it again")
+                "holds data but no identity file. Move everything in it to a new folder. If a "
+                    + "`holdfast restore` was interrupted, run it again")
         }
     }
 

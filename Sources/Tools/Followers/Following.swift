@@ -6,7 +6,9 @@ import SystemIO
 // What the programs that follow a cluster have in common.
 
 /// Writes a line with the time to standard error.
-func report(_ text: String) { writeToStandardError("\(SystemClock.wallNow().text) \(text)\n") }
+func report(_ text: String, as priority: JournalPriority = .info) {
+    writeToStandardError("\(priority.prefix)\(SystemClock.wallNow().text) \(text)\n")
+}
 
 /// A follower may end at any moment, because it keeps its position on disk.
 func exitOnStopSignals() {

@@ -89,3 +89,28 @@ extension StoppedNode {
         }
     }
 }
+
+extension BackupFolder {
+    /// The same for a folder, across its gaps. Seats are shown by their numbers.
+    func readLog(
+        _ indexes: Range<LogIndex>, _ take: (LoggedEntry) -> Void
+    ) throws(BackupError) -> LogEnd {
+        let first = logs.first?.first ?? snapshots.last?.moment.index.next ?? LogIndex(1)
+        var next = logs.last { $0.first <= indexes.lowerBound }?.first ?? first
+        repeat {
+            do throws(BackupError) {
+                let entries = try entries(from: next)
+                guard let last = entries.last else { break }
+                for entry in entries where indexes ~= entry.index {
+                    take(LoggedEntry(entry, SeatNames(nil)))
+                }
+                next = last.index.next
+            } catch {
+                guard case .gap(_, let missing) = error else { throw error }
+                writeToStandardError("holdfast log: \(error)\n")
+                next = missing.upperBound.next
+            }
+        } while next < indexes.upperBound || indexes.upperBound <= first
+        return LogEnd(first: first, last: next.previous, tornBytes: 0)
+    }
+}

@@ -79,6 +79,8 @@ enum FrameProperties {
         case .gossip(let gossip):
             encoder.encode(gossip, sentAt: sentAt, into: &again)
             try require(again == bytes, "gossip has one encoding")
+        case .health(let report):
+            try require(report.problems.count <= HealthReport.problemsMax, "a report is bounded")
         case .snapshotRequest(let part):
             encoder.encode(part, sentAt: sentAt, into: &again)
             try require(again == bytes, "a request for a snapshot has one encoding")

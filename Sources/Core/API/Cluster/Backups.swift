@@ -22,11 +22,18 @@ package struct BackupView: Hashable, Sendable {
 }
 
 /// A request for a page of the log.
-package struct LogQuery: Hashable, Sendable {
+package struct LogQuery: Sendable {
     /// The page begins after this entry. If nil, it is empty and only says where the log ends.
     package var after: LogIndex?
     /// The last entry that the caller's backup can restore.
     package var saved: LogIndex?
+    /// The history of the caller's entries. Released programs send neither this nor `tail`.
+    package var history: UInt32?
+    /// The checksum of the caller's entries from `first` to `after`.
+    package var tail: (first: LogIndex, checksum: UInt32)?
+
+    package static let tailEntriesMax = 16
+    static let words = 0...Int(UInt32.max)
 
     /// JSON numbers are exact up to here.
     static let indexes = 0...(1 << 53 - 1)
@@ -34,6 +41,13 @@ package struct LogQuery: Hashable, Sendable {
     init(_ query: QueryParameters) throws(Problem) {
         after = try query.integer("after", Self.indexes).map { LogIndex(UInt64($0)) }
         saved = try query.integer("saved", Self.indexes).map { LogIndex(UInt64($0)) }
+        history = try query.integer("history", Self.words).map { UInt32($0) }
+        guard let checksum = try query.integer("checksum", Self.words) else { return }
+        let count = UInt64(try query.integer("entries", 1...Self.tailEntriesMax) ?? 1)
+        guard let after, after.rawValue >= count else {
+            throw .invalid("after", "must be the last of the entries in the checksum")
+        }
+        tail = (LogIndex(after.rawValue - count + 1), UInt32(checksum))
     }
 }
 
@@ -51,6 +65,8 @@ package enum BackupRefusal: Error, Hashable, Sendable {
     case memoryFull
     /// The files could not be copied. The node's log says why.
     case failed
+    /// The caller has entries that this log doesn't have.
+    case diverged
 }
 
 extension Exchange {
@@ -75,9 +91,10 @@ extension Exchange {
     }
 
     /// The answer to `GET /cluster/log`.
-    package func log(_ page: [UInt8]) -> HTTPResponse {
+    package func log(_ page: [UInt8], at now: WallTime) -> HTTPResponse {
         response(.ok, page) { headers in
             headers.add("Content-Type", "application/octet-stream")
+            headers.add("Holdfast-Clock-Ms", HTTPHeaderValue(now.rawValue))
             headers.add("Cache-Control", "no-store")
         }
     }
@@ -111,6 +128,8 @@ extension Problem {
             self.init(
                 .memoryFull, "This node lacks the memory to prepare a backup. Try another node.")
             hint = .retryAfter(seconds: 60)
+        case .diverged:
+            self.init(.revisionMismatch, "Your last entries are not those of this log.")
         case .failed:
             self.init(
                 .notReady, "This node failed to copy its files; see its log. Try another node.")

@@ -64,9 +64,12 @@ extension RouteGroup {
                         "saved",
                         Schema.integer(LogQuery.indexes)
                             .saying("The last entry that you can restore, for the metrics.")),
+                    DescribedParameter("history", .integer(LogQuery.words)),
+                    DescribedParameter("checksum", .integer(LogQuery.words)),
+                    DescribedParameter("entries", .integer(1...LogQuery.tailEntriesMax)),
                 ],
                 answers: [.other("application/octet-stream", .bytes)],
-                refusals: [.notReady, .overloaded]
+                refusals: [.notReady, .overloaded, .revisionMismatch]
             ) { request, _ throws(Problem) in .backup(try LogQuery(try request.query())) },
             Route(
                 .killNode, .post, "/cluster/kill", for: .operator,

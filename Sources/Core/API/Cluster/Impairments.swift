@@ -1,5 +1,5 @@
 import HTTPProtocol
-import NodeCore
+package import NodeCore
 
 extension NamedSchema {
     static let impairment = NamedSchema(
@@ -9,7 +9,7 @@ extension NamedSchema {
 
 extension Impairment {
     /// The name in probes and `GET /cluster/status`.
-    var code: String {
+    package var code: String {
         switch self {
         case .storageFull: "storage_full"
         case .memoryFull: "memory_full"
@@ -25,7 +25,7 @@ extension Impairment {
     }
 
     /// A description of what doesn't work, for operators.
-    var detail: String {
+    package var detail: String {
         switch self {
         case .storageFull:
             "Too many nodes are low on disk space. New holds, events and venues are rejected."

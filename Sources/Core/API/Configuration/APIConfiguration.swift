@@ -24,6 +24,8 @@ package struct APIConfiguration: Equatable, Sendable {
     package var tokenSecrets: [TokenSecret] = []
     /// Whether `holdfast mail` runs, so that the pages may promise mail.
     package var sendsMail = false
+    /// The programs whose silence is a problem.
+    package var watched: [WatchedProgram] = []
     /// Whether buyers need no key.
     package var openSales = false
     /// Origins whose pages may make buyers' calls, besides this API's own.

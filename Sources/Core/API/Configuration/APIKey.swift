@@ -52,6 +52,8 @@ package enum Access: Hashable, Sendable {
     /// A buyer's key, even in an open sale, because the answer has data that nobody may find by
     /// guessing.
     case keyedBuyer
+    /// For the programs that follow a cluster.
+    case sellerOrOperator
     case seller
     case organizer
     /// For actions that both an event's organizer and an operator may need in a rush.
@@ -71,6 +73,7 @@ extension KeyRole {
         case (.organizer, .buyer), (.organizer, .seller), (.organizer, .organizer): true
         case (.organizer, .organizerOrOperator), (.operator, .organizerOrOperator): true
         case (.operator, .operator), (.operator, .monitoring), (.monitoring, .monitoring): true
+        case (_, .sellerOrOperator): permits(.seller) || permits(.operator)
         case (.door, .door), (.organizer, .door): true
         case (.buyer, _), (.seller, _), (.organizer, _), (.operator, _), (.monitoring, _): false
         case (.door, _): false

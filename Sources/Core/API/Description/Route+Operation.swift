@@ -28,7 +28,7 @@ extension Route {
         case .door: "door"
         case .admin: "administrators"
         case .operator: "operators"
-        case .monitoring: "monitoring"
+        case .monitoring, .sellerOrOperator: "monitoring"
         case .open:
             if case .signed = body { "payments" } else { limit == nil ? "monitoring" : "buyers" }
         }
@@ -44,7 +44,7 @@ extension Route {
         let key: JSONValue = .members([("key", .array([]))])
         if configuration.needsKey(for: access) { return [key] }
         // If buyers need no key, it is optional, because a seller's key still allows more.
-        return access == .buyer ? [.object([]), key] : []
+        return access == .buyer || endpoint == .listProblems ? [.object([]), key] : []
     }
 
     // MARK: the request

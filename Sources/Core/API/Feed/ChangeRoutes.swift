@@ -1,7 +1,7 @@
 import HTTPProtocol
-import Inventory
+package import Inventory
 import NodeCore
-import Primitives
+package import Primitives
 
 extension RouteGroup {
     /// The feed of changes to orders, payments, refunds and events.
@@ -13,6 +13,10 @@ extension RouteGroup {
                 query: [
                     DescribedParameter(
                         "after", .word.saying("`next` from the previous response, or `latest`.")),
+                    DescribedParameter(
+                        "rewind",
+                        Schema.oneOf(["restore"])
+                            .saying("Answer only with a cursor for the moment that was restored.")),
                     .limit(QueryParameters.orderCounts),
                     DescribedParameter("wait_seconds", .integer(QueryParameters.waits)),
                 ],
@@ -37,7 +41,10 @@ extension QueryParameters {
 
     func feedQuery(in group: GroupID) throws(Problem) -> FeedQuery {
         let limit = try feedLimit()
+        let rewinds = try text("rewind") == "restore"
         switch try text("after") {
+        case nil where rewinds, "latest"? where rewinds:
+            return FeedQuery(start: .restored(from: nil), limit: limit)
         case nil, ""?: return FeedQuery(start: .oldest, limit: limit)
         case "latest"?: return FeedQuery(start: .latest, limit: limit)
         case let text?:
@@ -46,7 +53,8 @@ extension QueryParameters {
                     "after",
                     "must be latest, or a next or cursor value from this group's earlier responses")
             }
-            return FeedQuery(start: .after(place), limit: limit)
+            return FeedQuery(
+                start: rewinds ? .restored(from: place.history) : .after(place), limit: limit)
         }
     }
 }
@@ -94,6 +102,14 @@ extension Rendering {
 }
 
 extension FeedChange {
+    /// The change as `GET /changes` shows it.
+    package func json(in history: HistoryID, of group: GroupID) -> [UInt8] {
+        var bytes: [UInt8] = []
+        let place = FeedPlace(history: history, position: position)
+        bytes.appendJSONObject { writeChange(to: &$0, place, group) }
+        return bytes
+    }
+
     fileprivate func writeChange(
         to change: inout JSONObjectWriter, _ place: FeedPlace, _ group: GroupID
     ) {

@@ -23,6 +23,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case issueCertificate, readCertificate
     case listChanges, readEventLog
     case issueKey, listKeys, revokeKey
+    case listProblems, reportHealth
     case health, readiness, leadership, metrics, readLastDay, readDescription, listGroups
     case clusterStatus, addMember, removeMember, transferLeadership, flush, beginSnapshot, backup
     case readLog, killNode

@@ -2,6 +2,7 @@ package import HTTPProtocol
 import Inventory
 package import NodeCore
 package import Primitives
+package import Wire
 
 /// The next step for a request whose body has arrived.
 package enum Decision: Sendable {
@@ -14,6 +15,8 @@ package enum Decision: Sendable {
     case description
     /// Answer with the `WebPages`.
     case page
+    /// Post a report to the `HealthBoard`, or else answer with `Exchange.health(_:)`.
+    case health(HealthReport?)
     /// End the process, as a crash would.
     case kill
     /// Make a backup and answer with `Exchange.backup(_:of:)`, or else read a page of the log and

@@ -166,7 +166,14 @@ package final class RequestDecoder: Sendable {
                 .with(.authenticate)
         }
         let found: Credential
-        if isPublic {
+        if route.endpoint == .listProblems {
+            // A key only adds details. It mustn't need a leader, whose absence may be the problem.
+            let text = authorization.bearerToken ?? []
+            guard let key = configuration.key(text: text) else {
+                return (try? keys()?.credential(of: text)) ?? Credential()
+            }
+            found = Credential(caller: .holder(of: key.name), role: key.role)
+        } else if isPublic {
             // Anybody may call, but an organization's key gets only the organization's answers.
             // One of the pages' files names the members, to keys that may know them.
             guard let text = authorization.bearerToken, KnownKeys.mayHaveIssued(text),
@@ -254,6 +261,7 @@ extension APIConfiguration {
         case .monitoring: !openMonitoring
         case .buyer: !openSales
         case .keyedBuyer, .seller, .organizer, .organizerOrOperator, .door, .operator, .admin: true
+        case .sellerOrOperator: true
         }
     }
 }

@@ -139,7 +139,7 @@ extension Access {
         case .buyer, .keyedBuyer: .reads
         case .seller, .organizer, .organizerOrOperator, .admin: .backOffice
         case .door: .door
-        case .open, .monitoring, .operator: nil
+        case .open, .monitoring, .operator, .sellerOrOperator: nil
         }
     }
 }

@@ -38,7 +38,7 @@ struct RouteGroup: Sendable {
         .eventLog,
         .keys,
         .groups,
-        .probes, .cluster, .pages,
+        .health, .probes, .cluster, .pages,
     ]
 }
 

@@ -78,6 +78,21 @@ extension EventShard {
 }
 
 extension Inventory {
+    /// The buyers and holders of the orders in memory whose digests are among these.
+    package func users(withDigests digests: Set<UInt128>) -> [UInt128: String] {
+        var found: [UInt128: String] = [:]
+        for shard in eventShards.indices where !digests.isEmpty {
+            for order in eventShards[shard].orders.places {
+                let row = eventShards[shard].orders[order].row
+                for user in [row.user, row.holder] {
+                    let digest = KeyDigest.of(.holder, user)
+                    if digests.contains(digest) { found[digest] = user }
+                }
+            }
+        }
+        return found
+    }
+
     /// The next step of an erasure. Nil if nothing is left.
     package func nextStep(of erasure: ErasePersonalData) -> Command? {
         eventShards.indices.prefix(Mutant.erasureEndsEarly.isPlanted ? 1 : .max)

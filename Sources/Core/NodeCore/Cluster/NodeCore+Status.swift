@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 package import Primitives
 import Raft
 
@@ -54,7 +54,12 @@ extension NodeCore {
         clocks.peers.silence(of: id, at: now.monotonic).map { $0 <= .seconds(1) } ?? false
     }
 
-    private var impairments: [Impairment] {
+    /// The due refunds that the provider has refused to this leader, or lacks the money for.
+    package var blockedRefunds: Set<RefundID> {
+        isLeading ? payments.blockedRefunds.filter { inventory.refund($0)?.status == .due } : []
+    }
+
+    package var impairments: [Impairment] {
         Impairment.allCases.filter { hostImpairments.contains($0) || suffers($0) }
     }
 

@@ -8,6 +8,12 @@ extension NodeCore {
         switch query.start {
         case .oldest: position = nil
         case .latest: position = .end(of: appliedIndex)
+        case .restored(let former):
+            guard former != inventory.history, let index = inventory.restoredIndex(of: former),
+                inventory.changes(after: .end(of: index), limit: 0) != nil
+            else { return .changesForgotten }
+            let place = FeedPlace(history: inventory.history, position: .end(of: index))
+            return .changes(FeedPage(changes: [], next: place))
         case .after(let place):
             guard
                 place.history == inventory.history

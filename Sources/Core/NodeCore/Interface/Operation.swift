@@ -301,6 +301,8 @@ package struct FeedQuery: Sendable {
         /// At the next change.
         case latest
         case after(FeedPlace)
+        /// Where a restore left the reader's history. The page is empty, and only names the place.
+        case restored(from: HistoryID?)
     }
     /// Where the page starts.
     package var start: Start

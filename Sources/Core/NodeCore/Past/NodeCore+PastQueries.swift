@@ -53,7 +53,7 @@ extension NodeCore {
         case .changes(let query):
             let position: FeedPosition?
             switch query.start {
-            case .latest: return []
+            case .latest, .restored: return []
             case .oldest: position = nil
             case .after(let place): position = place.position
             }

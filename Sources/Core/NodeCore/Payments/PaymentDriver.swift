@@ -187,6 +187,8 @@ package struct PaymentDriver: Sendable {
 
     func isRefused(_ refund: RefundID) -> Bool { refunds.refused.contains(refund) }
 
+    var blockedRefunds: Set<RefundID> { refunds.refused.union(refunds.unfunded) }
+
     /// There is news about the payment: the buyer is back, or the provider has sent a notice. The
     /// provider is asked immediately, but not too often.
     package mutating func wake(

@@ -66,7 +66,7 @@ package enum ProviderResult: Sendable {
     case refused(reason: String, cause: DeclineCause = .requestRefused)
     case refunded(reference: String)
     /// The provider is still working on the refund.
-    case refundPending
+    case refundPending(lacksFunds: Bool)
     /// The provider can't return the money, now or later.
     case refundFailed(reference: String)
     /// The call had no effect, but may succeed if it is repeated: it was never sent, or there are

@@ -28,6 +28,8 @@ struct RefundRounds: Sendable {
     /// Refunds that the provider refused when it was last asked. It may change its mind, or a
     /// person may return the money.
     private(set) var refused: Set<RefundID> = []
+    /// Refunds that the provider has accepted, but keeps until the shop tops up its balance.
+    private(set) var unfunded: Set<RefundID> = []
     private static let refusedMax = 100_000
     /// Thousands of refunds may wait for the same balance. Only the first ones are reported.
     private static let refusalsReportedMax = 16
@@ -108,8 +110,9 @@ struct RefundRounds: Sendable {
             return .refunded(ObserveRefund(refund: refund, reference: reference))
         case .refundFailed(let reference):
             return .refunded(ObserveRefund(refund: refund, reference: reference, word: .failed))
-        case .refundPending:
+        case .refundPending(let lacksFunds):
             answered(refund)
+            if lacksFunds, unfunded.count < Self.refusedMax { unfunded.insert(refund) }
             return .goesOn
         case .unknown(let text), .notTaken(let text): reason = text
         case .refused(let text, _): return refuse(refund, text)
@@ -141,6 +144,7 @@ struct RefundRounds: Sendable {
     mutating func answered(_ refund: RefundID) {
         underWay[refund] = nil
         refused.remove(refund)
+        unfunded.remove(refund)
         failures = 0
         pausedUntil = .zero
         width = min(RefundShare.callsMax, width + 1)

@@ -10,6 +10,7 @@ package enum PeerFrame: Hashable, Sendable {
     case gossip(Gossip)
     case snapshotRequest(SnapshotPart)
     case snapshotPiece(SnapshotPiece)
+    case health(HealthReport)
 }
 
 /// A node's report about itself. Peers get it a few times a second, besides Raft's messages.
@@ -120,6 +121,7 @@ package enum FrameKind: UInt8, Sendable {
     case gossip = 4
     case snapshotRequest = 5
     case snapshotPiece = 6
+    case health = 7
 
     fileprivate var words: String {
         switch self {
@@ -129,6 +131,7 @@ package enum FrameKind: UInt8, Sendable {
         case .gossip: "gossip"
         case .snapshotRequest: "request for a snapshot"
         case .snapshotPiece: "piece of a snapshot"
+        case .health: "health report"
         }
     }
 }

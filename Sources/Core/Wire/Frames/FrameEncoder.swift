@@ -41,6 +41,10 @@ package struct FrameEncoder: Sendable {
         encode(.snapshotRequest, sentAt: sentAt, into: &buffer) { request.encode(into: &$0) }
     }
 
+    package func encode(_ report: HealthReport, sentAt: WallTime, into buffer: inout [UInt8]) {
+        encode(.health, sentAt: sentAt, into: &buffer) { report.encode(into: &$0) }
+    }
+
     /// The piece must have at most `SnapshotPiece.bytesMax` bytes.
     package func encode(_ piece: SnapshotPiece, sentAt: WallTime, into buffer: inout [UInt8]) {
         encode(.snapshotPiece, sentAt: sentAt, into: &buffer) { piece.encode(into: &$0) }

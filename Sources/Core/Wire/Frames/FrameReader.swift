@@ -124,6 +124,7 @@ private enum FrameBody {
         switch kind {
         case .raft: try Message.decode(from: &reader).map { .complete(.raft($0)) }
         case .gossip: try Gossip.decode(from: &reader).map { .complete(.gossip($0)) }
+        case .health: try HealthReport.decode(from: &reader).map { .complete(.health($0)) }
         case .snapshotRequest:
             try SnapshotPart.decode(from: &reader).map { .complete(.snapshotRequest($0)) }
         case .snapshotPiece:

@@ -16,11 +16,13 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
     /// Frames are those of protocol 5, and the acceptor sends receipts for them. Gossip also
     /// reports memory.
     package static let receipted: UInt8 = 6
+    /// Peers also send each other health reports.
+    package static let reporting: UInt8 = 7
 
     /// The versions that the first release speaks.
     package static let released = ProtocolVersionRange(oldest: checksummed, newest: checksummed)
     /// The versions that this program speaks.
-    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: receipted)
+    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: reporting)
 
     package var description: String { oldest == newest ? "\(newest)" : "\(oldest) to \(newest)" }
 

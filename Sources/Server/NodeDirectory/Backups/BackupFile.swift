@@ -13,12 +13,22 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     case mixed(file: String, other: String)
     /// The file can't be read from this entry on.
     case damagedLog(file: String, at: LogIndex)
+    /// A closed file of the log lacks its end.
+    case cutLog(file: String)
     /// The folder lacks these entries, but has later ones.
     case gap(folder: String, ClosedRange<LogIndex>)
     case noSnapshot(folder: String)
     /// The requested point is before the first moment of the source, or after its last one.
     case beginsLater(LogMoment)
     case endsEarlier(LogMoment)
+
+    /// Whether a copy that was interrupted can have this error.
+    var mayBeFromCopying: Bool {
+        switch self {
+        case .notABackup, .wrongLength, .damaged, .cutLog, .gap: true
+        case .disk, .mixed, .damagedLog, .noSnapshot, .beginsLater, .endsEarlier: false
+        }
+    }
 
     private static let advice =
         "Use another backup. In a backup folder, move the file away, so that an older one is used"
@@ -35,14 +45,14 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
         case .disk(let error): "\(error)"
         case .mixed(let file, let other):
             "\(file) and \(other) are from different clusters, or from before and after a restore. "
-                + "Move the file that doesn't belong there out of the folder"
+                + "Sort the files into two folders, by the times that `ls -lt` shows"
         case .damagedLog(let file, let index):
             "\(file) is damaged at entry \(index.rawValue). Use another copy of it, or give up the "
                 + "later entries with `holdfast restore --before \(index.rawValue)`"
         case .gap(let folder, let range):
             "\(folder) has a gap: entries \(range.lowerBound.rawValue) to "
-                + "\(range.upperBound.rawValue) are missing. Find their file, or give up the later "
-                + "entries with `holdfast restore --before \(range.lowerBound.rawValue)`"
+                + "\(range.upperBound.rawValue) are missing. If it is a copy, copy it again"
+        case .cutLog(let file): "\(file) is incomplete. If it is a copy, copy it again"
         case .noSnapshot(let folder): "\(folder) has no complete snapshot, so it can't be restored"
         case .beginsLater(let moment): "the earliest moment that this source has is \(moment)"
         case .endsEarlier(let moment): "the last moment that this source has is \(moment)"

@@ -1,7 +1,7 @@
 import Inventory
 package import Primitives
 package import Raft
-package import Storage
+import Storage
 import SystemIO
 
 /// The folder that `holdfast backup --follow` keeps: snapshots, and the log after them. Reading it
@@ -11,14 +11,20 @@ import SystemIO
 /// |---|---|
 /// | `INDEX-TAG.tar` | a `BackupFile` up to that entry. The tag ties it to its history |
 /// | `INDEX.log` | a `LogFile` from that entry on. It replaces the rest of the file before it |
+/// | `INDEX.open.part` | the log's newest file, while it grows. Copies off site leave it out |
 ///
-/// Files with other names are ignored.
+/// A file with a final name never changes, and counts only if it is whole, as in PostgreSQL's WAL
+/// archive. So an interrupted copy restores at least what it did before. Other names are ignored.
 package struct BackupFolder: Sendable {
     package struct Snapshot: Sendable {
         package let path: String
         package let manifest: SnapshotManifest
+        package init(path: String, manifest: SnapshotManifest) {
+            (self.path, self.manifest) = (path, manifest)
+        }
+
         package var moment: LogMoment {
-            LogMoment(index: manifest.position.index, time: manifest.clock)
+            LogMoment(position: manifest.position, time: manifest.clock)
         }
     }
 
@@ -35,6 +41,9 @@ package struct BackupFolder: Sendable {
     private static let indexDigits = 20
 
     package static func name(ofLogFrom first: LogIndex) -> String { "\(digits(first)).log" }
+
+    package static let openSuffix = ".open.part"
+    package static func name(ofOpenLogFrom first: LogIndex) -> String { digits(first) + openSuffix }
 
     /// A manifest doesn't name its history, so the name does. The digest is mixed in, so that
     /// another history's snapshot can't take this name either.
@@ -82,8 +91,9 @@ package struct BackupFolder: Sendable {
         guard let number = UInt64(name.prefix(Self.indexDigits)), number < 1 << 62 else {
             return nil
         }
-        if rest == ".log", number > 0 {
-            let head = try Self.read(file, count: LogFile.headBytes)
+        if rest == ".log" || rest == Self.openSuffix, number > 0 {
+            guard logs.last?.first != LogIndex(number) else { return nil }
+            let head = try read(log: (file, LogIndex(number)), count: LogFile.headBytes)
             // A copy of the folder may have only the first bytes of the newest file.
             guard head.count == LogFile.headBytes else { return nil }
             logs.append((file, LogIndex(number)))
@@ -108,10 +118,31 @@ package struct BackupFolder: Sendable {
     /// Reads a whole file of the log. Anything beyond the size that a file can have is cut off.
     package func log(at place: Int) throws(BackupError) -> LogFile {
         let file = logs[place].path
-        guard let log = LogFile(try Self.read(file, count: 2 * LogFile.fullBytes)),
+        guard let log = LogFile(try read(log: logs[place], count: LogFile.bytesMax)),
             log.first == logs[place].first
         else { throw .damagedLog(file: file, at: logs[place].first) }
+        if log.needsClosing, !file.hasSuffix(Self.openSuffix),
+            log.ending == .complete || log.ending == .torn
+        {
+            throw .cutLog(file: file)
+        }
         return log
+    }
+
+    /// The backup program may have closed or removed the file since it was listed.
+    private func read(log: (path: String, first: LogIndex), count: Int) throws(BackupError)
+        -> [UInt8]
+    {
+        for file in [log.path, "\(path)/\(Self.name(ofLogFrom: log.first))"] {
+            do throws(BackupError) {
+                return try Self.read(file, count: count)
+            } catch {
+                guard case .disk(let cause) = error, cause.errno == DiskError.noSuchFile else {
+                    throw error
+                }
+            }
+        }
+        return []
     }
 
     private static func read(_ path: String, count: Int) throws(BackupError) -> [UInt8] {
@@ -126,8 +157,9 @@ package struct BackupFolder: Sendable {
     /// The entries from `index` to the end of their file. None if the folder ends before `index`.
     /// Throws if the folder goes on, but lacks that entry.
     package func entries(from index: LogIndex) throws(BackupError) -> [Entry] {
-        let later = logs.first { $0.first > index }?.first
-        if let place = logs.lastIndex(where: { $0.first <= index }) {
+        let following = logs.indices.partitionIndex { logs[$0].first > index }
+        let later = logs[following...].first?.first
+        if let place = logs[..<following].indices.last {
             let file = try log(at: place)
             let entries = file.entries.filter { $0.index >= index && $0.index < later ?? file.next }
             guard entries.isEmpty else { return entries }
@@ -142,23 +174,19 @@ package struct BackupFolder: Sendable {
 
     /// Follows the log from a snapshot to `point`, which checks every entry on the way.
     /// - Parameter end: the last entry that was reached, even if an error is thrown.
-    /// - Returns: that entry's term.
-    @discardableResult
     package func walk(
         from snapshot: Snapshot, to point: RestorePoint, end: inout LogMoment
-    ) throws(BackupError) -> Term {
-        var term = snapshot.manifest.position.term
+    ) throws(BackupError) {
         end = snapshot.moment
         while point != .before(end.index.next),
             case let entries = try entries(from: end.index.next), !entries.isEmpty
         {
             for entry in entries {
                 let moment = LogMoment(entry, after: end.time)
-                guard point.includes(moment) else { return term }
-                (end, term) = (moment, entry.term)
+                guard point.includes(moment) else { return }
+                end = moment
             }
         }
-        return term
     }
 
     /// The newest snapshot from which `point` can be reached.
@@ -170,6 +198,33 @@ package struct BackupFolder: Sendable {
             throw .beginsLater(oldest.moment)
         }
         return found
+    }
+
+    /// Finds out how to restore `point`, and checks every byte that this needs.
+    /// - Returns: also a `flaw` if the way ends early, as it may in an interrupted copy.
+    func way(to point: RestorePoint) throws(BackupError) -> (
+        snapshot: Snapshot, end: LogMoment, flaw: BackupError?
+    ) {
+        let snapshot = try snapshot(for: point)
+        do throws(BackupError) {
+            try BackupFile(snapshot.path).check()
+        } catch {
+            guard error.mayBeFromCopying, snapshot.path != snapshots[0].path else { throw error }
+            var rest = self
+            rest.snapshots.removeAll { $0.path == snapshot.path }
+            rest.unreadable.append((snapshot.path, snapshot.moment.index, error))
+            return try rest.way(to: point)
+        }
+        var end = snapshot.moment
+        do throws(BackupError) {
+            try walk(from: snapshot, to: point, end: &end)
+        } catch {
+            if case .before = point { throw error }
+            guard error.mayBeFromCopying, snapshot.path == snapshots.last?.path else { throw error }
+            return (snapshot, end, error)
+        }
+        try point.require(end)
+        return (snapshot, end, nil)
     }
 
     /// Checks every snapshot, and the log after it. There is more than one span if the backup
@@ -206,9 +261,18 @@ package struct BackupFolder: Sendable {
     }
 }
 
-extension BackupFolder: EntrySource {
+/// Reads a folder's log in order, and each file only once.
+struct FolderLog: EntrySource {
+    let folder: BackupFolder
+    var rest: ArraySlice<Entry> = []
+
     /// An error shows in how far the reader gets. `walk` reports it.
-    package func read(from index: LogIndex, bytesMax: Int) throws(WALError) -> [Entry] {
-        (try? entries(from: index)) ?? []
+    mutating func read(from index: LogIndex, bytesMax: Int) throws(WALError) -> [Entry] {
+        rest = rest.drop { $0.index < index }
+        if rest.first?.index != index {
+            rest = []
+            rest = ((try? folder.entries(from: index)) ?? [])[...]
+        }
+        return Array(rest.prefix(1_024))
     }
 }

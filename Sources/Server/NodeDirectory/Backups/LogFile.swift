@@ -19,11 +19,14 @@ package struct LogSource: Hashable, Sendable {
 /// |---|---|
 /// | head | `HFBACKUP`, format u8, cluster u128, history u32, first index u64, CRC-32C u32 |
 /// | each entry | index u64, term u64, kind u8, length u32, CRC-32C u32; data, its CRC-32C, LF |
+/// | end | `HFCLOSED`, in format 2, once the file is closed |
 ///
+/// Files have format 2, so that a copy shows whether it is whole. Pages have format 1.
 /// An entry's checksums begin with the history, so that another cluster's bytes don't pass.
 package struct LogFile {
     package enum Ending: Hashable, Sendable {
         case complete
+        case closed
         /// The last write was cut short, or is still being copied.
         case torn
         case damaged
@@ -31,14 +34,19 @@ package struct LogFile {
 
     package let source: LogSource
     package let first: LogIndex
+    /// Whether it has format 2.
+    let needsClosing: Bool
     /// The entries before the first one that can't be read.
     package private(set) var entries: [Entry] = []
     package private(set) var ending = Ending.complete
 
     package static let headBytes = 41
-    /// A writer begins the next file once a file has this size.
-    package static let fullBytes = 16 << 20
-    private static let magic = Array("HFBACKUP".utf8) + [1]
+    /// A writer begins the next file once a file has this size. Readers hold a file in memory.
+    package static let fullBytes = 2 << 20
+    /// Format 1 was full at half of this.
+    static let bytesMax = 32 << 20
+    package static let closing = Array("HFCLOSED".utf8)
+    private static let magic = Array("HFBACKUP".utf8)
     private static let entryHeadBytes = 25
     /// A disk may leave anything in the sector that it was writing when it lost power.
     private static let sectorBytes = 512
@@ -53,16 +61,19 @@ package struct LogFile {
     package init?(_ bytes: [UInt8]) {
         var reader = ByteReader(bytes)
         guard (try? reader.raw(count: Self.magic.count)) == Self.magic,
+            let format = try? reader.u8(), 1...2 ~= format,
             let cluster = try? reader.u128(), let history = try? reader.u32(),
             let first = try? reader.u64(), 1...Self.numberMax ~= first,
             (try? reader.u32()) == CRC32C.checksum(bytes.prefix(Self.headBytes - 4))
         else { return nil }
         source = LogSource(cluster: ClusterID(cluster), history: HistoryID(history))
         self.first = LogIndex(first)
+        needsClosing = format == 2
         var offset = Self.headBytes
         while offset < bytes.count {
             guard let (entry, end) = entry(in: bytes, at: offset), entry.index == next else {
-                ending = isTorn(bytes, at: offset) ? .torn : .damaged
+                let isClosed = bytes[offset...].elementsEqual(Self.closing)
+                ending = isClosed ? .closed : isTorn(bytes, at: offset) ? .torn : .damaged
                 return
             }
             entries.append(entry)
@@ -106,14 +117,27 @@ package struct LogFile {
     }
 
     /// The beginning of a file whose first entry will be `first`.
-    package static func head(of source: LogSource, first: LogIndex) -> [UInt8] {
+    package static func head(of source: LogSource, first: LogIndex, needsClosing: Bool = false)
+        -> [UInt8]
+    {
         var writer = ByteWriter(capacity: headBytes)
         writer.raw(magic)
+        writer.u8(needsClosing ? 2 : 1)
         writer.u128(source.cluster.rawValue)
         writer.u32(source.history.rawValue)
         writer.u64(first.rawValue)
         writer.u32(CRC32C.checksum(writer.bytes))
         return writer.bytes
+    }
+
+    /// By this, a node recognises a backup's last entries as its own.
+    package static func checksum(of entries: [Entry]) -> UInt32 {
+        var checksum = CRC32C()
+        for entry in entries {
+            checksum.update(Array("\(entry.term.rawValue) \(entry.kind.rawValue) ".utf8))
+            checksum.update(entry.data)
+        }
+        return checksum.value
     }
 
     /// The bytes that add these entries to a file.

@@ -164,6 +164,12 @@ extension NodeConfiguration {
         try root.read("leader_routing", into: &api.leaderRouting)
         try root.read("open_sales", into: &api.openSales)
         try root.read("sends_mail", into: &api.sendsMail)
+        api.watched = try root.texts("watch").map { word throws(ConfigurationError) in
+            guard let program = WatchedProgram(rawValue: word) else {
+                throw root.error("watch", .badForm(expected: "a list of backup, mail or webhooks"))
+            }
+            return program
+        }
         try root.read("open_monitoring", into: &api.openMonitoring)
         try root.read("may_be_killed", into: &api.mayBeKilled)
         api.keys = try root.apiKeys()

@@ -1,11 +1,12 @@
 package import Primitives
-import Raft
+package import Raft
 import Wire
 
 /// An entry of the log, and the log's time after it.
 package struct LogMoment: Hashable, Sendable, CustomStringConvertible {
-    package var index: LogIndex
+    package var position: LogPosition
     package var time: WallTime
+    package var index: LogIndex { position.index }
 
     package var description: String {
         "entry \(index.rawValue), \(time > .zero ? time.text : "before the first sale")"
@@ -14,9 +15,9 @@ package struct LogMoment: Hashable, Sendable, CustomStringConvertible {
 
 extension LogMoment {
     /// - Parameter time: the log's time before the entry. Only commands move it.
-    init(_ entry: Entry, after time: WallTime) {
+    package init(_ entry: Entry, after time: WallTime) {
         let stamp = entry.kind == .commands ? CommandBatch.head(of: entry.data)?.stamp : nil
-        self.init(index: entry.index, time: max(time, stamp ?? time))
+        self.init(position: entry.position, time: max(time, stamp ?? time))
     }
 }
 

@@ -23,11 +23,14 @@ package struct Restoration: Sendable {
     package var summary: String
     /// The last entry whose changes the node has.
     package var index: LogIndex
+    package var time: WallTime
     package var pausedEvents: [NamedEvent] = []
     /// The events whose `cancel_at` was cleared.
     package var sparedEvents: [NamedEvent] = []
     /// Set if the restoration stopped early. It has none of the changes above.
     package var stateBeforeLeftOutEntries: Inventory?
+    /// Why a folder couldn't be restored as far as it goes.
+    package var flaw: BackupError?
     /// How far the old log's clock was ahead of this machine's, if it was set back.
     package var clockLead: Milliseconds?
 }
@@ -101,6 +104,7 @@ extension DataDirectory {
     }
 
     private func removeRemains(_ disk: inout PosixDisk) throws(StartError) {
+        try removeUnamendedShards(&disk)
         try removeRemains(of: Self.restorationDraftName, &disk)
     }
 
@@ -135,8 +139,8 @@ extension DataDirectory {
         case Self.text(of: source, sales): return true
         case Self.text(of: source, sales == .paused ? .unchanged : .paused):
             throw unusable(
-                "was restored from this backup \(sales == .paused ? "with" : "without") --open. If "
-                    + "nothing was sold since, delete the folder and restore again")
+                "was restored from this backup \(sales == .paused ? "with" : "without") --open. To "
+                    + "restore it again, first move its contents to a new folder")
         // Versions that didn't write this note paused nothing.
         default: return identity.bootstrap.state == source
         }
@@ -144,7 +148,7 @@ extension DataDirectory {
 
     private var existingNodeError: StartError {
         unusable(
-            "already holds a node, and data is never overwritten. Move its contents to another "
+            "already holds a node, and data is never overwritten. Move its contents to a new "
                 + "folder, which `holdfast restore` can also read")
     }
 
@@ -162,13 +166,15 @@ extension DataDirectory {
         }
         let (position, now) = (manifest.position, SystemClock.wallNow())
         var digest = manifest.digest
-        var restoration = Restoration(summary: manifest.summary, index: position.index)
+        var restoration = Restoration(
+            summary: manifest.summary, index: position.index, time: manifest.clock)
         if manifest.clock - now > LogClock.leadMax { restoration.clockLead = manifest.clock - now }
         if sales == .paused { try checkLevelForPausing() }
+        let stopsEarly = point != nil && point != .end
+        if stopsEarly { try copyShards(from: shardDirectory, to: unamendedShards, &disk) }
         let mayLackEntries = sales == .paused || point != .end
         if mayLackEntries || restoration.clockLead != nil {
             let amended = try amendFiles(identity, digest) { inventory in
-                if let point, point != .end { restoration.stateBeforeLeftOutEntries = inventory }
                 // These come first, because every member must make them at the same time. A
                 // cancellation may have been taken back later, and its refunds would be final.
                 if mayLackEntries {
@@ -195,8 +201,30 @@ extension DataDirectory {
                     segment: .first))
         }
         guard try digestAtStart(of: identity) == digest else { return nil }
+        if stopsEarly { restoration.stateBeforeLeftOutEntries = try unamendedState(identity) }
+        try removeUnamendedShards(&disk)
         try finish(&disk)
         return restoration
+    }
+
+    /// The state before any amendment waits in this folder, because two may not fit into memory.
+    private var unamendedShards: String { "\(path)/unamended" }
+
+    private func unamendedState(_ identity: DirectoryIdentity) throws(StartError) -> Inventory {
+        try failing(as: StartError.store) { () throws(StoreError) in
+            try SeatStore(directory: unamendedShards, identity: identity.store, mode: .existing)
+                .restoredInventory()
+        }
+    }
+
+    private func removeUnamendedShards(_ disk: inout PosixDisk) throws(StartError) {
+        guard FileSystem.exists(unamendedShards) else { return }
+        try failing(as: StartError.disk) { () throws(DiskError) in
+            for name in try disk.list(directory: unamendedShards) {
+                try disk.remove("\(unamendedShards)/\(name)")
+            }
+        }
+        FileSystem.removeEmptyFolder(unamendedShards)
     }
 
     private func checkLevelForPausing() throws(StartError) {
@@ -235,6 +263,7 @@ extension DataDirectory {
 
     /// Reads everything as a start does, which recomputes the digest and the seal of each file.
     private func digestAtStart(of identity: DirectoryIdentity) throws(StartError) -> UInt64 {
+        trimMalloc()
         let node = try RecoveredNode(self, identity, on: PosixDisk())
         node.log.close()
         return node.inventory.digest

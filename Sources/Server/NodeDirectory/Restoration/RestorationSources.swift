@@ -30,22 +30,21 @@ extension DataDirectory {
     package func restore(
         from folder: BackupFolder, sales: SalesAfterRestoration, _ replay: LogReplay = LogReplay()
     ) throws(StartError) -> Restoration {
-        let (path, goal) = try failing(as: StartError.backup) { () throws(BackupError) in
-            let snapshot = try folder.snapshot(for: replay.point)
-            var end = snapshot.moment
-            let term = try folder.walk(from: snapshot, to: replay.point, end: &end)
-            try replay.point.require(end)
-            return (snapshot.path, LogPosition(term: term, index: end.index))
+        let way = try failing(as: StartError.backup) { () throws(BackupError) in
+            try folder.way(to: replay.point)
         }
-        let file = try Self.checkedFile(path)
+        let file = try Self.file(way.snapshot.path)
+        let goal = way.end.position
+        // A flaw shows that something happened later, whatever the operator believes.
+        let sales = way.flaw == nil ? sales : .paused
         let first = file.manifest
         try checkPurpose(first.cluster, first.shardCount)
         let damage = BackupError.damaged(file: file.path, part: "the state's digest")
-        return try restore(sales, to: replay.point, else: .backup(damage)) {
+        var restoration = try restore(sales, to: replay.point, else: .backup(damage)) {
             (disk) throws(StartError) in
             try unpack(file, &disk)
             let owner = newIdentity(.none).store
-            var log = folder
+            var log = FolderLog(folder: folder)
             let salvage = try failing(as: StartError.store) { () throws(StoreError) in
                 try SeatStore.adopt(directory: shardDirectory, by: owner)
                 return try SeatStore(directory: shardDirectory, identity: owner, mode: .existing)
@@ -58,6 +57,8 @@ extension DataDirectory {
             }
             return salvage.manifest(of: first.cluster)
         }
+        restoration.flaw = way.flaw
+        return restoration
     }
 
     /// Takes a stopped node's files, and everything readable in its log. The directory is only
@@ -79,7 +80,7 @@ extension DataDirectory {
         var restoration = try restore(sales, to: replay.point, else: .distrusted) {
             (disk) throws(StartError) in
             let salvage = try copyState(from: layout, source, replay, &disk)
-            let end = LogMoment(index: salvage.position.index, time: salvage.clock)
+            let end = LogMoment(position: salvage.position, time: salvage.clock)
             do throws(BackupError) { try replay.point.require(end) } catch { throw .backup(error) }
             if !replay.hasStopped || salvage.reach.isDamaged { caveat = "\n\(salvage.reach)" }
             return salvage.manifest(of: source.node.cluster)
@@ -88,14 +89,8 @@ extension DataDirectory {
         return restoration
     }
 
-    private static func checkedFile(_ path: String) throws(StartError) -> BackupFile {
-        do throws(BackupError) {
-            let file = try BackupFile(path)
-            try file.check()
-            return file
-        } catch {
-            throw .backup(error)
-        }
+    private static func file(_ path: String) throws(StartError) -> BackupFile {
+        do throws(BackupError) { return try BackupFile(path) } catch { throw .backup(error) }
     }
 
     private func unpack(
@@ -115,21 +110,26 @@ extension DataDirectory {
         try syncFiles(&disk)
     }
 
+    func copyShards(from source: String, to target: String, _ disk: inout PosixDisk)
+        throws(StartError)
+    {
+        try failing(as: StartError.disk) { () throws(DiskError) in
+            var old = PosixDisk(for: .reading)
+            try disk.makeDirectory(target)
+            // SQLite rebuilds the WAL's index.
+            for name in try old.list(directory: source)
+            where name.hasSuffix(".sqlite") || name.hasSuffix(".sqlite-wal") {
+                try disk.copy("\(source)/\(name)", on: &old, to: "\(target)/\(name)")
+            }
+        }
+    }
+
     /// Copies a stopped node's files and brings the copies to the end of its log.
     private func copyState(
         from stopped: DirectoryLayout, _ source: DirectoryIdentity, _ replay: LogReplay,
         _ disk: inout PosixDisk
     ) throws(StartError) -> Salvage {
-        try failing(as: StartError.disk) { () throws(DiskError) in
-            var old = PosixDisk(for: .reading)
-            let names = try old.list(directory: stopped.shardDirectory)
-            // SQLite rebuilds the WAL's index.
-            for name in names where name.hasSuffix(".sqlite") || name.hasSuffix(".sqlite-wal") {
-                try disk.copy(
-                    "\(stopped.shardDirectory)/\(name)", on: &old,
-                    to: "\(shardDirectory)/\(name)")
-            }
-        }
+        try copyShards(from: stopped.shardDirectory, to: shardDirectory, &disk)
         let files = try failing(as: StartError.store) { () throws(StoreError) in
             let files = try SeatStore(
                 directory: shardDirectory, identity: source.store, mode: .existing)

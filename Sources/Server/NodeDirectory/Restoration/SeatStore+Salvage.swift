@@ -22,9 +22,11 @@ package struct Salvage: Hashable, Sendable {
 }
 
 extension SeatStore {
-    /// Rows are written after this many bytes of entries, because a day's changes may not fit into
-    /// memory.
-    private static var replayedBytesMax: Int { 64 << 20 }
+    /// Rows are written after this many bytes of entries, because rows that wait take many
+    /// times their entries' size.
+    private static var replayedBytesMax: Int { 512 << 10 }
+    /// The WALs are emptied less often, because that waits for the disk.
+    private static var savesPerCheckpoint: Int { 32 }
 
     /// Applies every readable entry up to `end` to these files, committed or not. For a new
     /// cluster, it is better to have sold a seat that nobody paid for than to sell one twice. The
@@ -40,7 +42,7 @@ extension SeatStore {
     ) throws(StoreError) -> Salvage {
         var inventory = try restoredInventory()
         let committed = inventory.largestAppliedIndex
-        while true {
+        for round in 1... {
             var bytes = 0
             do throws(CatchUpError) {
                 let files = Shelves(directory: directory)
@@ -55,6 +57,7 @@ extension SeatStore {
             replay.pause()
             guard bytes > Self.replayedBytesMax else { break }
             try save(&inventory)
+            if round % Self.savesPerCheckpoint == 0 { try emptyWALs() }
         }
         let complete = inventory.smallestAppliedIndex
         if complete < committed { inventory.passEntry(committed) }
@@ -66,6 +69,7 @@ extension SeatStore {
         }
         let last = inventory.largestAppliedIndex
         try save(&inventory)
+        try emptyWALs()
         var reach = LogReach(complete: complete, committed: committed, last: last)
         if let voterSets = inventory.membership?.voterSets {
             reach.isCompleteLog =
@@ -77,7 +81,7 @@ extension SeatStore {
             digest: inventory.digest)
     }
 
-    /// Writes the shards that are ahead of their files, and empties the WALs.
+    /// Writes the shards that are ahead of their files.
     private func save(_ inventory: inout Inventory) throws(StoreError) {
         for shard in inventory.shards
         where self[shard].appliedIndex < inventory.position(of: shard).appliedIndex {
@@ -85,6 +89,9 @@ extension SeatStore {
                 try write([delta])
             }
         }
+    }
+
+    private func emptyWALs() throws(StoreError) {
         for shard in shards where try shard.checkpoint().outcome != .complete {
             throw .interrupted
         }
@@ -92,7 +99,9 @@ extension SeatStore {
 
     /// Loads each shard at its own applied index.
     func restoredInventory() throws(StoreError) -> Inventory {
-        var restored = try loadShards(bytesMax: MemoryLimits(configured: nil).lowest)
+        // In pieces, and without what an earlier step has freed, to need no more than the node.
+        trimMalloc()
+        var restored = try loadShards(bytesMax: 0)
         var inventory = Inventory(shardCount: restored.count - 1)
         // The system shard comes first, because events refer to venues.
         while let shard = restored.popLast() {

@@ -105,7 +105,7 @@ package struct SnapshotManifest: Hashable, Sendable {
 
     /// For people: the cluster, the last entry and its time.
     package var summary: String {
-        "cluster \(cluster.hex) up to \(LogMoment(index: position.index, time: clock))"
+        "cluster \(cluster.hex) up to \(LogMoment(position: position, time: clock))"
     }
 
     /// For people: the caveat for a backup that was taken without a leader.

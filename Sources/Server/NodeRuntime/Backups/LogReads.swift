@@ -6,6 +6,7 @@ import Primitives
 import Raft
 import SystemIO
 import Telemetry
+import Wire
 
 /// A request for a page of the log, on its way to the log's thread.
 struct LogRead: Sendable {
@@ -14,6 +15,8 @@ struct LogRead: Sendable {
     /// The page has entries after the first index, up to the second at most.
     let after: LogIndex
     let applied: LogIndex
+    /// The caller's claim about its backup. Nil if it can't be true of this log, or not yet.
+    let claim: LogQuery?
 
     /// Reading this much keeps the log's thread from its writes for less than a millisecond.
     static let bytesMax = 256 * 1_024
@@ -33,6 +36,8 @@ struct BackupLag {
     /// Everything that was acknowledged before this time is in the log up to this index.
     private var goal: (index: LogIndex, time: WallTime)?
 
+    var hasBegun: Bool { goal != nil }
+
     /// - Parameters:
     ///   - saved: the program's folder can restore the entries up to here.
     ///   - present: the goal as of now.
@@ -51,15 +56,31 @@ extension Node {
     /// the log on disk may have another leader's entry at an index that has just been applied.
     func readLog(_ query: LogQuery, for order: BackupOrder) {
         // Until a leader has confirmed this node's state, the history may be a backup's.
-        guard let staleness = core.staleness else { return order.refuse(.nothingYet) }
-        let applied = core.appliedIndex
-        let present = (applied, loop.instant.wall + (.zero - staleness))
-        if let saved = query.saved, let time = backupLag.note(saved, present: present) {
-            metrics.storage.backupCompleteAt.set(time.rawValue)
+        guard core.staleness != nil else { return order.refuse(.nothingYet) }
+        let (applied, history) = (core.appliedIndex, core.inventory.history)
+        let after = query.after ?? applied
+        // A leader has every committed entry, unless its disk was rolled back.
+        if query.history == history.rawValue, core.isLeading, after > core.raft.lastPosition.index {
+            return order.refuse(.diverged)
         }
-        let source = LogSource(cluster: cluster, history: core.inventory.history)
+        let mayMatch =
+            query.history ?? history.rawValue == history.rawValue && after <= applied
+            && query.saved ?? .zero <= after
         let read = LogRead(
-            order: order, source: source, after: query.after ?? applied, applied: applied)
+            order: order, source: LogSource(cluster: cluster, history: history), after: after,
+            applied: applied, claim: mayMatch ? query : nil)
         guard isRunning, logInbox.offer(.read(read)) else { return order.refuse(.unavailable) }
+    }
+
+    func noteBackup(upTo saved: LogIndex) {
+        guard let staleness = core.staleness else { return }
+        let (now, isEvidence) = (loop.instant, backupLag.hasBegun)
+        let present = (core.appliedIndex, now.wall + (.zero - staleness))
+        guard let time = backupLag.note(saved, present: present) else { return }
+        metrics.storage.backupCompleteAt.set(time.rawValue)
+        guard isEvidence else { return }
+        let age = max(.zero, now.wall - time)
+        let report = HealthReport(from: HealthBoard.matchedBackup, age: age, [])
+        health.use { $0.post(report, isFirstHand: true, at: now) }
     }
 }

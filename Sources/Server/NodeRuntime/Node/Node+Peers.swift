@@ -1,3 +1,4 @@
+import API
 import NodeCore
 import Primitives
 import Raft
@@ -23,6 +24,9 @@ extension Node: PeerReceiver {
             handle(.message(message, from: peer, clock: clock))
         case .gossip(let gossip):
             handle(.gossip(gossip, from: peer, clock: clock))
+        case .health(let report):
+            guard isMember(peer) else { return }
+            health.use { $0.post(report, isFirstHand: false, at: loop.instant) }
         case .snapshotRequest(let part):
             guard core.givesSnapshot(to: peer.node) else { return }
             _ = snapshotInbox.offer(.give(part, to: peer.node))

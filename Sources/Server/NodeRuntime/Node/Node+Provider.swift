@@ -1,3 +1,4 @@
+import API
 import NodeDirectory
 import PaymentProtocol
 import Primitives
@@ -51,8 +52,11 @@ extension Node {
     /// Periodically asks the payment program how pages should show its provider's form. Without an
     /// answer, pages keep the last one.
     func learnPaymentForm() {
-        provider?.client.askForForm(of: provider?.kind ?? "") { [weak self] form in
+        provider?.client.askForForm(of: provider?.kind ?? "") { [weak self] form, problem in
             guard let self else { return }
+            checks.paymentProblem =
+                problem.map { "Payments fail: \($0)" }
+                ?? (form == nil ? WatchedProgram.payments.silence : nil)
             if let form {
                 for handler in handlers { handler.learn(form) }
             } else {

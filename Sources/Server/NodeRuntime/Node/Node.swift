@@ -70,6 +70,8 @@ final class Node {
     var backups = ActiveBackups()
     var logOrders: [(query: LogQuery, order: BackupOrder)] = []
     var backupLag = BackupLag()
+    let health: SharedHealth
+    var checks = HealthChecks()
     private var messages: [NodeMessage] = []
     private var arrivals: [NodeRequest] = []
     /// Answers that have yet to be delivered.
@@ -126,6 +128,7 @@ final class Node {
         storageInbox = mailboxes.storage
         snapshotInbox = mailboxes.snapshots
         shelfInbox = mailboxes.shelf
+        health = mailboxes.health
         self.addresses = addresses
         self.provider = provider
     }
@@ -138,6 +141,7 @@ final class Node {
         dial(core.raft.membership)
         findProvider()
         learnPaymentForm()
+        checkHealth()
         learnBootstrapNode()
         listenBeforeBootstrap()
     }
@@ -251,6 +255,8 @@ final class Node {
             handle(.durable(report))
         case .fetched(let fetch, let entries):
             handle(.fetched(fetch, entries: entries))
+        case .backupMatched(let saved):
+            noteBackup(upTo: saved)
         case .logCut(let base):
             handle(.logCut(base))
         case .stored(let rows):

@@ -109,18 +109,20 @@ package final class PaymentClient {
     /// - Parameters:
     ///   - provider: its name, which is the whole answer if the program lacks this call.
     ///   - completion: called once, with nil if there was no usable answer.
+    /// The completion also gets the problem that the program has with its provider, if any.
     package func askForForm(
-        of provider: String, completion: @escaping (PaymentForm?) -> Void
+        of provider: String, completion: @escaping (PaymentForm?, _ problem: String?) -> Void
     ) {
-        guard let target = RequestTarget("/v1/form") else { return completion(nil) }
+        guard let target = RequestTarget("/v1/form") else { return completion(nil, nil) }
         refunds.send(HTTPRequest(.get, target, host: host), timeout: timeout) { answer in
-            guard case .success(let response) = answer else { return completion(nil) }
-            switch response.status {
-            case 200:
-                completion((try? JSONValue(parsing: response.body)).flatMap { PaymentForm($0) })
-            case 404: completion(PaymentForm(ofProvider: provider))
-            default: completion(nil)
-            }
+            guard case .success(let response) = answer else { return completion(nil, nil) }
+            let form: PaymentForm? =
+                switch response.status {
+                case 200: (try? JSONValue(parsing: response.body)).flatMap { PaymentForm($0) }
+                case 404: PaymentForm(ofProvider: provider)
+                default: nil
+                }
+            completion(form, response.head.fields.text("holdfast-problem"))
         }
     }
 }
@@ -221,7 +223,7 @@ extension ProviderCall.Request {
                 guard refund.id == asked.id, refund.amount == asked.amount else { return nil }
                 return switch refund.status {
                 case .succeeded: .refunded(reference: refund.reference)
-                case .pending: .refundPending
+                case .pending: .refundPending(lacksFunds: refund.lacksFunds)
                 case .failed: .refundFailed(reference: refund.reference)
                 }
             }

@@ -62,6 +62,12 @@ struct SendQueue {
             if !encoder.isAuthenticated { gossip.memberList = nil }
             if version < ProtocolVersionRange.receipted { gossip.memory = nil }
             return appendUrgent { [encoder] in encoder.encode(gossip, sentAt: sentAt, into: &$0) }
+        case .health(let report):
+            // An older peer would close the connection at a frame that it doesn't know.
+            guard version >= ProtocolVersionRange.reporting else { return .queued }
+            return appendBulk { [encoder] _, buffer in
+                encoder.encode(report, sentAt: sentAt, into: &buffer)
+            }
         case .snapshotRequest(let part):
             return appendUrgent { [encoder] in encoder.encode(part, sentAt: sentAt, into: &$0) }
         case .snapshotPiece(let piece):

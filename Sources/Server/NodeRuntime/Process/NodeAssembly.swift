@@ -65,7 +65,7 @@ struct NodeAssembly {
         let limiter = CallLimiter(configuration.callRules, metrics)
         let handler = RequestHandler(
             number: 0, loop: loop, configuration: configuration, metrics: metrics,
-            limiter: limiter, memory: mailboxes.memory, node: node)
+            limiter: limiter, memory: mailboxes.memory, health: mailboxes.health, node: node)
         handler.serve(node)
         var loops: [HandOver<HTTPLoop>] = []
         do throws(SystemError) {
@@ -141,6 +141,6 @@ extension NodeMetrics {
         let routes = Endpoint.allCases.map {
             RouteLabels(method: "\($0.method.name)", route: "\($0.path)")
         }
-        self.init(routes: routes, shards: shards, build: program.labels)
+        self.init(routes: routes, shards: shards, build: program.labels, problems: HealthCode.all)
     }
 }

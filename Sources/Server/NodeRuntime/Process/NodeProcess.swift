@@ -44,7 +44,8 @@ package final class NodeProcess {
             signals = try SignalReader()
             mailboxes = try NodeMailboxes(
                 requestsMax: configuration.core.queueDepthMax,
-                loopCount: configuration.httpLoops)
+                loopCount: configuration.httpLoops,
+                health: SharedHealth(watching: configuration.api.watched))
         } catch {
             throw .system(error)
         }

@@ -2,6 +2,7 @@ import API
 import HTTPConnections
 import HTTPProtocol
 import NodeCore
+import Primitives
 import SystemIO
 
 /// A backup is created and read on other threads, and reaches its client through a pipe.
@@ -33,7 +34,7 @@ extension RequestHandler {
         case .archive(let view): begin(view, news.order.pipe, request)
         case .log(let page):
             finish(
-                request.exchange.log(page), request.exchange, request.origin,
+                request.exchange.log(page, at: loop.instant.wall), request.exchange, request.origin,
                 since: request.startedAt)
         case .refused(let refusal): refuse(request, refusal)
         }

@@ -22,6 +22,7 @@ package final class RequestHandler {
     /// Nil if there are no limits.
     let limiter: CallLimiter?
     let memory: MemoryBudget
+    private let health: SharedHealth
     unowned let node: any NodeInterface
     private(set) var server: HTTPServer<RequestHandler>?
     private weak var peers: (any ForwardingPeers)?
@@ -84,7 +85,8 @@ package final class RequestHandler {
     init(
         number: Int, loop: EventLoop, configuration: NodeConfiguration,
         fixed: FixedDocuments? = nil, metrics: NodeMetrics, limiter: CallLimiter?,
-        memory: MemoryBudget = MemoryBudget(), node: any NodeInterface
+        memory: MemoryBudget = MemoryBudget(), health: SharedHealth = SharedHealth(),
+        node: any NodeInterface
     ) {
         self.loop = loop
         decoder = RequestDecoder(configuration.api)
@@ -94,6 +96,7 @@ package final class RequestHandler {
         self.metrics = metrics
         self.limiter = limiter
         self.memory = memory
+        self.health = health
         self.node = node
         pending = PendingRequests(handler: number)
         forwardTimeout = max(.seconds(10), configuration.core.purchaseTimeout + .seconds(5))
@@ -177,6 +180,12 @@ package final class RequestHandler {
             finish(description.response(to: exchange), exchange, origin, since: start)
         case .page:
             finish(pages.response(to: exchange), exchange, origin, since: start)
+        case .health(let report?):
+            health.use { $0.post(report, isFirstHand: true, at: loop.instant) }
+            finish(exchange.reportTaken, exchange, origin, since: start)
+        case .health(nil):
+            let problems = health.use { $0 }.problems(at: loop.now)
+            finish(exchange.health(problems), exchange, origin, since: start)
         case .kill:
             respond(
                 to: PendingRequest(exchange: exchange, origin: origin, body: [], startedAt: start),

@@ -49,7 +49,7 @@ final class HTTPLoop {
         node = NodeLink(mailboxes)
         handler = RequestHandler(
             number: number, loop: loop, configuration: configuration, metrics: metrics,
-            limiter: limiter, memory: mailboxes.memory, node: node)
+            limiter: limiter, memory: mailboxes.memory, health: mailboxes.health, node: node)
         handler.serve(
             try HTTPServer(
                 loop: loop, listener: listener, limits: configuration.server,

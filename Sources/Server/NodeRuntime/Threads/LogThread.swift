@@ -1,4 +1,6 @@
 import API
+import NodeDirectory
+import API
 import NodeCore
 import Primitives
 import Raft
@@ -172,11 +174,30 @@ struct LogThread {
                 continue
             }
             isBusy = true
+            if let claim = request.claim {
+                guard try matches(claim, upTo: request.after) else {
+                    request.order.refuse(.diverged)
+                    continue
+                }
+                if let saved = claim.saved { post(.backupMatched(saved)) }
+            }
             let hasNews = log.base.index..<max(log.base.index, request.applied) ~= request.after
             let entries =
                 hasNews ? try read(from: request.after.next, bytesMax: LogRead.bytesMax) : []
             request.answer(with: entries, base: log.base.index)
         }
+    }
+
+    /// Whether a backup's last entries are this log's, as far as the log still has them.
+    private mutating func matches(_ claim: LogQuery, upTo last: LogIndex) throws(WALError) -> Bool {
+        guard let tail = claim.tail else { return true }
+        var own: [Entry] = []
+        while case let next = tail.first.advanced(by: own.count), next <= last {
+            guard next > log.base.index, let entry = try read(from: next, bytesMax: 1).first
+            else { return true }
+            own.append(entry)
+        }
+        return LogFile.checksum(of: own) == tail.checksum
     }
 
     /// Unreadable entries don't harm this node, which has applied them. Once their rows are

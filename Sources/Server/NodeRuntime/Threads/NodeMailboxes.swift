@@ -23,13 +23,17 @@ struct NodeMailboxes {
     let loops: [Loop]
     /// The node updates it, and every thread takes from it.
     let memory = MemoryBudget()
+    let health: SharedHealth
 
     /// Raft's windows and the write-behind limit keep far fewer messages under way.
     private static let capacity = 1 << 20
     /// A sender that finds no room retries.
     private static let snapshotTasksMax = 256
 
-    init(requestsMax: Int, loopCount: Int) throws(SystemError) {
+    init(requestsMax: Int, loopCount: Int, health: SharedHealth = SharedHealth())
+        throws(SystemError)
+    {
+        self.health = health
         wakeup = try Wakeup()
         node = Mailbox(capacity: Self.capacity, wakeup: wakeup)
         self.requestsMax = requestsMax

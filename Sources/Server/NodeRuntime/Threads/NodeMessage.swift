@@ -32,6 +32,8 @@ enum NodeMessage: Sendable {
     case storeFailed(StoreError)
     /// This node, which waits for a cluster, has been told to found one.
     case toldToFound
+    /// A backup can restore the entries up to here, and its last ones are those of this log.
+    case backupMatched(LogIndex)
     /// The members' addresses, for the membership with this number.
     case resolved(MemberAddresses.Endpoints, membership: Int)
     case providerFound(Result<[SocketAddress], AddressError>)

@@ -139,10 +139,13 @@ struct NewCluster {
         }
     }
 
+    /// Lets the backups of several groups share a machine.
+    private var backupSuffix: String { isLocal || group == 0 ? "" : "@\(group)" }
+
     /// The files for `/etc` on the machine that keeps the backup.
     var backupFiles: [File] {
         let folder = isLocal ? "backup/holdfast-backup" : "/etc/holdfast-backup"
-        let target = isLocal ? "\(folder)/data" : "/var/lib/holdfast-backup"
+        let target = isLocal ? "\(folder)/data" : "/var/lib/holdfast-backup\(backupSuffix)"
         let settings = """
             # Arguments of `holdfast backup`; see `holdfast backup --help`.
             ARGUMENTS="\(nodes.map(\.url).joined(separator: ",")) --follow \(target) \
@@ -150,7 +153,7 @@ struct NewCluster {
 
             """
         let key = File(path: "backup/holdfast-backup/key", text: keys.backup + "\n")
-        return [File(path: "backup/holdfast-backup/settings", text: settings)]
+        return [File(path: "backup/holdfast-backup/settings\(backupSuffix)", text: settings)]
             + (model == nil ? [key] : [])
     }
 
@@ -269,6 +272,8 @@ struct NewCluster {
         guard let shop else { return "" }
         return """
                 "sends_mail": \(shop.mailServer != nil),
+                // GET /health fails if one of these programs is silent.
+                "watch": ["backup"\(shop.mailServer == nil ? "" : #", "mail""#)],
                 // Keeps the node's address out of the pages.
                 "open_monitoring": false,
                 // There is no other node to which nginx could turn in the meantime.
@@ -422,7 +427,7 @@ extension NewCluster {
         return text + """
             To keep a backup, install the package on another machine, BACKUP_HOST, and run
               scp \(directory)/backup/holdfast-backup/* root@BACKUP_HOST:/etc/holdfast-backup/
-              ssh root@BACKUP_HOST systemctl enable --now holdfast-backup
+              ssh root@BACKUP_HOST systemctl enable --now holdfast-backup\(backupSuffix)
 
             """
     }

@@ -30,7 +30,7 @@ extension NewShop {
         let settings = """
             # Arguments of `holdfast mail`; see `holdfast mail --help`.
             ARGUMENTS="--url \(cluster.nodes[0].url) --sendmail /usr/bin/msmtp --shop-url \(url) \
-            --from \\"\(sender)\\""
+            --per-minute 30 --from \\"\(sender)\\""
 
             """
         let login = server.user.map {
@@ -42,6 +42,7 @@ extension NewShop {
             account default
             host \(server.host)
             port \(server.port)
+            domain \(domain)
             from \(senderAddress)
             tls \(server.needsTLS ? "on" : "off")
             tls_starttls \(server.port == 465 ? "off" : "on")

@@ -34,8 +34,10 @@ enum RestoreCommand {
           --open           don't pause events. Use this if nothing was sold later, or only to look
                            at the data
 
-        --until and --before list the payments and refunds that they leave out. A node's directory
-        goes back only as far as its SQLite files, which are a few seconds behind its log.
+        --until and --before list what they leave out, and write its changes to left-out.json in
+        the `data_dir`, for `holdfast order compare --changes`. A node's directory goes back only as
+        far as its SQLite files, which are a few seconds behind its log. A folder that was copied in
+        part is restored as far as it is complete, and its events always start paused.
 
         A scheduled cancellation may have been taken back later. So `cancel_at` is cleared, unless
         you restore a folder or directory to its end, with --open.
@@ -66,7 +68,7 @@ enum RestoreCommand {
             var made = try directory.restore(from: folder, sales: sales, replay)
             tell(made, configuration)
             guard let state = made.stateBeforeLeftOutEntries.take() else { return }
-            LeftOutMoney(after: state, in: directory).list {
+            try LeftOut(after: state, in: configuration).list {
                 try folder.forEachEntry(after: made.index, $0)
             }
         } else if FileSystem.isDirectory(path) {
@@ -74,7 +76,7 @@ enum RestoreCommand {
             var made = try directory.restore(from: node, sales: sales, replay)
             tell(made, configuration)
             guard let state = made.stateBeforeLeftOutEntries.take() else { return }
-            LeftOutMoney(after: state, in: directory).list {
+            try LeftOut(after: state, in: configuration).list {
                 try node.forEachEntry(after: made.index, $0)
             }
         } else {
@@ -121,6 +123,11 @@ enum RestoreCommand {
         let place = "node \(configuration.nodeID) in \(configuration.dataDirectory)"
         guard let made else {
             return writeToStandardOutput("\(place) was already restored from this backup\n")
+        }
+        if let flaw = made.flaw {
+            writeToStandardError(
+                "holdfast restore: WARNING: everything after \(made.time.text) is MISSING, because "
+                    + "\(flaw)\n")
         }
         writeToStandardOutput(
             "restored \(place): \(made.summary)\n"

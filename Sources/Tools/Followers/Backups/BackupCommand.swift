@@ -1,7 +1,10 @@
+import API
 package import CommandSupport
+import Glibc
 import HTTPProtocol
 import NodeDirectory
 import Primitives
+import Synchronization
 import SystemIO
 
 /// `holdfast backup URL --follow DIR` and `holdfast backup URL --to FILE`.
@@ -38,6 +41,8 @@ package enum BackupCommand {
     /// A node closes the connection of a client that reads more slowly.
     private static let bytesPerSecondMin = 65_536
 
+    private static let isStopped = Atomic(false)
+
     package static var command: Subcommand {
         Subcommand(
             "backup", "back up a running cluster, continuously or to one file", help: help,
@@ -48,8 +53,9 @@ package enum BackupCommand {
             let rate = try arguments.integer("--rate", in: bytesPerSecondMin...(.max))
             if let folder = arguments.value("--follow") {
                 try follow(into: folder.withoutTrailingSlashes, arguments, rate)
+            } else {
+                try save(arguments, rate)
             }
-            try save(arguments, rate)
             return ExitCode.success
         }
     }
@@ -63,7 +69,7 @@ package enum BackupCommand {
 
     private static func follow(
         into folder: String, _ arguments: ParsedArguments, _ rate: Int?
-    ) throws -> Never {
+    ) throws {
         guard !arguments.hasAny(["--to"]), !arguments.has("--replace") else {
             throw CommandFailure.misused("--follow can't be combined with --to or --replace")
         }
@@ -71,10 +77,16 @@ package enum BackupCommand {
             .map { try url($0.filter { !$0.isWhitespace }) }
         let days = try arguments.integer("--keep-days", in: 0...36_500) ?? 30
         try Tunnel.requireLibrary(for: urls)
-        exitOnStopSignals()
-        var follower = try BackupFollower(
-            urls, into: folder, keyFile: arguments.keyFile, keepDays: days, bytesPerSecond: rate)
-        try follower.run()
+        for stop in [SIGTERM, SIGINT] {
+            signal(stop) { _ in BackupCommand.isStopped.store(true, ordering: .relaxed) }
+        }
+        let health = HealthReporter(.backup, folder, to: urls, keyFile: arguments.keyFile)
+        try health.accompany {
+            var follower = try BackupFollower(
+                urls, into: folder, keyFile: arguments.keyFile, keepDays: days, bytesPerSecond: rate
+            )
+            try follower.run(telling: health) { isStopped.load(ordering: .relaxed) }
+        }
     }
 
     private static func save(_ arguments: ParsedArguments, _ rate: Int?) throws {

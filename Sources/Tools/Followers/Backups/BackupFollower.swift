@@ -1,4 +1,5 @@
 import CommandSupport
+import Inventory
 import NodeDirectory
 import Primitives
 import Raft
@@ -12,21 +13,21 @@ struct BackupFollower: ~Copyable {
     private let nodes: LogNodes
     private let keyFile: String?
     private let bytesPerSecond: Int?
-    private let kept: Milliseconds
+    private var retention: Retention
+    private var survey = FolderSurvey()
     /// The thread that downloads a snapshot, so that the log is copied meanwhile.
     private var download: (url: String, file: String, thread: Thread, result: Mailbox<Download>)?
     private var downloadCount = 0
-    /// Why a snapshot is wanted, apart from a log that waits for one.
-    private var snapshotReason: String?
+    private var downloadBeganAt = MonotonicTime.zero
     private var mayDownloadAt = MonotonicTime.zero
     private var failedDownloads = 0
+    private var snapshotProblem: String?
     /// When this run last added a snapshot. The log's clock may differ from this machine's.
     private var snapshotAt = WallTime.zero
     private var tidiesAt = MonotonicTime.zero
     /// The answers since the last new entry that said that the next entry is gone.
     private var goneCount = 0
 
-    private static let day = Milliseconds.seconds(86_400)
     private static let pause = Milliseconds(100)
     /// The pause after a page of `backlogBytes`, which means that more is waiting.
     private static let backlogPause = Milliseconds(5)
@@ -40,54 +41,67 @@ struct BackupFollower: ~Copyable {
         self.nodes = nodes
         self.keyFile = keyFile
         self.bytesPerSecond = bytesPerSecond
-        kept = Milliseconds(Int64(keepDays) * Self.day.rawValue)
+        retention = Retention(days: keepDays)
     }
 
-    /// Runs until an error needs an operator's attention.
-    mutating func run() throws -> Never {
+    /// Runs until it is stopped, or an error needs an operator's attention.
+    mutating func run(telling health: HealthReporter, until isStopped: () -> Bool) throws {
+        try folder.findEnd()
         if let next = folder.next { report("continuing \(folder.path) at entry \(next.rawValue)") }
-        let flaws = try checkFolder()
-        while true {
-            try tidy()
+        // Only closed files are carried off site.
+        defer { try? folder.closeFile() }
+        while !isStopped() {
+            try repair()
+            if folder.isFileDue { try folder.closeFile() }
             try finishDownload()
-            var found: [String] = []
-            flaws.drain(into: &found)
-            snapshotReason = snapshotReason ?? found.first
             let bytes = try copyPage()
-            let pause = bytes >= Self.backlogBytes ? Self.backlogPause : Self.pause
+            if bytes != nil {
+                try tidy()
+                health.note(nodes.problem ?? snapshotProblem)
+            }
+            let pause = bytes ?? 0 >= Self.backlogBytes ? Self.backlogPause : Self.pause
             SystemClock.sleep(until: SystemClock.monotonicNow() + pause)
         }
     }
 
-    /// Finds out in the background whether the folder can be restored to its end. If somebody has
-    /// removed or damaged a file, a new snapshot repairs that.
-    private func checkFolder() throws -> Mailbox<String> {
-        let flaws = Mailbox<String>(capacity: 1, wakeup: try Wakeup())
-        guard folder.next != nil else { return flaws }
-        let found = try BackupFolder(folder.path)
-        _ = try Thread.start(name: "holdfast-check", priority: .low) {
-            do throws(BackupError) {
-                let snapshot = try found.snapshot(for: .end)
-                try BackupFile(snapshot.path).check()
-                var end = snapshot.moment
-                try found.walk(from: snapshot, to: .end, end: &end)
-            } catch {
-                _ = flaws.offer("\(error)")
-            }
+    /// If somebody has removed or damaged a file, a new snapshot repairs that.
+    private mutating func repair() throws {
+        let loss = folder.missingFile.map { "\($0) has disappeared" }
+        guard let flaw = try loss ?? survey.flaw(in: folder.path, upTo: folder.saved) else {
+            return
         }
-        return flaws
+        report(flaw, as: .error)
+        download = nil
+        try folder.beginAgain()
     }
 
-    /// - Returns: the size of the entries that were added.
-    private mutating func copyPage() throws -> Int {
-        let after = folder.next.map { "&after=\($0.previous.rawValue)" } ?? ""
-        let query = "saved=\(folder.saved.rawValue)\(after)"
-        guard let (page, url) = try nodes.page(query, of: folder.source) else { return 0 }
+    /// Where the folder stands, with the evidence that a node needs to believe it.
+    private var position: String {
+        guard let last = folder.next?.previous, let source = folder.source else { return "saved=0" }
+        let history = "history=\(source.history.rawValue)"
+        guard let tail = folder.tail else { return "\(history)&after=\(max(last.rawValue, 1) - 1)" }
+        let saved = survey.hasPassed ? folder.saved : .zero
+        let proof = "&entries=\(tail.count)&checksum=\(LogFile.checksum(of: tail))"
+        return
+            "\(history)&after=\(last.rawValue)&saved=\(saved.rawValue)\(tail.isEmpty ? "" : proof)"
+    }
+
+    /// - Returns: the size of the entries that were added. Nil if the node has failed.
+    private mutating func copyPage() throws -> Int? {
+        guard let (page, url) = try nodes.page(position, of: folder.source) else { return nil }
+        if let next = folder.next, folder.tail == nil {
+            let entry = page.entries.first { $0.index.next == next }
+            let isBehind = entry == nil && page.first < next
+            guard isBehind || folder.adopt(tail: entry) else { throw LogNodes.divergence(of: url) }
+            return 0
+        }
         if let next = folder.next, page.first != next {
             // Another node may still have the entry, so each one gets its turn first.
             goneCount += 1
             guard goneCount >= nodes.count else { return 0 }
-            report("the nodes no longer have entry \(next.rawValue), so the folder has a gap")
+            report(
+                "the nodes no longer have entry \(next.rawValue), so the folder has a gap",
+                as: .warning)
             goneCount = 0
             try folder.skipAhead()
             return 0
@@ -100,16 +114,27 @@ struct BackupFollower: ~Copyable {
 
     // MARK: snapshots
 
+    private var snapshotReason: String? {
+        if folder.needsSnapshot { return "the log needs one to begin with" }
+        guard let newest = folder.newestSnapshot?.moment, folder.saved > newest.index else {
+            return nil
+        }
+        // A time in the future is from a wrong clock, and must not put off the next snapshot.
+        let ages = [newest.time, snapshotAt].map { abs((SystemClock.wallNow() - $0).rawValue) }
+        return ages.allSatisfy { $0 >= Retention.day.rawValue } ? "the last one is a day old" : nil
+    }
+
     /// - Parameter url: a node that has just shown that it has the folder's log.
     private mutating func beginDownload(from url: String) throws {
         // A node may be silent for long while it copies its files, but it then still sends its log.
         if let download, nodes.isLost(download.url) { self.download = nil }
         guard download == nil, SystemClock.monotonicNow() >= mayDownloadAt,
-            let reason = folder.needsSnapshot ? "the log needs one to begin with" : snapshotReason
+            let reason = snapshotReason
         else { return }
         report("taking a snapshot from \(url): \(reason)")
         let result = Mailbox<Download>(capacity: 1, wakeup: try Wakeup())
         downloadCount += 1
+        downloadBeganAt = SystemClock.monotonicNow()
         let (file, keyFile, rate) = (folder.snapshotDraft(downloadCount), keyFile, bytesPerSecond)
         let cluster = folder.source?.cluster
         let thread = try Thread.start(name: "holdfast-snap") {
@@ -139,25 +164,34 @@ struct BackupFollower: ~Copyable {
         case .success(let manifest):
             try folder.addSnapshot(done.file, manifest, from: source)
             report("saved a snapshot of \(manifest.summary)")
-            (snapshotReason, failedDownloads) = (nil, 0)
+            (snapshotProblem, failedDownloads) = (nil, 0)
             (snapshotAt, tidiesAt) = (SystemClock.wallNow(), .zero)
         case .failure(let failure):
-            let seconds = Int64(1) << min(failedDownloads, 8)
-            report("the snapshot failed: \(failure.reason); retrying in \(seconds) s")
-            mayDownloadAt = SystemClock.monotonicNow() + .seconds(seconds)
+            // Each attempt makes a node copy all its files, so long attempts are repeated rarely.
+            let now = SystemClock.monotonicNow()
+            let effort = min(now.milliseconds(since: downloadBeganAt).rawValue / 250, 256)
+            let seconds = max(Int64(1) << min(failedDownloads, 5), effort)
+            report("the snapshot failed: \(failure.reason); retrying in \(seconds) s", as: .error)
+            mayDownloadAt = now + .seconds(seconds)
             failedDownloads += 1
+            guard failedDownloads > 3 else { return }
+            snapshotProblem =
+                "The backup can't take its daily snapshot. Make room on its disk and the nodes', "
+                + "or see `journalctl -u holdfast-backup`: \(failure.reason)"
         }
     }
 
-    /// Every ten seconds, removes old files and decides whether the daily snapshot is due.
+    /// Removes old files, but only while the newest snapshot is known to be good.
     private mutating func tidy() throws {
-        guard SystemClock.monotonicNow() >= tidiesAt else { return }
-        tidiesAt = SystemClock.monotonicNow() + .seconds(10)
-        let now = SystemClock.wallNow()
-        let newest = try folder.removeFiles(before: now + (.zero - kept)).snapshots.last?.moment
-        guard let newest, folder.saved > newest.index,
-            now - max(newest.time, snapshotAt) >= Self.day
-        else { return }
-        snapshotReason = "the last one is a day old"
+        let start = SystemClock.monotonicNow()
+        guard start >= tidiesAt, survey.hasPassed, !survey.isRunning else { return }
+        let own = SystemClock.wallNow()
+        let now = Instant(monotonic: start, wall: min(own, nodes.clock ?? own))
+        var retention = retention
+        try folder.removeFiles { retention.horizon(snapshots: $0, at: now) }
+        self.retention = retention
+        // A month has tens of thousands of files, and the log waits while they are listed.
+        tidiesAt =
+            start + .seconds(10 + SystemClock.monotonicNow().milliseconds(since: start).rawValue)
     }
 }

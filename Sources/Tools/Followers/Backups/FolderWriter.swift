@@ -1,34 +1,43 @@
+import API
 import CommandSupport
 import NodeDirectory
 import Primitives
 import Raft
 import SystemIO
 
-/// Adds to a backup folder, and removes what is too old. It never changes a byte that it has
-/// written, so a copy can be made at any time. After a restart it begins a new file.
+/// Adds to a backup folder, and removes what is too old. The log grows in an open file, which gets
+/// its final name within a minute.
 ///
 /// A log that no snapshot leads to is useless. So until its snapshot has arrived, such a log's
 /// files are drafts, which readers ignore and the next start removes.
 struct FolderWriter: ~Copyable {
+    private struct OpenFile {
+        let handle: FileHandle
+        let first: LogIndex
+        let path: String
+        var bytes = LogFile.headBytes
+        let closesAt = SystemClock.monotonicNow() + .seconds(50)
+    }
+
     let path: String
     /// Nil until the folder has had a page of the log.
     private(set) var source: LogSource?
     /// The entry that is needed next. Nil if the log may begin anywhere.
     private(set) var next: LogIndex?
-    /// The first index of each draft. Nil if the log continues from a snapshot.
-    private var drafts: [LogIndex]?
-    private var file: (handle: FileHandle, bytes: Int)?
-    /// The entry after the snapshot that was newest at the start. The log may end before it.
-    private let afterSnapshot: LogIndex?
-    /// The files that must be there, unless somebody else has removed them.
-    private var known: Set<String> = []
+    /// The entries before `next`, back to the last one with commands, because the others may be
+    /// equal in two logs that have diverged. Nil until they are known.
+    private(set) var tail: [Entry]?
+    private(set) var newestSnapshot: BackupFolder.Snapshot?
+    /// The closed drafts. Nil if the log continues from a snapshot.
+    private var drafts: [OpenFile]?
+    private var file: OpenFile?
     private var disk = PosixDisk()
     private let lock: DirectoryLock
 
     private static let draftSuffix = ".part"
     private static let snapshotDraftPrefix = String(repeating: "0", count: 20) + "."
 
-    /// Creates the folder if necessary, and finds its end.
+    /// Creates the folder if necessary. Call `findEnd` next.
     init(_ path: String) throws {
         guard !FileSystem.exists(DirectoryLayout(path).identityFile) else {
             throw CommandFailure("\(path) is a node's directory; choose another folder")
@@ -36,32 +45,63 @@ struct FolderWriter: ~Copyable {
         var disk = PosixDisk()
         try disk.makeDirectory(path)
         let lock = try DirectoryLock(directory: path)
+        self.path = path
+        self.lock = lock
+    }
+
+    /// Closes the file that a crash has left open, removes drafts, and reads the position back.
+    mutating func findEnd() throws {
+        let found = try BackupFolder(path)
+        for place in found.logs.indices where found.logs[place].path.hasSuffix(Self.draftSuffix) {
+            guard let log = try? found.log(at: place), !log.entries.isEmpty else { continue }
+            try disk.writeFile(
+                BackupFolder.name(ofLogFrom: log.first), in: path,
+                LogFile.head(of: log.source, first: log.first, needsClosing: true)
+                    + LogFile.records(of: log.entries, from: log.source) + LogFile.closing)
+        }
         for name in try BackupFolder.names(in: path)
         where name.hasSuffix(Self.draftSuffix) || name.hasSuffix(".new") {
             try disk.remove("\(path)/\(name)")
         }
         let folder = try BackupFolder(path)
-        self.path = path
-        self.lock = lock
-        afterSnapshot = folder.snapshots.last?.moment.index.next
+        (source, newestSnapshot) = (source ?? folder.source, folder.snapshots.last)
         // If the last file can't be read at all, it is written again.
         next =
             folder.logs.indices.last.map { (try? folder.log(at: $0).next) ?? folder.logs[$0].first }
             ?? afterSnapshot
-        source = folder.source
+        tail = nil
+        while tail?.first?.kind != .commands, tail?.count != LogQuery.tailEntriesMax,
+            let index = tail?.first?.index ?? next,
+            let entry = try? folder.entries(from: index.previous).first
+        {
+            tail = [entry] + (tail ?? [])
+        }
     }
 
     /// The last entry that the folder can restore. Zero while it waits for a snapshot.
     var saved: LogIndex { drafts == nil ? next?.previous ?? .zero : .zero }
     var needsSnapshot: Bool { drafts != nil }
+    /// The log may end before this.
+    private var afterSnapshot: LogIndex? { newestSnapshot?.moment.index.next }
 
     /// The name for a snapshot while it is downloaded.
     func snapshotDraft(_ number: Int) -> String {
         "\(path)/\(Self.snapshotDraftPrefix)\(number)\(Self.draftSuffix)"
     }
 
-    private func name(ofLogFrom first: LogIndex) -> String {
-        BackupFolder.name(ofLogFrom: first) + (drafts == nil ? "" : Self.draftSuffix)
+    // MARK: the log
+
+    /// Takes a node's word for the entry before `next`, because no file of the log has it.
+    /// - Parameter entry: nil if the node doesn't have it either.
+    /// - Returns: false if the snapshot has ended with another entry.
+    mutating func adopt(tail entry: Entry?) -> Bool {
+        if let entry, let own = newestSnapshot?.moment, own.index == entry.index,
+            own != LogMoment(entry, after: own.time)
+        {
+            return false
+        }
+        tail = [entry].compactMap(\.self)
+        return true
     }
 
     /// Makes the page's entries durable. The page must begin at `next`, if that is set.
@@ -69,32 +109,52 @@ struct FolderWriter: ~Copyable {
         if next == nil { (source, drafts) = (page.source, []) }
         next = page.first
         guard !page.entries.isEmpty else { return }
-        let (handle, offset) = if let file { file } else { try beginFile(for: page) }
+        var open = if let file = file.take() { file } else { try beginFile(for: page) }
         let records = LogFile.records(of: page.entries, from: page.source)
-        try disk.write(handle, at: offset, records)
-        try disk.sync(handle)
-        (file, next) = ((handle, offset + records.count), page.next)
-        if offset + records.count >= LogFile.fullBytes { closeFile() }
+        try disk.write(open.handle, at: open.bytes, records)
+        try disk.sync(open.handle)
+        open.bytes += records.count
+        let last = ((tail ?? []) + page.entries).suffix(LogQuery.tailEntriesMax)
+        tail = Array(last[(last.lastIndex { $0.kind == .commands } ?? last.startIndex)...])
+        (file, next) = (open, page.next)
     }
 
-    private mutating func beginFile(for page: LogFile) throws(DiskError) -> (FileHandle, Int) {
-        let name = name(ofLogFrom: page.first)
-        try disk.writeFile(name, in: path, LogFile.head(of: page.source, first: page.first))
-        drafts?.append(page.first)
-        if drafts == nil { known.insert("\(path)/\(name)") }
-        return (try disk.open("\(path)/\(name)", mode: .existing), LogFile.headBytes)
+    private mutating func beginFile(for page: LogFile) throws(DiskError) -> OpenFile {
+        let final = BackupFolder.name(ofLogFrom: page.first)
+        let name =
+            drafts == nil ? BackupFolder.name(ofOpenLogFrom: page.first) : final + Self.draftSuffix
+        // A file with this name has no entry that can be read, and would hide the new one.
+        if FileSystem.exists("\(path)/\(final)") { try disk.remove("\(path)/\(final)") }
+        try disk.writeFile(
+            name, in: path, LogFile.head(of: page.source, first: page.first, needsClosing: true))
+        let handle = try disk.open("\(path)/\(name)", mode: .existing)
+        return OpenFile(handle: handle, first: page.first, path: "\(path)/\(name)")
     }
 
-    private mutating func closeFile() {
-        if let file = file.take() { disk.close(file.handle) }
+    var isFileDue: Bool {
+        file.map { $0.bytes >= LogFile.fullBytes || SystemClock.monotonicNow() >= $0.closesAt }
+            ?? false
+    }
+
+    mutating func closeFile() throws(DiskError) {
+        guard let open = file.take() else { return }
+        try disk.write(open.handle, at: open.bytes, LogFile.closing)
+        try disk.sync(open.handle)
+        disk.close(open.handle)
+        if drafts == nil { try publish(open) } else { drafts?.append(open) }
+    }
+
+    private mutating func publish(_ closed: OpenFile) throws(DiskError) {
+        try disk.rename(closed.path, to: "\(path)/\(BackupFolder.name(ofLogFrom: closed.first))")
+        try disk.sync(directory: path)
     }
 
     /// Gives up on the entries that the nodes no longer have. The log goes on after the newest
     /// snapshot if that is ahead of it, and otherwise with a new one.
     mutating func skipAhead() throws(DiskError) {
-        closeFile()
-        for first in drafts ?? [] { try disk.remove("\(path)/\(name(ofLogFrom: first))") }
-        drafts = drafts.map { _ in [] }
+        try closeFile()
+        for draft in drafts ?? [] { try disk.remove(draft.path) }
+        (drafts, tail) = (drafts.map { _ in [] }, nil)
         if let afterSnapshot, let gone = next, gone < afterSnapshot {
             next = afterSnapshot
         } else {
@@ -102,48 +162,52 @@ struct FolderWriter: ~Copyable {
         }
     }
 
+    // MARK: snapshots and repairs
+
     /// Gives the downloaded snapshot its name, and also the drafts if they continue it. Removes
     /// what is left of failed downloads.
     mutating func addSnapshot(_ draft: String, _ manifest: SnapshotManifest, from source: LogSource)
         throws(DiskError)
     {
         // A file that spans two snapshots would outlive the older one.
-        closeFile()
-        try disk.rename(
-            draft, to: "\(path)/\(BackupFolder.name(of: manifest, from: source))")
+        try closeFile()
+        let final = "\(path)/\(BackupFolder.name(of: manifest, from: source))"
+        // A copy would put its own file aside before it has the new one.
+        if (try? BackupFile(final).check()) == nil { try disk.rename(draft, to: final) }
+        newestSnapshot = BackupFolder.Snapshot(path: final, manifest: manifest)
         for name in try BackupFolder.names(in: path) where name.hasPrefix(Self.snapshotDraftPrefix)
         {
             try? disk.remove("\(path)/\(name)")
         }
         try disk.sync(directory: path)
-        guard let firsts = drafts, let first = firsts.first ?? next,
+        guard let closed = drafts, let first = closed.first?.first ?? next,
             first <= manifest.position.index.next
         else { return }
-        for first in firsts {
-            let name = "\(path)/\(BackupFolder.name(ofLogFrom: first))"
-            try disk.rename(name + Self.draftSuffix, to: name)
-            try disk.sync(directory: path)
-        }
+        for draft in closed { try publish(draft) }
         drafts = nil
     }
 
-    /// Removes what no restore to `time` or later needs. If a file has gone missing, the log waits
-    /// for a new snapshot.
-    /// - Returns: the folder as it was before.
-    mutating func removeFiles(before time: WallTime) throws -> BackupFolder {
+    /// Writing to a file goes on without an error after its folder was emptied or replaced.
+    var missingFile: String? {
+        [file?.path, newestSnapshot?.path].compactMap(\.self).first { !FileSystem.exists($0) }
+    }
+
+    /// For a folder that can't be restored to its end. The log then waits for a new snapshot.
+    mutating func beginAgain() throws {
+        if let open = file.take() { disk.close(open.handle) }
+        try findEnd()
+        drafts = []
+    }
+
+    /// Removes what no restore to the horizon or later needs.
+    /// - Parameter horizon: gets the times of the snapshots.
+    mutating func removeFiles(before horizon: ([WallTime]) -> WallTime) throws {
         let folder = try BackupFolder(path)
-        let present = Set(try BackupFolder.names(in: path).map { "\(path)/\($0)" })
-        if drafts == nil, let missing = known.subtracting(present).min() {
-            report("\(missing) has disappeared")
-            closeFile()
-            drafts = []
-        }
-        known = Set(folder.snapshots.map(\.path) + folder.logs.map(\.path))
-        for old in folder.files(before: time, next: file == nil ? next : nil) {
-            known.remove(old)
-            try disk.remove(old)
-            try disk.sync(directory: path)
-        }
-        return folder
+        let time = horizon(folder.snapshots.map(\.moment.time))
+        let old = folder.files(before: time, next: file == nil ? next : nil)
+        guard !old.isEmpty else { return }
+        report("removing \(old.count) files that only a restore to before \(time.text) needs")
+        for name in old { try disk.remove(name) }
+        try disk.sync(directory: path)
     }
 }

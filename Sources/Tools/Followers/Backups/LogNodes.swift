@@ -3,6 +3,7 @@ import HTTPProtocol
 import NodeDirectory
 import Primitives
 import SystemIO
+import Wire
 
 /// Asks a cluster's nodes for their log, one after the other. Every node has the committed entries,
 /// so it doesn't matter which one leads, and a node that is behind or cut off costs only its turn.
@@ -21,6 +22,9 @@ final class LogNodes {
     /// How long a node may be silent. It grows on a slow network.
     private var patience = patienceMin
 
+    /// The time on the node that answered last. Released nodes don't tell.
+    private(set) var clock: WallTime?
+
     private static let patienceMin = Milliseconds(300)
     private static let patienceMax = Milliseconds.seconds(10)
     private static let pageBytesMax = 1 << 20
@@ -32,6 +36,18 @@ final class LogNodes {
     }
 
     var count: Int { nodes.count }
+
+    /// Set if one of the addresses leads to another log, which is then not backed up.
+    var problem: String? { nodes.filter(\.isForeign).compactMap(\.failure).min() }
+
+    static func divergence(of url: String) -> CommandFailure {
+        var failure = CommandFailure(
+            "\(url) has another log than the folder, because it belongs to another cluster or "
+                + "group, was restored, or had its disk rolled back. Keep the folder, because it "
+                + "may have sales that the node lacks, and use an empty one for this node")
+        failure.problem = "revision_mismatch"
+        return failure
+    }
 
     /// Whether the node has been failing for a long time.
     func isLost(_ url: String) -> Bool {
@@ -53,19 +69,16 @@ final class LogNodes {
         var elapsed: Int64 { SystemClock.monotonicNow().milliseconds(since: start).rawValue }
         do throws(CommandFailure) {
             let page = try fetch(query, from: node)
-            node.isForeign = page.source != source ?? page.source
-            guard !node.isForeign else {
-                throw CommandFailure(
-                    "\(node.url) has another log than the folder, because its cluster is another "
-                        + "one, or was restored. Use an empty folder for it")
-            }
+            guard page.source == source ?? page.source else { throw Self.divergence(of: node.url) }
+            node.isForeign = false
             if node.failure.take() != nil { report("\(node.url) answers again") }
             patience = min(max(Self.patienceMin, Milliseconds(2 * elapsed)), Self.patienceMax)
             node.answeredAt = start
             return (page, node.url)
         } catch {
+            node.isForeign = error.problem == "revision_mismatch"
             if error.isAboutKey || node.isForeign && nodes.allSatisfy(\.isForeign) { throw error }
-            if node.failure == nil { report(error.reason) }
+            if node.failure == nil { report(error.reason, as: .warning) }
             node.failure = error.reason
             guard nodes.contains(where: { $0.failure == nil }) else {
                 patience = min(patience + patience, Self.patienceMax)
@@ -83,10 +96,14 @@ final class LogNodes {
         do throws(CommandFailure) {
             try node.client.stream("\(node.url)/cluster/log?\(query)", silence: patience) {
                 bytes += $1
+                self.clock = $0.fields.text("holdfast-clock-ms").flatMap { Int64($0) }
+                    .flatMap { WallTime(encoded: $0) }
                 return bytes.count <= Self.pageBytesMax ? .more : .enough
             }
         } catch  where error.problem == "not_found" {
             throw CommandFailure("\(node.url) runs a version that can't be followed; upgrade it")
+        } catch  where error.problem == "revision_mismatch" {
+            throw Self.divergence(of: node.url)
         }
         guard let page = LogFile(bytes), page.ending == .complete else {
             throw CommandFailure("\(node.url) didn't answer with a page of its log")

@@ -31,6 +31,17 @@ struct ChangePage {
 }
 
 extension ChangePage.Change {
+    /// Tells a receiver that it has changes that the cluster has lost.
+    /// - Parameter cursor: for the restored moment. It names the new history, so each restore has
+    ///   its own id.
+    static func restore(to cursor: String, at now: WallTime) -> Self {
+        let type = "cluster.restored"
+        let fields = [("cursor", cursor), ("at", now.text), ("type", type)]
+        return Self(
+            id: "msg_\(Hex.encode(SHA256.first128(Array(cursor.utf8))))", type: type,
+            document: .object(fields.map { JSONValue.Member($0, .string($1)) }), cursor: cursor)
+    }
+
     fileprivate init?(_ change: JSONValue) {
         guard let cursor = change["cursor"]?.text, let type = change["type"]?.text,
             let at = change["at"]?.text

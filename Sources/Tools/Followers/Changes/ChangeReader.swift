@@ -1,3 +1,4 @@
+import API
 import CommandSupport
 import HTTPConnections
 import HTTPProtocol
@@ -10,6 +11,7 @@ final class ChangeReader {
     var shorten = { (pause: Milliseconds) in pause }
 
     private let client: ClusterClient
+    private let keyFile: String
     /// The first node is the one in use.
     private(set) var nodes: [String]
     /// Nil for the group that answers by default.
@@ -20,7 +22,7 @@ final class ChangeReader {
     static let pageChangesMax = 100
 
     init(_ arguments: ParsedArguments) throws {
-        let keyFile = try arguments.needed("--key-file")
+        keyFile = try arguments.needed("--key-file")
         nodes = arguments.values("--url").map(\.withoutTrailingSlashes)
         if nodes.isEmpty { nodes = [arguments.url] }
         if let node = nodes.first(where: { HTTPURL($0) == nil }) {
@@ -36,8 +38,13 @@ final class ChangeReader {
         report("following group 0 only. Run a copy for each other group, with --group N")
     }
 
+    func reporter(for program: WatchedProgram, _ identity: String) -> HealthReporter {
+        HealthReporter(program, identity, to: nodes, group: group, keyFile: keyFile)
+    }
+
     /// - Parameter waits: whether an empty page may wait for the next change.
-    func page(after file: CursorFile, waits: Bool = true) throws(CommandFailure) -> ChangePage {
+    /// - Returns: nil if the cluster can't continue from the cursor.
+    func page(after file: CursorFile, waits: Bool = true) throws(CommandFailure) -> ChangePage? {
         let query =
             switch file.cursor {
             case .oldest, .first: ""
@@ -45,15 +52,24 @@ final class ChangeReader {
             case .after(let cursor):
                 "?after=\(percentEncoded(cursor))&wait_seconds=\(waits ? 5 : 0)"
             }
+        let page = try page(query)
+        if case .first(let id) = file.cursor, page?.changes.first?.id != id { return nil }
+        return page
+    }
+
+    /// The cursor for the moment that was restored. Nil if the cluster wasn't restored since the
+    /// file's cursor, or has forgotten the changes after that moment.
+    func restoredMoment(before file: CursorFile) throws(CommandFailure) -> String? {
+        let after = if case .after(let cursor) = file.cursor { cursor } else { "latest" }
+        return try page("?after=\(percentEncoded(after))&rewind=restore")?.next
+    }
+
+    private func page(_ query: String) throws(CommandFailure) -> ChangePage? {
         let choice = group.map { "\(query.isEmpty ? "?" : "&")group=\($0)" } ?? ""
-        let page = try read(
-            "/changes\(query)\(choice)", "a list of changes", unless: ["changes_gone"]
-        ) {
+        return try read("/changes\(query)\(choice)", "a list of changes", unless: ["changes_gone"])
+        {
             ChangePage($0)
         }
-        guard let page else { throw file.gap }
-        if case .first(let id) = file.cursor, page.changes.first?.id != id { throw file.gap }
-        return page
     }
 
     /// The thing as it is now. Nil if the cluster no longer has it.
@@ -89,7 +105,7 @@ final class ChangeReader {
             }
             nodes.append(nodes.removeFirst())
             let span = WebhookReply.pause(after: failures / nodes.count)
-            report("\(reason); trying \(nodes[0]) in \(span.rawValue / 1_000) s")
+            report("\(reason); trying \(nodes[0]) in \(span.rawValue / 1_000) s", as: .warning)
             pause(span)
             failures += 1
         }

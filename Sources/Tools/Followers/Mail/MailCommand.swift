@@ -6,7 +6,7 @@ import SystemIO
 package enum MailCommand {
     private static let help = """
         USAGE: holdfast mail --key-file FILE --cursor-file FILE --from ADDRESS --shop-url URL
-                             [--url URL]... [--sendmail PROGRAM] [--group N]
+                             [--url URL]... [--sendmail PROGRAM] [--per-minute N] [--group N]
 
         Follows GET /changes, and writes to buyers about their tickets, exchanges, refunds and
         offers, and about shows that move or are cancelled. A message can arrive twice, always with
@@ -15,7 +15,8 @@ package enum MailCommand {
         OPTIONS
           --key-file FILE     file with a seller's key
           --cursor-file FILE  where to keep the position. Without one, it starts at the latest
-                              change. Unsent messages are listed in the folder FILE.outbox
+                              change, or at the moment that was just restored. Unsent messages are
+                              listed in the folder FILE.outbox
           --from ADDRESS      the sender, such as "Globe Theatre <tickets@globe.example>"
           --shop-url URL      the public address of the buyer's page, for links
           --url URL           any node's address, http://127.0.0.1:8101 by default. If you repeat
@@ -24,6 +25,7 @@ package enum MailCommand {
                               each, with its own cursor file
           --sendmail PROGRAM  runs as `PROGRAM -t -i` for each message; /usr/sbin/sendmail by
                               default
+          --per-minute N      the most messages that your mail provider takes in a minute
 
         After SIGTERM or SIGINT, it exits with 0.
 
@@ -35,6 +37,7 @@ package enum MailCommand {
             CommandSyntax(
                 options: [
                     "--key-file", "--cursor-file", "--from", "--shop-url", "--sendmail", "--group",
+                    "--per-minute",
                 ],
                 repeatable: ["--url"]), run)
     }
@@ -42,7 +45,9 @@ package enum MailCommand {
     private static func run(_ arguments: ParsedArguments) throws -> Int32 {
         var follower = try MailFollower(arguments)
         exitOnStopSignals()
+        _ = Wording.machineZone
         follower.reader.reportOtherGroups()
-        try follower.run()
+        try follower.health.accompany { try follower.run() }
+        return ExitCode.success
     }
 }

@@ -1,3 +1,4 @@
+import API
 import CommandSupport
 import HTTPConnections
 import HTTPProtocol
@@ -7,8 +8,10 @@ import SystemIO
 /// Turns changes into notices, saves them and then the cursor, and sends the notices that are due.
 struct MailFollower {
     let reader: ChangeReader
+    let health: HealthReporter
     private let file: CursorFile
     private var outbox: Outbox
+    private var account: MailAccount
     private let sendmail: Sendmail
     private let sender: Correspondent
     private let shop: String
@@ -21,7 +24,6 @@ struct MailFollower {
     private var offers: [[String]: [String: MonotonicTime]] = [:]
 
     private static let patience = Milliseconds(500)
-    private static let slowMax = 16
     /// Anybody can wish in another's name again and again.
     private static let offersPerHourMax = 3
     /// How long it sends before it reads changes again, so that an offer needn't wait for a crowd.
@@ -38,6 +40,7 @@ struct MailFollower {
         }
         let path = try arguments.needed("--cursor-file")
         sendmail = try Sendmail(arguments.value("--sendmail") ?? "/usr/sbin/sendmail")
+        account = MailAccount(perMinuteMax: try arguments.integer("--per-minute", in: 1...100_000))
         reader = try ChangeReader(arguments)
         try Tunnel.requireLibrary(for: reader.nodes)
         // The outbox has the ids of orders, and these are secrets.
@@ -46,14 +49,20 @@ struct MailFollower {
             "Delete \($0), and start again. Buyers can ask for tickets that they have missed."
         }
         outbox = try Outbox("\(file.path).outbox")
+        health = reader.reporter(for: .mail, file.path)
         let origin = file.cursor == .latest ? "the latest change" : "the saved cursor"
         report("sending from \(sender.address), starting at \(origin); cursor file: \(file.path)")
     }
 
     /// Runs until an error needs an operator's attention.
     mutating func run() throws -> Never {
+        // The cursor may have been lost with the machine.
+        if file.cursor == .latest { _ = try rewindToRestore() }
         while true {
-            let page = try reader.page(after: file, waits: outbox.isEmpty)
+            guard let page = try reader.page(after: file, waits: outbox.isEmpty) else {
+                guard try rewindToRestore() else { throw file.gap }
+                continue
+            }
             venue = nil
             let notices = Notice.all(in: page.changes)
             for notice in notices where notice.kind == .newDate { try addressAllBuyers(notice) }
@@ -62,14 +71,25 @@ struct MailFollower {
             for (notice, delivery) in slow { try settle(notice, delivery.result(within: .zero)) }
             let now = SystemClock.monotonicNow()
             offers = offers.filter { $0.value.values.contains { now < $0 + .seconds(3_600) } }
-            var due = outbox.due(at: now).filter { slow[$0] == nil }[...]
-            while SystemClock.monotonicNow() < now + Self.turn, slow.count < Self.slowMax,
-                let notice = due.popFirst()
+            var due = maySend ? outbox.due(at: now).filter { slow[$0] == nil }[...] : []
+            while SystemClock.monotonicNow() < now + Self.turn, maySend, let notice = due.popFirst()
             {
                 try send(notice)
             }
-            if due.isEmpty || slow.count == Self.slowMax { reader.rest(after: page) }
+            health.note(outbox.isEmpty ? nil : account.problem(at: now))
+            if due.isEmpty || !maySend { reader.rest(after: page) }
         }
+    }
+
+    private var maySend: Bool {
+        account.isOpen(at: SystemClock.monotonicNow(), running: slow.count)
+    }
+
+    private func rewindToRestore() throws -> Bool {
+        guard let cursor = try reader.restoredMoment(before: file) else { return false }
+        try file.save(.after(cursor))
+        report("continuing at the moment that the cluster was restored to")
+        return true
     }
 
     private mutating func addressAllBuyers(_ notice: Notice) throws {
@@ -98,8 +118,9 @@ struct MailFollower {
         // A stop between sending and removing would repeat the message.
         StopSignal.block()
         defer { StopSignal.unblock() }
-        var result: Result<Void, CommandFailure>?
-        do throws(CommandFailure) {
+        var result: Result<Void, MailFailure>?
+        account.noteAttempt(at: SystemClock.monotonicNow())
+        do throws(MailFailure) {
             slow[notice] = try sendmail.begin(MailMessage(letter, from: sender).bytes)
             result = slow[notice]?.result(within: Self.patience)
         } catch {
@@ -109,17 +130,29 @@ struct MailFollower {
     }
 
     /// - Parameter result: nil if `sendmail` is still running.
-    private mutating func settle(_ notice: Notice, _ result: Result<Void, CommandFailure>?) throws {
+    private mutating func settle(_ notice: Notice, _ result: Result<Void, MailFailure>?) throws {
         guard let result else { return }
         slow[notice] = nil
+        let now = SystemClock.monotonicNow()
         guard case .failure(let failure) = result else {
+            account.noteWorking(at: now)
             try outbox.remove(notice)
             return report("sent \(notice.name)")
         }
+        let firstFailedAt = outbox.noteFailure(of: notice, at: now)
+        let story = "\(notice.name) was not sent: \(failure.reason)"
+        switch failure.cause {
+        case .address, .mailbox: account.noteWorking(at: now)
+        // It keeps failing, although others have gone out in between.
+        case .unclear where account.workedAt ?? .zero > firstFailedAt: break
+        case .account, .unclear:
+            let pause = account.note(failure, at: now)
+            return report("\(story); all mail waits for \(pause.rawValue / 1_000) s", as: .error)
+        }
         let pause = try outbox.postpone(
-            notice, at: SystemClock.monotonicNow(), SystemClock.wallNow())
+            notice, isRefused: failure.cause == .address, at: now, SystemClock.wallNow())
         let next = pause.map { "retrying in \($0.rawValue / 1_000) s" } ?? "giving up"
-        report("\(notice.name) was not sent: \(failure.reason); \(next)")
+        report("\(story); \(next)", as: .warning)
     }
 
     /// The wish or order whose holder gets the message.

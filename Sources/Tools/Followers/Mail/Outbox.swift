@@ -7,6 +7,9 @@ struct Outbox {
     private struct Attempts {
         var count = 0
         var nextAt = MonotonicTime(nanoseconds: 0)
+        /// The attempts that the message itself was to blame for.
+        var ownCount = 0
+        var firstFailedAt: MonotonicTime?
     }
 
     private let folder: String
@@ -14,6 +17,8 @@ struct Outbox {
     private var notices: [Notice: Attempts] = [:]
 
     private static let pauseSecondsMax: Int64 = 900
+    /// After a final refusal. Servers sometimes say that by mistake, while they are being set up.
+    private static let refusalPauseSeconds: [Int64] = [60, 3_600]
     /// As long as mail servers try (RFC 5321 §4.5.4.1).
     private static let patience = Milliseconds.seconds(5 * 86_400)
 
@@ -50,18 +55,31 @@ struct Outbox {
         try disk.remove("\(folder)/\(notice.fileName)")
     }
 
+    /// Puts the notice behind the others.
+    /// - Returns: when it first failed.
+    mutating func noteFailure(of notice: Notice, at now: MonotonicTime) -> MonotonicTime {
+        let first = notices[notice]?.firstFailedAt ?? now
+        notices[notice]?.count += 1
+        notices[notice]?.firstFailedAt = first
+        return first
+    }
+
+    /// For a failure that is the message's own.
     /// - Returns: the time until the next attempt. Nil if the notice is given up.
     mutating func postpone(
-        _ notice: Notice, at now: MonotonicTime, _ wall: WallTime
+        _ notice: Notice, isRefused: Bool, at now: MonotonicTime, _ wall: WallTime
     ) throws(DiskError) -> Milliseconds? {
-        let count = notices[notice]?.count ?? 0
-        let seconds = min(1 << min(Int64(count), 10), Self.pauseSecondsMax)
+        let count = notices[notice]?.ownCount ?? 0
+        var seconds: Int64? = min(8 << min(Int64(count), 10), Self.pauseSecondsMax)
         // After a long outage of this program, even an old notice gets several attempts.
-        guard seconds < Self.pauseSecondsMax || wall < notice.at + Self.patience else {
+        if seconds == Self.pauseSecondsMax, wall >= notice.at + Self.patience { seconds = nil }
+        if isRefused { seconds = Self.refusalPauseSeconds.dropFirst(count).first }
+        guard let seconds else {
             try remove(notice)
             return nil
         }
-        notices[notice] = Attempts(count: count + 1, nextAt: now + .seconds(seconds))
+        notices[notice]?.ownCount += 1
+        notices[notice]?.nextAt = now + .seconds(seconds)
         return .seconds(seconds)
     }
 }

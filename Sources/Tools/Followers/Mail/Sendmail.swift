@@ -9,16 +9,19 @@ struct Sendmail {
     private let program: String
 
     /// One run of the program.
-    struct Delivery {
-        fileprivate let pid: pid_t
-        private let deadline = SystemClock.monotonicNow() + Self.timeout
+    final class Delivery {
+        fileprivate var pid: pid_t = 0
+        /// The program's standard error.
+        fileprivate let output: UnsafeMutablePointer<FILE>
+        private let deadline = SystemClock.monotonicNow() + Delivery.timeout
 
         private static let timeout = Milliseconds.seconds(30)
 
-        fileprivate init(pid: pid_t) { self.pid = pid }
+        fileprivate init(output: UnsafeMutablePointer<FILE>) { self.output = output }
+        deinit { fclose(output) }
 
         /// Nil if the program is still running after `span`.
-        func result(within span: Milliseconds) -> Result<Void, CommandFailure>? {
+        func result(within span: Milliseconds) -> Result<Void, MailFailure>? {
             let end = SystemClock.monotonicNow() + span
             var status: Int32 = 0
             while waitpid(pid, &status, WNOHANG) == 0 {
@@ -28,8 +31,13 @@ struct Sendmail {
             }
             if status == 0 { return .success(()) }
             // wait(2): the low seven bits are the signal, the next byte the exit code.
-            let ending = status & 0x7f == 0 ? "exited with \(status >> 8)" : "hung or crashed"
-            return .failure(CommandFailure("sendmail \(ending)"))
+            guard status & 0x7f == 0 else {
+                return .failure(MailFailure(reason: "sendmail hung or crashed"))
+            }
+            var bytes = [UInt8](repeating: 0, count: 4_096)
+            let count = max(0, pread(fileno(output), &bytes, bytes.count, 0))
+            let text = String(decoding: bytes[..<count], as: UTF8.self)
+            return .failure(MailFailure(exitCode: status >> 8, output: text))
         }
     }
 
@@ -45,29 +53,30 @@ struct Sendmail {
         program = path
     }
 
-    func begin(_ message: [UInt8]) throws(CommandFailure) -> Delivery {
+    func begin(_ message: [UInt8]) throws(MailFailure) -> Delivery {
         // Unlike a pipe, a file can't block this process if the program doesn't read.
         guard let input = tmpfile() else { throw Self.failure("a temporary file", errno) }
         defer { fclose(input) }
         guard fwrite(message, 1, message.count, input) == message.count, fflush(input) == 0,
-            lseek(fileno(input), 0, SEEK_SET) == 0
+            lseek(fileno(input), 0, SEEK_SET) == 0, let output = tmpfile()
         else { throw Self.failure("a temporary file", errno) }
-        var pid: pid_t = 0
-        let code = start(&pid, reading: fileno(input))
+        let delivery = Delivery(output: output)
+        let code = start(delivery, reading: fileno(input))
         guard code == 0 else { throw Self.failure(program, code) }
-        return Delivery(pid: pid)
+        return delivery
     }
 
-    private static func failure(_ subject: String, _ code: Int32) -> CommandFailure {
-        CommandFailure("\(subject): \(String(cString: strerror(code)))")
+    private static func failure(_ subject: String, _ code: Int32) -> MailFailure {
+        MailFailure(cause: .account, reason: "\(subject): \(String(cString: strerror(code)))")
     }
 
     /// The program gets a process group of its own, and none of this process's blocked signals.
-    private func start(_ pid: inout pid_t, reading input: Int32) -> Int32 {
+    private func start(_ delivery: Delivery, reading input: Int32) -> Int32 {
         var (actions, attributes) = (posix_spawn_file_actions_t(), posix_spawnattr_t())
         posix_spawn_file_actions_init(&actions)
         defer { posix_spawn_file_actions_destroy(&actions) }
         posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO)
+        posix_spawn_file_actions_adddup2(&actions, fileno(delivery.output), STDERR_FILENO)
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
         var (none, all) = (sigset_t(), sigset_t())
@@ -80,6 +89,6 @@ struct Sendmail {
             Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP))
         let words = [program, "-t", "-i"].map { (word: String) in strdup(word) }
         defer { for word in words { free(word) } }
-        return posix_spawn(&pid, program, &actions, &attributes, words + [nil], environ)
+        return posix_spawn(&delivery.pid, program, &actions, &attributes, words + [nil], environ)
     }
 }

@@ -14,13 +14,19 @@ struct Wording {
     let date:
         @Sendable (_ weekday: Substring, _ day: Int32, _ month: Substring, _ year: Int32) -> String
 
+    /// Use it before other threads start. Adding a variable can crash their `getenv`, but changing
+    /// one can't.
+    static let machineZone = {
+        setenv("TZ", ":/etc/localtime", 0)
+        return String(cString: getenv("TZ"))
+    }()
+
     /// The time in the zone, or in UTC if this machine doesn't know the zone.
     func text(of time: WallTime, in zone: String?) -> String {
-        let isKnown = zone.map { FileSystem.isFile("/usr/share/zoneinfo/\($0)") } ?? false
-        // The C library has only one zone at a time, and the program has only one thread.
-        let own = getenv("TZ").map { String(cString: $0) }
-        setenv("TZ", isKnown ? ":\(zone ?? "")" : "UTC0", 1)
-        defer { _ = own.map { setenv("TZ", $0, 1) } ?? unsetenv("TZ") }
+        let file = zone.flatMap(Self.file(ofZone:))
+        // The C library has only one zone at a time, and only this thread uses it.
+        setenv("TZ", file.map { ":\($0)" } ?? "UTC0", 1)
+        defer { setenv("TZ", Self.machineZone, 1) }
         tzset()
         var (seconds, parts) = (Int(time.rawValue / 1_000), tm())
         localtime_r(&seconds, &parts)
@@ -29,7 +35,21 @@ struct Wording {
             months.split(separator: " ")[Int(parts.tm_mon)], parts.tm_year + 1_900)
         let clock = [parts.tm_hour, parts.tm_min].map { "\($0 / 10)\($0 % 10)" }.joined(
             separator: ":")
-        return "\(day), \(clock) (\(isKnown ? zone ?? "" : "UTC"))"
+        return "\(day), \(clock) (\(file != nil ? zone ?? "" : "UTC"))"
+    }
+
+    /// Browsers still use old names such as Asia/Calcutta. Debian 13 and Ubuntu 24.04 have no files
+    /// for them, but `tzdata.zi` lists each as a line `L NEW OLD`.
+    private static func file(ofZone name: String) -> String? {
+        let folder = getenv("TZDIR").map { String(cString: $0) } ?? "/usr/share/zoneinfo"
+        if FileSystem.isFile("\(folder)/\(name)") { return "\(folder)/\(name)" }
+        let lines = ((try? readFile("\(folder)/tzdata.zi")) ?? []).split(separator: 0x0A)
+        for line in lines where line.first == UInt8(ascii: "L") {
+            let words = String(decoding: line, as: UTF8.self).split(separator: " ")
+            guard words.count == 3, words[2] == name else { continue }
+            if FileSystem.isFile("\(folder)/\(words[1])") { return "\(folder)/\(words[1])" }
+        }
+        return nil
     }
 
     func text(of amount: Int64, in currency: Currency) -> String {

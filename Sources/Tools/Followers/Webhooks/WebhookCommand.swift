@@ -8,6 +8,7 @@ package enum WebhookCommand {
     private static let help = """
         USAGE: holdfast webhooks --to URL --secret-file FILE --key-file FILE [--url URL]...
                                  [--cursor-file FILE] [--from oldest|latest] [--group N]
+                                 [--after-restore stop|continue]
 
         Follows GET /changes and posts each change, signed as https://www.standardwebhooks.com
         describes. It repeats a change until the receiver answers with 2xx, and only then sends the
@@ -26,6 +27,8 @@ package enum WebhookCommand {
                               ~/.local/state/holdfast
           --from WHERE        where to begin if there is no cursor file yet: `oldest`, the default,
                               or `latest`
+          --after-restore DO  what to do if a restore has lost changes that were delivered: `stop`,
+                              the default, or `continue` with the message cluster.restored
 
         After SIGTERM or SIGINT, it finishes the current request to the receiver and exits with 0.
 
@@ -37,6 +40,7 @@ package enum WebhookCommand {
             CommandSyntax(
                 options: [
                     "--to", "--secret-file", "--key-file", "--cursor-file", "--from", "--group",
+                    "--after-restore",
                 ],
                 repeatable: ["--url"]), run)
     }
@@ -46,6 +50,7 @@ package enum WebhookCommand {
         // The follower blocks the signals between posting a change and saving the cursor.
         exitOnStopSignals()
         follower.reader.reportOtherGroups()
-        try follower.run()
+        try follower.health.accompany { try follower.run() }
+        return ExitCode.success
     }
 }

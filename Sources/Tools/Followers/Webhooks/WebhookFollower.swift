@@ -1,3 +1,4 @@
+import API
 import CommandSupport
 import HTTPConnections
 import HTTPProtocol
@@ -11,6 +12,11 @@ final class WebhookFollower {
     private let sender: WebhookSender
     private let secretFile: String
     private let file: CursorFile
+    private let continuesAfterRestore: Bool
+    let health: HealthReporter
+
+    /// A receiver that restarts is away for less than this.
+    private static let patience = Milliseconds.seconds(60)
 
     init(_ arguments: ParsedArguments) throws {
         let receiver = try arguments.needed("--to")
@@ -22,6 +28,11 @@ final class WebhookFollower {
         guard let start = starts[arguments.value("--from") ?? "oldest"] else {
             throw UsageError("--from: must be oldest or latest")
         }
+        let choice = arguments.value("--after-restore") ?? "stop"
+        guard ["stop", "continue"].contains(choice) else {
+            throw UsageError("--after-restore: must be stop or continue")
+        }
+        continuesAfterRestore = choice == "continue"
         reader = try ChangeReader(arguments)
         _ = try WebhookSigner(try readFile(secretFile), path: secretFile)
         try Tunnel.requireLibrary(for: reader.nodes + [receiver])
@@ -35,8 +46,9 @@ final class WebhookFollower {
         file = try CursorFile(path, else: start) {
             "Compare your shop with the cluster's orders, delete \($0), and start again. All "
                 + "changes that the cluster still has are then sent with the same webhook-id as "
-                + "before."
+                + "before. After a restore, `--after-restore continue` goes on instead."
         }
+        health = reader.reporter(for: .webhooks, "\(file.path) \(receiver)")
         // The rest of the URL may contain a token.
         let origin = file.cursor == start ? "the \(start) change" : "the saved cursor"
         report("posting to \(url.authority.text), starting at \(origin); cursor file: \(file.path)")
@@ -45,12 +57,18 @@ final class WebhookFollower {
     /// Runs until an error needs an operator's attention.
     func run() throws -> Never {
         while true {
-            let page = try reader.page(after: file)
+            guard let page = try reader.page(after: file) else {
+                guard continuesAfterRestore, let cursor = try reader.restoredMoment(before: file)
+                else { throw file.gap }
+                try deliver(.restore(to: cursor, at: SystemClock.wallNow()))
+                continue
+            }
             if file.cursor == .oldest, let first = page.changes.first {
                 try file.save(.first(first.id))
             }
             for change in page.changes { try deliver(change) }
             try file.save(.after(page.next))
+            health.note(nil)
             reader.rest(after: page)
         }
     }
@@ -61,6 +79,7 @@ final class WebhookFollower {
             payload.field("timestamp", message.document["at"])
             payload.field("data", message.document)
         }
+        let lateAt = SystemClock.monotonicNow() + Self.patience
         var end: Result<Void, any Error>?
         let delivery = WebhookSender.Message(body: body) { [secretFile] in
             // A stop between the response and the saved cursor would repeat the change.
@@ -75,6 +94,7 @@ final class WebhookFollower {
             defer { StopSignal.unblock() }
             switch WebhookReply.verdict(on: result, after: failures) {
             case .accepted:
+                health.note(nil)
                 end = Result {
                     try file.save(.after(message.cursor))
                     report("delivered \(message.id) \(message.type)")
@@ -87,7 +107,10 @@ final class WebhookFollower {
             case .retry(let reason, let span):
                 report(
                     "attempt \(failures + 1) of \(message.id) failed: \(reason); retrying in "
-                        + "\(span.rawValue / 1_000) s")
+                        + "\(span.rawValue / 1_000) s", as: .warning)
+                if loop.now + span > lateAt {
+                    health.note("Webhooks are not delivered: \(reason). Repair the receiver.")
+                }
                 return reader.shorten(span)
             }
             return nil

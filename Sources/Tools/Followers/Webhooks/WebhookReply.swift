@@ -13,7 +13,8 @@ struct WebhookReply {
 
     /// The specification recommends 15 to 30 s.
     static let timeout = Milliseconds.seconds(20)
-    private static let pauseSecondsMax: Int64 = 60
+    /// Short enough that a repaired receiver is off the list of problems within a minute.
+    private static let pauseSecondsMax: Int64 = 50
     private static let retryAfterSecondsMax: Int64 = 3_600
 
     var status: Int

@@ -8,6 +8,8 @@ package enum LogCommand {
     private static let help = """
         USAGE: holdfast log dump DIR [--from INDEX] [--to INDEX] [--json]
 
+        DIR is a stopped node's directory, or a folder of `holdfast backup --follow`.
+
         Prints the log's commands, one per line, with index, term and time. If the log is damaged,
         the command prints the entries before the damage, says where it is, and exits with 1.
         Not every command took effect: the last entries may not be committed, and a command may
@@ -21,7 +23,7 @@ package enum LogCommand {
 
     package static var command: Subcommand {
         Subcommand(
-            "log", "print a node's log", help: help,
+            "log", "print the log of a node or a backup folder", help: help,
             verbs: [
                 .init(
                     "dump",
@@ -36,13 +38,17 @@ package enum LogCommand {
         let end = min(try arguments.integer("--to") ?? .max, UInt64.max - 1) + 1
         let indexes = LogIndex(first)..<LogIndex(max(first, end))
         var isFound = false
-        let found = try StoppedNode(directory: directory).readLog(indexes) { entry in
+        func show(_ entry: LoggedEntry) {
             isFound = true
             switch arguments.form {
             case .text: writeToStandardOutput(entry.text)
             case .json: writeJSON { entry.writeEntry(to: &$0) }
             }
         }
+        let found =
+            BackupFolder.isAt(directory)
+            ? try BackupFolder(directory).readLog(indexes, show)
+            : try StoppedNode(directory: directory).readLog(indexes, show)
         if found.tornBytes > 0 {
             writeToStandardError(
                 "holdfast log: \(found.tornBytes) bytes of an incomplete write follow entry "

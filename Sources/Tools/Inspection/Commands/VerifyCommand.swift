@@ -16,7 +16,8 @@ package enum VerifyCommand {
         same entries.
 
         For a backup FILE, or a folder of `holdfast backup --follow`, it compares every byte with
-        its checksum. For a folder, it prints the span of time that can be restored.
+        its checksum. For a folder, it prints the span of time that can be restored, and the age of
+        the newest entry.
 
         Exits with 0 if a node can start with this data, and with 1 if something is wrong.
 
@@ -60,9 +61,12 @@ package enum VerifyCommand {
             writeJSON { object in
                 object.field("file", file)
                 object.field("sound", true)
+                object.field("newest_entry_age_seconds", age(of: manifest.clock))
                 object.object("state_digest") { manifest.writeDigest(to: &$0) }
             }
-        case .text: writeToStandardOutput("\(file) is sound: \(manifest.summary)\n")
+        case .text:
+            writeToStandardOutput(
+                "\(file) is sound: \(manifest.summary)\n\(ageLine(manifest.clock))")
         }
         return ExitCode.success
     }
@@ -70,11 +74,13 @@ package enum VerifyCommand {
     private static func verify(_ folder: BackupFolder, _ form: ParsedArguments.Form) throws -> Int32
     {
         let spans = try folder.check()
+        let newest = spans.last?.last.time ?? .zero
         switch form {
         case .json:
             writeJSON { object in
                 object.field("directory", folder.path)
                 object.field("sound", true)
+                object.field("newest_entry_age_seconds", age(of: newest))
                 object.array("spans") { list in
                     for (first, last) in spans {
                         list.object { span in
@@ -90,9 +96,24 @@ package enum VerifyCommand {
             writeToStandardOutput(
                 "\(folder.path) is sound. It can restore\n"
                     + spans.map { "  from \($0.first), to \($0.last)\n" }
-                    .joined(separator: "  and, after a gap,\n"))
+                    .joined(separator: "  and, after a gap,\n") + ageLine(newest))
         }
         return ExitCode.success
+    }
+
+    /// In seconds. Nil if the log has no command yet.
+    private static func age(of time: WallTime) -> Int64? {
+        time > .zero ? (SystemClock.wallNow() - time).rawValue / 1_000 : nil
+    }
+
+    /// No backup can tell whether something happened after its end, but its owner can.
+    private static func ageLine(_ time: WallTime) -> String {
+        guard let seconds = age(of: time) else { return "It has no event and no sale.\n" }
+        guard seconds >= 0 else { return "Its newest entry is ahead of this machine's clock.\n" }
+        let units: [(Int64, String)] = [(86_400, "days"), (3_600, "hours"), (60, "minutes")]
+        let (size, unit) = units.first { seconds >= 2 * $0.0 } ?? (1, "s")
+        return
+            "Its newest entry is \(seconds / size) \(unit) old. It has nothing that happened since.\n"
     }
 
     private static func verdict(_ verification: Verification, _ directory: String) -> String {

@@ -60,7 +60,7 @@ struct NodeFrames {
                 return .message(message, from: peer, clock: frame.sentAt)
             case .gossip(let gossip):
                 return .gossip(gossip, from: peer, clock: frame.sentAt)
-            case .forwardRequest, .forwardResponse, .snapshotRequest, .snapshotPiece:
+            case .forwardRequest, .forwardResponse, .snapshotRequest, .snapshotPiece, .health:
                 invariantFailure("nobody forwards here, and snapshots come whole")
             }
         } catch {

@@ -1,0 +1,59 @@
+package import NodeCore
+
+/// The codes of `GET /health`, besides the impairments.
+package enum HealthCode: String, CaseIterable, Sendable {
+    case backupStale = "backup_stale"
+    case mailFailing = "mail_failing"
+    case webhooksFailing = "webhooks_failing"
+    case paymentsFailing = "payments_failing"
+    case refundsBlocked = "refunds_blocked"
+    case showInPast = "show_in_past"
+
+    /// Including the impairments.
+    package static let all = Impairment.allCases.map(\.code) + allCases.map(\.rawValue)
+}
+
+/// A program beside the nodes. The raw values are the words of the setting `watch`.
+package enum WatchedProgram: String, CaseIterable, Sendable {
+    case backup, mail, webhooks
+    /// The nodes call this one, so they notice its silence without the setting.
+    case payments
+
+    package var code: HealthCode {
+        switch self {
+        case .backup: .backupStale
+        case .mail: .mailFailing
+        case .webhooks: .webhooksFailing
+        case .payments: .paymentsFailing
+        }
+    }
+
+    /// What its silence means, and what to do.
+    package var silence: String {
+        let advice = "Start it, or see `journalctl -u holdfast-\(rawValue)`."
+        return switch self {
+        case .backup: "The backup program hasn't confirmed that it has the latest sales. \(advice)"
+        case .mail: "Buyers get no mail, because the mail program is silent. \(advice)"
+        case .payments: "Nobody can pay, because the payment program doesn't answer. \(advice)"
+        case .webhooks:
+            "The shop gets no webhooks, because `holdfast webhooks` is silent. Start it, or see "
+                + "its log."
+        }
+    }
+}
+
+extension Impairment {
+    /// What to do about it.
+    package var advice: String {
+        switch self {
+        case .storageFull, .diskFull, .writesStalled:
+            "Enlarge the disk, or delete files that aren't the node's."
+        case .memoryFull: "Give the nodes more memory."
+        case .overloaded, .logStalled: "Stop other work on that disk, or use a faster one."
+        case .clockDiffers: "Correct the machine's clock."
+        case .logClockAhead: "Follow \"The log's clock is ahead\" in the runbook."
+        case .stateDisputed: "Delete nothing, and follow \"Divergence\" in the runbook."
+        case .filesDamaged: "Its section is \"Damaged files\"."
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package import HTTPProtocol
+import Primitives
+package import Wire
+
+extension RouteGroup {
+    static let health = RouteGroup(
+        routes: [
+            Route(
+                .listProblems, .get, "/health", for: .open, "Check whether somebody has to act",
+                [.forOperatorsPage],
+                answers: [.json(.ok, .health), .json(.serviceUnavailable, .health)]
+            ) { _, _ in .health(nil) },
+            Route(
+                .reportHealth, .post, "/health/reports", for: .sellerOrOperator,
+                "Say how the mail, webhook or backup program is", [.anyNode],
+                body: .json(.healthReport), answers: [.empty]
+            ) { request, _ throws(Problem) in
+                let body = try request.body(ReportBody())
+                return .health(try body.report(by: request.exchange, at: request.now))
+            },
+        ], documents: [.health, .healthProblem, .healthReport])
+}
+
+private struct ReportBody: RequestBody {
+    var program = WatchedProgram.mail
+    var name = ""
+    var problem: String?
+
+    private static let problemBytesMax = 600
+
+    mutating func visitFields(_ fields: inout BodyReader) {
+        let programs = [WatchedProgram.backup, .mail, .webhooks].map { ($0.rawValue, $0) }
+        fields.required("program", &program, .choice(programs, "must be backup, mail or webhooks"))
+        fields.required("name", &name, .id)
+        fields.nullable("problem", &problem, .word)
+    }
+
+    func report(by exchange: Exchange, at now: WallTime) throws(Problem) -> HealthReport {
+        let organization = exchange.organization
+        let isOperator = exchange.role?.permits(.operator) == true && organization == nil
+        guard program == .backup ? isOperator : exchange.isBySeller else {
+            throw Problem(.forbidden, "The API key's role doesn't permit this program's report.")
+        }
+        let detail = String(
+            decoding: (problem ?? "").utf8.prefix(Self.problemBytesMax), as: UTF8.self)
+        let found = HealthProblem(
+            code: program.code.rawValue, organization: organization, detail: detail, since: now)
+        return HealthReport(
+            from: .init(program: program.rawValue, organization: organization, name: name),
+            detail.isEmpty ? [] : [found])
+    }
+}
+
+extension NamedSchema {
+    fileprivate static let health = NamedSchema(
+        "Health",
+        [
+            .always("status", .oneOf(["ok", "failing"])),
+            .maybe("problems", .list(of: .named(.healthProblem))),
+        ])
+
+    fileprivate static let healthProblem = NamedSchema(
+        "HealthProblem",
+        [
+            .always("code", .oneOf(HealthCode.all)), .always("since", .time),
+            .always("detail", .word),
+        ]
+    )
+
+    fileprivate static let healthReport = NamedSchema(
+        "HealthReport", examples: [("well", #"{"program": "mail", "name": "tickets"}"#)]
+    ) { _ in ReportBody().schema }
+}
+
+extension Exchange {
+    package var reportTaken: HTTPResponse { response(.noContent) { _ in } }
+
+    /// The answer to `GET /health`.
+    package func health(_ all: [HealthProblem]) -> HTTPResponse {
+        let problems = all.filter { organization == nil || $0.organization == organization }
+        return json(problems.isEmpty ? .ok : .serviceUnavailable) {
+            $0.add("Cache-Control", "no-store")
+        } _: { body in
+            body.field("status", problems.isEmpty ? "ok" : "failing")
+            guard isByOrganizer || role?.permits(.monitoring) == true else { return }
+            body.array("problems") { list in
+                for problem in problems {
+                    list.object { object in
+                        object.field("code", problem.code)
+                        object.field("since", Timestamp(problem.since))
+                        object.field("detail", problem.detail)
+                    }
+                }
+            }
+        }
+    }
+}

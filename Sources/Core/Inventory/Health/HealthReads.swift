@@ -1,0 +1,32 @@
+// What `GET /health` needs to know about the sale.
+extension Inventory {
+    /// The organizations that have live events, sorted. Nil stands for keys without one.
+    package var sellingOrganizations: [String?] {
+        var owners: Set<String> = []
+        for shard in eventShards.indices {
+            for event in eventShards[shard].events.places
+            where !eventShards[shard].events[event].isArchived {
+                owners.insert(eventShards[shard].owner(ofEvent: event) ?? "")
+            }
+        }
+        return Set(owners.map { Owner($0).organization }).sorted { $0 ?? "" < $1 ?? "" }
+    }
+
+    /// The due refunds that a person has to pay out: how many are for money that a seller took,
+    /// and those that the provider or a bank has sent back.
+    package var refundsByHand: (sellersCount: Int, bounced: [RefundID]) {
+        var found = (sellersCount: 0, bounced: [RefundID]())
+        for shard in eventShards.indices {
+            for number in eventShards[shard].dueRefunds.numbers {
+                let refund = eventShards[shard].refunds[Int(number) - 1].row
+                let payment = Int(refund.paymentNumber) - 1
+                if eventShards[shard].payments[payment].row.provider == PaymentRow.external {
+                    found.sellersCount += 1
+                } else if refund.failedAt != nil {
+                    found.bounced.append(refund.id)
+                }
+            }
+        }
+        return found
+    }
+}

@@ -1,0 +1,78 @@
+package import Primitives
+
+/// Something that needs a person.
+package struct HealthProblem: Hashable, Sendable {
+    /// A text, so that a node can pass on the codes of a newer version.
+    package var code: String
+    /// Nil if it concerns the whole cluster.
+    package var organization: String?
+    /// Says what to do.
+    package var detail: String
+    package var since: WallTime
+
+    package init(code: String, organization: String?, detail: String, since: WallTime) {
+        (self.code, self.organization, self.detail, self.since) = (
+            code, organization, detail, since
+        )
+    }
+}
+
+/// How a node is, or a program that has called it. Nodes send these to each other from protocol 7.
+package struct HealthReport: Hashable, Sendable {
+    package struct Source: Hashable, Sendable {
+        /// Such as `mail` or `node`.
+        package var program: String
+        /// The organization of the program's key.
+        package var organization: String?
+        /// Tells apart several copies of a program.
+        package var name: String
+
+        package init(program: String, organization: String? = nil, name: String) {
+            (self.program, self.organization, self.name) = (program, organization, name)
+        }
+    }
+
+    package var source: Source
+    /// How long ago it was made. Unlike a time, this is right even if the nodes' clocks are not.
+    package var age: Milliseconds
+    package var problems: [HealthProblem]
+
+    /// With these limits, a report fits into one frame.
+    package static let problemsMax = 64
+    private static let textBytesMax = 1_024
+
+    package init(from source: Source, age: Milliseconds = .zero, _ problems: [HealthProblem]) {
+        (self.source, self.age) = (source, age)
+        self.problems = Array(problems.prefix(Self.problemsMax))
+    }
+
+    func encode(into writer: inout ByteWriter) {
+        func write(_ texts: String?...) {
+            for text in texts { writer.bytes(Array((text ?? "").utf8.prefix(Self.textBytesMax))) }
+        }
+        write(source.program, source.organization, source.name)
+        writer.u32(UInt32(clamping: age.rawValue))
+        for problem in problems {
+            write(problem.code, problem.organization, problem.detail)
+            writer.i64(problem.since.rawValue)
+        }
+    }
+
+    static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> HealthReport? {
+        func text() throws(ByteReaderError) -> String? {
+            let bytes = try reader.slice(max: textBytesMax)
+            return bytes.isEmpty ? nil : String(decoding: bytes, as: UTF8.self)
+        }
+        let source = try Source(program: text() ?? "", organization: text(), name: text() ?? "")
+        var report = HealthReport(from: source, age: Milliseconds(Int64(try reader.u32())), [])
+        while reader.remaining > 0, report.problems.count < problemsMax {
+            let (code, organization, detail) = try (text(), text(), text())
+            guard let code, let detail, let since = WallTime(encoded: try reader.i64()) else {
+                return nil
+            }
+            report.problems.append(
+                HealthProblem(code: code, organization: organization, detail: detail, since: since))
+        }
+        return report
+    }
+}

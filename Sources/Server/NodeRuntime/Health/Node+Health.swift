@@ -1,0 +1,114 @@
+import API
+import Inventory
+import NodeCore
+import Primitives
+import Raft
+import SystemIO
+import Telemetry
+import Wire
+
+/// Something that a node finds wrong at the moment.
+private struct Finding: Hashable {
+    let code: String
+    var organization: String?
+    let detail: String
+    /// Whether it also happens for a moment during a rush, an election or a restart.
+    var mayPass = false
+    /// When it began, if the log says so.
+    var since: WallTime?
+}
+
+/// What a node remembers between two checks of its health.
+struct HealthChecks {
+    /// Why payments don't work, as of the last call to the payment program.
+    var paymentProblem: String?
+    fileprivate var foundAt: [Finding: Instant] = [:]
+    fileprivate var sharedAt = MonotonicTime.zero
+
+    fileprivate static let interval = Milliseconds.seconds(2)
+    /// How long a finding may take to pass.
+    fileprivate static let patience = Milliseconds.seconds(20)
+}
+
+extension Node {
+    /// Periodically posts this node's own problems, tells the peers what it has heard since the
+    /// last time, and shows the whole list in the metrics.
+    func checkHealth() {
+        loop.schedule(after: HealthChecks.interval) { [weak self] in self?.checkHealth() }
+        let now = loop.instant
+        let own = HealthReport(
+            from: .init(program: "node", name: "\(core.raft.id)"),
+            lasting(findingsOfNode() + findingsOfSale()))
+        let organizations = core.inventory.sellingOrganizations
+        let board = health.use { board in
+            board.organizations = organizations
+            board.post(own, isFirstHand: true, at: now)
+            return board
+        }
+        for report in board.firstHandReports(since: checks.sharedAt, at: now.monotonic) {
+            mesh?.sendToAll(.health(report))
+        }
+        checks.sharedAt = now.monotonic
+        let codes = board.problems(at: now.monotonic).map(\.code)
+        for (code, gauge) in zip(HealthCode.all, metrics.problems) {
+            gauge.set(Int64(codes.count { $0 == code }))
+        }
+    }
+
+    private func lasting(_ findings: [Finding]) -> [HealthProblem] {
+        let dated = findings.map { ($0, checks.foundAt[$0] ?? loop.instant) }
+        checks.foundAt = Dictionary(dated) { first, _ in first }
+        return dated.filter { !$0.mayPass || loop.now >= $1.monotonic + HealthChecks.patience }.map
+        {
+            HealthProblem(
+                code: $0.code, organization: $0.organization, detail: $0.detail,
+                since: $0.since ?? $1.wall)
+        }
+    }
+
+    private func findingsOfNode() -> [Finding] {
+        let node = "Node \(core.raft.id)"
+        var findings = core.impairments.map {
+            let isOfAll = [.storageFull, .memoryFull, .logClockAhead, .stateDisputed].contains($0)
+            return Finding(
+                code: $0.code, detail: "\(isOfAll ? "" : "\(node): ")\($0.detail) \($0.advice)",
+                mayPass: [.overloaded, .logStalled, .writesStalled, .clockDiffers].contains($0))
+        }
+        if core.raft.leader == nil {
+            let detail =
+                "\(node) has no leader, so it can't sell. Start the nodes that have stopped, and "
+                + "check the network between them."
+            findings.append(
+                Finding(code: Impairment.writesStalled.code, detail: detail, mayPass: true))
+        }
+        if let detail = checks.paymentProblem {
+            findings.append(
+                Finding(
+                    code: HealthCode.paymentsFailing.rawValue, detail: detail,
+                    mayPass: detail == WatchedProgram.payments.silence))
+        }
+        return findings
+    }
+
+    private func findingsOfSale() -> [Finding] {
+        let byHand = core.inventory.refundsByHand
+        metrics.refundsDueByHand.set(Int64(byHand.sellersCount + byHand.bounced.count))
+        return findings(
+            about: byHand.bounced,
+            "A refund has come back. Pay the buyer another way, and confirm that on the show's page."
+        )
+            + findings(
+                about: core.blockedRefunds,
+                "The payment provider holds back refunds. Top up your balance there, or follow "
+                    + "\"Refunds due\" in the runbook.")
+    }
+
+    /// One for each organization, because a cancelled show may have thousands of refunds.
+    private func findings(about refunds: some Sequence<RefundID>, _ detail: String) -> [Finding] {
+        Set(refunds.compactMap { core.inventory.owner(of: $0) }).sorted().map {
+            Finding(
+                code: HealthCode.refundsBlocked.rawValue, organization: Owner($0).organization,
+                detail: detail)
+        }
+    }
+}

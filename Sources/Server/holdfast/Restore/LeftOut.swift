@@ -1,0 +1,127 @@
+import API
+import CommandSupport
+import HTTPProtocol
+import Inventory
+import NodeCore
+import NodeDirectory
+import Primitives
+import Raft
+import Storage
+import SystemIO
+import Wire
+
+/// Lists what happened in the entries that a restoration has left out. A command doesn't say what
+/// it did, so the entries are applied to the restored state, in memory.
+final class LeftOut {
+    private var inventory: Inventory
+    private let files: Shelves
+    private let group: GroupID
+    private var money = LeftOutMoney()
+    private var applying: LogIndex?
+    /// How often each command occurs, so that those without a line of their own are named too.
+    private var commands: [String: Int] = [:]
+    private var erasures: Set<ErasePersonalData> = []
+
+    /// Gets the changes, one on each line.
+    private let path: String
+    private var disk = PosixDisk()
+    private let file: FileHandle
+    private var bytes = 0
+
+    /// - Parameter configuration: the restored node's, whose files have the shelved orders.
+    init(after state: consuming Inventory, in configuration: NodeConfiguration) throws {
+        files = Shelves(directory: DirectoryLayout(configuration.dataDirectory).shardDirectory)
+        inventory = state
+        group = configuration.group
+        path = "\(configuration.dataDirectory)/left-out.json"
+        if FileSystem.exists(path) { try disk.remove(path) }
+        file = try disk.open(path, mode: .create)
+    }
+
+    /// Prints the list. If an entry traps, the list ends there, and so does the process, with 0.
+    /// - Parameter read: passes the left-out entries to its argument, in order.
+    func list(_ read: (_ take: (Entry) throws -> Void) throws -> Void) {
+        Trap.watch { [weak self] in
+            guard let self, let applying else { return }
+            finish([:], "Entry \(applying.rawValue) traps, so no money has moved from there on.")
+            exitAtOnce(ExitCode.success)
+        }
+        var caveat: String?
+        do {
+            try read(take)
+            try disk.sync(file)
+        } catch {
+            caveat = "The list is INCOMPLETE: \(error)"
+        }
+        finish(inventory.users(withDigests: Set(erasures.map(\.user))), caveat)
+    }
+
+    private func take(_ entry: Entry) throws {
+        let batch = entry.kind == .commands ? try CommandBatch(decoding: entry.data) : nil
+        let keys = inventory.keyring
+        applying = entry.index
+        defer { applying = nil }
+        try inventory.replay(entry, files: files)
+        guard let batch else { return }
+        if commands.isEmpty { writeToStandardOutput("Left out:\n") }
+        for command in batch.commands {
+            commands[command.word, default: 0] += 1
+            switch command.unsigned {
+            case .shard(_, .erasePersonalData(let erasure)): erasures.insert(erasure)
+            case .system(.keys(.revoke(let revocation))):
+                guard let key = keys[revocation.key]?.content else { continue }
+                say(
+                    ["key revoked", key.name, "REVOKE IT AGAIN: DELETE /keys/\(key.id.text)"], entry
+                )
+            default: break
+            }
+        }
+        try noteChanges(of: entry)
+        money.take(entry, &inventory)
+    }
+
+    private func noteChanges(of entry: Entry) throws {
+        var position = FeedPosition.end(of: entry.index.previous)
+        while let page = inventory.changes(after: position, limit: 100), let last = page.last {
+            position = last
+            for change in page.changes {
+                let json = change.json(in: inventory.history, of: group)
+                try disk.write(file, at: bytes, json + [0x0A])
+                bytes += json.count + 1
+                let document = try JSONValue(parsing: json)
+                let subject = document["order"] ?? document["event"] ?? .null
+                let names = [
+                    document["type"], document["outcome"],
+                    subject["order_id"] ?? subject["event_id"],
+                    subject["user_id"] ?? subject["name"],
+                    subject["holder"]?["name"], subject["holder"]?["email"],
+                ]
+                say((names + subject.list("seat_ids")).compactMap { $0?.text }, entry)
+            }
+        }
+    }
+
+    private func say(_ words: [String], _ entry: Entry) {
+        let line = ["", "entry \(entry.index.rawValue)", inventory.clock.text] + words
+        writeToStandardOutput(line.joined(separator: "  ").lineForTerminal + "\n")
+    }
+
+    /// - Parameter users: by their digests, which is all that the log has of an erasure.
+    private func finish(_ users: [UInt128: String], _ caveat: String?) {
+        let erased = erasures.map { erasure in
+            let user = users[erasure.user].map(percentEncoded) ?? "{a user without orders}"
+            let owner = erasure.organization.map { ", with a key of \($0.lineForTerminal)" } ?? ""
+            return
+                "personal data erased  ERASE IT AGAIN: DELETE /users/\(user)/personal-data\(owner)"
+        }
+        let counts = commands.sorted { $0.key < $1.key }.map { "\($1) \($0)" }
+        let lines =
+            erased.sorted() + money.summary + ["commands: \(counts.joined(separator: ", "))"]
+        writeToStandardOutput(
+            commands.isEmpty
+                ? "The source ends there. Any later sale is missing, and can't be listed.\n"
+                : lines.map { "  \($0)\n" }.joined()
+                    + "To settle these, run `holdfast order compare` with --changes \(path)\n")
+        if let caveat { writeToStandardOutput("\(caveat)\n") }
+    }
+}

@@ -1,0 +1,52 @@
+import NodeDirectory
+import Primitives
+import SystemIO
+
+/// Reads a folder back again and again, in the background, as a restore would.
+struct FolderSurvey {
+    private var running: (thread: Thread, flaw: Mailbox<String?>, since: MonotonicTime)?
+    private var dueAt = MonotonicTime.zero
+    /// Whether a survey has succeeded. Until then, nothing shows that the folder can be restored.
+    private(set) var hasPassed = false
+
+    private static let pauseMin = Milliseconds.seconds(30)
+
+    /// Begins the next survey if it is due.
+    /// - Returns: what is wrong, if a survey has just found something.
+    mutating func flaw(in path: String, upTo saved: LogIndex) throws -> String? {
+        let now = SystemClock.monotonicNow()
+        if running == nil, now >= dueAt, saved > .zero {
+            let flaw = Mailbox<String?>(capacity: 1, wakeup: try Wakeup())
+            let thread = try Thread.start(name: "holdfast-check", priority: .low) {
+                _ = flaw.offer(Self.read(path, upTo: saved))
+            }
+            running = (thread, flaw, now)
+        }
+        var results: [String?] = []
+        running?.flaw.drain(into: &results)
+        guard let flaw = results.first, let done = running.take() else { return nil }
+        done.thread.join()
+        hasPassed = flaw == nil
+        // Reading takes at most a fiftieth of the time.
+        let pause = Milliseconds(50 * now.milliseconds(since: done.since).rawValue)
+        dueAt = now + (hasPassed ? max(Self.pauseMin, pause) : .seconds(5))
+        return flaw
+    }
+
+    var isRunning: Bool { running != nil }
+
+    private static func read(_ path: String, upTo saved: LogIndex) -> String? {
+        do throws(BackupError) {
+            let folder = try BackupFolder(path)
+            let snapshot = try folder.snapshot(for: .end)
+            try BackupFile(snapshot.path).check()
+            var end = snapshot.moment
+            if end.index < saved {
+                try folder.walk(from: snapshot, to: .before(saved.next), end: &end)
+            }
+            return end.index < saved ? "entry \(end.index.next.rawValue) has disappeared" : nil
+        } catch {
+            return "\(error)"
+        }
+    }
+}

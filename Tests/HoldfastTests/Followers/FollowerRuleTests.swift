@@ -1,0 +1,58 @@
+import Primitives
+import Testing
+
+@testable import Followers
+
+private func day(_ number: Int64) -> WallTime { WallTime(number * 86_400_000) }
+private func second(_ count: Int64) -> MonotonicTime { .zero + .seconds(count) }
+
+@Suite struct RetentionTests {
+    private var retention = Retention(days: 30)
+    private let daily = (100...140).map(day)
+
+    @Test mutating func dailySnapshotsLetOldOnesGoAtOnce() {
+        let now = Instant(monotonic: .zero, wall: day(141))
+        let horizon = retention.horizon(snapshots: daily, at: now)
+        #expect(horizon == day(111))
+    }
+
+    @Test mutating func aJumpOfTheClockCountsOnlyAfterTwelveHours() {
+        let horizons = [0, 11, 12].map { (hours: Int64) in
+            let now = Instant(monotonic: second(hours * 3_600), wall: day(180))
+            return retention.horizon(snapshots: daily + [day(180)], at: now)
+        }
+        #expect(horizons[0] < day(112) && horizons[1] < day(112) && horizons[2] == day(150))
+    }
+}
+
+@Suite struct MailAccountTests {
+    @Test func mailKeepsToItsRateAndThreeConnections() {
+        var account = MailAccount(perMinuteMax: 30)
+        #expect(account.isOpen(at: .zero, running: 2) && !account.isOpen(at: .zero, running: 3))
+        for time: Int64 in 0..<30 { account.noteAttempt(at: second(time)) }
+        #expect(!account.isOpen(at: second(59), running: 0))
+        #expect(account.isOpen(at: second(60), running: 0))
+    }
+
+    @Test func aMailServerThatRestartsIsNoProblem() {
+        var account = MailAccount(perMinuteMax: nil)
+        let pauses = (0..<7).map { _ in account.note(MailFailure(reason: ""), at: .zero).rawValue }
+        #expect(pauses.map { $0 / 1_000 } == [2, 4, 8, 16, 32, 50, 50])
+        #expect(account.problem(at: second(30)) == nil && account.problem(at: second(61)) != nil)
+    }
+
+    @Test(arguments: [
+        (
+            "recipient address a@b not accepted\nserver message: 550 5.1.1 unknown",
+            MailFailure.Cause.address
+        ),
+        ("recipient address a@b not accepted\nserver message: 450 try later", .mailbox),
+        ("recipient address a@b not accepted\nserver message: 554 Relaying denied", .unclear),
+        ("envelope from address a@b not accepted\nserver message: 550 no", .account),
+    ])
+    func onlyAFinalRefusalOfTheRecipientBlamesTheAddress(
+        _ output: String, _ cause: MailFailure.Cause
+    ) {
+        #expect(MailFailure(exitCode: 65, output: output).cause == cause)
+    }
+}
