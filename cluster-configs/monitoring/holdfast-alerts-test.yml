@@ -446,11 +446,24 @@ tests:
     input_series:
       - {series: 'holdfast_refunds_due{job="holdfast-ill"}', values: 1x15}
       - {series: 'holdfast_refunds_due{job="holdfast-well"}', values: 1x8 0x6}
+      - {series: 'holdfast_refunds_due{job="holdfast-cash"}', values: 1x15}
+      - {series: 'holdfast_refunds_due_by_hand{job="holdfast-cash"}', values: 1x15}
     promql_expr_test:
       - expr: |
           count by (job) (
             max_over_time(ALERTS{alertname="HoldfastRefundsDue", alertstate="firing"}[1d]))
         eval_time: 15m
+        exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
+  - name: HoldfastProblem
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_problems{code="mail_failing", job="holdfast-ill"}', values: 0 1x3}
+      - {series: 'holdfast_problems{code="mail_failing", job="holdfast-well"}', values: 0x4}
+    promql_expr_test:
+      - expr: |
+          count by (job) (
+            max_over_time(ALERTS{alertname="HoldfastProblem", alertstate="firing"}[1d]))
+        eval_time: 4m
         exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
   - name: HoldfastPaymentsOverdue
     interval: 1m

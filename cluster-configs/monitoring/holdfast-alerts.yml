@@ -344,7 +344,8 @@ groups:
             complete.
           runbook_url: '{{ $externalLabels.runbook }}/Payments.md#some-payments-fail'
       - alert: HoldfastRefundsDue
-        expr: holdfast_refunds_due > 0
+        # Older nodes lack the second metric.
+        expr: (holdfast_refunds_due - holdfast_refunds_due_by_hand or holdfast_refunds_due) > 0
         for: 10m
         labels: {severity: ticket}
         annotations:
@@ -435,6 +436,16 @@ groups:
             If {{ $labels.job }}{{ with $labels.group }} group {{ . }}{{ end }} lost its disks now,
             you would lose the sales of the last {{ $value | humanizeDuration }}.
           runbook_url: '{{ $externalLabels.runbook }}/Backups.md#backups'
+      - alert: HoldfastProblem
+        expr: max by (job, group, code) (holdfast_problems) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: GET /health lists a problem
+          description: >-
+            {{ $labels.job }}{{ with $labels.group }} group {{ . }}{{ end }} has the problem
+            {{ $labels.code }}. The operator's page says what to do.
+          runbook_url: '{{ $externalLabels.runbook }}/Monitoring.md#problems'
       # The backup program takes no snapshot on a day without changes.
       - alert: HoldfastNoBackup
         expr: |

@@ -221,258 +221,262 @@ static const unsigned char page_53[] = {
 };
 
 static const unsigned char page_54[] = {
-#embed "../common/times.js"
+#embed "../common/health.js"
 };
 
 static const unsigned char page_55[] = {
-#embed "../demo/earnest.svg"
+#embed "../common/times.js"
 };
 
 static const unsigned char page_56[] = {
-#embed "../demo/logo.svg"
+#embed "../demo/earnest.svg"
 };
 
 static const unsigned char page_57[] = {
-#embed "../demo/snow-queen.svg"
+#embed "../demo/logo.svg"
 };
 
 static const unsigned char page_58[] = {
-#embed "../demo/tempest.svg"
+#embed "../demo/snow-queen.svg"
 };
 
 static const unsigned char page_59[] = {
-#embed "../demo/terms.txt"
+#embed "../demo/tempest.svg"
 };
 
 static const unsigned char page_60[] = {
-#embed "../door/app.js"
+#embed "../demo/terms.txt"
 };
 
 static const unsigned char page_61[] = {
-#embed "../door/camera.js"
+#embed "../door/app.js"
 };
 
 static const unsigned char page_62[] = {
-#embed "../door/decoder.js"
+#embed "../door/camera.js"
 };
 
 static const unsigned char page_63[] = {
-#embed "../door/entry.js"
+#embed "../door/decoder.js"
 };
 
 static const unsigned char page_64[] = {
-#embed "../door/gate.js"
+#embed "../door/entry.js"
 };
 
 static const unsigned char page_65[] = {
-#embed "../door/guests.js"
+#embed "../door/gate.js"
 };
 
 static const unsigned char page_66[] = {
-#embed "../door/index.html"
+#embed "../door/guests.js"
 };
 
 static const unsigned char page_67[] = {
-#embed "../door/keyboard.js"
+#embed "../door/index.html"
 };
 
 static const unsigned char page_68[] = {
-#embed "../door/scanner.js"
+#embed "../door/keyboard.js"
 };
 
 static const unsigned char page_69[] = {
-#embed "../door/session.js"
+#embed "../door/scanner.js"
 };
 
 static const unsigned char page_70[] = {
-#embed "../door/setup.js"
+#embed "../door/session.js"
 };
 
 static const unsigned char page_71[] = {
-#embed "../door/store.js"
+#embed "../door/setup.js"
 };
 
 static const unsigned char page_72[] = {
-#embed "../door/style.css"
+#embed "../door/store.js"
 };
 
 static const unsigned char page_73[] = {
-#embed "../door/sync.js"
+#embed "../door/style.css"
 };
 
 static const unsigned char page_74[] = {
-#embed "../door/verdict.js"
+#embed "../door/sync.js"
 };
 
 static const unsigned char page_75[] = {
-#embed "../door/words.js"
+#embed "../door/verdict.js"
 };
 
 static const unsigned char page_76[] = {
-#embed "../door/worker.js"
+#embed "../door/words.js"
 };
 
 static const unsigned char page_77[] = {
-#embed "../editor/board.js"
+#embed "../door/worker.js"
 };
 
 static const unsigned char page_78[] = {
-#embed "../editor/controls.js"
+#embed "../editor/board.js"
 };
 
 static const unsigned char page_79[] = {
-#embed "../editor/desk.js"
+#embed "../editor/controls.js"
 };
 
 static const unsigned char page_80[] = {
-#embed "../editor/dialogs.js"
+#embed "../editor/desk.js"
 };
 
 static const unsigned char page_81[] = {
-#embed "../editor/editor.js"
+#embed "../editor/dialogs.js"
 };
 
 static const unsigned char page_82[] = {
-#embed "../editor/edits.js"
+#embed "../editor/editor.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "../editor/faults.js"
+#embed "../editor/edits.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "../editor/geometry.js"
+#embed "../editor/faults.js"
 };
 
 static const unsigned char page_85[] = {
-#embed "../editor/hall.js"
+#embed "../editor/geometry.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "../editor/handles.js"
+#embed "../editor/hall.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "../editor/keys.js"
+#embed "../editor/handles.js"
 };
 
 static const unsigned char page_88[] = {
-#embed "../editor/layout.js"
+#embed "../editor/keys.js"
 };
 
 static const unsigned char page_89[] = {
-#embed "../editor/numbering.js"
+#embed "../editor/layout.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "../editor/paint.js"
+#embed "../editor/numbering.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "../editor/panel.js"
+#embed "../editor/paint.js"
 };
 
 static const unsigned char page_92[] = {
-#embed "../editor/parts.js"
+#embed "../editor/panel.js"
 };
 
 static const unsigned char page_93[] = {
-#embed "../editor/picking.js"
+#embed "../editor/parts.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "../editor/reading.js"
+#embed "../editor/picking.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "../editor/saving.js"
+#embed "../editor/reading.js"
 };
 
 static const unsigned char page_96[] = {
-#embed "../editor/style.css"
+#embed "../editor/saving.js"
 };
 
 static const unsigned char page_97[] = {
-#embed "../editor/writing.js"
+#embed "../editor/style.css"
 };
 
 static const unsigned char page_98[] = {
-#embed "../operator/app.js"
+#embed "../editor/writing.js"
 };
 
 static const unsigned char page_99[] = {
-#embed "../operator/ask.js"
+#embed "../operator/app.js"
 };
 
 static const unsigned char page_100[] = {
-#embed "../operator/audit.js"
+#embed "../operator/ask.js"
 };
 
 static const unsigned char page_101[] = {
-#embed "../operator/charts.js"
+#embed "../operator/audit.js"
 };
 
 static const unsigned char page_102[] = {
-#embed "../operator/day.js"
+#embed "../operator/charts.js"
 };
 
 static const unsigned char page_103[] = {
-#embed "../operator/drill.js"
+#embed "../operator/day.js"
 };
 
 static const unsigned char page_104[] = {
-#embed "../operator/event.js"
+#embed "../operator/drill.js"
 };
 
 static const unsigned char page_105[] = {
-#embed "../operator/group.js"
+#embed "../operator/event.js"
 };
 
 static const unsigned char page_106[] = {
-#embed "../operator/history.js"
+#embed "../operator/group.js"
 };
 
 static const unsigned char page_107[] = {
-#embed "../operator/index.html"
+#embed "../operator/history.js"
 };
 
 static const unsigned char page_108[] = {
-#embed "../operator/live.js"
+#embed "../operator/index.html"
 };
 
 static const unsigned char page_109[] = {
-#embed "../operator/members.js"
+#embed "../operator/live.js"
 };
 
 static const unsigned char page_110[] = {
-#embed "../operator/metrics.js"
+#embed "../operator/members.js"
 };
 
 static const unsigned char page_111[] = {
-#embed "../operator/minutes.js"
+#embed "../operator/metrics.js"
 };
 
 static const unsigned char page_112[] = {
-#embed "../operator/nodes.js"
+#embed "../operator/minutes.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "../operator/overview.js"
+#embed "../operator/nodes.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "../operator/queue.js"
+#embed "../operator/overview.js"
 };
 
 static const unsigned char page_115[] = {
-#embed "../operator/rates.js"
+#embed "../operator/queue.js"
 };
 
 static const unsigned char page_116[] = {
-#embed "../operator/runbook.js"
+#embed "../operator/rates.js"
 };
 
 static const unsigned char page_117[] = {
+#embed "../operator/runbook.js"
+};
+
+static const unsigned char page_118[] = {
 #embed "../../Documentation/Operations/Runbook/Backups.md"
 ,
 #embed "../../Documentation/Operations/Runbook/Cluster.md"
@@ -496,227 +500,231 @@ static const unsigned char page_117[] = {
 #embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
-static const unsigned char page_118[] = {
+static const unsigned char page_119[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_119[] = {
+static const unsigned char page_120[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_120[] = {
+static const unsigned char page_121[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_121[] = {
+static const unsigned char page_122[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_122[] = {
+static const unsigned char page_123[] = {
 #embed "../operator/verdict.js"
 };
 
-static const unsigned char page_123[] = {
+static const unsigned char page_124[] = {
 #embed "../operator/watch.js"
 };
 
-static const unsigned char page_124[] = {
+static const unsigned char page_125[] = {
 #embed "../operator/words.js"
 };
 
-static const unsigned char page_125[] = {
+static const unsigned char page_126[] = {
 #embed "../organizer/admissions.js"
 };
 
-static const unsigned char page_126[] = {
+static const unsigned char page_127[] = {
 #embed "../organizer/allotments.js"
 };
 
-static const unsigned char page_127[] = {
+static const unsigned char page_128[] = {
 #embed "../organizer/amounts.js"
 };
 
-static const unsigned char page_128[] = {
+static const unsigned char page_129[] = {
 #embed "../organizer/app.js"
 };
 
-static const unsigned char page_129[] = {
+static const unsigned char page_130[] = {
 #embed "../organizer/basket.js"
 };
 
-static const unsigned char page_130[] = {
+static const unsigned char page_131[] = {
 #embed "../organizer/booking.js"
 };
 
-static const unsigned char page_131[] = {
+static const unsigned char page_132[] = {
 #embed "../organizer/cancel.js"
 };
 
-static const unsigned char page_132[] = {
+static const unsigned char page_133[] = {
 #embed "../organizer/change.js"
 };
 
-static const unsigned char page_133[] = {
+static const unsigned char page_134[] = {
 #embed "../organizer/controls.js"
 };
 
-static const unsigned char page_134[] = {
+static const unsigned char page_135[] = {
 #embed "../organizer/corrections.js"
 };
 
-static const unsigned char page_135[] = {
+static const unsigned char page_136[] = {
 #embed "../organizer/counter.js"
 };
 
-static const unsigned char page_136[] = {
+static const unsigned char page_137[] = {
 #embed "../organizer/details.js"
 };
 
-static const unsigned char page_137[] = {
+static const unsigned char page_138[] = {
 #embed "../organizer/downloads.js"
 };
 
-static const unsigned char page_138[] = {
+static const unsigned char page_139[] = {
 #embed "../organizer/fields.js"
 };
 
-static const unsigned char page_139[] = {
+static const unsigned char page_140[] = {
 #embed "../organizer/figures.js"
 };
 
-static const unsigned char page_140[] = {
+static const unsigned char page_141[] = {
 #embed "../organizer/halls.js"
 };
 
-static const unsigned char page_141[] = {
+static const unsigned char page_142[] = {
 #embed "../organizer/index.html"
 };
 
-static const unsigned char page_142[] = {
+static const unsigned char page_143[] = {
 #embed "../organizer/ledger.js"
 };
 
-static const unsigned char page_143[] = {
+static const unsigned char page_144[] = {
 #embed "../organizer/lists.js"
 };
 
-static const unsigned char page_144[] = {
+static const unsigned char page_145[] = {
 #embed "../organizer/newshow.js"
 };
 
-static const unsigned char page_145[] = {
+static const unsigned char page_146[] = {
 #embed "../organizer/order.js"
 };
 
-static const unsigned char page_146[] = {
+static const unsigned char page_147[] = {
 #embed "../organizer/orders.js"
 };
 
-static const unsigned char page_147[] = {
+static const unsigned char page_148[] = {
 #embed "../organizer/payouts.js"
 };
 
-static const unsigned char page_148[] = {
+static const unsigned char page_149[] = {
 #embed "../organizer/pictures.js"
 };
 
-static const unsigned char page_149[] = {
+static const unsigned char page_150[] = {
 #embed "../organizer/presales.js"
 };
 
-static const unsigned char page_150[] = {
+static const unsigned char page_151[] = {
 #embed "../organizer/prices.js"
 };
 
-static const unsigned char page_151[] = {
-#embed "../organizer/queue.js"
-};
-
 static const unsigned char page_152[] = {
-#embed "../organizer/run.js"
+#embed "../organizer/problems.js"
 };
 
 static const unsigned char page_153[] = {
-#embed "../organizer/runlists.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_154[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/run.js"
 };
 
 static const unsigned char page_155[] = {
-#embed "../organizer/saving.js"
+#embed "../organizer/runlists.js"
 };
 
 static const unsigned char page_156[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_157[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/saving.js"
 };
 
 static const unsigned char page_158[] = {
-#embed "../organizer/shop.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_159[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_160[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/shop.js"
 };
 
 static const unsigned char page_161[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_162[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_163[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/signin.js"
 };
 
 static const unsigned char page_164[] = {
-#embed "../organizer/takings.js"
+#embed "../organizer/status.js"
 };
 
 static const unsigned char page_165[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/style.css"
 };
 
 static const unsigned char page_166[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/takings.js"
 };
 
 static const unsigned char page_167[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/till.js"
 };
 
 static const unsigned char page_168[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/types.js"
 };
 
 static const unsigned char page_169[] = {
-#embed "../payment/form.js"
+#embed "../organizer/wishes.js"
 };
 
 static const unsigned char page_170[] = {
-#embed "../payment/razorpay.js"
+#embed "../organizer/zones.js"
 };
 
 static const unsigned char page_171[] = {
-#embed "../payment/script.js"
+#embed "../payment/form.js"
 };
 
 static const unsigned char page_172[] = {
-#embed "../payment/simulated.js"
+#embed "../payment/razorpay.js"
 };
 
 static const unsigned char page_173[] = {
+#embed "../payment/script.js"
+};
+
+static const unsigned char page_174[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_175[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -775,126 +783,128 @@ static const struct holdfast_page pages[] = {
     {"common/api.js", page_51, sizeof page_51},
     {"common/dom.js", page_52, sizeof page_52},
     {"common/groups.js", page_53, sizeof page_53},
-    {"common/times.js", page_54, sizeof page_54},
-    {"demo/earnest.svg", page_55, sizeof page_55},
-    {"demo/logo.svg", page_56, sizeof page_56},
-    {"demo/snow-queen.svg", page_57, sizeof page_57},
-    {"demo/tempest.svg", page_58, sizeof page_58},
-    {"demo/terms.txt", page_59, sizeof page_59},
-    {"door/app.js", page_60, sizeof page_60},
-    {"door/camera.js", page_61, sizeof page_61},
-    {"door/decoder.js", page_62, sizeof page_62},
-    {"door/entry.js", page_63, sizeof page_63},
-    {"door/gate.js", page_64, sizeof page_64},
-    {"door/guests.js", page_65, sizeof page_65},
-    {"door/index.html", page_66, sizeof page_66},
-    {"door/keyboard.js", page_67, sizeof page_67},
-    {"door/scanner.js", page_68, sizeof page_68},
-    {"door/session.js", page_69, sizeof page_69},
-    {"door/setup.js", page_70, sizeof page_70},
-    {"door/store.js", page_71, sizeof page_71},
-    {"door/style.css", page_72, sizeof page_72},
-    {"door/sync.js", page_73, sizeof page_73},
-    {"door/verdict.js", page_74, sizeof page_74},
-    {"door/words.js", page_75, sizeof page_75},
-    {"door/worker.js", page_76, sizeof page_76},
-    {"editor/board.js", page_77, sizeof page_77},
-    {"editor/controls.js", page_78, sizeof page_78},
-    {"editor/desk.js", page_79, sizeof page_79},
-    {"editor/dialogs.js", page_80, sizeof page_80},
-    {"editor/editor.js", page_81, sizeof page_81},
-    {"editor/edits.js", page_82, sizeof page_82},
-    {"editor/faults.js", page_83, sizeof page_83},
-    {"editor/geometry.js", page_84, sizeof page_84},
-    {"editor/hall.js", page_85, sizeof page_85},
-    {"editor/handles.js", page_86, sizeof page_86},
-    {"editor/keys.js", page_87, sizeof page_87},
-    {"editor/layout.js", page_88, sizeof page_88},
-    {"editor/numbering.js", page_89, sizeof page_89},
-    {"editor/paint.js", page_90, sizeof page_90},
-    {"editor/panel.js", page_91, sizeof page_91},
-    {"editor/parts.js", page_92, sizeof page_92},
-    {"editor/picking.js", page_93, sizeof page_93},
-    {"editor/reading.js", page_94, sizeof page_94},
-    {"editor/saving.js", page_95, sizeof page_95},
-    {"editor/style.css", page_96, sizeof page_96},
-    {"editor/writing.js", page_97, sizeof page_97},
-    {"operator/app.js", page_98, sizeof page_98},
-    {"operator/ask.js", page_99, sizeof page_99},
-    {"operator/audit.js", page_100, sizeof page_100},
-    {"operator/charts.js", page_101, sizeof page_101},
-    {"operator/day.js", page_102, sizeof page_102},
-    {"operator/drill.js", page_103, sizeof page_103},
-    {"operator/event.js", page_104, sizeof page_104},
-    {"operator/group.js", page_105, sizeof page_105},
-    {"operator/history.js", page_106, sizeof page_106},
-    {"operator/index.html", page_107, sizeof page_107},
-    {"operator/live.js", page_108, sizeof page_108},
-    {"operator/members.js", page_109, sizeof page_109},
-    {"operator/metrics.js", page_110, sizeof page_110},
-    {"operator/minutes.js", page_111, sizeof page_111},
-    {"operator/nodes.js", page_112, sizeof page_112},
-    {"operator/overview.js", page_113, sizeof page_113},
-    {"operator/queue.js", page_114, sizeof page_114},
-    {"operator/rates.js", page_115, sizeof page_115},
-    {"operator/runbook.js", page_116, sizeof page_116},
-    {"operator/runbook.txt", page_117, sizeof page_117},
-    {"operator/session.js", page_118, sizeof page_118},
-    {"operator/strings.de.js", page_119, sizeof page_119},
-    {"operator/strings.en.js", page_120, sizeof page_120},
-    {"operator/style.css", page_121, sizeof page_121},
-    {"operator/verdict.js", page_122, sizeof page_122},
-    {"operator/watch.js", page_123, sizeof page_123},
-    {"operator/words.js", page_124, sizeof page_124},
-    {"organizer/admissions.js", page_125, sizeof page_125},
-    {"organizer/allotments.js", page_126, sizeof page_126},
-    {"organizer/amounts.js", page_127, sizeof page_127},
-    {"organizer/app.js", page_128, sizeof page_128},
-    {"organizer/basket.js", page_129, sizeof page_129},
-    {"organizer/booking.js", page_130, sizeof page_130},
-    {"organizer/cancel.js", page_131, sizeof page_131},
-    {"organizer/change.js", page_132, sizeof page_132},
-    {"organizer/controls.js", page_133, sizeof page_133},
-    {"organizer/corrections.js", page_134, sizeof page_134},
-    {"organizer/counter.js", page_135, sizeof page_135},
-    {"organizer/details.js", page_136, sizeof page_136},
-    {"organizer/downloads.js", page_137, sizeof page_137},
-    {"organizer/fields.js", page_138, sizeof page_138},
-    {"organizer/figures.js", page_139, sizeof page_139},
-    {"organizer/halls.js", page_140, sizeof page_140},
-    {"organizer/index.html", page_141, sizeof page_141},
-    {"organizer/ledger.js", page_142, sizeof page_142},
-    {"organizer/lists.js", page_143, sizeof page_143},
-    {"organizer/newshow.js", page_144, sizeof page_144},
-    {"organizer/order.js", page_145, sizeof page_145},
-    {"organizer/orders.js", page_146, sizeof page_146},
-    {"organizer/payouts.js", page_147, sizeof page_147},
-    {"organizer/pictures.js", page_148, sizeof page_148},
-    {"organizer/presales.js", page_149, sizeof page_149},
-    {"organizer/prices.js", page_150, sizeof page_150},
-    {"organizer/queue.js", page_151, sizeof page_151},
-    {"organizer/run.js", page_152, sizeof page_152},
-    {"organizer/runlists.js", page_153, sizeof page_153},
-    {"organizer/sales.js", page_154, sizeof page_154},
-    {"organizer/saving.js", page_155, sizeof page_155},
-    {"organizer/seating.js", page_156, sizeof page_156},
-    {"organizer/session.js", page_157, sizeof page_157},
-    {"organizer/shop.js", page_158, sizeof page_158},
-    {"organizer/show.js", page_159, sizeof page_159},
-    {"organizer/shows.js", page_160, sizeof page_160},
-    {"organizer/signin.js", page_161, sizeof page_161},
-    {"organizer/status.js", page_162, sizeof page_162},
-    {"organizer/style.css", page_163, sizeof page_163},
-    {"organizer/takings.js", page_164, sizeof page_164},
-    {"organizer/till.js", page_165, sizeof page_165},
-    {"organizer/types.js", page_166, sizeof page_166},
-    {"organizer/wishes.js", page_167, sizeof page_167},
-    {"organizer/zones.js", page_168, sizeof page_168},
-    {"payment/form.js", page_169, sizeof page_169},
-    {"payment/razorpay.js", page_170, sizeof page_170},
-    {"payment/script.js", page_171, sizeof page_171},
-    {"payment/simulated.js", page_172, sizeof page_172},
-    {"payment/stripe.js", page_173, sizeof page_173},
+    {"common/health.js", page_54, sizeof page_54},
+    {"common/times.js", page_55, sizeof page_55},
+    {"demo/earnest.svg", page_56, sizeof page_56},
+    {"demo/logo.svg", page_57, sizeof page_57},
+    {"demo/snow-queen.svg", page_58, sizeof page_58},
+    {"demo/tempest.svg", page_59, sizeof page_59},
+    {"demo/terms.txt", page_60, sizeof page_60},
+    {"door/app.js", page_61, sizeof page_61},
+    {"door/camera.js", page_62, sizeof page_62},
+    {"door/decoder.js", page_63, sizeof page_63},
+    {"door/entry.js", page_64, sizeof page_64},
+    {"door/gate.js", page_65, sizeof page_65},
+    {"door/guests.js", page_66, sizeof page_66},
+    {"door/index.html", page_67, sizeof page_67},
+    {"door/keyboard.js", page_68, sizeof page_68},
+    {"door/scanner.js", page_69, sizeof page_69},
+    {"door/session.js", page_70, sizeof page_70},
+    {"door/setup.js", page_71, sizeof page_71},
+    {"door/store.js", page_72, sizeof page_72},
+    {"door/style.css", page_73, sizeof page_73},
+    {"door/sync.js", page_74, sizeof page_74},
+    {"door/verdict.js", page_75, sizeof page_75},
+    {"door/words.js", page_76, sizeof page_76},
+    {"door/worker.js", page_77, sizeof page_77},
+    {"editor/board.js", page_78, sizeof page_78},
+    {"editor/controls.js", page_79, sizeof page_79},
+    {"editor/desk.js", page_80, sizeof page_80},
+    {"editor/dialogs.js", page_81, sizeof page_81},
+    {"editor/editor.js", page_82, sizeof page_82},
+    {"editor/edits.js", page_83, sizeof page_83},
+    {"editor/faults.js", page_84, sizeof page_84},
+    {"editor/geometry.js", page_85, sizeof page_85},
+    {"editor/hall.js", page_86, sizeof page_86},
+    {"editor/handles.js", page_87, sizeof page_87},
+    {"editor/keys.js", page_88, sizeof page_88},
+    {"editor/layout.js", page_89, sizeof page_89},
+    {"editor/numbering.js", page_90, sizeof page_90},
+    {"editor/paint.js", page_91, sizeof page_91},
+    {"editor/panel.js", page_92, sizeof page_92},
+    {"editor/parts.js", page_93, sizeof page_93},
+    {"editor/picking.js", page_94, sizeof page_94},
+    {"editor/reading.js", page_95, sizeof page_95},
+    {"editor/saving.js", page_96, sizeof page_96},
+    {"editor/style.css", page_97, sizeof page_97},
+    {"editor/writing.js", page_98, sizeof page_98},
+    {"operator/app.js", page_99, sizeof page_99},
+    {"operator/ask.js", page_100, sizeof page_100},
+    {"operator/audit.js", page_101, sizeof page_101},
+    {"operator/charts.js", page_102, sizeof page_102},
+    {"operator/day.js", page_103, sizeof page_103},
+    {"operator/drill.js", page_104, sizeof page_104},
+    {"operator/event.js", page_105, sizeof page_105},
+    {"operator/group.js", page_106, sizeof page_106},
+    {"operator/history.js", page_107, sizeof page_107},
+    {"operator/index.html", page_108, sizeof page_108},
+    {"operator/live.js", page_109, sizeof page_109},
+    {"operator/members.js", page_110, sizeof page_110},
+    {"operator/metrics.js", page_111, sizeof page_111},
+    {"operator/minutes.js", page_112, sizeof page_112},
+    {"operator/nodes.js", page_113, sizeof page_113},
+    {"operator/overview.js", page_114, sizeof page_114},
+    {"operator/queue.js", page_115, sizeof page_115},
+    {"operator/rates.js", page_116, sizeof page_116},
+    {"operator/runbook.js", page_117, sizeof page_117},
+    {"operator/runbook.txt", page_118, sizeof page_118},
+    {"operator/session.js", page_119, sizeof page_119},
+    {"operator/strings.de.js", page_120, sizeof page_120},
+    {"operator/strings.en.js", page_121, sizeof page_121},
+    {"operator/style.css", page_122, sizeof page_122},
+    {"operator/verdict.js", page_123, sizeof page_123},
+    {"operator/watch.js", page_124, sizeof page_124},
+    {"operator/words.js", page_125, sizeof page_125},
+    {"organizer/admissions.js", page_126, sizeof page_126},
+    {"organizer/allotments.js", page_127, sizeof page_127},
+    {"organizer/amounts.js", page_128, sizeof page_128},
+    {"organizer/app.js", page_129, sizeof page_129},
+    {"organizer/basket.js", page_130, sizeof page_130},
+    {"organizer/booking.js", page_131, sizeof page_131},
+    {"organizer/cancel.js", page_132, sizeof page_132},
+    {"organizer/change.js", page_133, sizeof page_133},
+    {"organizer/controls.js", page_134, sizeof page_134},
+    {"organizer/corrections.js", page_135, sizeof page_135},
+    {"organizer/counter.js", page_136, sizeof page_136},
+    {"organizer/details.js", page_137, sizeof page_137},
+    {"organizer/downloads.js", page_138, sizeof page_138},
+    {"organizer/fields.js", page_139, sizeof page_139},
+    {"organizer/figures.js", page_140, sizeof page_140},
+    {"organizer/halls.js", page_141, sizeof page_141},
+    {"organizer/index.html", page_142, sizeof page_142},
+    {"organizer/ledger.js", page_143, sizeof page_143},
+    {"organizer/lists.js", page_144, sizeof page_144},
+    {"organizer/newshow.js", page_145, sizeof page_145},
+    {"organizer/order.js", page_146, sizeof page_146},
+    {"organizer/orders.js", page_147, sizeof page_147},
+    {"organizer/payouts.js", page_148, sizeof page_148},
+    {"organizer/pictures.js", page_149, sizeof page_149},
+    {"organizer/presales.js", page_150, sizeof page_150},
+    {"organizer/prices.js", page_151, sizeof page_151},
+    {"organizer/problems.js", page_152, sizeof page_152},
+    {"organizer/queue.js", page_153, sizeof page_153},
+    {"organizer/run.js", page_154, sizeof page_154},
+    {"organizer/runlists.js", page_155, sizeof page_155},
+    {"organizer/sales.js", page_156, sizeof page_156},
+    {"organizer/saving.js", page_157, sizeof page_157},
+    {"organizer/seating.js", page_158, sizeof page_158},
+    {"organizer/session.js", page_159, sizeof page_159},
+    {"organizer/shop.js", page_160, sizeof page_160},
+    {"organizer/show.js", page_161, sizeof page_161},
+    {"organizer/shows.js", page_162, sizeof page_162},
+    {"organizer/signin.js", page_163, sizeof page_163},
+    {"organizer/status.js", page_164, sizeof page_164},
+    {"organizer/style.css", page_165, sizeof page_165},
+    {"organizer/takings.js", page_166, sizeof page_166},
+    {"organizer/till.js", page_167, sizeof page_167},
+    {"organizer/types.js", page_168, sizeof page_168},
+    {"organizer/wishes.js", page_169, sizeof page_169},
+    {"organizer/zones.js", page_170, sizeof page_170},
+    {"payment/form.js", page_171, sizeof page_171},
+    {"payment/razorpay.js", page_172, sizeof page_172},
+    {"payment/script.js", page_173, sizeof page_173},
+    {"payment/simulated.js", page_174, sizeof page_174},
+    {"payment/stripe.js", page_175, sizeof page_175},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

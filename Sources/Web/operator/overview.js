@@ -23,7 +23,7 @@ export function showOverview(watch) {
   write(byID("said"), sentence);
   const lead = sellsOn(found) && watch.leaderID ? `${words.sellsOn} ` : "";
   const start = (finding) => (finding === found[0] ? lead : `${title(finding)}. `);
-  list(byID("findings"), found, (finding) => `${title(finding)} ${start(finding)}`,
+  list(byID("findings"), found, (finding) => title(finding) + start(finding) + finding.detail,
     (finding) => advice(finding, start(finding)));
 
   const at = Math.max(...[...watch.nodes.values()].map((node) => node.answeredAt));
@@ -47,8 +47,8 @@ export function showOverview(watch) {
   else if (answering.length > 1 || watch.betterPlace) write(byID("audit"), words.agree(clock(at)));
 }
 
-function advice({ advice: what, runbook }, title) {
-  const item = make("li", {}, make("strong", {}, title), `${words.advice[what]} `);
+function advice({ advice: what, runbook, detail }, title) {
+  const item = make("li", {}, make("strong", {}, title), `${detail ?? words.advice[what]} `);
   if (runbook) {
     const onclick = () => showRunbook(runbook);
     item.append(make("button", { className: "link", onclick }, `${words.runbook}: ${runbook}`));

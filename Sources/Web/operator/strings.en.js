@@ -27,7 +27,7 @@ export const words = {
   agree: (time) => `Checked at ${time}: the nodes agree on the buyer of every seat.`,
   refundsDue: "refunds due",
   noRefunds: "Nobody is waiting for a refund.",
-  refundsSoon: "Refunds are usually paid within seconds.",
+  refundsSoon: "Card refunds usually take seconds. Cash waits for its buyer.",
 
   sellsOn: "Sales continue.",
   // `#` is the node, or how many there are.
@@ -51,7 +51,12 @@ export const words = {
     log_stalled: "Node #'s disk isn't responding",
     clock_differs: "Node #'s clock is wrong",
     behind: "Node # is falling behind",
-    refundsDue: "Refunds that have waited for more than a minute: #",
+    payments_failing: "Payments don't work",
+    mail_failing: "Buyers get no mail",
+    webhooks_failing: "The shop gets no webhooks",
+    backup_stale: "The backup isn't up to date",
+    refunds_blocked: "Refunds can't be paid",
+    show_in_past: "A sold show was moved into the past",
     paymentsOverdue: "Overdue payments: #",
   },
   advice: {
@@ -66,6 +71,9 @@ export const words = {
     clock: "Correct that machine's clock. Until then, the node can't be the leader.",
     read: "Read the runbook before you restart anything.",
     provider: "Check whether the payment provider is responding.",
+    program: "Start its program, or read that program's log.",
+    refund: "Top up your balance at the provider, or pay the buyers another way.",
+    date: "Correct its date, or end it.",
     money: "Find out whether the money has arrived, then report it to the cluster.",
   },
   runbook: "Runbook",

@@ -3,7 +3,7 @@
 
 import { sum } from "./metrics.js";
 
-/** So long refunds may be due, and people may pay in vain. */
+/** So long people may pay in vain. */
 const moneyLateMaxMs = 60_000;
 const clockOffsetMax = 0.25;
 const entriesBehindMax = 10_000;
@@ -11,7 +11,7 @@ const diskFreeMin = (size) => Math.min(size / 4, 20e9);
 
 /**
  * All that can be wrong, the worst first: the words with the advice that fits, and the section of
- * the runbook. Names with `_` are the codes of impairments.
+ * the runbook. Names with `_` are the codes of `GET /health`.
  */
 const known = {
   nobodyAnswers: ["connection", "No leader"],
@@ -24,6 +24,10 @@ const known = {
   log_clock_ahead: ["read", "The log's clock is ahead"],
   overloaded: ["slow", "Write-behind backlog"],
   nobodyPays: ["provider", "Provider unreachable"],
+  payments_failing: ["provider", "Provider unreachable"],
+  mail_failing: ["program", "Problems"],
+  webhooks_failing: ["program", "Problems"],
+  backup_stale: ["program", "Backups"],
   unbalanced: ["keep", "Money that does not balance"],
   mismatch: ["keep", "Another amount at the provider"],
   away: ["restart", "A dead node"],
@@ -32,7 +36,8 @@ const known = {
   log_stalled: ["slow", "A disk that hangs"],
   clock_differs: ["clock", "Clocks disagree"],
   behind: ["slow", "Write-behind backlog"],
-  refundsDue: ["provider", "Refunds due"],
+  refunds_blocked: ["refund", "Refunds due"],
+  show_in_past: ["date", "Problems"],
   paymentsOverdue: ["money", "Payments overdue"],
   keyNeeded: ["key"],
 };
@@ -54,10 +59,10 @@ export const most = (watch, name) =>
 /** `[{what, node?, count?, advice, runbook?}]` */
 export function findings(watch) {
   const found = new Map();
-  const add = (what, { node, count } = {}) => {
+  const add = (what, { node, count, detail } = {}) => {
     const [advice, runbook] = known[what] ?? ["read", "Alerts"];
     const one = { what, advice, runbook, count, node: ofOneNode.includes(what) ? node : undefined };
-    found.set(`${what} ${one.node}`, one);
+    found.set(`${what} ${one.node} ${detail}`, { ...one, detail });
   };
   if (watch.refused) add("keyNeeded");
   else if (watch.answering.length === 0) add("nobodyAnswers");
@@ -70,6 +75,7 @@ export function findings(watch) {
       if (node?.answers) addNode(node, add);
       else if (watch.isAway(id)) add("away", { node: id });
     }
+    addProblems(watch, add, [...found.values()].map(({ what }) => what));
   }
   return [...found.values()].sort((a, b) => order.indexOf(a.what) - order.indexOf(b.what));
 }
@@ -78,12 +84,21 @@ function addCounts(watch, add) {
   if (most(watch, "holdfast_oversell_total") > 0) add("oversell");
   if (most(watch, "holdfast_unbalanced_events") > 0) add("unbalanced");
   if (most(watch, "holdfast_payment_mismatches_total") > 0) add("mismatch");
-  const count = most(watch, "holdfast_refunds_due");
-  if (count > 0 && Date.now() - watch.refundsDueSince > moneyLateMaxMs) {
-    add("refundsDue", { count });
-  }
   const overdue = most(watch, "holdfast_payments_overdue");
   if (overdue > 0) add("paymentsOverdue", { count: overdue });
+}
+
+/** The metrics have the codes of the nodes' list of problems. Their details need a key. */
+function addProblems(watch, add, listed) {
+  const problems = watch.answering.flatMap((node) => node.problems ?? []);
+  for (const code of order.filter((one) => !listed.includes(one))) {
+    const has = (node) => sum(samplesOf(node), "holdfast_problems", { code: [code] }) > 0;
+    if (!watch.answering.some(has) || code === "writes_stalled" && !watch.leaderID) continue;
+    const own = problems.filter((problem) => problem.code === code);
+    for (const { detail } of own.length ? own : [{}]) {
+      add(code, { detail, node: /^Node (\d+)/.exec(detail)?.[1] ?? "?" });
+    }
+  }
 }
 
 function addNode(node, add) {

@@ -1,8 +1,10 @@
 // Asks every member how it is, several times a second, and remembers the last minute.
 
 import { pause } from "../common/api.js";
+import { readProblems } from "../common/health.js";
 import { askOnce } from "./ask.js";
 import { Audit } from "./audit.js";
+import { inShownGroup } from "./group.js";
 import { admitMembers } from "./members.js";
 import { parse, rate, sum } from "./metrics.js";
 
@@ -25,8 +27,6 @@ export class Watch {
   /** Whether the nodes want a key, or another one, before they show anything. */
   refused = false;
   audit = new Audit();
-  /** When some node last said that none was due. */
-  refundsDueSince = Date.now();
   /** For how long people have tried to pay, and no payment succeeded. */
   paidInVainMs = 0;
   #paidAt = Date.now();
@@ -87,6 +87,8 @@ export class Watch {
         if (Date.now() - metricsAt >= metricsEveryMs) {
           metricsAt = Date.now();
           this.#remember(node, await this.read(`${address}/metrics`));
+          node.problems = !address && sum(node.readings.at(-1)?.samples ?? [], "holdfast_problems")
+            ? await readProblems(inShownGroup("/health"), this.#key()) : undefined;
         }
       } else {
         this.#missed(this.nodes.get(address ? id : this.home));
@@ -141,7 +143,6 @@ export class Watch {
     const reading = { at: Date.now(), samples: parse(text) };
     node.readings = [...node.readings, reading]
       .filter(({ at }) => reading.at - at < readingsKeptMs);
-    if (sum(reading.samples, "holdfast_refunds_due") === 0) this.refundsDueSince = reading.at;
     const isPaid = this.#rose("holdfast_payment_attempts_total", ["succeeded"]);
     const isTried = this.#rose("holdfast_commits_total", ["pending", "unavailable", "unknown"]);
     if (isPaid || !isTried) this.#paidAt = reading.at;

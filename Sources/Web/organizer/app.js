@@ -5,6 +5,7 @@ import { showEditor, showHalls } from "./halls.js";
 import { showNewShow } from "./newshow.js";
 import { showOrder } from "./order.js";
 import { showOrders } from "./orders.js";
+import { showProblems } from "./problems.js";
 import { forgetGaps, key, signOut } from "./session.js";
 import { showShop } from "./shop.js";
 import { showShow } from "./show.js";
@@ -51,6 +52,7 @@ async function route() {
   main.className = key() && view === showEditor ? "wide" : "";
   fill(main);
   forgetGaps();
+  showProblems();
   if (!key()) return showSignIn(main);
   main.focus({ preventScroll: true });
   try {

@@ -1,0 +1,28 @@
+"""The organizer and the operator see the same list of problems."""
+
+from playwright.sync_api import expect
+from visit import check_accessibility, visit
+
+DETAIL = "Buyers get no mail. Check the <b>password</b>."
+
+
+def report(cluster, problem):
+    cluster.ask("POST", "/health/reports", {"program": "mail", "name": "1", "problem": problem})
+
+
+def test_both_pages_show_a_problem_until_it_is_repaired(browser, cluster):
+    with (
+        visit(browser, f"{cluster.url}/organize", refusals=[503]) as office,
+        visit(browser, f"{cluster.url}/operate", refusals=[503]) as console,
+    ):
+        report(cluster, DETAIL)
+        expect(console.locator("#sentence")).to_have_text("Buyers get no mail")
+        for page in (office, console):
+            report(cluster, DETAIL)
+            page.locator("input[type=password]").fill(cluster.key)
+            page.keyboard.press("Enter")
+            expect(page.get_by_text(DETAIL)).to_be_visible()
+        check_accessibility(office, "a problem")
+        report(cluster, None)
+        expect(console.locator("#sentence")).to_have_text("All is well")
+        expect(office.get_by_text(DETAIL)).to_have_count(0)
