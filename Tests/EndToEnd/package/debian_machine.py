@@ -83,7 +83,7 @@ def control_group() -> Iterator[Path]:
 def boot(root: Path) -> Iterator[Machine]:
     (root / "root/trial").write_text((PARTS / "trial").read_text())
     # Without apt's and certbot's daily jobs.
-    (root / "etc/systemd/system/timers.target").symlink_to("/dev/null")
+    run("ln", "-sf", "/dev/null", root / "etc/systemd/system/timers.target")
     join = ["sh", "-c", 'echo $$ >"$0/cgroup.procs" && exec "$@"']
     start = [*ENCLOSED, "--net", "--uts", "--ipc", "--cgroup", PARTS / "enter", root, "machine"]
     with (

@@ -3,6 +3,7 @@
 HOLDFAST_PACKAGE names a package that is already built, or its folder. The certificate authority,
 the mail provider and Stripe are stand-ins in the machine's own network."""
 
+import contextlib
 import datetime
 import json
 import os
@@ -28,6 +29,8 @@ URL = f"https://{DOMAIN}"
 MAIL_PASSWORD = "a $ecret with \\ in it"
 OWN_CERTIFICATE = "--certificate certificate.pem --certificate-key key.pem"
 SIMULATED = re.sub(r"stripe --publishable-key \S+", "simulated", NEW_CLUSTER)
+WITH_STAND_IN = f"""{NEW_CLUSTER}
+    sed -i 's|"$| --provider-url http://127.0.0.1:8901"|' shop/etc/holdfast-payments/settings"""
 SERVICES = "holdfast holdfast-payments holdfast-mail holdfast-backup nginx"
 HALL = {
     "name": "Globe",
@@ -48,30 +51,48 @@ def debian(tmp_path_factory):
     root = tmp_path_factory.mktemp("debian")
     make_debian(root)
     shutil.copy(find_package(), root / "root")
-    install_packages(root, "\n".join([*APT, "apt install pebble"]))
+    install_packages(root, "\n".join([*APT, "apt install pebble rclone"]))
     (root / "etc/hosts").write_text(f"127.0.0.1 localhost {DOMAIN} smtp.example.org\n")
     return root
 
 
-@pytest.fixture
-def machine(debian, tmp_path):
+@contextlib.contextmanager
+def switched_on(root):
     """It trusts /root/certificate.pem, and its mail arrives in /root."""
-    run("cp", "-a", debian, tmp_path / "debian")
-    with boot(tmp_path / "debian") as machine:
+    with boot(root) as machine:
         names = f"DNS:{DOMAIN},DNS:smtp.example.org,DNS:localhost"
-        machine.run(f"""
+        machine.run(f"""[ ! -e key.pem ] || exit 0
             openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=own -out certificate.pem \
                 -keyout key.pem -addext subjectAltName={names}
             cat certificate.pem >>/etc/ssl/certs/ca-certificates.crt
             systemctl start nginx""")
-        provider = [sys.executable, PARTS / "mail_provider.py", machine.root / "root"]
-        with running(*machine.network, *provider, "office@example.org", MAIL_PASSWORD):
+        home = root / "root"
+        (home / "stripe-key").write_text("sk_live_1\n")
+        (home / "stripe-hook").write_text("whsec_1\n")
+        stripe = [PROGRAMS / "holdfast-stand-in", "stripe", "--listen", "127.0.0.1:8901"]
+        stripe += ["--dir", root.parent / "stripe", "--key-file", home / "stripe-key"]
+        stripe += ["--webhook-url", "http://127.0.0.1:10100/webhooks"]
+        stripe += ["--webhook-secret-file", home / "stripe-hook"]
+        mail = [sys.executable, PARTS / "mail_provider.py", home]
+        with (
+            running(*machine.network, *stripe),
+            running(*machine.network, *mail, "office@example.org", MAIL_PASSWORD),
+        ):
+            probe = ": </dev/tcp/127.0.0.1/587 </dev/tcp/127.0.0.1/8901"
+            wait_until(lambda: machine.attempt(probe).returncode == 0, "the providers")
             yield machine
 
 
-def call(machine, path, body=None, as_admin=False):
+@pytest.fixture
+def machine(debian, tmp_path):
+    run("cp", "-a", debian, tmp_path / "debian")
+    with switched_on(tmp_path / "debian") as machine:
+        yield machine
+
+
+def call(machine, path, body=None, as_admin=False, options="--fail-with-body"):
     """Calls the shop's public address with curl, which checks the certificate."""
-    words = f"curl -sS --fail-with-body {URL}{path}"
+    words = f"curl -sS {options} {URL}{path}"
     if as_admin:
         words += ' -H "Authorization: Bearer $(cat shop/admin-key)" -H "Idempotency-Key: first"'
     if body:
@@ -208,8 +229,9 @@ def test_a_shop_with_its_own_certificate_sells_mails_and_admits(machine, browser
     other = machine.attempt(f"{SIMULATED} --dir other; holdfast-install other")
     assert other.returncode == 1 and "another cluster" in other.stdout
 
-    purge, remove = BLOCKS[1].splitlines()
+    purge, remove = BLOCKS[-1].splitlines()
     machine.run(f"{purge}; nginx -t; [ ! -L /etc/msmtprc ]; {remove}")
+    machine.run("ls /var/backups/holdfast-*/{holdfast-backup/*.tar,holdfast/identity,shop}")
     machine.run(f"dpkg -i holdfast_*.deb; {SIMULATED}")
     machine.run(f"{INSTALL} {OWN_CERTIFICATE}", typed=MAIL_PASSWORD + "\n")
     assert call(machine, "/events")["data"] == []
@@ -230,32 +252,29 @@ def start_authority(machine):
     return "--server https://localhost:14000/dir -n --agree-tos -m office@example.org"
 
 
-def test_a_shop_with_certbot_and_stripe_takes_a_payment_and_renews_its_certificate(machine):
-    home = machine.root / "root"
-    (home / "stripe-key").write_text("sk_live_1\n")
-    (home / "stripe-hook").write_text("whsec_1\n")
-    stripe = [PROGRAMS / "holdfast-stand-in", "stripe", "--listen", "127.0.0.1:8901"]
-    stripe += ["--dir", home / "stripe", "--webhook-url", "http://127.0.0.1:10100/webhooks"]
-    stripe += ["--key-file", home / "stripe-key", "--webhook-secret-file", home / "stripe-hook"]
-    machine.run(f"""{NEW_CLUSTER}; cd shop/etc/holdfast-payments
-        sed -i 's|"$| --provider-url http://127.0.0.1:8901"|' settings""")
-    install = f"{INSTALL} -- {start_authority(machine)}"
-    with running(*machine.network, *stripe):
-        interrupted = machine.attempt(install, typed="sk_live_1\n")
-        assert interrupted.returncode == 1 and "provider-secret" in interrupted.stdout
-        machine.run(install, typed=f"whsec_1\n{MAIL_PASSWORD}\n")
+def pay_by_card(machine, event, seat):
+    """Returns the order's id."""
+    hold = {"client_reservation_id": str(seat), "user_id": "ada", "seat_ids": [f"S-A-{seat}"]}
+    hold["holder"] = {"email": f"buyer{seat}@example.org"}
+    path = f"/reservations/{call(machine, f'/events/{event}/reservations', hold)['hold_id']}/commit"
+    payment = {"payment_token": "pm_card_visa", "idempotency_key": str(seat)}
+    wait_until(lambda: call(machine, path, payment)["status"] == "confirmed", "the payment")
+    return call(machine, path, payment)["order_id"]
 
-        event = put_on_sale(lambda path, body: call(machine, path, body, as_admin=True))
-        hold = {"client_reservation_id": "1", "user_id": "ada", "seat_ids": ["S-A-1"]}
-        hold = call(machine, f"/events/{event}/reservations", hold | {"holder": {"email": "a@b.c"}})
-        path = f"/reservations/{hold['hold_id']}/commit"
-        payment = {"payment_token": "pm_card_visa", "idempotency_key": "1"}
-        wait_until(lambda: call(machine, path, payment)["status"] == "confirmed", "the payment")
-        assert "pk_live_YOURS" in str(call(machine, "/payment-form"))
-        # The payment program itself refuses a notice without a signature.
-        machine.attempt(f"curl -sS {URL}/webhooks --json {{}}")
-        metrics = machine.run("curl -fsS http://127.0.0.1:10100/metrics")
-        assert re.search(r'webhooks_total\{[^}]*"forged"[^}]*\} 1', metrics)
+
+def test_a_shop_with_certbot_and_stripe_takes_a_payment_and_renews_its_certificate(machine):
+    machine.run(WITH_STAND_IN)
+    install = f"{INSTALL} -- {start_authority(machine)}"
+    interrupted = machine.attempt(install, typed="sk_live_1\n")
+    assert interrupted.returncode == 1 and "provider-secret" in interrupted.stdout
+    machine.run(install, typed=f"whsec_1\n{MAIL_PASSWORD}\n")
+
+    pay_by_card(machine, put_on_sale(lambda *words: call(machine, *words, as_admin=True)), 1)
+    assert "pk_live_YOURS" in str(call(machine, "/payment-form"))
+    # The payment program itself refuses a notice without a signature.
+    machine.attempt(f"curl -sS {URL}/webhooks --json {{}}")
+    metrics = machine.run("curl -fsS http://127.0.0.1:10100/metrics")
+    assert re.search(r'webhooks_total\{[^}]*"forged"[^}]*\} 1', metrics)
 
     def served():
         return machine.run(
