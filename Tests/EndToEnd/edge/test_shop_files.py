@@ -2,57 +2,15 @@
 
 Only their ports and folders differ. package/test_one_machine.py also installs them."""
 
-import contextlib
 import gzip
 import json
 import os
-import re
-import shlex
 
 import pytest
 from client import Client
 from cluster import ROOT, wait_until
-from commands import PROGRAMS, attempt, make_certificate, require, run, running
-from ports import free_port
-
-HOLDFAST = PROGRAMS / "holdfast"
-SHOP = ["--shop", "tickets.example.org"]
-TRIAL = [*SHOP, "--payments", "simulated"]
-NGINX = """daemon off; master_process off; pid {0}/nginx.pid; error_log {0}/error.log; events {{}}
-http {{ access_log off; client_body_temp_path {0}/body; proxy_temp_path {0}/proxy;
-    include {0}/shop/etc/nginx/sites-available/*; }}"""
-
-
-def write_shop(folder, *options):
-    """Returns nginx's command and its port."""
-    require("nginx", "nginx")
-    run(HOLDFAST, "new-cluster", "--dir", folder / "shop", *options)
-    run("cp", "-r", ROOT / "cluster-configs/edge", folder)
-    make_certificate(folder)
-    port = free_port()
-    changes = {f"127.0.0.1:{old}": f"127.0.0.1:{free_port()}" for old in (8101, 8180, 9101, 10100)}
-    changes |= {
-        "listen 443": f"listen 127.0.0.1:{port}",
-        "listen 80": f"listen 127.0.0.1:{free_port()}",
-        "listen [::]": "# ",
-        "/usr/share/holdfast/cluster-configs": str(folder),
-        "/usr/local/share/holdfast": str(folder),
-        "/etc/nginx/holdfast-certificate-key": f"{folder}/key",
-        "/etc/nginx/holdfast-certificate": f"{folder}/certificate",
-        "/etc/holdfast": f"{folder}/shop/etc/holdfast",
-    }
-    changes |= {f"/var/{name}/": f"{folder}/" for name in ("lib", "log/nginx", "cache", "www")}
-    pattern = re.compile("|".join(map(re.escape, changes)))
-    for file in [*folder.glob("shop/etc/**/*"), *folder.glob("edge/*")]:
-        if file.is_file():
-            file.write_text(pattern.sub(lambda found: changes[found[0]], file.read_text()))
-    (folder / "nginx.conf").write_text(NGINX.format(folder))
-    return ["nginx", "-e", folder / "error.log", "-c", folder / "nginx.conf"], port
-
-
-def arguments(folder, service):
-    settings = folder / f"shop/etc/{service}/settings"
-    return shlex.split(run("sh", "-c", '. "$0" && printf %s "$ARGUMENTS"', settings))
+from commands import attempt, run, running
+from shop_files import HOLDFAST, SHOP, STRIPE, TRIAL, Shop, arguments
 
 
 @pytest.fixture(scope="module")
@@ -62,16 +20,9 @@ def folder(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def port(folder):
-    nginx, port = write_shop(folder, *TRIAL, "--smtp", "me@example.org@smtp.example.org")
-    config = folder / "shop/etc/holdfast/node.json"
-    config.write_text(config.read_text().replace(f"{folder}/holdfast", f"{folder}/data"))
-    run(HOLDFAST, "init", "--new-cluster", "--config", config)
-    payments = [PROGRAMS / "holdfast-payments", *arguments(folder, "holdfast-payments")]
-    with contextlib.ExitStack() as stack:
-        for command in (payments, [HOLDFAST, "serve", "--config", config], nginx):
-            stack.enter_context(running(*command))
-        wait_until(lambda: Client(port).call("GET", "/events")[0] == 200, "the shop")
-        yield port
+    shop = Shop(folder, *TRIAL, "--smtp", "me@example.org@smtp.example.org")
+    with shop.running_nginx(), shop.running_node():
+        yield shop.port
 
 
 def test_the_pages_and_all_their_files_are_public(port):
@@ -132,9 +83,7 @@ def test_mail_and_the_backup_start_with_their_settings(folder, port, service, fi
 
 
 def test_a_shop_with_stripe_has_a_form_a_way_back_and_webhooks(tmp_path):
-    stripe = ["--payments", "stripe", "--publishable-key", "pk_live_1"]
-    nginx, _ = write_shop(tmp_path, *SHOP, *stripe)
-    run(*nginx, "-t")
+    run(*Shop(tmp_path, *STRIPE).nginx, "-t")
     settings = " ".join(arguments(tmp_path, "holdfast-payments"))
     assert "--return-url https://tickets.example.org/ --publishable-key pk_live_1" in settings
     assert "= /webhooks" in (tmp_path / "shop/etc/nginx/sites-available/holdfast").read_text()

@@ -6,5 +6,6 @@ resources:
 configMapGenerator:
   - name: holdfast-edge
     files:
+      - holdfast-streams.conf
       - nginx.conf
       - servers.conf
