@@ -124,6 +124,8 @@ def test_an_id_chooses_its_group(port, method, pattern, prefix):
         ("GET", "/shop"),
         ("GET", "/changes"),
         ("GET", "/groups"),
+        ("GET", "/health"),
+        ("POST", "/health/reports"),
         ("POST", "/venues"),
         ("POST", "/keys"),
         ("POST", "/payments/webhooks/stripe"),

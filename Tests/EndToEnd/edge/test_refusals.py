@@ -1,0 +1,81 @@
+"""Answers of 503 that an edge must pass on, from three scripted nodes."""
+
+import contextlib
+import http.server
+import threading
+
+import pytest
+from client import STRANGER, Client
+from commands import PROGRAMS, run
+from edges import haproxy, nginx
+from ports import free_port
+
+OK, FAILING = b'{"status":"ok"}', b'{"status":"failing"}'
+
+
+class Node(http.server.BaseHTTPRequestHandler):
+    def answer(self):
+        is_failing = self.path in self.server.failing
+        if self.path != "/readyz":
+            self.server.calls.append((self.command, self.path, self.headers["Authorization"]))
+        body = FAILING if is_failing else OK
+        with contextlib.suppress(ConnectionError):
+            self.send_response(503 if is_failing else 200)
+            self.send_header("Cache-Control", "public, max-age=600")
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(b"" if self.command == "HEAD" else body)
+
+    do_GET = do_HEAD = do_POST = answer
+
+    def log_message(self, *_):
+        pass
+
+
+@pytest.fixture
+def nodes():
+    with contextlib.ExitStack() as stack:
+        nodes = [http.server.ThreadingHTTPServer(("127.0.0.1", free_port()), Node) for _ in "123"]
+        for node in nodes:
+            node.calls, node.failing = [], set()
+            threading.Thread(target=node.serve_forever, args=[0.01], daemon=True).start()
+            stack.callback(node.shutdown)
+        yield nodes
+
+
+@pytest.fixture(params=["nginx", "haproxy"])
+def client(request, nodes, tmp_path):
+    """An outside client. The nodes are group 0, and nothing listens for group 1."""
+    ports = [node.server_port for node in nodes] + [free_port() for _ in nodes]
+    options = ["--groups", 2, *(f"--node=127.0.0.1:{port}" for port in ports)]
+    run(PROGRAMS / "holdfast", "new-cluster", *options, "--dir", tmp_path / "new")
+    if request.param == "nginx":
+        groups = (tmp_path / "new/edge/holdfast-groups.conf").read_text()
+        # A node that was blamed stays out for the rest of the test.
+        groups = groups.replace("fail_timeout=2s", "fail_timeout=1h")
+        edge = nginx(tmp_path, groups, f"127.0.0.1:{ports[0]}")
+    else:
+        groups = (tmp_path / "new/edge/haproxy-groups.cfg").read_text()
+        # A health check mustn't time out on a busy machine.
+        edge = haproxy(tmp_path, groups.replace("from nodes", "from nodes\n    timeout check 1h"))
+    with edge as port:
+        for node in nodes:
+            node.calls.clear()
+        yield Client(port, STRANGER, tls=False)
+
+
+def test_health_is_public_gets_its_key_and_is_never_cached(client, nodes):
+    calls = [("GET", "/health"), ("HEAD", "/health"), ("POST", "/health/reports")]
+    for key in (None, None, "Bearer secret"):
+        for method, path in calls:
+            assert client.call(method, path, **({"Authorization": key} if key else {}))[0] == 200
+            assert [node.calls.pop() for node in nodes if node.calls] == [(method, path, key)]
+    assert [client.call("GET", path)[0] for path in ("/healthz", "/health/other")] == [404, 404]
+
+
+@pytest.mark.parametrize("path", ["/health", "/events/evt_1/stream"])
+def test_a_503_is_not_retried_and_the_node_stays_in_use(client, nodes, path):
+    nodes[0].failing.add(path)
+    answers = [client.call("GET", path)[::2] for _ in range(9)]
+    assert sorted(answers) == [(200, OK)] * 6 + [(503, FAILING)] * 3
+    assert [len(node.calls) for node in nodes] == [3, 3, 3]
