@@ -1,8 +1,9 @@
 // The seats of an event as they are now: the map once, in its small binary form, then each change.
-import { fetchAnywhere, pause, Refusal } from "../common/api.js";
+import { call, fetchAnywhere, pause, Refusal } from "../common/api.js";
 
 export const free = 0, held = 1, booked = 2, blocked = 3;
 const letters = "AHBX";
+const pollEveryMs = 10_000;
 
 export class Seats {
   /** The state of each seat, by its number. */
@@ -63,10 +64,11 @@ export class Seats {
         });
         if (response.ok) await this.#read(response.body, tell);
         // As many follow events as may at this node: look now and then, and try again.
-        if (response.status === 503) {
-          await this.load(visit);
-          tell("seats", null);
-          await pause(Number(response.headers.get("Retry-After")) * 1_000);
+        if ([429, 503].includes(response.status)) {
+          await this.#poll(tell, visit).catch(() => {});
+          // A node that is only starting names a shorter time. So does a 429, but that lasts.
+          const named = response.status === 503 && Number(response.headers.get("Retry-After"));
+          await pause(named * 1_000 || pollEveryMs);
         }
       } catch {
         // The tab is hidden, the node has ended, or the network: what was missed is told later.
@@ -74,6 +76,17 @@ export class Seats {
       // Not all at once, when a node with thousands of listeners has ended.
       if (!signal.aborted) await pause(500 + Math.random() * 1_500);
     }
+  }
+
+  /** Reads all that a stream would have sent. */
+  async #poll(tell, signal) {
+    const read = async (path) =>
+      (await call("GET", path, { headers: this.authorization, signal, patienceMs: 0 })).body;
+    await this.load(signal);
+    tell("seats", null);
+    const event = await read(`/events/${this.event}`);
+    tell("event", event);
+    if (event.waiting_room) tell("queue", await read(`/events/${this.event}/queue`));
   }
 
   async #read(body, tell) {

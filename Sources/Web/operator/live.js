@@ -1,7 +1,7 @@
 // Follows an event's seats and its waiting room as they change: GET /events/{id}/stream.
 // A browser's EventSource would do, but can't send the key that closed sales need.
 
-import { fetchAnywhere, pause } from "../common/api.js";
+import { call, fetchAnywhere, pause } from "../common/api.js";
 
 const againAfterMs = 2_000;
 
@@ -13,12 +13,22 @@ export async function follow(event, key, signal, heard) {
       const response = await fetchAnywhere(`/events/${event}/stream`, { headers, signal });
       if (response.ok) await read(response.body.pipeThrough(new TextDecoderStream()), heard);
       // This node has no room for another listener.
-      if (response.status === 503) await pause(10_000);
+      if ([429, 503].includes(response.status)) {
+        await poll(event, { headers, signal }, heard).catch(() => {});
+        await pause(10_000);
+      }
     } catch {
       // Its node has ended, or another event was chosen.
     }
     await pause(againAfterMs);
   }
+}
+
+/** Reads what a stream begins with. The second call fails if there is no waiting room. */
+async function poll(event, options, heard) {
+  const get = async (path) => (await call("GET", `/events/${event}/${path}`, options)).body;
+  heard("snapshot", await get("seatmap?include=availability"));
+  heard("queue", await get("queue"));
 }
 
 /** https://html.spec.whatwg.org/multipage/server-sent-events.html#parsing-an-event-stream */
