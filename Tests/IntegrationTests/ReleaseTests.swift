@@ -1,4 +1,5 @@
 import Foundation
+import HTTPProtocol
 import Testing
 
 // Data that a released version stored opens in this version, and users' programs still work.
@@ -31,15 +32,30 @@ extension ClusterTests {
         @Test(arguments: KeptRelease.all)
         func releasedBackupIsRestored(_ release: KeptRelease) throws {
             let (old, notes) = try release.unpacked()
+            try Self.restore(KeptRelease.backup(in: old), expecting: notes.exchanges)
+        }
+
+        @Test(arguments: KeptRelease.withBackupFolder)
+        func releasedBackupFolderIsSoundAndRestoredToItsEnd(_ release: KeptRelease) throws {
+            let (old, notes) = try release.unpacked()
+            let check = try Program.run(["verify", KeptRelease.backupFolder(in: old)])
+            #expect(check.exitCode == 0, "\(check.output)\(check.errors)")
+            try Self.restore(
+                KeptRelease.backupFolder(in: old), expecting: notes.exchanges + notes.laterExchanges
+            )
+        }
+
+        private static func restore(_ source: String, expecting: [KeptRelease.Exchange]) throws {
             let files = try ClusterFiles(
                 .one, settings: ["shards": "2", "history_days": "\(KeptRelease.historyDays)"])
-            let made = try Program.run(
-                ["restore", KeptRelease.backup(in: old), "--config", files.config(of: 1), "--open"])
+            let made = try Program.run([
+                "restore", source, "--config", files.config(of: 1), "--open",
+            ])
             #expect(made.exitCode == 0, "\(made.errors)")
             let cluster = try TestCluster(files, .byOrder)
             try cluster.startProvider()
             try cluster.startAll()
-            try cluster.expect(notes.exchanges)
+            try cluster.expect(expecting)
         }
 
         /// Through a follower, which forwards the writes.
@@ -88,6 +104,7 @@ extension ClusterTests {
             func sell(_ key: String) throws -> [KeptRelease.Exchange] {
                 try KeptSale(in: cluster, key: key).exchanges
                     + (level < KeptEvening.level ? [] : KeptEvening.play(in: cluster, key: key))
+                    + (level < KeptShop.level ? [] : KeptShop.play(in: cluster, key: key))
             }
             let first = try sell("first")
             let saved = try Program.run(
@@ -97,6 +114,7 @@ extension ClusterTests {
                 ], of: program)
             #expect(saved.exitCode == 0, "\(saved.errors)")
             let past = try KeptSale.leavePast(in: cluster)
+            let follower = level < KeptShop.level ? nil : try follow(cluster)
             // Much of this is in the log alone.
             var later = try sell("second")
             if level >= KeptEvening.level {
@@ -104,6 +122,10 @@ extension ClusterTests {
                     try KeptRelease.Exchange(method: "GET", path: "/keys", body: "").asked(cluster))
             }
             try KeptSale.leaveOpen(in: cluster)
+            if let follower {
+                try awaitBackupFolder(of: cluster)
+                try follower.kill()
+            }
             try cluster.kill([1])
             try release.write(
                 KeptRelease.Notes(
@@ -111,6 +133,29 @@ extension ClusterTests {
                     laterExchanges: past + later,
                     // Uses today's `verify`, because the released one may misjudge its files.
                     verdict: try Self.verdict(files, Program.holdfast)), files)
+        }
+
+        /// Starts the release's backup program, and waits for its snapshot.
+        private func follow(_ cluster: TestCluster) throws -> ChildProcess {
+            let files = cluster.files
+            let follower = try ChildProcess(
+                cluster.program,
+                [
+                    "backup", "http://127.0.0.1:\(files.httpPort(of: 1))", "--follow",
+                    KeptRelease.backupFolder(in: files), "--key-file", try keyFile(files),
+                ], output: "/dev/null", errors: "/dev/null")
+            try awaitBackupFolder(of: cluster)
+            return follower
+        }
+
+        private func awaitBackupFolder(of cluster: TestCluster) throws {
+            let index = try cluster.status(1).commitIndex
+            let verify = ["verify", KeptRelease.backupFolder(in: cluster.files), "--json"]
+            _ = try eventually("the backup folder has entry \(index)") {
+                let report = try Program.run(verify, of: cluster.program).output
+                let span = (try? JSONValue(parsing: Array(report.utf8)))?["spans"]?[0]
+                return span?["last_index"]?.integer ?? 0 >= index ? true : nil
+            }
         }
 
         private func keyFile(_ files: ClusterFiles) throws -> String {

@@ -3,7 +3,7 @@ import HTTPProtocol
 import Testing
 
 /// The data that a release's program left behind, as one archive in `Releases`. It has the folder
-/// of a single-node cluster (configuration, secrets, data directory and a backup) and the node's
+/// of a single-node cluster (configuration, secrets, data directory and backups) and the node's
 /// answers. `scripts/parts/keep-release` makes the next one.
 struct KeptRelease: CustomTestStringConvertible {
     /// The release's commit.
@@ -11,6 +11,10 @@ struct KeptRelease: CustomTestStringConvertible {
 
     static let folder = ClusterFiles.repository.appending(path: "Tests/IntegrationTests/Releases")
     static let all = names(endingIn: ending).map(KeptRelease.init)
+    /// The first three releases had no `backup --follow`.
+    static let withBackupFolder = all.filter {
+        !["bb6ec39", "c3733d7", "15d7e71"].contains($0.name)
+    }
 
     /// The releases that have a file with this ending.
     static func names(endingIn ending: String) -> [String] {
@@ -80,6 +84,7 @@ struct KeptRelease: CustomTestStringConvertible {
     }
 
     static func backup(in files: ClusterFiles) -> String { files.folder.file(backup) }
+    static func backupFolder(in files: ClusterFiles) -> String { files.folder.file("backups") }
 
     // MARK: reading
 

@@ -89,6 +89,11 @@ struct KeptSale {
         try sale.order(given, giveTo: "friend")
         try sale.order(part, cancel: #""seat_ids":["S-A-4"]"#)
         try sale.awaitRefunds()
+        if try cluster.programLevel() >= KeptShop.level {
+            _ = try eventually("both orders are shelved") {
+                try cluster.metric("holdfast_orders_shelved", of: 1) == 2 ? true : nil
+            }
+        }
         #expect(try cluster.persist(flush).status == 204)
         return try [given, part].map {
             try KeptRelease.Exchange(method: "GET", path: "/orders/\($0)", body: "").asked(cluster)

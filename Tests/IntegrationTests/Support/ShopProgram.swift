@@ -37,6 +37,7 @@ struct ShopProgram {
         try sell()
         if kept.level >= 8 { try changeSales() }
         if kept.level >= 9 { try runEvening() }
+        if kept.level >= 10 { try runShop() }
         try send("GET", "/events/\(event)/seatmap?include=availability&consistency=linearizable")
     }
 
@@ -105,6 +106,28 @@ struct ShopProgram {
         try send("POST", path + "/wishes", #""user_id":"eva","pick":{"quantity":1,"price_max":1}"#)
     }
 
+    private mutating func runShop() throws {
+        let path = "/events/\(event)"
+        try send("PUT", "/shop", #""name":"Globe","terms_url":"/terms","email_required":true"#)
+        try send("GET", "/shop?event_id=\(event)")
+        try send("PATCH", "/venues/\(venue)", #""address":"21 New Globe Walk""#)
+        try send("PATCH", path, #""description":"A comedy","image_url":"/comedy.png""#)
+        try send(
+            "PUT", path + "/allotments/fans",
+            #""closes_at":"2999-01-01T00:00:00Z","then":"public""#)
+        try send("POST", "/keys", #""name":"north","role":"door","event_id":"\#(event)""#)
+        let holder = #""holder":{"email":"ann@example.com","language":"de-CH"}"#
+        let order = "/orders/\(try buy(try hold(own: holder)))"
+        try send("POST", path + "/resend", #""email":"ann@example.com""#)
+        try send("POST", order + "/reissue", #""user_id":"ben","holder":{"name":"Ben"}"#)
+        try send("POST", "/orders/\(try buy(try hold()))/refunds", #""amount":500"#)
+        try send(
+            "POST", path + "/wishes",
+            #""user_id":"fay","pick":{"quantity":1,"price_max":1},\#(holder)"#)
+        try send("PATCH", path, #""cancel_at":"2999-01-01T00:00:00Z""#)
+        try send("PATCH", path, #""cancel_at":null"#)
+    }
+
     /// Holds the next seat. `SEAT` in `own` is replaced with its name.
     private mutating func hold(own: String = Own.any) throws -> String {
         seatsSold += 1
@@ -138,7 +161,9 @@ struct ShopProgram {
         var refusal = ""
         for body in bodies {
             var exchange = KeptRelease.Exchange(method: method, path: path, body: body)
-            if ["/venues", "/events"].contains(path) { exchange.key = "\(kept.exchanges.count)" }
+            if ["/venues", "/events", "/refunds", "/reissue"].contains(where: path.hasSuffix) {
+                exchange.key = "\(kept.exchanges.count)"
+            }
             exchange = try exchange.asked(cluster)
             refusal = exchange.answer
             guard exchange.status < 300 else { continue }

@@ -7,14 +7,14 @@ extension RowSample {
         (shop.name, shop.contact, shop.color, shop.priceNote) = ("n", "c", "#7a1f2b", "VAT")
         (shop.termsURL, shop.privacyURL, shop.logoURL) = ("/t", "/p", "/l")
         shop.requiresEmail = true
-        let shops = RowSample("unreleased shops", shard: .system) {
+        let shops = RowSample("6a18edf shops", shard: .system) {
             $0.features.shops = [Shop(of: nil), shop]
         }
         let events = others(
-            "unreleased event", \.events, event(1, seats: 5),
+            "6a18edf event", \.events, event(1, seats: 5),
             ["described": { ($0.content.description, $0.content.imageURL) = ("A\nplay", "/i") }])
         let allotments = others(
-            "unreleased allotment", \.features.allotments.rows,
+            "6a18edf allotment", \.features.allotments.rows,
             AllotmentRow(eventNumber: 1, number: 1, name: "a"),
             ["then public": { $0.then = .public }])
         return [shops] + events + allotments

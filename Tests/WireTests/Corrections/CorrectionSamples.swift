@@ -15,7 +15,7 @@ extension CommandSamples {
 
     static let corrections = [
         CommandForms(
-            "unreleased", "correctOrder", OrderCorrection(order: id(1), key: "k", .refund(500)),
+            "6a18edf", "correctOrder", OrderCorrection(order: id(1), key: "k", .refund(500)),
             { .correctOrder($0) }
         ).with([
             "reissue": { $0.action = .reissue(Reissue(order: id(2), hold: id(3), user: nil)) },
@@ -25,26 +25,26 @@ extension CommandSamples {
                     Reissue(order: id(2), hold: id(3), user: "v", annotations: name))
             },
         ]),
-        CommandForms("unreleased", "hold", Release.hold, { .hold($0) }).only([
+        CommandForms("6a18edf", "hold", Release.hold, { .hold($0) }).only([
             "with inherited types": {
                 $0.options = HoldOptions(exchange: SeatExchange(order: id(1), seats: seats))
                 $0.options?.exchangedTypes = ["child", ""]
             }
         ]),
-        CommandForms("unreleased", "pledgeForPayment", late, { .moveStep($0) }).with(),
-        CommandForms("unreleased", "observePayment", report, { .observePayment($0) })
+        CommandForms("6a18edf", "pledgeForPayment", late, { .moveStep($0) }).with(),
+        CommandForms("6a18edf", "observePayment", report, { .observePayment($0) })
             .only(["pledged": { $0.isPledged = true }]),
         CommandForms(
-            "unreleased", "refundMove",
+            "6a18edf", "refundMove",
             MoveStep(order: id(1), hold: id(2), .refund(number: 3, amount: 4)),
             { .moveStep($0) }
         ).only(["goodwill": { $0.isGoodwill = true }]),
         CommandForms(
-            "unreleased", "resendTickets", ResendTickets(event: id(1), email: "a@example.org"),
+            "6a18edf", "resendTickets", ResendTickets(event: id(1), email: "a@example.org"),
             { .feature(.resend($0)) }
         ).with(),
         CommandForms(
-            "unreleased", "makeWish",
+            "6a18edf", "makeWish",
             MakeWish(event: id(1), user: "u", pick: SeatPick(quantity: 1), bits: 2),
             { .feature(.wishes(.make($0))) }
         ).only(["named": { $0.holder = TicketHolder(email: "a@example.org", language: "de") }]),

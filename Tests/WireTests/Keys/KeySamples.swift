@@ -13,7 +13,7 @@ extension CommandSamples {
             "that expires": { $0.expiresAt = WallTime(9) },
         ]),
         CommandForms(
-            "unreleased", "issueEventKey",
+            "6a18edf", "issueEventKey",
             IssueKey(
                 digest: Digest256(high: 1, low: .max), name: "gate", role: "door", issuer: "root",
                 event: id(1)), system: { .keys(.issue($0)) }

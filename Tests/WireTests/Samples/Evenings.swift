@@ -26,7 +26,7 @@ extension CommandSamples {
     ]
 
     static let scheduledCancellations =
-        CommandForms("unreleased", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
+        CommandForms("6a18edf", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
         .only([
             "cancel_at": { $0.cancelAt = WallTime(10) },
             "no cancel_at": { ($0.endsAt, $0.cancelAt) = (.some(nil), .some(nil)) },

@@ -11,24 +11,24 @@ extension CommandSamples {
             onSaleAt: nil, currency: "EUR", prices: [],
             ttl: HoldTTL(minSeconds: 1, defaultSeconds: 2, maxSeconds: 3), maxSeatsPerUser: nil)
         let forms: [[Sample]] = [
-            CommandForms("unreleased", "setShop", Shop(of: nil), system: { .setShop($0) }).with([
+            CommandForms("6a18edf", "setShop", Shop(of: nil), system: { .setShop($0) }).with([
                 "everything": { shop in
                     (shop.organization, shop.name, shop.contact, shop.color) = ("o", "n", "c", "#")
                     (shop.termsURL, shop.privacyURL, shop.logoURL) = ("/t", "/p", "/l")
                     (shop.priceNote, shop.requiresEmail) = ("VAT", true)
                 }
             ]),
-            CommandForms("unreleased", "publishVenue", publication, system: { .publishVenue($0) })
+            CommandForms("6a18edf", "publishVenue", publication, system: { .publishVenue($0) })
                 .only(["address": { $0.address = "a" }]),
             CommandForms(
-                "unreleased", "amendVenue", AmendVenue(venue: venue), system: { .amendVenue($0) }
+                "6a18edf", "amendVenue", AmendVenue(venue: venue), system: { .amendVenue($0) }
             ).only(["address": { $0.address = "a" }]),
-            CommandForms("unreleased", "createEvent", event, { .createEvent($0) })
+            CommandForms("6a18edf", "createEvent", event, { .createEvent($0) })
                 .only(["description": { ($0.description, $0.imageURL) = ("d", "/i") }]),
-            CommandForms("unreleased", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
+            CommandForms("6a18edf", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
                 .only(["description": { ($0.description, $0.imageURL) = ("d", .some(nil)) }]),
             CommandForms(
-                "unreleased", "setAllotment", SetAllotment(event: id(1), name: "a"),
+                "6a18edf", "setAllotment", SetAllotment(event: id(1), name: "a"),
                 { .setAllotment($0) }
             ).only(["then": { $0.then = .public }, "then taken away": { $0.then = .some(nil) }]),
         ]
