@@ -28,10 +28,12 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     /// A cancellation can be scheduled and taken back, past orders leave memory, and orders can be
     /// corrected.
     package static let recoveries = FeatureLevel(rawValue: 10)
+    /// Events remember when they were moved, and whether they were paused before their start.
+    package static let eleven = FeatureLevel(rawValue: 11)
     /// The level of the first released version.
     package static let released = replayWindow
     /// The level of this program.
-    package static let current = recoveries
+    package static let current = eleven
 
     package static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.rawValue < b.rawValue }
 }
@@ -97,6 +99,8 @@ extension FeatureLevel {
     var sealsCertificates: Bool { self >= .recoveries }
     /// Whether the door remembers every conflict, and an exit whose entry isn't reported yet.
     var keepsDoorRecords: Bool { self >= .recoveries }
+    /// Whether a change of an event stores its `DateHistory`.
+    var storesDateHistory: Bool { self >= .eleven }
     /// Whether a text can replace another one that looks the same.
     var storesLookalikes: Bool { self >= .wholeLives }
 }

@@ -40,5 +40,6 @@ struct RowSample: Sendable {
         }
     }
 
-    static let all = (first + second + third + [scheduledCancellations, shops]).flatMap(\.self)
+    static let all = (first + second + third + [scheduledCancellations, shops, dateHistories])
+        .flatMap(\.self)
 }

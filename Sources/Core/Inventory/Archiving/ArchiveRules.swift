@@ -4,14 +4,11 @@ import Primitives
 /// rest. Both take several steps, because a large event has tens of thousands of orders. A step's
 /// effect depends only on the rows. Venues stay, because events in other shards may use them.
 extension EventShard {
-    /// Whether the event is old enough for the step at `time`. The shard's clock may be later.
-    func isDue(_ step: RetireEvent, at time: WallTime) -> Bool {
-        eventIndex(step.event).map { isDue(step, $0, at: time) } ?? false
-    }
-
-    private func isDue(_ step: RetireEvent, _ index: Int, at now: WallTime) -> Bool {
+    /// Whether the event is old enough for the step. Below level 11, no row has a `dateHistory`.
+    func isDue(_ step: RetireEvent, _ index: Int, at now: WallTime) -> Bool {
         let row = events[index].row
-        return max(row.content.lastsUntil, row.createdAt)
+        return max(
+            row.content.lastsUntil, row.createdAt, row.dateHistory?.changedAt ?? row.createdAt)
             <= WallTime(now.rawValue - Int64(step.ageMinSeconds) * 1_000)
     }
 

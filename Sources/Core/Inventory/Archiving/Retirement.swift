@@ -4,8 +4,8 @@ package import Primitives
 /// the event's minimum age, so that nodes with different settings decide the same.
 package struct RetireEvent: Hashable, Sendable {
     package var event: EventID
-    /// The minimum time from the event's end, or from its creation if that was later, to the
-    /// entry's stamp. An event without an end ends at its start.
+    /// The minimum time from the event's end, its creation or the last change of its date,
+    /// whichever is latest, to the entry's stamp. An event without an end ends at its start.
     package var ageMinSeconds: UInt32
     /// The most orders in this step.
     package var limit: UInt32
@@ -72,11 +72,31 @@ extension Inventory {
             event: event, ageMinSeconds: UInt32(clamping: age.rawValue / 1_000),
             limit: retirement.stepMax)
         // `judge` also uses the shard's clock, which follows a time server even if that is wrong.
-        guard let place = place(event.shard), eventShards[place].isDue(step, at: now) else {
-            return nil
-        }
+        guard let place = place(event.shard), let index = eventShards[place].eventIndex(event),
+            eventShards[place].isDue(step, index, at: now),
+            !eventShards[place].isSpared(event: index, retirement, at: now)
+        else { return nil }
         let command = Command.shard(
             event.shard, isArchived ? .purgeEvent(step) : .archiveEvent(step))
         return judge(command, at: now, by: .retirement) == nil ? command : nil
+    }
+}
+
+extension EventShard {
+    /// How long an event that waited in vain for a new date stays archived, for its refunds.
+    private static let postponedArchiveTime = Milliseconds.seconds(30 * 86_400)
+
+    /// Whether the leader holds back a step that the rules would accept. It does so at every level,
+    /// because members needn't agree on what isn't proposed.
+    fileprivate func isSpared(event index: Int, _ ages: Retirement, at now: WallTime) -> Bool {
+        guard stage(ofEvent: index) != .archiving else { return false }
+        let (row, history) = (events[index].row, dateHistory(ofEvent: index))
+        let age = now - max(row.content.lastsUntil, row.createdAt, history.changedAt ?? .zero)
+        guard let archivedAt = row.archivedAt else {
+            let awaitsDate = history.isPausedEarly && events[index].counts.booked > 0
+            return age < (awaitsDate ? ages.purgeAge : ages.archiveAge)
+        }
+        let awaitedDate = history.isPausedEarly && events[index].orderCount > 0
+        return age < ages.purgeAge || awaitedDate && now - archivedAt < Self.postponedArchiveTime
     }
 }

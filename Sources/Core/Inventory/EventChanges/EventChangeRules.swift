@@ -61,6 +61,9 @@ extension EventShard {
         var row = plan.row
         // Preparing may have closed a lobby.
         row.closedLateAt = before.closedLateAt
+        if level.storesDateHistory {
+            row.dateHistory = dateHistory(ofEvent: index).noting(row, after: before, at: now)
+        }
         row.revision = row.revision.next
         row.terms?.revision = row.revision
         digest &-= events[index].contentHash
@@ -118,7 +121,7 @@ extension EventTerms {
 }
 
 extension AmendEvent {
-    fileprivate func apply(to row: inout EventRow, lastHold: UInt64) {
+    func apply(to row: inout EventRow, lastHold: UInt64) {
         var terms = row.terms ?? EventTerms(revision: .zero)
         terms.status = status ?? terms.status
         terms.offSaleAt = offSaleAt ?? terms.offSaleAt

@@ -85,5 +85,6 @@ extension EventRow: ExtensibleRow {
         try visitor.added("ended_wishes", &endedWishCount)
         try visitor.added("description", &content.description)
         try visitor.added("image_url", &content.imageURL)
+        try visitor.added("date_history", &dateHistory)
     }
 }

@@ -74,6 +74,8 @@ package struct EventRow: Hashable, Sendable {
     var closedLateAt: WallTime?
     /// How many wishes had been made when the sale last began again after its end.
     package var endedWishCount: UInt32?
+    /// Nil until the event is changed at level 11 or later.
+    package var dateHistory: DateHistory?
     var record: SaleRecord?
     package init(
         number: UInt32, content: CreateEvent, seatCount: UInt32, createdAt: WallTime,

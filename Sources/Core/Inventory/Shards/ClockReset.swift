@@ -11,6 +11,7 @@ extension Inventory {
         for index in eventShards.indices {
             eventShards[index].clock = min(eventShards[index].clock, time)
             eventShards[index].forgetHolds(endedBy: WallTime(.max), atMost: .max)
+            eventShards[index].countPausesAsEarly()
         }
     }
 }

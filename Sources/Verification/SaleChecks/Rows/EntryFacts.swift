@@ -38,6 +38,10 @@ struct EntryFacts {
     var reopened: Set<EventID> = []
     /// Whether a command blocks or unblocks seats.
     var blocksSeats = false
+    /// Whether events remember when they were moved.
+    var storesDateHistory = false
+    /// The ages at which commands archive events.
+    var archiveAges: [EventID: Milliseconds] = [:]
     var wishing = WishFacts()
 
     /// Whether the hold is new, although no command asked for it.
@@ -59,11 +63,14 @@ extension EntryFacts {
         keepsTurns = level >= .wholeLives
         boundsWishes = level >= .recoveries
         inheritsTypes = level >= .recoveries
+        storesDateHistory = level >= .eleven
         for command in commands {
             switch command.unsigned {
             case .shard(_, .observePayment(let word)): observed.append(word)
             case .shard(_, .settlePayment(let word)): settled.append(word.payment)
             case .shard(_, .expireDue(let step)): window = step.replayWindow
+            case .shard(_, .archiveEvent(let step)):
+                archiveAges[step.event] = .seconds(Int64(step.ageMinSeconds))
             case .shard(_, .setBlocked): blocksSeats = true
             case .shard(_, .amendEvent(let change)) where change.status == .cancelled:
                 cancelled.insert(change.event)

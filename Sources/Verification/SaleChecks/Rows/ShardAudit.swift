@@ -58,6 +58,7 @@ package struct ShardAudit {
         let changes = delta.changes
         for row in changes.events {
             violations += row.cancellationFlaws(after: events[row.number], at: delta.clock, words)
+            violations += row.dateFlaws(after: events[row.number], at: delta.clock, words)
         }
         noteEventChanges(changes, at: delta.clock)
         checkRevisions(changes)

@@ -42,6 +42,8 @@ struct Organizer: Participant {
             // In a mixed cluster, such changes are refused.
             if number < 3 {
                 change.ticketTypes = (0..<number).map { TicketType(id: "t\($0)", name: "Type") }
+            } else if number < 7 {
+                change.startsAt = now + .seconds(number < 5 ? -365 * 86_400 : 2)
             }
         case 13: change.isListed = random.next(below: 2) == 0
         case 14: change.status = random.next(below: 3) == 0 ? .ended : .paused

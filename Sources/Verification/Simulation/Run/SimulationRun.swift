@@ -365,7 +365,9 @@ package struct SimulationRun {
                 guard inventory.stage(of: sale.event) == .live else { return false }
                 let content = inventory.event(sale.event)?.content
                 let isCancelled = content?.status == .cancelled
-                return isRetiring || content?.cancelAt != nil
+                let mayAwaitDate =
+                    content?.status == .paused && inventory.counts(of: sale.event)?.booked != 0
+                return isRetiring && !mayAwaitDate || content?.cancelAt != nil
                     || inventory.counts(of: sale.event).map { $0.held > 0 } ?? false
                     || isCancelled && inventory.money(of: sale.event)?.sold ?? 0 > 0
             }

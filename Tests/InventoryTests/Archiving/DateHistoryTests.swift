@@ -1,0 +1,161 @@
+import Inventory
+import Primitives
+import Testing
+
+/// A sold show that was created on day 0, and starts on day 50. The leader has the default ages.
+@Suite struct DateHistoryTests {
+    private var world = World()
+    private let event: EventID
+
+    private static let levels = [FeatureLevel.recoveries, .current]
+    private static func days(_ count: Int64) -> Milliseconds { .seconds(count * 86_400) }
+    private static func day(_ number: Int64) -> WallTime { World.start + days(number) }
+
+    init() throws {
+        (world.level, world.signer) = (.recoveries, "owner")
+        world.makeVenue()
+        let show = world.newEvent("e", startsAt: Self.day(50))
+        event = show.event
+        _ = world.apply(show)
+        _ = try world.booked(event, [0])
+        world.level = .current
+    }
+
+    private mutating func change(on day: Int64, _ set: (inout AmendEvent) -> Void) {
+        world.now = Self.day(day)
+        #expect(world.change(event, set).tag == "event")
+    }
+
+    private mutating func move(on day: Int64, to start: Int64) {
+        change(on: day) { $0.startsAt = Self.day(start) }
+    }
+
+    private static func step(in inventory: inout Inventory, on day: Int64) -> Command? {
+        var place = 0
+        let ages = Retirement(archiveAge: days(30), purgeAge: days(400), stepMax: 9)
+        return inventory.nextRetirement(ages, from: &place, at: Self.day(day))
+    }
+
+    /// The event's stage after the steps of a leader that has just restarted.
+    private mutating func stage(on day: Int64) throws -> EventStage? {
+        world.inventory = try world.restored()
+        world.pass(Self.day(day) - world.now)
+        for _ in 0..<2 {
+            if let step = Self.step(in: &world.inventory, on: day) { world.apply(step) }
+        }
+        return world.inventory.stage(of: event)
+    }
+
+    private mutating func expectLife(archivedOn archival: Int64, forgottenOn end: Int64) throws {
+        let stages = try [archival - 1, archival, end - 1, end].map { try stage(on: $0) }
+        #expect(stages == [.live, .archived, .archived, nil])
+    }
+
+    @Test(arguments: levels)
+    mutating func ageCountsFromTheLastChangeOfTheDate(level: FeatureLevel) throws {
+        world.level = level
+        move(on: 35, to: -315)
+        #expect(try stage(on: 35) == .live)
+        world.level = .current
+        change(on: 40) { ($0.name, $0.startsAt) = ("The same date", Self.day(-315)) }
+        try expectLife(archivedOn: 65, forgottenOn: 435)
+    }
+
+    @Test(arguments: levels)
+    mutating func stepThatComesRightAfterAMoveArchivesOnlyAtLevel10(level: FeatureLevel) {
+        world.level = level
+        move(on: 35, to: -315)
+        _ = world.archive(event, after: Self.days(30))
+        #expect(world.inventory.stage(of: event) == (level == .recoveries ? .archived : .live))
+    }
+
+    @Test(arguments: levels, levels)
+    mutating func soldShowThatWasPausedBeforeItsStartWaitsForADate(
+        level: FeatureLevel, later: FeatureLevel
+    ) throws {
+        world.level = level
+        change(on: 49) { $0.status = .paused }
+        world.level = max(level, later)
+        change(on: 60) { ($0.name, $0.status) = ("Postponed", .paused) }
+        try expectLife(archivedOn: 450, forgottenOn: 480)
+    }
+
+    @Test(arguments: levels)
+    mutating func pauseAfterTheStartDoesNotDelayArchiving(level: FeatureLevel) throws {
+        world.level = level
+        change(on: 10) { $0.status = .paused }
+        change(on: 11) { $0.status = .onSale }
+        change(on: 51) { $0.status = .paused }
+        try expectLife(archivedOn: 80, forgottenOn: 450)
+    }
+
+    @Test mutating func pausedShowWithoutConfirmedOrdersIsArchivedAsUsual() throws {
+        _ = world.cancel(try #require(world.inventory.orders(ofUser: "u").first).id)
+        world.confirmRefunds()
+        change(on: 49) { $0.status = .paused }
+        try expectLife(archivedOn: 80, forgottenOn: 450)
+    }
+
+    @Test mutating func postponedShowIsArchivedAfterItsNewDate() throws {
+        change(on: 49) { $0.status = .paused }
+        #expect(try stage(on: 100) == .live)
+        change(on: 100) { ($0.startsAt, $0.status) = (Self.day(120), .onSale) }
+        try expectLife(archivedOn: 150, forgottenOn: 520)
+    }
+
+    @Test mutating func olderPauseThatTheEventsLogLacksKeepsTheShow() throws {
+        (world.level, world.signer) = (.recoveries, nil)
+        change(on: 49) { $0.status = .paused }
+        try expectLife(archivedOn: 450, forgottenOn: 480)
+    }
+
+    @Test(arguments: [(49, false, true), (51, false, false), (51, true, true)])
+    mutating func restoresPauseKeepsOnlyShowsThatMayNotHaveBegun(
+        day: Int, setsClockBack: Bool, isKept: Bool
+    ) {
+        world.pass(Self.days(Int64(day)))
+        #expect(world.inventory.pauseSales().count == 1)
+        if setsClockBack { world.inventory.setClockBack(to: Self.day(11)) }
+        #expect((Self.step(in: &world.inventory, on: 81) == nil) == isKept)
+    }
+
+    private var reportedSince: [WallTime] {
+        get throws { try world.restored().showsMovedIntoPast().map(\.since) }
+    }
+
+    @Test(arguments: levels, [37, 52] as [Int64])
+    mutating func showInThePastIsReportedUntilItsDateIsRight(level: FeatureLevel, day: Int64) throws
+    {
+        world.level = level
+        move(on: 35, to: -315)
+        move(on: 36, to: -314)
+        #expect(try reportedSince == [Self.day(35)])
+        move(on: day, to: 50)
+        #expect(try reportedSince == [])
+    }
+
+    @Test(arguments: [EventStatus.ended, .cancelled])
+    mutating func postponedShowInThePastIsReportedUntilItIsOver(status: EventStatus) throws {
+        change(on: 49) { $0.status = .paused }
+        move(on: 60, to: -265)
+        #expect(try reportedSince == [Self.day(60)])
+        change(on: 61) { $0.status = status }
+        #expect(try reportedSince == [])
+    }
+
+    @Test mutating func archivedShowInThePastIsNotReported() throws {
+        move(on: 35, to: -315)
+        #expect(try stage(on: 65) == .archived)
+        #expect(try reportedSince == [])
+    }
+
+    @Test(arguments: levels)
+    mutating func correctedDateOfAShowThatTookPlaceIsNotReported(level: FeatureLevel) throws {
+        world.level = level
+        world.now = Self.day(50) + .seconds(-600)
+        world.change(event) { $0.startsAt = Self.day(50) + .seconds(-1_800) }
+        #expect(try reportedSince == [])
+        move(on: 52, to: 49)
+        #expect(try reportedSince == [])
+    }
+}

@@ -1,0 +1,17 @@
+import Inventory
+import Primitives
+
+extension RowSample {
+    static let dateHistories = others(
+        "unreleased event", \.events, event(1, seats: 5),
+        [
+            "never moved": { $0.dateHistory = DateHistory() },
+            "moved and paused": {
+                var history = DateHistory()
+                (history.changedAt, history.movedIntoPastAt) = (WallTime(8), WallTime(7))
+                history.isPausedEarly = true
+                $0.dateHistory = history
+            },
+        ]
+    )
+}
