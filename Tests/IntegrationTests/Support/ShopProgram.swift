@@ -109,7 +109,7 @@ struct ShopProgram {
     private mutating func runShop() throws {
         let path = "/events/\(event)"
         try send("PUT", "/shop", #""name":"Globe","terms_url":"/terms","email_required":true"#)
-        try send("GET", "/shop?event_id=\(event)")
+        try send("GET", "/shop?event_id=\(event)&consistency=linearizable")
         try send("PATCH", "/venues/\(venue)", #""address":"21 New Globe Walk""#)
         try send("PATCH", path, #""description":"A comedy","image_url":"/comedy.png""#)
         try send(
