@@ -177,6 +177,20 @@ import Testing
         #expect(try world.words(wishes, event) == ["offer_ended", "sale_over"])
     }
 
+    @Test(arguments: [(FeatureLevel.recoveries, "sale_over"), (.current, "offered [0, 1]")])
+    mutating func waitingListOutlastsAMistypedDate(level: FeatureLevel, word: String) throws {
+        world.level = level
+        let wishes = try line(two)
+        let start = try #require(world.content(event)).event.startsAt
+        world.change(event) { $0.startsAt = start + .seconds(-365 * 86_400) }
+        _ = world.cancel(orders[0])
+        try world.catchUp(event)
+        world.change(event) { $0.startsAt = start }
+        try world.catchUp(event)
+        #expect(try world.words(wishes, event) == [word])
+        try world.expectSameAfterRestart()
+    }
+
     @Test(arguments: [WishListState.open, .off])
     mutating func offersKeepTheirTermsThroughARestore(list: WishListState) throws {
         let wishes = try line(two, two)

@@ -24,7 +24,9 @@ extension EventShard {
         guard let list = wishes.place(ofEvent: index), rules.boundsWishes else { return }
         let count = UInt32(wishes.lists[list].wishes.count)
         let haveEnded = before.endOfWishes(at: now) != nil
-        if count > 0, haveEnded, events[index].endOfWishes(at: now) == nil {
+        // A mistyped date must not cost buyers their places.
+        let wasMistyped = before.dateHistory?.movedIntoPastAt != nil
+        if count > 0, haveEnded, !wasMistyped, events[index].endOfWishes(at: now) == nil {
             updateEvent(index) { $0.endedWishCount = count }
             changeWishes(list) { list, changes in
                 list.endAll()
