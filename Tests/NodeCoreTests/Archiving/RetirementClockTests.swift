@@ -13,7 +13,7 @@ import Testing
 
     /// A clock that has been steady for an hour.
     private static func trustedClock() -> RetirementClock {
-        var clock = RetirementClock(archiveAge: Self.day, last: Self.start, at: Self.moment(-3_600))
+        var clock = RetirementClock(age: Self.day, last: Self.start, at: Self.moment(-3_600))
         clock.follow(Self.start + .seconds(-3_600), at: Self.moment(-3_600))
         clock.follow(Self.start, at: Self.moment(0))
         return clock
@@ -49,7 +49,7 @@ import Testing
 
     /// A node that starts while its clock is wrong must not trust that time.
     @Test func clockIsNotTrustedAtStartup() {
-        var clock = RetirementClock(archiveAge: Self.day, last: Self.start, at: Self.moment(0))
+        var clock = RetirementClock(age: Self.day, last: Self.start, at: Self.moment(0))
         clock.follow(Self.start, at: Self.moment(1))
         #expect(clock.time(at: Self.moment(3_600)) < Self.start)
         clock.follow(Self.start + .seconds(3_600), at: Self.moment(3_601))
@@ -58,7 +58,7 @@ import Testing
 
     /// The hour must pass with the time that is finally accepted.
     @Test func secondClockStepRestartsTheHour() {
-        var clock = RetirementClock(archiveAge: Self.day, last: Self.start, at: Self.moment(0))
+        var clock = RetirementClock(age: Self.day, last: Self.start, at: Self.moment(0))
         clock.follow(Self.start, at: Self.moment(0))
         let ahead = Self.start + Milliseconds(800 * Self.day.rawValue)
         clock.follow(ahead, at: Self.moment(3_590))
@@ -67,10 +67,10 @@ import Testing
     }
 
     @Test func withAZeroArchiveAgeStartupContinuesFromTheLogsTime() {
-        var new = RetirementClock(archiveAge: .zero, last: .zero, at: Self.moment(0))
+        var new = RetirementClock(age: .zero, last: .zero, at: Self.moment(0))
         new.follow(Self.start, at: Self.moment(1))
         #expect(new.time(at: Self.moment(1)) == Self.start)
-        var old = RetirementClock(archiveAge: .zero, last: Self.start, at: Self.moment(0))
+        var old = RetirementClock(age: .zero, last: Self.start, at: Self.moment(0))
         old.follow(Self.start + Self.day, at: Self.moment(1))
         #expect(old.time(at: Self.moment(1)) == Self.start + .seconds(1))
     }

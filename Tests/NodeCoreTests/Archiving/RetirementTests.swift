@@ -89,6 +89,23 @@ import Wire
         #expect(Self.stages(cluster, sale.event) == [.live])
     }
 
+    /// Mail and webhooks would never deliver these changes.
+    @Test func startWithAWrongClockKeepsTheFeed() throws {
+        var cluster = NodeCluster(nodes: 1)
+        let (sale, node) = (cluster.openSale(), NodeID(1))
+        let hold = try #require(cluster.answer(to: sale.hold([0], key: "k", number: 0))?.hold)
+        _ = cluster.answer(to: sale.purchase(hold.id, key: "k", number: 0))
+        for skew in [Milliseconds(40 * Self.day.rawValue), .zero] {
+            cluster.crash(node)
+            cluster[node].skew = skew
+            cluster.start(node)
+            cluster.elect()
+            cluster.run(for: .seconds(2))
+            let feed = cluster.core(node).inventory.changes(after: nil, limit: 9)?.changes
+            #expect(feed?.contains { $0.kind == .orderConfirmed } == true)
+        }
+    }
+
     private static let day = Milliseconds.seconds(86_400)
 
     /// A member with an older program would have to stop at the command.

@@ -1,6 +1,6 @@
 package import Primitives
 
-/// The time that decides when past events are archived and purged, which can't be undone. All
+/// The time that decides when past events and old changes are removed, which can't be undone. All
 /// machines may get the same wrong time at once, and the log's clock follows a quorum's clocks
 /// forward. So if that clock suddenly jumps far ahead, this one follows it only after an hour. The
 /// same applies when a node starts, because the log's last time may be wrong, too.
@@ -27,11 +27,11 @@ package struct RetirementClock: Sendable {
     private static let trustedAfter = Milliseconds.seconds(3_600)
 
     /// - Parameters:
-    ///   - archiveAge: the age at which events are archived. If that is shorter than the time until
+    ///   - age: the age at which things are removed. If that is shorter than the time until
     ///     a jump is trusted, this clock continues from the log's last time after a start.
     ///   - last: the log's last time; zero in a new cluster.
-    package init(archiveAge: Milliseconds, last: WallTime, at now: MonotonicTime) {
-        if archiveAge >= Self.trustedAfter {
+    package init(age: Milliseconds, last: WallTime, at now: MonotonicTime) {
+        if age >= Self.trustedAfter {
             time = .zero
         } else if last > .zero {
             time = last

@@ -13,6 +13,7 @@ struct Clocks: Sendable {
     /// How far the log's clock was ahead of the quorum's at the last tick, or zero.
     private(set) var logLead = Milliseconds.zero
     private var retirement: RetirementClock
+    private var feed: RetirementClock
 
     /// - Parameter logTime: the stamp of the last applied entry.
     init(
@@ -22,7 +23,8 @@ struct Clocks: Sendable {
         peers = ClockSamples(of: own, among: voterSets, skewMax: configuration.clockSkewMax)
         agreement = peers.agreement(at: now)
         retirement = RetirementClock(
-            archiveAge: configuration.retirement.archiveAge, last: logTime, at: now.monotonic)
+            age: configuration.retirement.archiveAge, last: logTime, at: now.monotonic)
+        feed = RetirementClock(age: configuration.feedAge, last: logTime, at: now.monotonic)
     }
 
     /// Compares this node's clock with its peers', and adjusts the other clocks to the quorum's.
@@ -37,6 +39,7 @@ struct Clocks: Sendable {
         }
         guard case .agreed(let offset) = agreement else { return }
         retirement.follow(now.wall + offset, at: now.monotonic)
+        feed.follow(now.wall + offset, at: now.monotonic)
         if peers.voterSets.members.count > 1 {
             log?.aim(at: now.wall + offset, now: now.monotonic)
         } else if let step = log?.follow(now.wall, now: now.monotonic) {
@@ -72,5 +75,11 @@ struct Clocks: Sendable {
     /// lead.
     mutating func retirementTime(at now: MonotonicTime) -> WallTime? {
         log.map { min($0.stamp(at: now), retirement.time(at: now)) }
+    }
+
+    /// How much longer the feed keeps its changes, because the log's clock may be wrong by so much.
+    /// Mail and webhooks can't deliver a change that is forgotten.
+    mutating func feedDelay(at now: MonotonicTime) -> Milliseconds {
+        log.map { max(.zero, $0.stamp(at: now) - feed.time(at: now)) } ?? .zero
     }
 }

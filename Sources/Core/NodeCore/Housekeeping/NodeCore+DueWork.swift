@@ -9,7 +9,8 @@ extension NodeCore {
         else { return }
         var step = configuration.expiryStep
         if members.featureLevel >= .checkouts {
-            step.feedSeconds = UInt32(clamping: configuration.feedAge.rawValue / 1_000)
+            let age = configuration.feedAge + clocks.feedDelay(at: now.monotonic)
+            step.feedSeconds = UInt32(clamping: age.rawValue / 1_000)
         }
         let due = expiry.due(
             in: &inventory, for: step, by: clock.stamp(at: now.monotonic), members.featureLevel,
