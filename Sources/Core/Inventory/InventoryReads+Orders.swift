@@ -86,6 +86,9 @@ extension EventShard {
     }
 
     static let ordersScannedMax = 10_000
+    /// The orders that a page of an archived event goes through must be in memory together, so the
+    /// page ends once they take this much.
+    static let pastBytesScannedMax = 4 << 20
 
     /// See `Inventory.orders`.
     fileprivate func orders(
@@ -100,9 +103,13 @@ extension EventShard {
         // A row for a seat costs as much as ten seats that are only named.
         var partsLeft = hasSeats ? Inventory.partsShownMax / 10 : Inventory.partsShownMax
         var pass = search?.pass(overEvent: event, in: self)
-        while next < end, found.count < limit, partsLeft > 0, pass?.effortLeft ?? 1 > 0 {
+        var bytesLeft = Self.pastBytesScannedMax
+        while next < end, found.count < limit, partsLeft > 0, bytesLeft > 0,
+            pass?.effortLeft ?? 1 > 0
+        {
             let index = Int(numbers[next]) - 1
             next += 1
+            if events[event].isArchived { bytesLeft -= bytes(ofOrder: index) }
             if let status, orders[index].row.status != status { continue }
             if pass?.finds(order: index, in: self) == false { continue }
             let order = money(withViewOfOrder: index, hasSeats: hasSeats)

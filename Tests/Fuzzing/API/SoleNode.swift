@@ -27,7 +27,7 @@ final class SoleNode: NodeInterface {
             var configuration = configuration
             let index = inventory.largestAppliedIndex
             configuration.bootstrapIndex = index
-            configuration.past.cachedMax = 0
+            configuration.past.cachedBytesMax = 0
             shelves = inventory.shards.map { RowTables($0, emptyDigest: 0) }
             let end = LogPosition(term: index > .zero ? Term(1) : .zero, index: index)
             core = NodeCore(

@@ -151,6 +151,21 @@ extension World {
         #expect(world.tables[event.shard].seats.isEmpty)
     }
 
+    /// All orders that a page goes through must be in memory together.
+    @Test func pageOfAnArchivedEventEndsEarlyIfItsOrdersAreLarge() throws {
+        var (world, event) = World.withEvent()
+        let notes = Annotations(metadata: Array(repeating: .blank, count: 24_000))
+        for seat in 0..<3 as Range<UInt32> {
+            let order = try world.booked(event, [seat], key: "\(seat)").order
+            let change = GiveOrder(order: order, user: nil, annotations: notes)
+            world.apply(.shard(event.shard, .giveOrder(change)))
+        }
+        try world.letPass(event)
+        _ = world.archive(event)
+        let page = world.inventory.orders(ofEvent: event, skipping: 0, status: .failed, limit: 9)
+        #expect(page?.next == 2)
+    }
+
     @Test func archivedEventStillRefundsOrders() throws {
         var (world, event) = World.withEvent()
         let payment = try world.booked(event, [0])

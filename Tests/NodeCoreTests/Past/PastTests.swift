@@ -16,7 +16,7 @@ import Testing
         cluster = NodeCluster(nodes: 3) {
             $0.retirement = Retirement(
                 archiveAge: .seconds(10), purgeAge: .seconds(40), stepMax: 2)
-            ($0.past.cachedMax, $0.past.stepMax) = (0, 2)
+            ($0.past.cachedBytesMax, $0.past.stepMax) = (0, 2)
         }
         sale = cluster.openSale()
         for seat in 0..<5 {
@@ -108,4 +108,27 @@ import Testing
         #expect(cluster.core(next).inventory.stage(of: event) == nil)
         #expect(cluster.core(next).inventory.activeHolds == 0)
     }
+}
+
+@Test func cacheOfPastOrdersCountsTheirMetadata() throws {
+    var cluster = NodeCluster(nodes: 1) {
+        $0.retirement = Retirement(archiveAge: .seconds(3), purgeAge: .seconds(99), stepMax: 9)
+        ($0.past.cachedBytesMax, $0.past.stepMax, $0.past.idleTime) = (12 << 10, 1, .seconds(99))
+    }
+    let (sale, node) = (cluster.openSale(), NodeID(1))
+    let text = String(repeating: "x", count: 100)
+    let notes = Annotations(metadata: (10..<30).map { MetadataEntry(key: "\($0)", value: text) })
+    for seat in 0..<5 {
+        let hold = cluster.answer(to: sale.hold([seat], key: "\(seat)", number: seat))?.hold
+        let purchase = sale.purchase(try #require(hold).id, key: "\(seat)", number: seat)
+        let order = try #require(cluster.answer(to: purchase)?.order)
+        _ = cluster.answer(
+            to: .giveOrder(GiveOrder(order: order.id, user: nil, annotations: notes)))
+    }
+    cluster.run(for: .seconds(5))
+    let query = EventOrderQuery(event: sale.event, skipped: 0, status: nil, limit: 9)
+    _ = cluster.answer(to: .read(.eventOrders(query), .local), at: node)
+    cluster.run(for: Milliseconds(200))
+    #expect(cluster.core(node).inventory.shelvedOrderCount == 5)
+    #expect(1...2 ~= cluster.core(node).inventory.orderCountInMemory)
 }

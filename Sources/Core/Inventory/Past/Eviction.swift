@@ -8,15 +8,15 @@ extension Inventory {
         eventShards[shardIndex(answer.query.shard)].load(answer)
     }
 
-    /// About how many orders `evict` could remove from memory.
-    package var evictableCount: Int {
-        eventShards.indices.reduce(0) { $0 + eventShards[$1].shelf.cachedCount }
+    /// About how much memory `evict` could free.
+    package var evictableBytes: Int {
+        eventShards.indices.reduce(0) { $0 + eventShards[$1].shelf.cachedBytes }
     }
 
     /// Removes the shelved orders from memory that have been there longest, in one shard.
     package mutating func evict(atMost limit: Int) {
-        let counts = eventShards.indices.map { eventShards[$0].shelf.cachedCount }
-        guard let place = counts.indices.max(by: { counts[$0] < counts[$1] }) else { return }
+        let sizes = eventShards.indices.map { eventShards[$0].shelf.cachedBytes }
+        guard let place = sizes.indices.max(by: { sizes[$0] < sizes[$1] }) else { return }
         eventShards[place].evict(atMost: limit)
     }
 }
@@ -71,7 +71,7 @@ extension EventShard {
         invariant(
             events[index].unlistedOrderCount == 0,
             "the file lacks \(events[index].unlistedOrderCount) orders of event \(event)")
-        shelf.cache.append(.list(event: index))
+        shelf.addCached(.list(event: index))
     }
 
     private mutating func changeList(ofEvent index: Int, _ change: (inout [UInt64]) -> Void) {
@@ -84,18 +84,26 @@ extension EventShard {
         }
     }
 
+    /// About the memory that the order takes.
+    func bytes(ofOrder index: Int) -> Int {
+        let paymentBytes =
+            MemoryLayout<PaymentRecord>.size * max(0, orders[index].payments.count - 1)
+        return PastOrder.bytesMin + paymentBytes
+            + holdTerms.bytes(ofHold: orders[index].row.holdNumber)
+    }
+
     /// The orders leave memory first, and then their numbers leave their events' lists.
     mutating func cache(_ indices: [Int]) {
-        for index in indices { shelf.cache.append(.order(index)) }
+        for index in indices { shelf.addCached(.order(index), bytes: bytes(ofOrder: index)) }
         for number in Set(indices.map { orders[$0].row.eventNumber }).sorted() {
-            shelf.cache.append(.list(event: Int(number) - 1))
+            shelf.addCached(.list(event: Int(number) - 1))
         }
     }
 
     fileprivate mutating func evict(atMost limit: Int) {
         if !Mutant.evictedOrderUnknown.isPlanted { shelf.answered = [:] }
         var left = limit
-        while left > 0, let cached = shelf.cache.popFirst() {
+        while left > 0, let cached = shelf.takeOldestCached() {
             left -= 1
             switch cached {
             case .order(let first):
@@ -110,7 +118,6 @@ extension EventShard {
                 changeList(ofEvent: event) { $0 = present }
             }
         }
-        if shelf.cache.isEmpty { shelf.cache = Ring() }
         shelf.copies.shrinkIfSparse()
     }
 

@@ -54,16 +54,21 @@ extension Inventory {
     }
 
     /// For a page of the event's orders, which ends at the `limit`th that matches.
-    /// - Parameter status: nil if every order matches.
+    /// - Parameters:
+    ///   - status: nil if every order matches.
+    ///   - mayEndEarly: whether the page also ends at `pastBytesScannedMax`.
     package func queries(
-        forOrdersOf id: EventID, skipping skipped: Int, status: OrderStatus? = nil, limit: Int
+        forOrdersOf id: EventID, skipping skipped: Int, status: OrderStatus? = nil, limit: Int,
+        mayEndEarly: Bool = true
     ) -> [PastQuery] {
         queries(in: id.shard) { shard in
             guard let event = shard.eventIndex(id) else { return nil }
             let count = shard.events[event].orderCount
             let first = min(skipped, count)
             let end = min(count, first + max(limit, EventShard.ordersScannedMax))
-            return shard.query(ofEvent: event, first..<end, status: status, limit: limit)
+            return shard.query(
+                ofEvent: event, first..<end, status: status, limit: limit,
+                bytesMax: mayEndEarly ? EventShard.pastBytesScannedMax : .max)
         }
     }
 
@@ -236,15 +241,17 @@ extension EventShard {
     }
 
     fileprivate func query(
-        ofEvent event: Int, _ places: Range<Int>, status: OrderStatus?, limit: Int
+        ofEvent event: Int, _ places: Range<Int>, status: OrderStatus?, limit: Int,
+        bytesMax: Int = .max
     ) -> PastQuery.Subject? {
         guard shelf.events[UInt32(event + 1)] != nil else { return nil }
         guard events[event].unlistedOrderCount == 0 else { return .list(event: UInt32(event + 1)) }
-        var (left, absent) = (limit, [UInt64]())
+        var (left, bytesLeft, absent) = (limit, bytesMax, [UInt64]())
         for number in events[event].orders[places] {
-            guard left > 0, absent.count < PastQuery.ordersMax else { break }
+            guard left > 0, bytesLeft > 0, absent.count < PastQuery.ordersMax else { break }
             let isPresent = orders.contains(Int(number) - 1)
             if !isPresent { absent.append(number) }
+            bytesLeft -= isPresent ? bytes(ofOrder: Int(number) - 1) : PastOrder.bytesMin
             if status == nil || isPresent && orders[Int(number) - 1].row.status == status {
                 left -= 1
             }

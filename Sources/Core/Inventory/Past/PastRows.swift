@@ -15,6 +15,9 @@ package struct PastOrder: Sendable {
     package var linked: [UInt64] = []
     package init(_ order: OrderRow) { self.order = order }
 
+    /// About the memory that an order without texts takes.
+    package static let bytesMin = 1_024
+
     /// Its part of the shard's digest.
     package var digest: UInt64 {
         var sum = RowHash.order(order)

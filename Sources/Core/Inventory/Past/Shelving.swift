@@ -25,13 +25,26 @@ struct Shelf: Sendable {
     /// Holds' numbers of the orders that wait for `noteShelved`.
     var unwritten: [UInt64] = []
     /// Oldest first.
-    var cache = Ring<Cached>()
+    private var cache = Ring<(cached: Cached, bytes: Int)>()
+    private var bytesInCache = 0
     /// Searches whose orders are all in memory, and where the remaining orders begin.
     var answered: [PastSearch: PastCursor?] = [:]
     /// For archived orders in memory, the orders that have replaced some of their seats.
     var laterOrders: [UInt64: [UInt64]] = [:]
 
-    var cachedCount: Int { cache.count + answered.count }
+    var cachedBytes: Int { bytesInCache + answered.count * PastOrder.bytesMin }
+
+    mutating func addCached(_ cached: Cached, bytes: Int = PastOrder.bytesMin) {
+        cache.append((cached, bytes))
+        bytesInCache += bytes
+    }
+
+    mutating func takeOldestCached() -> Cached? {
+        guard let (cached, bytes) = cache.popFirst() else { return nil }
+        bytesInCache -= bytes
+        if cache.isEmpty { cache = Ring() }
+        return cached
+    }
 }
 
 extension Inventory {

@@ -28,6 +28,15 @@ struct HoldTermsTable: Sendable {
         return row
     }
 
+    /// About the memory that the hold's terms take.
+    func bytes(ofHold number: UInt64) -> Int {
+        switch boxes[number] {
+        case .plain(let bytes)?: bytes.count
+        case .other(let row)?: MemoryLayout<HoldTermsRow>.size + row.annotations.bytes
+        case nil: 0
+        }
+    }
+
     mutating func set(_ row: HoldTermsRow) {
         let bytes = row.plainBytes
         let isPlain = (try? HoldTermsRow(holdNumber: row.holdNumber, plain: bytes)) == row
@@ -39,6 +48,17 @@ struct HoldTermsTable: Sendable {
         boxes[number] = nil
         boxes.shrinkIfSparse()
         return row
+    }
+}
+
+extension Annotations {
+    /// A string's value, and the header of its allocation.
+    private static let bytesPerText = 56
+
+    fileprivate var bytes: Int {
+        func bytes(_ text: String?) -> Int { text.map { Self.bytesPerText + $0.utf8.count } ?? 0 }
+        let names = bytes(reference) + bytes(holder?.name) + bytes(holder?.email)
+        return (metadata ?? []).reduce(names) { $0 + bytes($1.key) + bytes($1.value) }
     }
 }
 

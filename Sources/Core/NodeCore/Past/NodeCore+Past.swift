@@ -6,8 +6,8 @@ import Raft
 package struct PastLimits: Equatable, Sendable {
     /// The most orders that one step shelves or evicts.
     package var stepMax = 512
-    /// The most orders that stay in memory in case they are needed again.
-    package var cachedMax = 16_384
+    /// The most memory for orders that stay in case they are needed again.
+    package var cachedBytesMax = 16 << 20
     /// All of them are evicted once nothing has been loaded or shelved for this long.
     package var idleTime = Milliseconds.seconds(5)
     /// How long a request may wait for the files.
@@ -110,7 +110,7 @@ extension NodeCore {
         shelve()
         guard inventory.hasPast else { return }
         if now.monotonic >= past.failed.until { past.failed.queries = [] }
-        past.isDue = past.count > 0 || !past.entryQueries.isEmpty || inventory.evictableCount > 0
+        past.isDue = past.count > 0 || !past.entryQueries.isEmpty || inventory.evictableBytes > 0
         let (time, waitMax) = (now.monotonic, configuration.past.waitMax)
         giveUpPast(.unavailable(.overloaded), &effects) {
             $0.work.hasRequest && time.milliseconds(since: $0.since) > waitMax
@@ -227,11 +227,11 @@ extension NodeCore {
     private mutating func evict() -> Bool {
         let limits = configuration.past
         let isIdle = now.monotonic.milliseconds(since: past.usedAt) >= limits.idleTime
-        let count = inventory.evictableCount
-        guard count > limits.cachedMax || count > 0 && (isIdle || buggify.takes(.evictEarly))
+        let bytes = inventory.evictableBytes
+        guard bytes > limits.cachedBytesMax || bytes > 0 && (isIdle || buggify.takes(.evictEarly))
         else { return false }
         inventory.evict(atMost: limits.stepMax)
-        let isFull = inventory.evictableCount > limits.cachedMax
+        let isFull = inventory.evictableBytes > limits.cachedBytesMax
         if isFull { past.isDue = true }
         return isFull
     }

@@ -61,7 +61,8 @@ extension NodeCore {
                 forChangesAfter: position, limit: query.limit, in: organization)
         case .feature(.certificate(_, let event, let place)):
             return inventory.queries(
-                forOrdersOf: event, skipping: place, limit: CertificatePage.ordersMax)
+                forOrdersOf: event, skipping: place, limit: CertificatePage.ordersMax,
+                mayEndEarly: false)
         case .feature(.seatHistory(let name, let event)):
             return seat(named: name, at: event).map {
                 inventory.queries(forHistoryOf: $0, at: event)

@@ -15,6 +15,7 @@ extension NodeConfiguration {
         core.writeBehindRowsMax = min(core.writeBehindRowsMax, bytesMax / 8 / rowBytes)
         core.writeBehindRowsEarly = min(core.writeBehindRowsEarly, core.writeBehindRowsMax / 2)
         core.raft.tailBytesMax = min(core.raft.tailBytesMax, max(1 << 20, bytesMax / 128))
+        core.past.cachedBytesMax = min(core.past.cachedBytesMax, bytesMax / 32)
         let share = bytesMax / 32 / max(1, httpLoops)
         server.outputBytesTotalMax = min(server.outputBytesTotalMax, 2 * share)
         server.inputBytesTotalMax = max(share, min(bytesMax / 32, 2 * api.venueBodyBytesMax))

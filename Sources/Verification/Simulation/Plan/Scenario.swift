@@ -232,7 +232,7 @@ package struct NodeLimits: Hashable, Sendable {
         // Each node evicts in its own way, with random numbers that leave the others unaffected.
         var random = PRNG(seed: seed &* 8 &+ UInt64(node.raft.id.rawValue))
         node.past.stepMax = [1, 3, 512].pick(&random)
-        node.past.cachedMax = [0, 0, 5, 1_000].pick(&random)
+        node.past.cachedBytesMax = [0, 0, 5, 1_000].pick(&random) * PastOrder.bytesMin
         node.past.idleTime = Milliseconds([0, 300, 5_000].pick(&random))
         node.featureLevel = featureLevelAtFirst
         node.buggify = Buggify(
