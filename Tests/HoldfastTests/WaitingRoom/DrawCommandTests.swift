@@ -1,6 +1,8 @@
+import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives
+import SystemIO
 import TestSupport
 import Testing
 
@@ -174,4 +176,9 @@ private struct Story {
         }
         #expect(shell.requests.count == 1)
     }
+}
+
+@Test func beaconCourierKnowsAllOfDrandsRelaysByDefault() throws {
+    let courier = try BeaconCourier(try ParsedArguments([], CommandSyntax()))
+    #expect(Set(courier.relays).count == 5)
 }

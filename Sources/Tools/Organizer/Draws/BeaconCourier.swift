@@ -19,7 +19,7 @@ struct BeaconCourier {
     /// Has no key, so that the organizer's never goes to a relay.
     private let drand: ClusterClient
     /// A relay that fails goes to the end.
-    private var relays: [String]
+    private(set) var relays: [String]
     /// Many draws may name the same round.
     private var fetched: [Int64: String] = [:]
     private var draws: Set<Draw> = []
@@ -31,7 +31,7 @@ struct BeaconCourier {
         cluster = try OrganizerClient(arguments)
         drand = try ClusterClient(keyFile: nil)
         let named = arguments.values("--drand").map(\.withoutTrailingSlashes)
-        relays = named.isEmpty ? [Drand.relay] : named
+        relays = named.isEmpty ? Drand.relays : named
     }
 
     /// Serves one event's draws, and returns when none of them waits any more.

@@ -24,8 +24,8 @@ package enum DrawCommand {
                             proves that the list wasn't chosen to suit the value
           --ticket TICKET   show this ticket's place, and why it has it
           --key-file FILE   file with a buyer's key, if reading a ticket requires one
-          --drand URL       a relay to ask, by default https://api.drand.sh. If you name several,
-                            they are tried in turn
+          --drand URL       a relay to ask instead of drand's five public ones. Several relays
+                            are tried in turn
 
         EXIT CODES OF check
           0    the order follows from the secret, the list and the beacon's real value
