@@ -90,7 +90,7 @@ struct OrganizerCommandTests {
                 "--price", "*=30", "--starts", "2027-01-16 19:30+01:00", "--off-sale",
                 "2027-01-16T18:00Z", "--max-seats", "4", "--hold-seconds", "1,300,600") == 0)
         #expect(
-            shell.requests == [
+            shell.requests.filter { !$0.hasPrefix("GET") } == [
                 #"POST /events {"name":"Show","starts_at":"2027-01-16T18:30:00.000Z","#
                     + #""max_seats_per_user":4,"hold_ttl_seconds":{"min":1,"default":300,"#
                     + #""max":600},"venue_id":"ven_1","currency":"EUR","prices":{"*":3000}}"#,

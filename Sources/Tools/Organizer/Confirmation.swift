@@ -8,6 +8,20 @@ func confirm(_ question: String, _ arguments: ParsedArguments) throws(CommandFai
         throw CommandFailure(
             "\(question) This can't be undone. Confirm with --yes. Nothing was done.")
     }
-    writeToStandardError("\(question) This can't be undone. Type yes to continue: ")
+    try awaitYes(to: "\(question) This can't be undone.")
+}
+
+/// Warns of what is probably a mistake. Only a person is asked, so that scripts keep working.
+func confirm(despite doubts: [String], _ arguments: ParsedArguments) throws(CommandFailure) {
+    for doubt in doubts { writeToStandardError("warning: \(doubt)\n") }
+    if !doubts.isEmpty, arguments.allowsQuestions { try awaitYes(to: "Do you mean this?") }
+}
+
+extension ParsedArguments {
+    var allowsQuestions: Bool { isStandardInputTerminal && !has("--yes") }
+}
+
+private func awaitYes(to question: String) throws(CommandFailure) {
+    writeToStandardError("\(question) Type yes to continue: ")
     guard readLine()?.lowercased() == "yes" else { throw CommandFailure("Nothing was done.") }
 }

@@ -40,7 +40,7 @@ package enum EventCommand {
           --hold-seconds A,B,C    shortest, default and longest time for which unpaid seats are
                                   held
           --key WORD              `add`: create another event with the same details
-          --yes                   `end`, `cancel`: don't ask for confirmation
+          --yes                   don't ask for confirmation
 
         OPTIONS TO CANCEL
           --in MINUTES            pause the sale now, and cancel the event after so many minutes
@@ -62,11 +62,13 @@ package enum EventCommand {
                 .init("list", options: ["--from", "--to", "--search"], list),
                 .init(
                     "add", options: shared.union(["--venue", "--currency", "--key"]),
-                    repeatable: ["--price"], EventEdit.add),
+                    repeatable: ["--price"], flags: ["--yes"], EventEdit.add),
                 .init("show", ["ID"], show),
-                .init("set", ["ID"], options: shared, repeatable: ["--price"], EventEdit.set),
+                .init(
+                    "set", ["ID"], options: shared, repeatable: ["--price"], flags: ["--yes"],
+                    EventEdit.set),
                 .init("pause", ["ID"]) { try setStatus("paused", $0) },
-                .init("resume", ["ID"]) { try setStatus("on_sale", $0) },
+                .init("resume", ["ID"], flags: ["--yes"], resume),
                 .init("end", ["ID"], flags: ["--yes"]) {
                     try end("ended", $0) { "End the sale of \($0)?" }
                 },
@@ -77,7 +79,8 @@ package enum EventCommand {
                 .init("unblock", ["ID", "SEAT…"]) { try SeatBlocks(blocked: false).send($0) },
                 .init(
                     "allot", ["ID", "NAME", "[SEAT…]"],
-                    options: ["--code", "--opens-at", "--closes-at", "--then"], Allotments.allot),
+                    options: ["--code", "--opens-at", "--closes-at", "--then"], flags: ["--yes"],
+                    Allotments.allot),
                 .init("allotments", ["ID"], Allotments.list),
             ])
     }
@@ -119,6 +122,12 @@ package enum EventCommand {
             return writeToStandardOutput(json: answer.bytes)
         }
         writeToStandardOutput(EventSummary(event, seats).text)
+    }
+
+    private static func resume(_ arguments: ParsedArguments) throws {
+        let doubts = DateDoubts(arguments, try OrganizerClient(arguments))
+        try confirm(despite: try doubts.ofResuming(arguments.words[0]), arguments)
+        try setStatus("on_sale", arguments)
     }
 
     private static func setStatus(_ status: String, _ arguments: ParsedArguments) throws {

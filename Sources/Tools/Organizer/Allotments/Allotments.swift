@@ -26,6 +26,7 @@ enum Allotments {
                         "there is no allotment \(name); to create it, name its seats")
                 }
             }
+            try confirm(despite: DateDoubts(arguments, client).pastTimes, arguments)
             let answer = try client.sendWrite(
                 .put, path("/events", event, path("/allotments", name)), try terms(by: arguments))
             if seats.isEmpty {

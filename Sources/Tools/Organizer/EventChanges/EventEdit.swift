@@ -47,10 +47,16 @@ struct EventEdit {
         let end = fields.firstIndex { $0.key == "off_sale_at" }.map { fields.remove(at: $0) }
         let client = try OrganizerClient(arguments)
         let group = GroupID(ofID: (arguments.value("--venue") ?? "").utf8)
+        let doubts = DateDoubts(arguments, client)
+        if arguments.allowsQuestions { try confirm(despite: doubts.ofNewEvent(nil), arguments) }
         var answer = try client.create(
             path("/events", in: group), jsonBody(fields), key: arguments.value("--key"))
         if let end, let id = answer.document?["event_id"]?.text {
             answer = try client.sendWrite(.patch, path("/events", id), jsonBody([end]))
+        }
+        // A script is warned afterwards, so that a repeated command doesn't find its own show.
+        if !arguments.allowsQuestions {
+            try confirm(despite: doubts.ofNewEvent(answer.document?["event_id"]?.text), arguments)
         }
         EventCommand.printEvent(answer, arguments)
     }
@@ -60,6 +66,8 @@ struct EventEdit {
         let fields = try edit.fields()
         let client = try OrganizerClient(arguments)
         let event = path("/events", arguments.words[0])
+        let doubts = try DateDoubts(arguments, client).ofChange(to: arguments.words[0])
+        try confirm(despite: doubts, arguments)
         guard arguments.value("--price") != nil else {
             guard !fields.isEmpty else {
                 throw CommandFailure.misused(

@@ -1,0 +1,106 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import SystemIO
+
+/// Finds dates in a command that the API accepts, but that are probably mistakes.
+struct DateDoubts {
+    private let arguments: ParsedArguments
+    private let client: OrganizerClient
+
+    /// How long a show without an end takes its hall, at least.
+    private static let lengthMin = Milliseconds.seconds(3_600)
+    /// A time that passed less long ago is a way to say "now".
+    private static let tolerance = Milliseconds.seconds(600)
+    /// The default of `archive_after_days`.
+    private static let archiveAge = Milliseconds.seconds(30 * 86_400)
+
+    init(_ arguments: ParsedArguments, _ client: OrganizerClient) {
+        (self.arguments, self.client) = (arguments, client)
+    }
+
+    /// Such a time opens or closes a sale at once, or starts a draw.
+    var pastTimes: [String] {
+        ["--starts", "--ends", "--on-sale", "--off-sale", "--closes-at"].compactMap {
+            guard let time = typed($0), SystemClock.wallNow() - time > Self.tolerance else {
+                return nil
+            }
+            return "\($0) \(time.text) is in the past"
+        }
+    }
+
+    /// - Parameter id: the new event's, if it already exists.
+    func ofNewEvent(_ id: String?) -> [String] {
+        guard let start = typed("--starts"), let venue = arguments.value("--venue") else {
+            return []
+        }
+        return pastTimes + otherShows(in: venue, from: start, to: typed("--ends"), than: id)
+    }
+
+    func ofChange(to id: String) throws(CommandFailure) -> [String] {
+        guard arguments.hasAny(["--starts", "--ends"]), let event = try read(id),
+            let former = event.time("starts_at"), let venue = event["venue_id"]?.text
+        else { return pastTimes }
+        let start = typed("--starts") ?? former
+        let end = arguments.hasAny(["--ends"]) ? typed("--ends") : event.time("ends_at")
+        var doubts = pastTimes
+        for (option, field, words) in [
+            ("--ends", "ends_at", "the show still ends"),
+            ("--off-sale", "off_sale_at", "sales still close"),
+        ] where start != former && !arguments.hasAny([option]) {
+            guard let time = event.time(field) else { continue }
+            doubts.append(
+                "\(words) at \(time.text). To move that, too, use "
+                    + "\(option) \((time + (start - former)).text)")
+        }
+        return doubts + otherShows(in: venue, from: start, to: end, than: id)
+    }
+
+    /// Shows of the last days raise no doubt, because they are all resumed after a restore.
+    func ofResuming(_ id: String) throws(CommandFailure) -> [String] {
+        guard let event = try read(id), event["status"]?.text == "paused",
+            let end = event.time("ends_at") ?? event.time("starts_at"),
+            SystemClock.wallNow() - end >= Self.archiveAge
+        else { return [] }
+        return [
+            "this show's date was \(end.text), so it may be archived for good as soon as its sale "
+                + "resumes. If it is postponed, set its new date first"
+        ]
+    }
+
+    /// A list that can't be read must not stop the command.
+    private func otherShows(
+        in venue: String, from start: WallTime, to end: WallTime?, than id: String?
+    ) -> [String] {
+        let end = end ?? min(start + Self.lengthMin, WallTime.rfc3339Range.upperBound)
+        var query = [
+            ("listed", "any"), ("consistency", "linearizable"), ("limit", "200"),
+            ("from", max(.zero, start + (.zero - Self.lengthMin)).text), ("to", end.text),
+        ]
+        if let group = GroupID(ofID: venue.utf8), group != .first {
+            query.append(("group", "\(group.rawValue)"))
+        }
+        return ((try? client.list("/events", query)) ?? []).compactMap { show in
+            guard let other = show["event_id"]?.text, other != id, show["venue_id"]?.text == venue,
+                show["status"]?.text != "cancelled", let from = show.time("starts_at"),
+                from < end, start < show.time("ends_at") ?? from + Self.lengthMin
+            else { return nil }
+            return "\"\(show["name"]?.text ?? "")\" (\(other)) is in the same venue at "
+                + "\(from.text), so each seat can be sold in both shows"
+        }
+    }
+
+    private func read(_ id: String) throws(CommandFailure) -> JSONValue? {
+        try client.read(path("/events", id, "?consistency=linearizable")).document
+    }
+
+    private func typed(_ option: String) -> WallTime? {
+        arguments.value(option).flatMap { try? WallTime(typed: $0, for: option) }
+    }
+}
+
+extension JSONValue {
+    fileprivate func time(_ field: String) -> WallTime? {
+        self[field]?.text.flatMap { WallTime(rfc3339: $0.utf8) }
+    }
+}
