@@ -577,154 +577,158 @@ static const unsigned char page_137[] = {
 };
 
 static const unsigned char page_138[] = {
-#embed "../organizer/downloads.js"
+#embed "../organizer/doubts.js"
 };
 
 static const unsigned char page_139[] = {
-#embed "../organizer/fields.js"
+#embed "../organizer/downloads.js"
 };
 
 static const unsigned char page_140[] = {
-#embed "../organizer/figures.js"
+#embed "../organizer/fields.js"
 };
 
 static const unsigned char page_141[] = {
-#embed "../organizer/halls.js"
+#embed "../organizer/figures.js"
 };
 
 static const unsigned char page_142[] = {
-#embed "../organizer/index.html"
+#embed "../organizer/halls.js"
 };
 
 static const unsigned char page_143[] = {
-#embed "../organizer/ledger.js"
+#embed "../organizer/index.html"
 };
 
 static const unsigned char page_144[] = {
-#embed "../organizer/lists.js"
+#embed "../organizer/ledger.js"
 };
 
 static const unsigned char page_145[] = {
-#embed "../organizer/newshow.js"
+#embed "../organizer/lists.js"
 };
 
 static const unsigned char page_146[] = {
-#embed "../organizer/order.js"
+#embed "../organizer/newshow.js"
 };
 
 static const unsigned char page_147[] = {
-#embed "../organizer/orders.js"
+#embed "../organizer/order.js"
 };
 
 static const unsigned char page_148[] = {
-#embed "../organizer/payouts.js"
+#embed "../organizer/orders.js"
 };
 
 static const unsigned char page_149[] = {
-#embed "../organizer/pictures.js"
+#embed "../organizer/payouts.js"
 };
 
 static const unsigned char page_150[] = {
-#embed "../organizer/presales.js"
+#embed "../organizer/pictures.js"
 };
 
 static const unsigned char page_151[] = {
-#embed "../organizer/prices.js"
+#embed "../organizer/presales.js"
 };
 
 static const unsigned char page_152[] = {
-#embed "../organizer/problems.js"
+#embed "../organizer/prices.js"
 };
 
 static const unsigned char page_153[] = {
-#embed "../organizer/queue.js"
+#embed "../organizer/problems.js"
 };
 
 static const unsigned char page_154[] = {
-#embed "../organizer/run.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_155[] = {
-#embed "../organizer/runlists.js"
+#embed "../organizer/run.js"
 };
 
 static const unsigned char page_156[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/runlists.js"
 };
 
 static const unsigned char page_157[] = {
-#embed "../organizer/saving.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_158[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/saving.js"
 };
 
 static const unsigned char page_159[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_160[] = {
-#embed "../organizer/shop.js"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_161[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/shop.js"
 };
 
 static const unsigned char page_162[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_163[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_164[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/signin.js"
 };
 
 static const unsigned char page_165[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/status.js"
 };
 
 static const unsigned char page_166[] = {
-#embed "../organizer/takings.js"
+#embed "../organizer/style.css"
 };
 
 static const unsigned char page_167[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/takings.js"
 };
 
 static const unsigned char page_168[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/till.js"
 };
 
 static const unsigned char page_169[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/types.js"
 };
 
 static const unsigned char page_170[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/wishes.js"
 };
 
 static const unsigned char page_171[] = {
-#embed "../payment/form.js"
+#embed "../organizer/zones.js"
 };
 
 static const unsigned char page_172[] = {
-#embed "../payment/razorpay.js"
+#embed "../payment/form.js"
 };
 
 static const unsigned char page_173[] = {
-#embed "../payment/script.js"
+#embed "../payment/razorpay.js"
 };
 
 static const unsigned char page_174[] = {
-#embed "../payment/simulated.js"
+#embed "../payment/script.js"
 };
 
 static const unsigned char page_175[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_176[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -867,44 +871,45 @@ static const struct holdfast_page pages[] = {
     {"organizer/corrections.js", page_135, sizeof page_135},
     {"organizer/counter.js", page_136, sizeof page_136},
     {"organizer/details.js", page_137, sizeof page_137},
-    {"organizer/downloads.js", page_138, sizeof page_138},
-    {"organizer/fields.js", page_139, sizeof page_139},
-    {"organizer/figures.js", page_140, sizeof page_140},
-    {"organizer/halls.js", page_141, sizeof page_141},
-    {"organizer/index.html", page_142, sizeof page_142},
-    {"organizer/ledger.js", page_143, sizeof page_143},
-    {"organizer/lists.js", page_144, sizeof page_144},
-    {"organizer/newshow.js", page_145, sizeof page_145},
-    {"organizer/order.js", page_146, sizeof page_146},
-    {"organizer/orders.js", page_147, sizeof page_147},
-    {"organizer/payouts.js", page_148, sizeof page_148},
-    {"organizer/pictures.js", page_149, sizeof page_149},
-    {"organizer/presales.js", page_150, sizeof page_150},
-    {"organizer/prices.js", page_151, sizeof page_151},
-    {"organizer/problems.js", page_152, sizeof page_152},
-    {"organizer/queue.js", page_153, sizeof page_153},
-    {"organizer/run.js", page_154, sizeof page_154},
-    {"organizer/runlists.js", page_155, sizeof page_155},
-    {"organizer/sales.js", page_156, sizeof page_156},
-    {"organizer/saving.js", page_157, sizeof page_157},
-    {"organizer/seating.js", page_158, sizeof page_158},
-    {"organizer/session.js", page_159, sizeof page_159},
-    {"organizer/shop.js", page_160, sizeof page_160},
-    {"organizer/show.js", page_161, sizeof page_161},
-    {"organizer/shows.js", page_162, sizeof page_162},
-    {"organizer/signin.js", page_163, sizeof page_163},
-    {"organizer/status.js", page_164, sizeof page_164},
-    {"organizer/style.css", page_165, sizeof page_165},
-    {"organizer/takings.js", page_166, sizeof page_166},
-    {"organizer/till.js", page_167, sizeof page_167},
-    {"organizer/types.js", page_168, sizeof page_168},
-    {"organizer/wishes.js", page_169, sizeof page_169},
-    {"organizer/zones.js", page_170, sizeof page_170},
-    {"payment/form.js", page_171, sizeof page_171},
-    {"payment/razorpay.js", page_172, sizeof page_172},
-    {"payment/script.js", page_173, sizeof page_173},
-    {"payment/simulated.js", page_174, sizeof page_174},
-    {"payment/stripe.js", page_175, sizeof page_175},
+    {"organizer/doubts.js", page_138, sizeof page_138},
+    {"organizer/downloads.js", page_139, sizeof page_139},
+    {"organizer/fields.js", page_140, sizeof page_140},
+    {"organizer/figures.js", page_141, sizeof page_141},
+    {"organizer/halls.js", page_142, sizeof page_142},
+    {"organizer/index.html", page_143, sizeof page_143},
+    {"organizer/ledger.js", page_144, sizeof page_144},
+    {"organizer/lists.js", page_145, sizeof page_145},
+    {"organizer/newshow.js", page_146, sizeof page_146},
+    {"organizer/order.js", page_147, sizeof page_147},
+    {"organizer/orders.js", page_148, sizeof page_148},
+    {"organizer/payouts.js", page_149, sizeof page_149},
+    {"organizer/pictures.js", page_150, sizeof page_150},
+    {"organizer/presales.js", page_151, sizeof page_151},
+    {"organizer/prices.js", page_152, sizeof page_152},
+    {"organizer/problems.js", page_153, sizeof page_153},
+    {"organizer/queue.js", page_154, sizeof page_154},
+    {"organizer/run.js", page_155, sizeof page_155},
+    {"organizer/runlists.js", page_156, sizeof page_156},
+    {"organizer/sales.js", page_157, sizeof page_157},
+    {"organizer/saving.js", page_158, sizeof page_158},
+    {"organizer/seating.js", page_159, sizeof page_159},
+    {"organizer/session.js", page_160, sizeof page_160},
+    {"organizer/shop.js", page_161, sizeof page_161},
+    {"organizer/show.js", page_162, sizeof page_162},
+    {"organizer/shows.js", page_163, sizeof page_163},
+    {"organizer/signin.js", page_164, sizeof page_164},
+    {"organizer/status.js", page_165, sizeof page_165},
+    {"organizer/style.css", page_166, sizeof page_166},
+    {"organizer/takings.js", page_167, sizeof page_167},
+    {"organizer/till.js", page_168, sizeof page_168},
+    {"organizer/types.js", page_169, sizeof page_169},
+    {"organizer/wishes.js", page_170, sizeof page_170},
+    {"organizer/zones.js", page_171, sizeof page_171},
+    {"payment/form.js", page_172, sizeof page_172},
+    {"payment/razorpay.js", page_173, sizeof page_173},
+    {"payment/script.js", page_174, sizeof page_174},
+    {"payment/simulated.js", page_175, sizeof page_175},
+    {"payment/stripe.js", page_176, sizeof page_176},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

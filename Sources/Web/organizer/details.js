@@ -7,6 +7,7 @@ import {
   bound, boundLines, button, card, choice, counted, entry, form, hint, input, link, note, question,
   toast,
 } from "./controls.js";
+import { confirmDespite, otherShows, pastTimes } from "./doubts.js";
 import { bodyOf, checkBody, fieldsOf } from "./fields.js";
 import { pictureEntry } from "./pictures.js";
 import { priceCards } from "./prices.js";
@@ -115,8 +116,13 @@ export async function showDetails(panel, { show, tag, hall }, signal) {
     const before = bodyOf(draft.before, hall);
     checkBody(body, hall);
     const changes = Object.entries(body).filter(([name, value]) => !isSame(value, before[name]));
-    if (isSame(body.starts_at, before.starts_at)) await send(changes);
-    else confirmMove(show, String(body.starts_at), () => send(changes));
+    const changed = Object.fromEntries(changes), doubts = pastTimes(changed, hall.time_zone);
+    const times = { starts_at: String(body.starts_at), ends_at: body.ends_at };
+    if (changed.starts_at || changed.ends_at) {
+      doubts.push(...await otherShows(hall, [times], show.event_id));
+    }
+    await confirmDespite(doubts, () =>
+      changed.starts_at ? confirmMove(show, times.starts_at, () => send(changes)) : send(changes));
   }
   /** @param {[string, unknown][]} changes */
   async function send(changes) {

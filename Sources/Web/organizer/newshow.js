@@ -4,6 +4,7 @@ import {
   bound, button, card, counted, entry, explain, form, hint, question, select, title, toast,
 } from "./controls.js";
 import { buyerEntries, playEntries } from "./details.js";
+import { confirmDespite, otherShows, pastTimes } from "./doubts.js";
 import { priceCards } from "./prices.js";
 import { copiedRun, moveRun, newRun, planOf } from "./run.js";
 import { dateList, presaleList } from "./runlists.js";
@@ -138,11 +139,12 @@ export async function showNewShow(main, [hallID, original], signal) {
   hallChoice.onchange = () => location.replace(`#new/${hallChoice.value}/${original ?? ""}`);
 
   let isDraftWanted = false;
-  function work() {
+  async function work() {
     const plan = planOf(run, hall, !isDraftWanted);
     keep(place, run);
-    return isDraftWanted ? save(main, place, plan)
-      : askToSell(plan, hall, () => save(main, place, plan));
+    const dates = plan.dates.map(({ body }) => body), saveRun = () => save(main, place, plan);
+    const doubts = [...pastTimes(dates[0], hall.time_zone), ...await otherShows(hall, dates)];
+    await confirmDespite(doubts, plan.isForSale ? () => askToSell(plan, hall, saveRun) : saveRun);
   }
   function saveDraft() {
     isDraftWanted = true;

@@ -6,6 +6,7 @@ import {
   button, card, choice, copyLink, counted, entry, form, hint, input, link, Mistake, note, question,
   select, toast,
 } from "./controls.js";
+import { confirmDespite, pastTimes } from "./doubts.js";
 import { loadSeats, seatPicker, seatsIn } from "./seating.js";
 import { isRefusal, keep, kept, read, refresh } from "./session.js";
 import { isOver, isPast } from "./status.js";
@@ -112,11 +113,13 @@ function editPresale({ show }, presales, presale) {
       then: closes.value === closes.defaultValue && (!until || release.checked
         === release.defaultChecked) ? undefined : until && release.checked ? "public" : null,
     };
-    if (Object.values(body).some((value) => value !== undefined)) {
-      await setPresale(show.event_id, title, body);
-    }
-    if (presale) refresh();
-    else location.hash = `#show/${show.event_id}/presales/of:${part}`;
+    await confirmDespite(pastTimes(body, zone), async () => {
+      if (Object.values(body).some((value) => value !== undefined)) {
+        await setPresale(show.event_id, title, body);
+      }
+      if (presale) refresh();
+      else location.hash = `#show/${show.event_id}/presales/of:${part}`;
+    });
   }
   question(presale ? "Code and times" : "New presale", [entry("Name", name), entry("Code", code),
     entry("Opens", opens, "If empty, together with the public sale."),

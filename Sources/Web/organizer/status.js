@@ -4,6 +4,7 @@ import { isOpen } from "./allotments.js";
 import { cancelButton } from "./cancel.js";
 import { changeShow } from "./change.js";
 import { button, choice, input, question, toast } from "./controls.js";
+import { confirmDespite } from "./doubts.js";
 import { readAll, refresh } from "./session.js";
 import { isAhead, when } from "./zones.js";
 
@@ -14,6 +15,9 @@ import { isAhead, when } from "./zones.js";
 
 /** For a show without an end. The buyer's page lists it just as long. */
 const usualLengthMs = 6 * 3_600_000;
+
+const endOfPause = "This show’s date has passed, so it may be archived for good as soon as its "
+  + "pause ends. If it is postponed, enter its new date first, under Details.";
 
 /** @param {Show} show */
 export const isDraft = (show) => show.status === "paused" && !show.listed && !show.cancel_at;
@@ -53,13 +57,16 @@ export function statusButtons(opened) {
   if (show.status === "cancelled" || show.cancel_at) return [];
   const cancel = cancelButton(opened);
   if (show.status === "ended") return [cancel];
-  if (isDraft(show)) return [cancel, button("Put on sale", () => askToSell(opened), ".primary")];
+  const doubts = show.status === "paused" && isPast(show) ? [endOfPause] : [];
+  /** @param {string} text @param {() => unknown} work */
+  const asking = (text, work, kind = "") => button(text, () => confirmDespite(doubts, work), kind);
+  if (isDraft(show)) return [cancel, asking("Put on sale", () => askToSell(opened), ".primary")];
   return [
     show.status === "paused"
-      ? button("Resume sales", () => set(opened, { status: "on_sale" }, "Sales have resumed."),
+      ? asking("Resume sales", () => set(opened, { status: "on_sale" }, "Sales have resumed."),
         ".primary")
       : button("Pause sales", () => set(opened, { status: "paused" }, "Sales are paused.")),
-    button("End sales", () => askToEnd(opened)), cancel,
+    asking("End sales", () => askToEnd(opened)), cancel,
   ];
 }
 

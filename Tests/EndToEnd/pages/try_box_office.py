@@ -192,6 +192,49 @@ def test_a_show_moves_only_after_a_confirmation(page, theatre):
     assert theatre.shows()[0]["starts_at"][:16] == "2031-04-06T15:00"
 
 
+def test_a_date_at_which_the_hall_is_taken_needs_a_confirmation(page, theatre):
+    event = theatre.add_show(starts_at="2999-01-16T19:30:00Z")
+    theatre.open(page, f"new/{theatre.hall}/{event}")
+    enter(page, Starts="2999-01-16T19:30")
+    for action in ("Save and put on sale", "Go back", "Save as draft"):
+        press(page, action)
+    see(page, "The Tempest is in this hall on")
+    assert len(theatre.shows()) == 1
+    press(page, "Continue anyway")
+    see(page, "This is a draft")
+    follow(page, "Details")
+    enter(page, Starts="2999-01-16T20:00")
+    press(page, "Save changes")
+    see(page, "The Tempest is in this hall on")
+
+
+def test_a_time_in_the_past_needs_a_confirmation(page, theatre):
+    event = theatre.add_show(starts_at="2999-01-16T19:30:00Z")
+    theatre.add_presale(event, ["STALLS-B-1"])
+    before = theatre.shows()
+    theatre.open(page, f"show/{event}/details")
+    for label, year in (("Starts", 2020), ("Sales open", 2018), ("Sales close", 2019)):
+        enter(page, **{label: f"{year}-01-16T19:30"})
+        press(page, "Save changes")
+        see(page, f"{year}, 19:30, which is in the past")
+        press(page, "Go back")
+    follow(page, "Presales")
+    press(page, "Code and times")
+    enter(page, Closes="2020-01-16T19:30")
+    press(page, "Save")
+    see(page, "which is in the past")
+    assert theatre.shows() == before
+
+
+def test_resuming_a_show_after_its_date_needs_a_confirmation(page, theatre):
+    event = theatre.add_show(starts_at="2020-01-16T19:30:00Z", status="paused")
+    theatre.open(page, f"show/{event}")
+    press(page, "Resume sales")
+    see(page, "enter its new date first")
+    press(page, "Continue anyway")
+    see(page, "Sales have resumed.")
+
+
 def test_a_closed_presale_offers_to_release_its_seats(page, theatre):
     event = theatre.add_show()
     theatre.add_presale(event, ["STALLS-B-1", "STALLS-B-2"], closes_at="2020-01-10T10:00:00Z")
