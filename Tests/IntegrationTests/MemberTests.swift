@@ -166,6 +166,7 @@ extension ClusterTests {
                 let added = try newcomer.command("add", newcomer.url, at: 1)
                 #expect(added.exitCode == 1)
                 #expect(added.errors.contains("in a cluster of its own"), "\(added.errors)")
+                #expect(!added.errors.contains("delete"), "the two URLs may be swapped")
                 process.signal(SIGKILL)
                 try process.wait()
             }

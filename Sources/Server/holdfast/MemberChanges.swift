@@ -92,8 +92,8 @@ struct MemberChanges {
             let state = isElsewhere ? "is in a cluster of its own" : "is about to found a cluster"
             throw CommandFailure(
                 "the node at \(newURL) \(state) because it was initialised without --join. "
-                    + "Stop it, delete its `identity`, `wal` and `shards`, and run `holdfast init "
-                    + "--join` on it")
+                    + "If it is the new node, stop it, move its `identity`, `wal` and `shards` to "
+                    + "another folder, and run `holdfast init --join` on it")
         }
         guard node.node != replaced else {
             throw CommandFailure(
