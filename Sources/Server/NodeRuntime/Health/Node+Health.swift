@@ -38,7 +38,7 @@ extension Node {
         let now = loop.instant
         let own = HealthReport(
             from: .init(program: "node", name: "\(core.raft.id)"),
-            lasting(findingsOfNode() + findingsOfSale()))
+            lasting(findingsOfNode() + findingsOfRefunds() + findingsOfShows()))
         let organizations = core.inventory.sellingOrganizations
         let board = health.use { board in
             board.organizations = organizations
@@ -90,12 +90,21 @@ extension Node {
         return findings
     }
 
-    private func findingsOfSale() -> [Finding] {
+    private func findingsOfShows() -> [Finding] {
+        core.inventory.showsMovedIntoPast().map { show in
+            Finding(
+                code: HealthCode.showInPast.rawValue, organization: Owner(show.owner).organization,
+                detail: "\"\(show.name)\" (\(show.id.text)) has buyers, and was moved into the "
+                    + "past. Correct its date, or end it.", since: show.since)
+        }
+    }
+
+    private func findingsOfRefunds() -> [Finding] {
         let byHand = core.inventory.refundsByHand
         metrics.refundsDueByHand.set(Int64(byHand.sellersCount + byHand.bounced.count))
         return findings(
             about: byHand.bounced,
-            "A refund has come back. Pay the buyer another way, and confirm that on the show's page."
+            "A refund has come back. Pay the buyer another way, and confirm that on its order."
         )
             + findings(
                 about: core.blockedRefunds,

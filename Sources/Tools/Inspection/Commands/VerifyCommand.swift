@@ -113,7 +113,7 @@ package enum VerifyCommand {
         let units: [(Int64, String)] = [(86_400, "days"), (3_600, "hours"), (60, "minutes")]
         let (size, unit) = units.first { seconds >= 2 * $0.0 } ?? (1, "s")
         return
-            "Its newest entry is \(seconds / size) \(unit) old. It has nothing that happened since.\n"
+            "Its newest entry is \(seconds / size) \(unit) old. Anything later is not in it.\n"
     }
 
     private static func verdict(_ verification: Verification, _ directory: String) -> String {
