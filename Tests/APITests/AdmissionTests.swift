@@ -55,11 +55,12 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
         [.readWishes, .listBallotEntries, .listBallotResults, .readBallotHall],
         [200, 200, 200, 200, 200, 200, 200]
     ),
+    ([.reportHealth], [401, 403, 200, 200, 200, 403, 200]),
     ([.readQueue, .listDrawEntries], [200, 200, 200, 200, 200, 200, 200]),
     (
         [
             .webhook, .readDescription, .readBuyerPage, .readOperatorPage, .readPageFile,
-            .readOrganizerPage, .readDoorPage, .listGroups,
+            .readOrganizerPage, .readDoorPage, .listGroups, .listProblems,
         ],
         [200, 200, 200, 200, 200, 200, 200]
     ),

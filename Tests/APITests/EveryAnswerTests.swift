@@ -17,7 +17,7 @@ func sampleTarget(of endpoint: Endpoint) -> String {
             .clusterStatus, .addMember, .transferLeadership, .flush, .beginSnapshot,
             .backup, .readLog, .listChanges, .readDescription, .killNode, .readBuyerPage,
             .readOperatorPage,
-            .readSeatingPlan, .readLastDay,
+            .readSeatingPlan, .readLastDay, .listProblems, .reportHealth,
             .readPageFile, .readPaymentForm, .issueKey, .listKeys, .readOrganizerPage,
             .readDoorPage:
             ""

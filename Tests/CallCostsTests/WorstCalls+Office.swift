@@ -87,7 +87,7 @@ extension WorstCalls {
         case .readPageFile: [Call(endpoint, "a large one", "/pages/buyer/style.css")]
         case .health, .readiness, .leadership, .metrics, .clusterStatus, .flush, .beginSnapshot,
             .backup, .readLog, .readDescription, .killNode, .readBuyerPage, .readOperatorPage,
-            .readLastDay, .listGroups,
+            .readLastDay, .listGroups, .listProblems, .reportHealth,
             .readPaymentForm, .readOrganizerPage, .readDoorPage:
             [Call(endpoint, "plain", path)]
         default: []

@@ -65,7 +65,7 @@ struct WorstCalls {
             .removeMember, .transferLeadership, .flush, .beginSnapshot, .backup, .readLog,
             .readDescription, .listGroups,
             .killNode, .readBuyerPage, .readOperatorPage, .readPageFile, .readPaymentForm,
-            .readLastDay,
+            .readLastDay, .listProblems, .reportHealth,
             .readOrganizerPage, .readDoorPage:
             operation(endpoint)
         }

@@ -249,7 +249,7 @@ extension ClusterTests {
                 #expect(open.exitCode == 1)
                 #expect(
                     open.errors.contains(
-                        "was restored from this backup without --open. If nothing was sold "),
+                        "was restored from this backup without --open. To restore it again"),
                     "\(open.errors)")
                 let node = try TestCluster(files, .byOrder)
                 try node.startAll()

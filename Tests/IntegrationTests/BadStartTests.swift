@@ -194,8 +194,8 @@ extension ClusterTests {
                 result.errors
                     == "holdfast serve: \(config): members is \"2\": the node in data_dir was "
                     + "initialised to found a cluster with the members 1, 2, 3 "
-                    + "(\(files.dataFolder(of: 2))/identity); restore these node_ids, or delete "
-                    + "the directory and initialise the node again\n")
+                    + "(\(files.dataFolder(of: 2))/identity); restore these node_ids, or move "
+                    + "the directory away and initialise the node again\n")
         }
 
         @Test func bootstrappedNodeTakesItsMembersFromTheLog() throws {

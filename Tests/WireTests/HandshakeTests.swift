@@ -276,7 +276,8 @@ struct HandshakeTests {
         let released = ProtocolVersionRange(oldest: 4, newest: 5)
         for (versions, others, agreed) in [
             (older, ProtocolVersionRange.supported, 4), (.supported, older, 4),
-            (released, .supported, 5), (.supported, released, 5), (.supported, .supported, 6),
+            (released, .supported, 5), (.supported, released, 5), (.supported, .supported, 7),
+            (ProtocolVersionRange(oldest: 4, newest: 6), .supported, 6),
         ] {
             let outcome = run(versions: versions, acceptorVersions: others)
             let (initiated, accepted) = (outcome.initiator?.session, outcome.acceptor?.session)
@@ -293,10 +294,10 @@ struct HandshakeTests {
     @Test func versionsWithoutOverlapAreRejected() {
         let outcome = run { number, bytes in
             var bytes = bytes
-            if number == 0 { bytes.replaceSubrange(8..<10, with: [7, 9]) }
+            if number == 0 { bytes.replaceSubrange(8..<10, with: [8, 9]) }
             return bytes
         }
-        let offered = ProtocolVersionRange(oldest: 7, newest: 9)
+        let offered = ProtocolVersionRange(oldest: 8, newest: 9)
         #expect(outcome.acceptor?.error == .unsupportedVersions(offered))
         #expect(outcome.initiator?.error == .rejected(.version))
     }

@@ -20,11 +20,7 @@ package struct NodeMetrics: Sendable {
     package let payments: Labeled<PaymentOutcome, Counter>
     package let paymentCalls: Labeled<PaymentCallOutcome, Counter>
     package let paymentMismatches: Counter
-    package let refundsDue: Gauge
-    package let refundsDueByHand: Gauge
-    /// In the order of the codes.
-    package let problems: [Gauge]
-    package let paymentsOverdue: Gauge
+    package let needs: NeedMetrics
     package let money: Labeled<MoneyKind, Gauge>
     package let unbalancedEvents: Gauge
     package let feedChanges: Gauge
@@ -48,6 +44,7 @@ package struct NodeMetrics: Sendable {
     ///   - routes: the operations of the HTTP API, in the order of their numbers.
     ///   - shards: the shards' names, in the seat store's order.
     ///   - build: the labels of the series that identifies the running program.
+    ///   - codes: those of `GET /health`.
     package init(
         routes: [RouteLabels], shards: [String], build: [MetricLabelPair],
         problems codes: [String] = []
@@ -94,14 +91,7 @@ package struct NodeMetrics: Sendable {
         paymentMismatches = registry.counter(
             "payment_mismatches_total",
             "Payments whose amount or currency differs at the provider. Must stay 0.")
-        refundsDue = registry.gauge("refunds_due", "Refunds not confirmed yet.")
-        refundsDueByHand = registry.gauge(
-            "refunds_due_by_hand", "Due refunds that a person pays out, such as cash.")
-        problems = registry.gauges(
-            "problems", "Problems that GET /health lists, by code.",
-            labels: codes.map { [MetricLabelPair("code", $0)] })
-        paymentsOverdue = registry.gauge(
-            "payments_overdue", "Payments that have been open for too long.")
+        needs = NeedMetrics(codes, in: &registry)
         money = registry.gauges(
             "money", "Money of all events in memory, in the currencies' minor units.",
             by: MoneyKind.self)

@@ -114,6 +114,8 @@ extension ClusterTests {
             "leadership", "readDescription", "readBuyerPage", "readOperatorPage", "readPageFile",
             "readSeatingPlan", "beginSession", "setShop",
             "readOrganizerPage", "readDoorPage", "listGroups",
+            // test_health.py tries these with the keys of two organizations.
+            "listProblems", "reportHealth",
         ]
 
         /// Every route that the node describes.

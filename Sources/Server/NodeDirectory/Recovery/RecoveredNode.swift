@@ -18,7 +18,7 @@ package struct RecoveredNode<D: Disk> {
     let removedSegment: SegmentNumber?
 
     init(
-        _ directory: DataDirectory, _ identity: DirectoryIdentity, on disk: D
+        _ directory: DataDirectory, _ identity: DirectoryIdentity, on disk: D, bytesMax: Int? = nil
     ) throws(StartError) {
         self.identity = identity
         var disk = disk
@@ -32,7 +32,7 @@ package struct RecoveredNode<D: Disk> {
         do {
             files = try SeatStore(
                 directory: directory.shardDirectory, identity: identity.store, mode: .existing)
-            shards = try files.loadShards(bytesMax: directory.configuration.memoryLimit)
+            shards = try files.loadShards(bytesMax: bytesMax ?? directory.configuration.memoryLimit)
         } catch {
             throw .store(error)
         }

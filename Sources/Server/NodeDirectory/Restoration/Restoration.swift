@@ -264,7 +264,7 @@ extension DataDirectory {
     /// Reads everything as a start does, which recomputes the digest and the seal of each file.
     private func digestAtStart(of identity: DirectoryIdentity) throws(StartError) -> UInt64 {
         trimMalloc()
-        let node = try RecoveredNode(self, identity, on: PosixDisk())
+        let node = try RecoveredNode(self, identity, on: PosixDisk(), bytesMax: 0)
         node.log.close()
         return node.inventory.digest
     }

@@ -50,7 +50,7 @@ extension Node {
         }
         checks.sharedAt = now.monotonic
         let codes = board.problems(at: now.monotonic).map(\.code)
-        for (code, gauge) in zip(HealthCode.all, metrics.problems) {
+        for (code, gauge) in zip(HealthCode.all, metrics.needs.problems) {
             gauge.set(Int64(codes.count { $0 == code }))
         }
     }
@@ -101,7 +101,7 @@ extension Node {
 
     private func findingsOfRefunds() -> [Finding] {
         let byHand = core.inventory.refundsByHand
-        metrics.refundsDueByHand.set(Int64(byHand.sellersCount + byHand.bounced.count))
+        metrics.needs.refundsDueByHand.set(Int64(byHand.sellersCount + byHand.bounced.count))
         return findings(
             about: byHand.bounced,
             "A refund has come back. Pay the buyer another way, and confirm that on its order."

@@ -19,7 +19,7 @@ extension Node {
         metrics.memory.isFull.set(core.isMemoryFull ? 1 : 0)
         metrics.activeHolds.set(Int64(core.inventory.activeHolds))
         metrics.memory.endedHoldsBytes.set(Int64(core.inventory.endedHoldBytes))
-        metrics.refundsDue.set(Int64(core.inventory.dueRefundCount))
+        metrics.needs.refundsDue.set(Int64(core.inventory.dueRefundCount))
         updateWaitingRoomGauges(core.inventory)
         updateWishGauges(core.inventory)
         let events = core.inventory.eventCounts
@@ -40,7 +40,7 @@ extension Node {
 
     /// Visits every event.
     private func countMoney(_ core: inout NodeCore) {
-        metrics.paymentsOverdue.set(Int64(core.inventory.overduePaymentCount))
+        metrics.needs.paymentsOverdue.set(Int64(core.inventory.overduePaymentCount))
         metrics.feedChanges.set(Int64(core.inventory.feedCount))
         let ledger = core.inventory.ledger()
         metrics.money[.captured].set(ledger.total.captured)
