@@ -60,6 +60,12 @@ class Sale(history.History):
         self.end = float("inf")
         self.buyers = [threading.Thread(target=self.contend, args=[n]) for n in range(SESSIONS)]
 
+    def write(self, **line):
+        # The edge may have repeated the call itself, so a first attempt can be a replay.
+        if line.get("replayed"):
+            del line["replayed"]
+        super().write(**line)
+
     def __enter__(self):
         for buyer in self.buyers:
             buyer.start()
