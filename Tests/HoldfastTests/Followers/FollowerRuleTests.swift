@@ -41,13 +41,34 @@ private func second(_ count: Int64) -> MonotonicTime { .zero + .seconds(count) }
         #expect(account.problem(at: second(30)) == nil && account.problem(at: second(61)) != nil)
     }
 
+    @Test func refusalsAreTheAccountsOnlyIfSeveralBuyersGetThem() {
+        var account = MailAccount(perMinuteMax: nil)
+        let refusal = MailFailure(cause: .refused, reason: "")
+        let blames = ["ann", "ann", "ann", "ben", "cem"].map {
+            account.takesBlame(for: refusal, of: $0, firstFailedAt: second(1))
+        }
+        account.noteSent(after: .zero, at: second(2))
+        let later = account.takesBlame(for: refusal, of: "cem", firstFailedAt: second(1))
+        #expect(blames == [false, false, false, false, true] && !later)
+    }
+
+    @Test func aSlowMailServerGetsMoreTime() {
+        var account = MailAccount(perMinuteMax: nil)
+        _ = account.takesBlame(
+            for: .init(cause: .timeout, reason: ""), of: "", firstFailedAt: .zero)
+        account.noteSent(after: .seconds(35), at: second(70))
+        #expect(account.timeout == .seconds(60))
+    }
+
     @Test(arguments: [
         (
             "recipient address a@b not accepted\nserver message: 550 5.1.1 unknown",
             MailFailure.Cause.address
         ),
-        ("recipient address a@b not accepted\nserver message: 450 try later", .mailbox),
-        ("recipient address a@b not accepted\nserver message: 554 Relaying denied", .unclear),
+        ("recipient address a@b not accepted\nserver message: 450 try later", .deferred),
+        ("recipient address a@b not accepted\nserver message: 554 Relaying denied", .account),
+        ("recipient address a@b not accepted\nserver message: 550 SMTP AUTH is required", .account),
+        ("recipient address a@b not accepted\nserver message: 554 5.7.1 no", .refused),
         ("envelope from address a@b not accepted\nserver message: 550 no", .account),
     ])
     func onlyAFinalRefusalOfTheRecipientBlamesTheAddress(

@@ -14,9 +14,18 @@ struct MailAccount {
     /// When the last `perMinuteMax` attempts began.
     private var attempts = Ring<MonotonicTime>()
     private var outage: Outage?
-    /// When the server last showed that the account works.
-    private(set) var workedAt: MonotonicTime?
+    /// When the server last took a message.
+    private var sentAt = MonotonicTime.zero
+    /// The orders and wishes whose messages it has refused since, up to `refusalsMax`.
+    private var refusals: Set<String> = []
+    /// How long `sendmail` may take. It grows for a slow server, because each attempt that is cut
+    /// short may be delivered (RFC 5321 §4.5.3.2.6).
+    private(set) var timeout = timeoutMin
 
+    private static let timeoutMin = Milliseconds.seconds(30)
+    private static let timeoutMax = Milliseconds.seconds(600)
+    /// This many refusals in a row aren't typing mistakes.
+    private static let refusalsMax = 3
     /// Exchange Online allows no more.
     private static let connectionsMax = 3
     /// Short enough that a repaired account is off the list of problems within a minute.
@@ -37,7 +46,31 @@ struct MailAccount {
         if attempts.count > perMinuteMax ?? 0 { _ = attempts.popFirst() }
     }
 
-    mutating func noteWorking(at now: MonotonicTime) { (outage, workedAt) = (nil, now) }
+    mutating func noteSent(after duration: Milliseconds, at now: MonotonicTime) {
+        (outage, sentAt, refusals) = (nil, now, [])
+        if duration < Self.timeoutMin { timeout = Self.timeoutMin }
+    }
+
+    func hasSent(since time: MonotonicTime) -> Bool { sentAt > time }
+
+    /// Whether the failure is the account's. It isn't if other messages go out meanwhile.
+    mutating func takesBlame(
+        for failure: MailFailure, of subject: String, firstFailedAt: MonotonicTime
+    ) -> Bool {
+        if failure.cause == .timeout { timeout = min(timeout + timeout, Self.timeoutMax) }
+        switch failure.cause {
+        case .account: return true
+        case .timeout, .unclear: return !hasSent(since: firstFailedAt)
+        case .refused, .deferred:
+            if hasSent(since: firstFailedAt) { return false }
+            if refusals.count < Self.refusalsMax { refusals.insert(subject) }
+            if refusals.count == Self.refusalsMax { return true }
+        case .address: break
+        }
+        // The server has answered, and the login has worked.
+        outage = nil
+        return false
+    }
 
     /// - Returns: the time until the next attempt.
     mutating func note(_ failure: MailFailure, at now: MonotonicTime) -> Milliseconds {

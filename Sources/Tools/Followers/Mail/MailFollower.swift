@@ -61,6 +61,7 @@ struct MailFollower {
         while true {
             guard let page = try reader.page(after: file, waits: outbox.isEmpty) else {
                 guard try rewindToRestore() else { throw file.gap }
+                report("continuing at the moment that the cluster was restored to", as: .warning)
                 continue
             }
             venue = nil
@@ -88,7 +89,6 @@ struct MailFollower {
     private func rewindToRestore() throws -> Bool {
         guard let cursor = try reader.restoredMoment(before: file) else { return false }
         try file.save(.after(cursor))
-        report("continuing at the moment that the cluster was restored to")
         return true
     }
 
@@ -121,7 +121,8 @@ struct MailFollower {
         var result: Result<Void, MailFailure>?
         account.noteAttempt(at: SystemClock.monotonicNow())
         do throws(MailFailure) {
-            slow[notice] = try sendmail.begin(MailMessage(letter, from: sender).bytes)
+            slow[notice] = try sendmail.begin(
+                MailMessage(letter, from: sender).bytes, timeout: account.timeout)
             result = slow[notice]?.result(within: Self.patience)
         } catch {
             result = .failure(error)
@@ -132,25 +133,22 @@ struct MailFollower {
     /// - Parameter result: nil if `sendmail` is still running.
     private mutating func settle(_ notice: Notice, _ result: Result<Void, MailFailure>?) throws {
         guard let result else { return }
-        slow[notice] = nil
         let now = SystemClock.monotonicNow()
+        let beganAt = slow.removeValue(forKey: notice)?.beganAt ?? now
         guard case .failure(let failure) = result else {
-            account.noteWorking(at: now)
+            account.noteSent(after: now.milliseconds(since: beganAt), at: now)
             try outbox.remove(notice)
             return report("sent \(notice.name)")
         }
         let firstFailedAt = outbox.noteFailure(of: notice, at: now)
         let story = "\(notice.name) was not sent: \(failure.reason)"
-        switch failure.cause {
-        case .address, .mailbox: account.noteWorking(at: now)
-        // It keeps failing, although others have gone out in between.
-        case .unclear where account.workedAt ?? .zero > firstFailedAt: break
-        case .account, .unclear:
+        if account.takesBlame(for: failure, of: notice.subject, firstFailedAt: firstFailedAt) {
             let pause = account.note(failure, at: now)
             return report("\(story); all mail waits for \(pause.rawValue / 1_000) s", as: .error)
         }
+        let isConfirmed = failure.cause == .refused && account.hasSent(since: firstFailedAt)
         let pause = try outbox.postpone(
-            notice, isRefused: failure.cause == .address, at: now, SystemClock.wallNow())
+            notice, for: isConfirmed ? .address : failure.cause, at: now, SystemClock.wallNow())
         let next = pause.map { "retrying in \($0.rawValue / 1_000) s" } ?? "giving up"
         report("\(story); \(next)", as: .warning)
     }

@@ -67,13 +67,17 @@ struct Outbox {
     /// For a failure that is the message's own.
     /// - Returns: the time until the next attempt. Nil if the notice is given up.
     mutating func postpone(
-        _ notice: Notice, isRefused: Bool, at now: MonotonicTime, _ wall: WallTime
+        _ notice: Notice, for cause: MailFailure.Cause, at now: MonotonicTime, _ wall: WallTime
     ) throws(DiskError) -> Milliseconds? {
         let count = notices[notice]?.ownCount ?? 0
         var seconds: Int64? = min(8 << min(Int64(count), 10), Self.pauseSecondsMax)
         // After a long outage of this program, even an old notice gets several attempts.
         if seconds == Self.pauseSecondsMax, wall >= notice.at + Self.patience { seconds = nil }
-        if isRefused { seconds = Self.refusalPauseSeconds.dropFirst(count).first }
+        if cause == .address || cause == .refused {
+            // Until another message has gone out, the refusal may be the account's.
+            let mayWait = cause == .refused && wall < notice.at + Self.patience
+            seconds = Self.refusalPauseSeconds.dropFirst(count).first ?? (mayWait ? 43_200 : nil)
+        }
         guard let seconds else {
             try remove(notice)
             return nil

@@ -13,11 +13,13 @@ struct Sendmail {
         fileprivate var pid: pid_t = 0
         /// The program's standard error.
         fileprivate let output: UnsafeMutablePointer<FILE>
-        private let deadline = SystemClock.monotonicNow() + Delivery.timeout
+        let beganAt = SystemClock.monotonicNow()
+        private let timeout: Milliseconds
 
-        private static let timeout = Milliseconds.seconds(30)
+        fileprivate init(output: UnsafeMutablePointer<FILE>, timeout: Milliseconds) {
+            (self.output, self.timeout) = (output, timeout)
+        }
 
-        fileprivate init(output: UnsafeMutablePointer<FILE>) { self.output = output }
         deinit { fclose(output) }
 
         /// Nil if the program is still running after `span`.
@@ -25,14 +27,14 @@ struct Sendmail {
             let end = SystemClock.monotonicNow() + span
             var status: Int32 = 0
             while waitpid(pid, &status, WNOHANG) == 0 {
-                if SystemClock.monotonicNow() > deadline { kill(-pid, SIGKILL) }
+                if SystemClock.monotonicNow() > beganAt + timeout { kill(-pid, SIGKILL) }
                 if SystemClock.monotonicNow() > end { return nil }
                 usleep(1_000)
             }
             if status == 0 { return .success(()) }
             // wait(2): the low seven bits are the signal, the next byte the exit code.
             guard status & 0x7f == 0 else {
-                return .failure(MailFailure(reason: "sendmail hung or crashed"))
+                return .failure(MailFailure(cause: .timeout, reason: "sendmail hung or crashed"))
             }
             var bytes = [UInt8](repeating: 0, count: 4_096)
             let count = max(0, pread(fileno(output), &bytes, bytes.count, 0))
@@ -53,14 +55,14 @@ struct Sendmail {
         program = path
     }
 
-    func begin(_ message: [UInt8]) throws(MailFailure) -> Delivery {
+    func begin(_ message: [UInt8], timeout: Milliseconds) throws(MailFailure) -> Delivery {
         // Unlike a pipe, a file can't block this process if the program doesn't read.
         guard let input = tmpfile() else { throw Self.failure("a temporary file", errno) }
         defer { fclose(input) }
         guard fwrite(message, 1, message.count, input) == message.count, fflush(input) == 0,
             lseek(fileno(input), 0, SEEK_SET) == 0, let output = tmpfile()
         else { throw Self.failure("a temporary file", errno) }
-        let delivery = Delivery(output: output)
+        let delivery = Delivery(output: output, timeout: timeout)
         let code = start(delivery, reading: fileno(input))
         guard code == 0 else { throw Self.failure(program, code) }
         return delivery
