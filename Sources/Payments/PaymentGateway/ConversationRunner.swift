@@ -38,8 +38,7 @@ final class ConversationRunner {
     private var random: PRNG
     private var timer: TimerID?
     private(set) var lastSuccessAt = MonotonicTime.zero
-    /// The kinds of calls that the key had no permission for when a node last needed them.
-    private(set) var forbidden: Set<OutgoingCall.Operation> = []
+    var failures = CallFailures()
 
     init(
         loop: EventLoop, adapter: any ProviderAdapter, url: String, limits: CallLimits,
@@ -117,11 +116,9 @@ final class ConversationRunner {
         guard let asked = running[id] else { return }
         if asked.isRefund { queue.endRefundCall() }
         metrics.count(asked.call.operation, response, from: asked.sentAt, to: loop.now)
-        if response?.status == 200 {
-            lastSuccessAt = loop.now
-            forbidden.remove(asked.call.operation)
-        } else if response?.status == 403, case .conversation = asked.purpose {
-            forbidden.insert(asked.call.operation)
+        if response?.status == 200 { lastSuccessAt = loop.now }
+        if case .conversation = asked.purpose {
+            failures.note(asked.call.operation, response?.status, at: loop.now)
         }
         if asked.tries < limits.triesMax, adapter.shouldRepeat(asked.call, after: response) {
             let pause = limits.pause(afterTries: asked.tries, share: random.next())

@@ -315,10 +315,8 @@ package final class PaymentGateway {
 
     /// Nodes ask for the form all the time, so its answer also tells them how the account is.
     private func withProblem(_ response: HTTPResponse) -> HTTPResponse {
-        let lack = runner.forbidden.isEmpty ? nil : AccountCheck.lacksPermission
-        guard let text = reviewer?.problem ?? lack, let value = HTTPHeaderValue(text) else {
-            return response
-        }
+        let problem = reviewer?.problem ?? runner.failures.problem(at: loop.now)
+        guard let problem, let value = HTTPHeaderValue(problem) else { return response }
         var response = response
         response.headers.add("Holdfast-Problem", value)
         return response

@@ -98,7 +98,7 @@ final class Reviewer {
                 failure = isRush ? nil : (AccountCheck.reason(for: response), count)
                 return finish()
             }
-            failure = nil
+            if failure.take() != nil { runner.failures.forgetOutage() }
             let new = found.items.filter {
                 !self.told.contains($0.id) && !self.toldBefore.contains($0.id)
             }
