@@ -134,6 +134,19 @@ import Testing
         #expect(try reportedSince == [])
     }
 
+    @Test mutating func wrongYearIsReportedOnTheShowsOwnDay() throws {
+        move(on: 50, to: -300)
+        #expect(try reportedSince == [Self.day(50)])
+    }
+
+    @Test mutating func wrongYearIsReportedIfTheEndIsRight() throws {
+        change(on: 34) { $0.endsAt = Self.day(51) }
+        move(on: 35, to: -315)
+        #expect(try reportedSince == [Self.day(35)])
+        move(on: 36, to: 50)
+        #expect(try reportedSince == [])
+    }
+
     @Test(arguments: [EventStatus.ended, .cancelled])
     mutating func postponedShowInThePastIsReportedUntilItIsOver(status: EventStatus) throws {
         change(on: 49) { $0.status = .paused }

@@ -11,7 +11,9 @@ package struct DateHistory: Hashable, Sendable {
     package init() {}
 
     /// A smaller move corrects the hour of a show that is taking place.
-    private static let moveMin = Milliseconds.seconds(6 * 3_600)
+    private static let moveMin = Milliseconds.seconds(3_600)
+    /// A show may be broken off and postponed. A move back by more than this corrects nothing.
+    private static let evening = Milliseconds.seconds(2 * 86_400)
 
     /// The history after a change of the event.
     func noting(_ row: EventRow, after before: EventRow, at now: WallTime) -> DateHistory {
@@ -21,14 +23,20 @@ package struct DateHistory: Hashable, Sendable {
             row.isPaused && (isPausedEarly || now < max(old.startsAt, new.startsAt))
         guard new.startsAt != old.startsAt || new.endsAt != old.endsAt else { return next }
         next.changedAt = now
+        let step = Int128(new.startsAt.rawValue) - Int128(old.startsAt.rawValue)
         if let movedIntoPastAt {
             // The right date may have passed, too, by the time that somebody enters it.
-            if new.lastsUntil > movedIntoPastAt { next.movedIntoPastAt = nil }
-        } else if new.lastsUntil <= now, old.lastsUntil > now || isPausedEarly,
-            abs(Int128(new.startsAt.rawValue) - Int128(old.startsAt.rawValue))
-                >= Self.moveMin.rawValue
-        {
-            next.movedIntoPastAt = now
+            let isRecent = new.startsAt > movedIntoPastAt + (.zero - Self.evening)
+            let endsLater = old.lastsUntil <= movedIntoPastAt && new.lastsUntil > movedIntoPastAt
+            if step > 0 && isRecent || endsLater { next.movedIntoPastAt = nil }
+        } else if new.startsAt <= now {
+            let wasComing = old.lastsUntil > now || isPausedEarly
+            let wasRecent = old.startsAt > now + (.zero - Self.evening)
+            if wasComing && new.lastsUntil <= now && abs(step) >= Self.moveMin.rawValue
+                || wasRecent && new.startsAt < min(old.startsAt, now) + (.zero - Self.evening)
+            {
+                next.movedIntoPastAt = now
+            }
         }
         return next
     }
@@ -85,7 +93,7 @@ extension EventShard {
 
     fileprivate func timeOfMoveIntoPast(ofEvent index: Int) -> WallTime? {
         guard events[index].counts.booked > 0, events[index].row.terms?.status.isFinal == false,
-            events[index].row.content.lastsUntil <= clock
+            events[index].row.content.startsAt <= clock
         else { return nil }
         return dateHistory(ofEvent: index).movedIntoPastAt
     }
