@@ -8,6 +8,7 @@ from commands import run
 from test_one_machine import (
     APT,
     BLOCKS,
+    GUIDE,
     INSTALL,
     MAIL_PASSWORD,
     OWN_CERTIFICATE,
@@ -27,6 +28,7 @@ CARRY_OFF, BRING_BACK = re.findall(r"(?s)sh\n(rclone.*?)```", (RUNBOOK / "Backup
 RESTORE_NODE = re.findall(r"(?s)```sh\n(.*?)```", (RUNBOOK / "Restore.md").read_text())[0]
 RESTORE, UNDO_MISTAKE = (block.strip() for block in BLOCKS[1:3])
 REMOTE = "rclone config create offsite crypt remote=/root/offsite password=secret"
+CARRY_OFF += re.search(r"`(tar .*?)`", GUIDE)[1]
 
 
 class Shop:
@@ -95,12 +97,16 @@ def restore_too_early_and_undo_it(shop, machine):
     def until(time):
         return re.sub(r"\S+$", time.strip(), UNDO_MISTAKE)
 
+    # The restore hangs on this source, until it is interrupted.
+    stuck = machine.attempt(f"mkfifo stuck; timeout -s INT 20 {INSTALL} --restore stuck")
+    assert "as it was" in stuck.stdout
     assert machine.attempt(until("last-week")).returncode == 1
     shop.await_problems()
     moment = machine.run("date -u +%FT%T.%3NZ")
     shop.sell()
     shop.await_mail()
     output = machine.run(until(moment))
+    assert "1 order.confirmed" in output
     assert shop.orders[-1] in output and shop.has()[-2:] == [True, False]
     machine.run(re.search(r"To undo this, run: (.*)", output)[1])
     assert all(shop.has())
@@ -129,8 +135,12 @@ def test_a_shop_says_what_breaks_and_survives_its_machine(debian, tmp_path):  # 
         shop.sell()
         shop.await_mail()
         break_each_program(shop, shop.machine)
-        shop.machine.run(REMOTE)
-        shop.machine.attempt(CARRY_OFF)
+        # This buyer's mail is still waiting when the machine is lost.
+        shop.machine.run("sed -i s/^/x/ /etc/holdfast-mail/password")
+        shop.sell()
+        shop.await_problems("mail_failing")
+        wait_until(lambda: not list(old.glob("var/lib/holdfast-backup/*.part")), "a closed file")
+        shop.machine.run(f"{REMOTE}; rclone mkdir offsite:removed\n{CARRY_OFF}")
 
     run("cp", "-a", old / "root/shop", old / "root/offsite", new / "root")
     with switched_on(new) as shop.machine:
