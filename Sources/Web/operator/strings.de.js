@@ -30,7 +30,7 @@ export const words = {
     `Geprüft um ${time}: Die Knoten sind sich über jeden Käufer einig.`,
   refundsDue: "Erstattungen offen",
   noRefunds: "Niemand wartet auf eine Erstattung.",
-  refundsSoon: "Erstattungen sind meist in Sekunden ausgezahlt.",
+  refundsSoon: "Kartenerstattungen dauern meist Sekunden. Bargeld wartet auf Abholung.",
 
   sellsOn: "Der Verkauf läuft weiter.",
   // `#` is the node, or how many there are.
@@ -54,7 +54,12 @@ export const words = {
     log_stalled: "Die Platte von Knoten # antwortet nicht",
     clock_differs: "Die Uhr von Knoten # geht falsch",
     behind: "Knoten # gerät in Rückstand",
-    refundsDue: "Erstattungen, die länger als eine Minute warten: #",
+    payments_failing: "Zahlungen funktionieren nicht",
+    mail_failing: "Käufer bekommen keine E-Mails",
+    webhooks_failing: "Der Shop bekommt keine Webhooks",
+    backup_stale: "Die Sicherung ist nicht aktuell",
+    refunds_blocked: "Erstattungen können nicht ausgezahlt werden",
+    show_in_past: "Eine verkaufte Vorstellung wurde in die Vergangenheit verlegt",
     paymentsOverdue: "Überfällige Zahlungen: #",
   },
   advice: {
@@ -69,6 +74,9 @@ export const words = {
     clock: "Die Uhr der Maschine stellen. Bis dahin kann der Knoten nicht führen.",
     read: "Vor jedem Neustart das Handbuch lesen.",
     provider: "Prüfen, ob der Zahlungsdienst antwortet.",
+    program: "Das zuständige Programm starten oder sein Log lesen.",
+    refund: "Das Guthaben beim Zahlungsanbieter aufladen oder die Käufer anders auszahlen.",
+    date: "Das Datum korrigieren oder den Verkauf beenden.",
     money: "Klären, ob das Geld angekommen ist, und es dem Cluster melden.",
   },
   runbook: "Handbuch (englisch)",

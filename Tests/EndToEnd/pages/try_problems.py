@@ -26,3 +26,13 @@ def test_both_pages_show_a_problem_until_it_is_repaired(browser, cluster):
         report(cluster, None)
         expect(console.locator("#sentence")).to_have_text("All is well")
         expect(office.get_by_text(DETAIL)).to_have_count(0)
+
+
+def test_the_operators_page_has_every_finding_in_both_languages(browser, cluster):
+    names = """async (language) => {
+      const [{ findings, advice }] = Object.values(
+        await import(`/pages/operator/strings.${language}.js`));
+      return [findings, advice].map((texts) => Object.keys(texts).sort());
+    }"""
+    with visit(browser, f"{cluster.url}/operate") as page:
+        assert page.evaluate(names, "de") == page.evaluate(names, "en")
