@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 from cluster import ROOT, Cluster, wait_until
 from commands import PROGRAMS, attempt, require, run, running
+from holdfast import Problem
 from problems import await_problems
 from test_restore import (
     HALL,
@@ -108,12 +109,17 @@ def test_a_folder_does_not_join_the_log_of_a_rolled_back_disk(shop, folder, late
     # Both logs may then end with the same first entry of a term.
     shop.reconfigure("", "")
     last = add_file(shop, folder, 0)
+    cursor = shop.ask("GET", "/changes")["next"]
     shop.do("stop", "1")
     shutil.rmtree(node)
     image.rename(node)
     shop.do("start", "1")
+    with pytest.raises(Problem, match="changes_gone"):
+        shop.ask("GET", f"/changes?after={cursor}")
+    cursor = shop.ask("GET", f"/changes?after={cursor}&rewind=restore")["next"]
     for _ in range(later_sales):
         buy(shop)
+    assert len(shop.ask("GET", f"/changes?after={cursor}")["data"]) == later_sales
     shop.reconfigure("", "")
     refused = attempt(*follow(shop, folder), timeout=60)
     assert (refused.returncode, "rolled back" in refused.stdout) == (1, True)
@@ -124,8 +130,10 @@ def test_a_folder_does_not_join_the_log_of_a_rolled_back_disk(shop, folder, late
 def test_snapshots_that_find_no_room_are_a_problem(shop, folder):
     add_file(shop, folder)
     cramped = ["sh", "-c", 'trap "" XFSZ; ulimit -f 100; exec "$@"', "-"]
-    with running(*cramped, *days_ahead(2), *follow(shop, folder)):
+    with running(*cramped, *days_ahead(2), *follow(shop, folder)) as program:
         assert "snapshot" in await_problems(shop, "backup_stale")[0]["detail"]
+        [child] = Path(f"/proc/{program.pid}/task/{program.pid}/children").read_text().split()
+        assert "(deleted)" not in attempt("ls", "-l", f"/proc/{child}/fd").stdout
         buy(shop)
         await_backup(shop, folder)
     with following(shop, folder):
@@ -157,6 +165,20 @@ def test_a_copy_in_part_is_not_sound_but_restores_what_is_whole(shop, folder):
     assert restored_index(shop, folder) == ends[0]
     output = restore(shop, folder, "--open")[1].stdout
     assert "is MISSING" in output and "Sales are paused" in output
+
+
+def test_a_copy_with_files_from_before_and_after_a_restore_has_both(shop, folder, tmp_path):
+    old = add_file(shop, folder)
+    restore_cluster(shop, folder, "--open")
+    new = add_file(shop, tmp_path / "later")
+    shutil.copytree(tmp_path / "later", folder, dirs_exist_ok=True)
+    choices = re.findall(r"--cluster (\w+)", restore(shop, folder)[1].stdout)
+    config = shop.folder / "node-1/restored.json"
+    text = config.read_text().replace("5" * 32, "6" * 32)
+    for choice, last in zip(choices, [old, new], strict=True):
+        config.write_text(text.replace("restored-", choice))
+        output = run(HOLDFAST, "restore", folder, "--config", config, "--cluster", choice)
+        assert f"entry {last}," in output
 
 
 def test_a_restore_beyond_the_folders_end_says_that_later_sales_are_missing(shop, folder):

@@ -57,6 +57,8 @@ package struct NodeCore: Sendable {
     private(set) var halted: HaltReason?
     /// Impairments that only the host can detect.
     private(set) var hostImpairments: [Impairment] = []
+    /// The log's last entry when the node started.
+    let indexAtStart: LogIndex
     var buggify: Buggify
 
     /// - Parameters:
@@ -83,6 +85,7 @@ package struct NodeCore: Sendable {
         if log.committed > configuration.bootstrapIndex { log.membership = inventory.membership }
         raft = Raft(configuration.raft, restored: log, random: random)
         appliedIndex = log.committed
+        indexAtStart = log.last.index
         self.inventory.history = HistoryID(raft.membership) ?? .none
         clocks = Clocks(
             of: raft.id, among: raft.voterSets, configuration, logTime: inventory.clock, at: now)

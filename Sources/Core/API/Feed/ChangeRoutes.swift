@@ -54,7 +54,7 @@ extension QueryParameters {
                     "must be latest, or a next or cursor value from this group's earlier responses")
             }
             return FeedQuery(
-                start: rewinds ? .restored(from: place.history) : .after(place), limit: limit)
+                start: rewinds ? .restored(from: place) : .after(place), limit: limit)
         }
     }
 }

@@ -1,4 +1,6 @@
 import Inventory
+import Primitives
+import Raft
 
 extension NodeCore {
     /// A position from another history is valid here if our history continues that one beyond the
@@ -8,15 +10,15 @@ extension NodeCore {
         switch query.start {
         case .oldest: position = nil
         case .latest: position = .end(of: appliedIndex)
-        case .restored(let former):
-            guard former != inventory.history, let index = inventory.restoredIndex(of: former),
+        case .restored(let reader):
+            guard let index = restoredIndex(for: reader),
                 inventory.changes(after: .end(of: index), limit: 0) != nil
             else { return .changesForgotten }
             let place = FeedPlace(history: inventory.history, position: .end(of: index))
             return .changes(FeedPage(changes: [], next: place))
         case .after(let place):
             guard
-                place.history == inventory.history
+                place.history == inventory.history && !isRolledBack(before: place)
                     || inventory.shares(place.position.index, with: place.history)
             else { return .changesForgotten }
             position = place.position
@@ -32,5 +34,18 @@ extension NodeCore {
             return .unfinished(.changes(FeedQuery(start: .after(next), limit: query.limit)))
         }
         return .changes(FeedPage(changes: page.changes, next: next))
+    }
+
+    private func restoredIndex(for reader: FeedPlace?) -> LogIndex? {
+        guard let reader, reader.history == inventory.history else {
+            return inventory.restoredIndex(of: reader?.history)
+        }
+        return isRolledBack(before: reader) ? indexAtStart : nil
+    }
+
+    /// A lone node has every entry that a reader can have seen, unless its disk was rolled back.
+    private func isRolledBack(before place: FeedPlace) -> Bool {
+        isLeading && raft.voterSets.members.count == 1
+            && place.position.index > raft.lastPosition.index
     }
 }

@@ -302,7 +302,7 @@ package struct FeedQuery: Sendable {
         case latest
         case after(FeedPlace)
         /// Where a restore left the reader's history. The page is empty, and only names the place.
-        case restored(from: HistoryID?)
+        case restored(from: FeedPlace?)
     }
     /// Where the page starts.
     package var start: Start

@@ -9,8 +9,8 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     /// This part of the archive doesn't match the manifest.
     case damaged(file: String, part: String)
     case disk(DiskError)
-    /// Two files in a folder are from different logs.
-    case mixed(file: String, other: String)
+    /// Two files in a folder are from different logs. The choices are its newest snapshots.
+    case mixed(file: String, other: String, choices: [String])
     /// The file can't be read from this entry on.
     case damagedLog(file: String, at: LogIndex)
     /// A closed file of the log lacks its end.
@@ -43,12 +43,13 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
         case .damaged(let file, let part):
             "\(file) is damaged: \(part) doesn't match its checksum. \(Self.advice)"
         case .disk(let error): "\(error)"
-        case .mixed(let file, let other):
+        case .mixed(let file, let other, let choices):
             "\(file) and \(other) are from different clusters, or from before and after a restore. "
-                + "Sort the files into two folders, by the times that `ls -lt` shows"
+                + "To restore it, add one of these:" + choices.map { "\n  \($0)" }.joined()
         case .damagedLog(let file, let index):
-            "\(file) is damaged at entry \(index.rawValue). Use another copy of it, or give up the "
-                + "later entries with `holdfast restore --before \(index.rawValue)`"
+            "\(file) is damaged at entry \(index.rawValue). Use another copy of it. If `holdfast "
+                + "restore` needs this file, you can give up the later entries with "
+                + "`--before \(index.rawValue)`"
         case .gap(let folder, let range):
             "\(folder) has a gap: entries \(range.lowerBound.rawValue) to "
                 + "\(range.upperBound.rawValue) are missing. If it is a copy, copy it again"

@@ -72,18 +72,29 @@ package struct BackupFolder: Sendable {
     }
 
     /// Reads the beginning of each file, and checks that they all belong to one log.
-    package init(_ path: String) throws(BackupError) {
+    /// - Parameter cluster: the id of the cluster whose files are wanted. A copy has those of two
+    ///   while it catches up with a restore.
+    package init(_ path: String, of cluster: String? = nil) throws(BackupError) {
         self.path = path
         let names = try failing(as: BackupError.disk) { () throws(DiskError) in
             try Self.names(in: path)
         }
-        var firstFile = ""
+        var (firstFile, stranger) = ("", String?.none)
         for name in names {
             let file = "\(path)/\(name)"
             guard let found = try add(name, at: file) else { continue }
+            guard found.cluster.hex == cluster ?? found.cluster.hex else {
+                if logs.last?.path == file { logs.removeLast() } else { snapshots.removeLast() }
+                continue
+            }
             if source == nil { (source, firstFile) = (found, file) }
-            guard found == source else { throw .mixed(file: file, other: firstFile) }
+            if found != source { stranger = stranger ?? file }
         }
+        guard let stranger else { return }
+        var named: Set<ClusterID> = []
+        let choices = snapshots.reversed().filter { named.insert($0.manifest.cluster).inserted }
+            .map { "--cluster \($0.manifest.cluster.hex)   # has a snapshot of \($0.moment)" }
+        throw .mixed(file: stranger, other: firstFile, choices: choices.reversed())
     }
 
     private mutating func add(_ name: String, at file: String) throws(BackupError) -> LogSource? {

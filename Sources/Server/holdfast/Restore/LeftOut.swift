@@ -122,6 +122,8 @@ final class LeftOut {
                 ? "The source ends there. Any later sale is missing, and can't be listed.\n"
                 : lines.map { "  \($0)\n" }.joined()
                     + "To settle these, run `holdfast order compare` with --changes \(path)\n")
+        // An empty list would tell `order compare` that nothing is lost.
+        if commands.isEmpty { try? disk.remove(path) }
         if let caveat { writeToStandardOutput("\(caveat)\n") }
     }
 }

@@ -31,6 +31,7 @@ enum RestoreCommand {
         OPTIONS
           --until TIME     stop at this time, such as 2027-01-16T14:59:30+01:00
           --before INDEX   stop before this entry of the log
+          --cluster ID     if a folder has files from before and after a restore, use these
           --open           don't pause events. Use this if nothing was sold later, or only to look
                            at the data
 
@@ -51,7 +52,8 @@ enum RestoreCommand {
             "restore", "create a new node's data directory from a backup or an old node",
             help: help,
             CommandSyntax(
-                words: ["SOURCE"], options: ["--config", "--until", "--before"], flags: ["--open"])
+                words: ["SOURCE"], options: ["--config", "--until", "--before", "--cluster"],
+                flags: ["--open"])
         ) { arguments in
             try run(arguments)
             return ExitCode.success
@@ -64,7 +66,7 @@ enum RestoreCommand {
         let directory = DataDirectory(of: configuration)
         let sales: SalesAfterRestoration = arguments.has("--open") ? .unchanged : .paused
         if BackupFolder.isAt(path) {
-            let folder = try BackupFolder(path)
+            let folder = try BackupFolder(path, of: arguments.value("--cluster"))
             var made = try directory.restore(from: folder, sales: sales, replay)
             tell(made, configuration)
             guard let state = made.stateBeforeLeftOutEntries.take() else { return }

@@ -1,4 +1,5 @@
 import CommandSupport
+import Glibc
 import HTTPProtocol
 import NodeDirectory
 import Primitives
@@ -54,6 +55,8 @@ final class BackupDownload {
             }
             return try finish()
         } catch {
+            // A file that is still open would keep its space.
+            if let target = target.take() { disk.close(target) }
             try? disk.remove(draft)
             throw error
         }
@@ -63,6 +66,7 @@ final class BackupDownload {
         guard let target else { return .enough }
         if received == 0 { warnOfStaleness(head) }
         do throws(DiskError) {
+            if received == 0 { try requireRoom(head) }
             try disk.write(target, at: received, piece)
         } catch {
             failure = error
@@ -75,13 +79,21 @@ final class BackupDownload {
         return .more
     }
 
+    /// A disk that fills up would also stop the backup of the log, and perhaps a node.
+    private func requireRoom(_ head: ResponseHead) throws(DiskError) {
+        guard let bytes = head.fields.text("content-length").flatMap({ Int($0) }),
+            let free = try? FileSystem.freeBytes(at: folder), free - bytes / 20 < bytes
+        else { return }
+        throw DiskError(operation: "write", path: draft, errno: ENOSPC)
+    }
+
     /// Checks the archive, and only then gives the file its final name.
     private func finish() throws(CommandFailure) -> SnapshotManifest {
         do {
             if let failure { throw failure }
-            if let target {
+            if let target = target.take() {
+                defer { disk.close(target) }
                 try disk.sync(target)
-                disk.close(target)
             }
             let backup = try BackupFile(draft)
             try backup.check()
