@@ -1,15 +1,18 @@
 import Foundation
+import Synchronization
 import Testing
 
 extension ClusterTests {
     /// The commands that newcomers type first, as documented except for the ports and the folder.
     @Suite struct ReadmeTests {
+        /// Each test takes the next ten ports. They lie below those of the other tests.
+        private static let lastPorts = Atomic(Int.random(in: 550..<590))
+
         /// Runs shell lines, with `scripts/cluster` pointed at the test's own cluster.
         private func type(_ lines: String) throws -> Program.Result {
             let folder = try TemporaryFolder()
             let data = folder.file("cluster")
-            // Seven ports, below those of the other tests.
-            let ports = Int.random(in: 550..<590)
+            let ports = Self.lastPorts.add(1, ordering: .relaxed).newValue
             let typed = lines.replacing("scripts/cluster ", with: "cluster ")
                 .replacing(".holdfast/", with: "\(data)/")
                 .replacing("\"810", with: "\"\(ports)")
