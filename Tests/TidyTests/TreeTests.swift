@@ -39,6 +39,14 @@ private let impureWords = [
         expectNone(Tree.swift.flatMap { $0.findings(of: [disguise], "name every case") })
     }
 
+    /// Rules see records with named fields, whatever forms released versions gave them.
+    @Test func onlyCodecsKnowTheKindsOfCommands() {
+        let files = Tree.swift.filter {
+            $0.path.hasPrefix("Sources/") && !$0.path.contains("/Codecs/")
+        }
+        expectNone(files.flatMap { $0.findings(of: ["CommandKind", "kindInLog"], "use a field") })
+    }
+
     @Test func crashesGoThroughInvariant() {
         let files = Tree.swift.filter {
             $0.path.hasPrefix("Sources/") && !$0.path.hasSuffix("/Invariant.swift")

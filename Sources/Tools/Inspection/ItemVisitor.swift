@@ -4,7 +4,7 @@ import Storage
 
 /// Turns a record's fields into an item, with the HTTP API's names. Fields without a name are left
 /// out, because they would let a reader pay or take seats.
-struct ItemVisitor: CommandVisitor, AddedFieldVisitor {
+struct ItemVisitor: CommandVisitor {
     typealias Fault = Never
 
     private(set) var item: Item
@@ -17,8 +17,6 @@ struct ItemVisitor: CommandVisitor, AddedFieldVisitor {
         item = Item(what)
         self.names = names
     }
-
-    mutating func begin(_: CommandKind, of _: ShardID) {}
 
     mutating func number<Number: FixedWidthInteger>(_ name: StaticString, _ value: inout Number) {
         guard name.utf8CodeUnitCount > 0 else { return }
@@ -83,10 +81,6 @@ struct ItemVisitor: CommandVisitor, AddedFieldVisitor {
                 value.visit("value", &element)
                 return element.item.fields.map(\.value.text).joined(separator: "=")
             })
-    }
-
-    mutating func added<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
-        value?.visit(name, &self)
     }
 
     mutating func require(_: Bool) {}

@@ -47,7 +47,6 @@ struct LoggedFields: CommandVisitor {
         if name.utf8CodeUnitCount > 0 { members.append(JSONValue.Member("\(name)", value)) }
     }
 
-    mutating func begin(_: CommandKind, of _: ShardID) {}
     mutating func require(_: Bool) {}
     mutating func bytes(_: StaticString, _: inout [UInt8]) {}
     mutating func flag(_ name: StaticString, _ value: inout Bool) { add(name, .boolean(value)) }

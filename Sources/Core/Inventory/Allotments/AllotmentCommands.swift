@@ -30,21 +30,6 @@ package struct SetAllotment: Hashable, Sendable {
     }
 }
 
-extension SetAllotment: CommandRecord {
-    package var kind: CommandKind { then == nil ? .setAllotment : .setAllotmentEnd }
-    package static var blank: Self { SetAllotment(event: .blank, name: "") }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("allotment", &name)
-        try visitor.field("", &code)
-        try visitor.field("opens_at", &opensAt)
-        try visitor.field("closes_at", &closesAt)
-        if kind == .setAllotmentEnd { try visitor.field("then", &then) }
-    }
-}
-
 extension SetAllotment {
     var traits: FeatureCommandTraits { .init(event: event, name: "set_allotment") }
 }

@@ -88,7 +88,7 @@ extension RowHash {
         hash.combine(row.opensAt)
         hash.combine(row.closesAt)
         if let then = row.then { hash.combine(UInt64(then.rawValue)) }
-        return hash.value
+        return hash.value &+ row.addedFieldsHash
     }
 
     /// Zero for a seat without an allotment.

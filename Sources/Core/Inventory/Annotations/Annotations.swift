@@ -13,24 +13,6 @@ package struct TicketHolder: Hashable, Sendable {
     }
 }
 
-extension TicketHolder: FieldValue {
-    package static var blank: Self { TicketHolder() }
-    package mutating func visit<Visitor: FieldVisitor>(
-        _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("name", &name)
-        // Released commands and rows have no field for the language, so it follows the address
-        // after a tab, which no address can have.
-        var both = language.map { "\(email ?? "")\t\($0)" } ?? email
-        try visitor.field("email", &both)
-        guard let bytes = both?.utf8, let tab = bytes.firstIndex(of: UInt8(ascii: "\t")) else {
-            return (email, language) = (both, nil)
-        }
-        email = tab == bytes.startIndex ? nil : String(bytes[..<tab])
-        language = String(bytes[tab...].dropFirst())
-    }
-}
-
 /// One of a shop's own texts about a hold or an order.
 package struct MetadataEntry: Hashable, Sendable {
     package var key: String

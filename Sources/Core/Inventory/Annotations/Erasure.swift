@@ -15,17 +15,6 @@ package struct ErasePersonalData: Hashable, Sendable {
     static let holdsMax = 500
 }
 
-extension ErasePersonalData: CommandRecord {
-    package var kind: CommandKind { .erasePersonalData }
-    package static var blank: Self { ErasePersonalData(user: "") }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("", &user)
-        try visitor.field("organization", &organization)
-    }
-}
-
 extension EventShard {
     /// The plan has the numbers of the holds to erase.
     func decideErasure(_ command: ErasePersonalData) -> Decision<[UInt64]> {

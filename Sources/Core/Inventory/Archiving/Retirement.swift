@@ -16,19 +16,6 @@ package struct RetireEvent: Hashable, Sendable {
     }
 }
 
-extension RetireEvent: CommandRecord {
-    /// Or `purgeEvent`, which has the same fields.
-    package var kind: CommandKind { .archiveEvent }
-    package static var blank: Self { RetireEvent(event: .blank, ageMinSeconds: 0, limit: 0) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("age_seconds", &ageMinSeconds)
-        try visitor.field("limit", &limit)
-    }
-}
-
 /// How old events must be to be archived and purged.
 package struct Retirement: Hashable, Sendable {
     /// The time from an event's end until it is archived, and until it is purged.

@@ -18,18 +18,6 @@ package struct IssueCertificate: Hashable, Sendable {
     var traits: FeatureCommandTraits { .init(event: event, name: "issue_certificate") }
 }
 
-extension IssueCertificate: CommandRecord {
-    package var kind: CommandKind { .issueCertificate }
-    package static var blank: Self { IssueCertificate(event: .blank, bits: 0, secret: 0) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("certificate_id", &certificate)
-        try visitor.field("", &secret)
-    }
-}
-
 package enum CertificateFault: Hashable, Sendable {
     case saleNotFinished
     case saleNotRecorded

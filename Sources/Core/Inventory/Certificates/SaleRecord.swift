@@ -53,29 +53,6 @@ struct Entrance: Hashable, Sendable {
     var serving: UInt32 = 0
 }
 
-extension Entrance {
-    /// A hold keeps its entrance in its own row, which is written anyway.
-    var note: AmendmentRecord {
-        let place = UInt128(Way.allCases.firstIndex(of: way) ?? 0)
-        return AmendmentRecord(.entrance, place << 64 | UInt128(number) << 32 | UInt128(serving))
-    }
-
-    init?(of hold: HoldRow) {
-        guard let bits = hold.note(.entrance), bits >> 64 < Way.allCases.count else { return nil }
-        way = Way.allCases[Int(bits >> 64)]
-        number = UInt32(truncatingIfNeeded: bits >> 32)
-        serving = UInt32(truncatingIfNeeded: bits)
-    }
-}
-
-extension HoldRow {
-    mutating func setEntrance(_ entrance: Entrance?) {
-        guard entrance != Entrance(of: self) else { return }
-        amendments.removeAll { $0.keyHash == UInt128(AmendmentRecord.Note.entrance.rawValue) }
-        if let entrance { amendments.append(entrance.note) }
-    }
-}
-
 /// An order's part of the record. It is empty for most orders of events without a waiting room.
 struct OrderOrigin: Hashable, Sendable {
     /// Copied from the hold, because archiving removes holds.
@@ -92,11 +69,11 @@ struct OrderOrigin: Hashable, Sendable {
     mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added("entrance", &entrance)
-        try visitor.added("received", &received)
-        try visitor.added("certified", &certified)
-        try visitor.added("bought_under_limit", &limit)
-        try visitor.added("resent_at", &resentAt)
+        try visitor.added("entrance", &entrance, since: .wholeLives)
+        try visitor.added("received", &received, since: .wholeLives)
+        try visitor.added("certified", &certified, since: .wholeLives)
+        try visitor.added("bought_under_limit", &limit, since: .recoveries)
+        try visitor.added("resent_at", &resentAt, since: .recoveries)
     }
 }
 

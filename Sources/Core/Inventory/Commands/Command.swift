@@ -80,19 +80,3 @@ package struct ExpireDue: Hashable, Sendable {
 
     package var replayWindow: Milliseconds { .seconds(Int64(replayWindowSeconds)) }
 }
-
-extension ExpireDue: CommandRecord {
-    /// The kind in an event shard.
-    package var kind: CommandKind { feedSeconds == nil ? .expireHolds : .expireAll }
-    package static var blank: Self { ExpireDue(limit: 0) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("limit", &limit)
-        if kind == .expireSystem { return }
-        // In a log of the first version, this step forgets nothing. The next step will.
-        if kind == .expireShard { return replayWindowSeconds = .max }
-        try visitor.field("replay_window_seconds", &replayWindowSeconds)
-        if kind == .expireAll { try visitor.present("feed_seconds", &feedSeconds) }
-    }
-}

@@ -43,7 +43,7 @@ extension ShardCommand {
         case .setBlocked(let command): command.target == .blocked ? "block" : "unblock"
         case .giveOrder(let command): command.user == nil ? "amend_order" : "give_order"
         case .correctOrder(let command):
-            command.kind == .reissueOrder ? "reissue_order" : "refund_order"
+            if case .reissue = command.action { "reissue_order" } else { "refund_order" }
         case .moveStep(let step): step.action.word
         case .erasePersonalData: "erase_personal_data"
         case .feature(let command): command.traits.name

@@ -88,40 +88,6 @@ package struct CreateEvent: Hashable, Sendable {
     }
 }
 
-extension CreateEvent: CommandRecord {
-    package var kind: CommandKind {
-        if description != nil || imageURL != nil { return .createDescribedEvent }
-        return hasTerms ? .createEventWithTerms : .createEvent
-    }
-    package static var blank: Self {
-        CreateEvent(
-            event: .blank, owner: "", bodyHash: 0, name: "", venue: .blank, startsAt: .zero,
-            onSaleAt: nil, currency: "", prices: [], ttl: .blank, maxSeatsPerUser: nil)
-    }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("owner", &owner)
-        try visitor.field("", &bodyHash)
-        try visitor.field("name", &name)
-        try visitor.field("venue_id", &venue)
-        try visitor.field("starts_at", &startsAt)
-        try visitor.field("on_sale_at", &onSaleAt)
-        try visitor.field("currency", &currency)
-        try visitor.field("prices", &prices)
-        try visitor.field("", &ttl)
-        try visitor.field("max_seats_per_user", &maxSeatsPerUser)
-        guard kind != .createEvent else { return }
-        try terms.visitFields(&visitor)
-        try visitor.field("ends_at", &endsAt)
-        try visitor.field("ticket_types", &ticketTypes)
-        guard kind == .createDescribedEvent else { return }
-        try visitor.field("description", &description)
-        try visitor.field("image_url", &imageURL)
-    }
-}
-
 /// Takes free seats off sale, or puts blocked ones back.
 package struct SetBlocked: Hashable, Sendable {
     /// The new state of the seats.
@@ -142,18 +108,5 @@ package struct SetBlocked: Hashable, Sendable {
         self.seats = seats
         self.target = target
         self.allotment = allotment
-    }
-}
-
-extension SetBlocked: CommandRecord {
-    package var kind: CommandKind { allotment == nil ? .setBlocked : .allotSeats }
-    package static var blank: Self { SetBlocked(event: .blank, seats: [], target: .available) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("", &target)
-        try visitor.seats("seat_ids", &seats)
-        if kind == .allotSeats { try visitor.present("allotment", &allotment) }
     }
 }

@@ -60,32 +60,6 @@ package struct HoldSeats: Hashable, Sendable {
     }
 }
 
-extension HoldSeats: CommandRecord {
-    package var kind: CommandKind {
-        if let options { return options.kind }
-        return ticketBits != nil ? .admittedHold : amounts == nil ? .hold : .pricedHold
-    }
-    package static var blank: Self {
-        HoldSeats(event: .blank, hold: .blank, HoldDetails(), ttlSeconds: nil)
-    }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("hold_id", &hold)
-        try visitor.details(&details)
-        try visitor.field("ttl_seconds", &ttlSeconds)
-        if kind == .pricedHold { try visitAmounts(&visitor) }
-        if kind == .admittedHold {
-            try visitor.present("", &ticketBits)
-            var isPriced = amounts != nil
-            try visitor.field("", &isPriced)
-            if isPriced { try visitAmounts(&visitor) }
-        }
-        if HoldOptions.areIn(kind) { try visitOptions(of: kind, &visitor) }
-    }
-}
-
 /// Extends a hold once, or changes its seats, fares or annotations: all of it or nothing.
 package struct AmendHold: Hashable, Sendable {
     package var hold: HoldID
@@ -111,36 +85,4 @@ package struct AmendHold: Hashable, Sendable {
         self.releaseSeats = releaseSeats
         self.key = key
     }
-}
-
-extension AmendHold: CommandRecord {
-    package var kind: CommandKind {
-        if !fares.isEmpty || annotations != nil { return .detailHold }
-        return addSeats.isEmpty ? .amendHold : .growHold
-    }
-    package static var blank: Self {
-        AmendHold(hold: .blank, extendSeconds: nil, releaseSeats: [], key: nil)
-    }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("hold_id", &hold)
-        try visitor.field("extend_seconds", &extendSeconds)
-        try visitor.seats("release_seat_ids", &releaseSeats)
-        try visitor.field("idempotency_key", &key)
-        guard kind != .amendHold else { return }
-        try visitor.seats("add_seat_ids", &addSeats)
-        try visitor.field("", &seatsMax)
-        guard kind == .detailHold else { return }
-        try visitor.field("fares", &fares)
-        try visitor.field("", &annotations)
-    }
-}
-
-/// The field of `releaseHold`.
-extension ResourceID: CommandRecord where Kind == HoldKind {
-    package var kind: CommandKind { .releaseHold }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) { try visitor.field("hold_id", &self) }
 }

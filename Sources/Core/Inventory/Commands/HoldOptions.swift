@@ -44,20 +44,6 @@ package struct HoldOptions: Hashable, Sendable {
         self.exchange = exchange
     }
 
-    /// The kind of a hold with these options.
-    package var kind: CommandKind {
-        if !exchangedTypes.isEmpty { return .typedExchange }
-        if annotations != nil || move != nil || !fares.isEmpty || pick?.accessibleCount != nil {
-            return .detailedHold
-        }
-        return exchange?.changesHands == true ? .handoverHold : .holdWithOptions
-    }
-
-    static func areIn(_ kind: CommandKind) -> Bool {
-        kind == .holdWithOptions || kind == .handoverHold || kind == .detailedHold
-            || kind == .typedExchange
-    }
-
     /// Two requests are equal if their digests are. A short hash is enough, because only the buyer
     /// could profit from two requests with one digest. Annotations and a seller's prices are
     /// compared separately. Nil if there is nothing else.
@@ -120,71 +106,4 @@ package enum HoldOptionFault: Hashable, Sendable {
     case seatsNotInOrder
     /// The seats belong to another user, and only an organizer can give them to somebody else.
     case seatsOfAnother
-}
-
-// The encoding in the log, after the fields that every hold has.
-extension HoldSeats {
-    mutating func visitAmounts<Visitor: FieldVisitor>(
-        _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        var list = amounts ?? []
-        try visitor.list("amounts", &list, count: details.seatList.count)
-        amounts = list
-    }
-
-    /// The parts of a hold with options, in the order of their bits.
-    private struct OptionalParts: OptionSet {
-        let rawValue: UInt8
-        static let amounts = OptionalParts(rawValue: 1)
-        static let ticket = OptionalParts(rawValue: 2)
-        static let pick = OptionalParts(rawValue: 4)
-        static let allotment = OptionalParts(rawValue: 8)
-        static let exchange = OptionalParts(rawValue: 16)
-        static let all = OptionalParts(rawValue: 31)
-    }
-
-    private var parts: OptionalParts {
-        var parts: OptionalParts = []
-        if amounts != nil { parts.insert(.amounts) }
-        if ticketBits != nil { parts.insert(.ticket) }
-        if options?.pick != nil { parts.insert(.pick) }
-        if options?.allotment != nil { parts.insert(.allotment) }
-        if options?.exchange != nil { parts.insert(.exchange) }
-        return parts
-    }
-
-    mutating func visitOptions<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        var bits = parts.rawValue
-        try visitor.field("", &bits)
-        let parts = OptionalParts(rawValue: bits)
-        try visitor.require(parts.isSubset(of: .all))
-        var options = self.options ?? HoldOptions()
-        if parts.contains(.amounts) { try visitAmounts(&visitor) }
-        if parts.contains(.ticket) { try visitor.present("", &ticketBits) }
-        if parts.contains(.pick) { try visitor.present("", &options.pick) }
-        if parts.contains(.allotment) { try visitor.present("", &options.allotment) }
-        if parts.contains(.exchange) { try visitor.present("", &options.exchange) }
-        var changesHands = options.exchange?.changesHands ?? false
-        if kind == .typedExchange { try visitor.field("", &options.exchangedTypes) }
-        if kind == .detailedHold || kind == .typedExchange {
-            try visitor.field("", &changesHands)
-            try visitor.field("", &options.move)
-            try visitor.field("", &options.inherited)
-            try visitor.field("fares", &options.fares)
-            try visitor.field("", &options.annotations)
-            try visitor.require(
-                options.move == nil ? options.inherited == nil : options.exchange == nil)
-            if var pick = options.pick {
-                try visitor.field("accessible_count", &pick.accessibleCount)
-                options.pick = pick
-            }
-        } else {
-            changesHands = kind == .handoverHold
-        }
-        try visitor.require(options.exchange != nil || !changesHands)
-        options.exchange?.changesHands = changesHands
-        self.options = options
-    }
 }

@@ -32,33 +32,6 @@ package struct BeginPayment: Hashable, Sendable {
     }
 }
 
-extension BeginPayment: CommandRecord {
-    package var kind: CommandKind {
-        if annotations != nil { return .annotatedPayment }
-        return deadlineRule == .cancel ? .beginPayment : .beginCheckout
-    }
-    package static var blank: Self {
-        BeginPayment(
-            hold: .blank, key: "", token: "", provider: "", payment: .blank, order: .blank,
-            deadline: .zero)
-    }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("hold_id", &hold)
-        try visitor.field("idempotency_key", &key)
-        // Not shown, because anyone who knows the token could pay with it.
-        try visitor.field("", &token)
-        try visitor.field("provider", &provider)
-        try visitor.field("payment_id", &payment)
-        try visitor.field("order_id", &order)
-        try visitor.field("", &deadline.rawValue)
-        guard kind != .beginPayment else { return }
-        try visitor.field("", &deadlineRule)
-        if kind == .annotatedPayment { try visitor.present("", &annotations) }
-    }
-}
-
 /// Facts about an open payment that must survive its leader: the provider's id for it, and whether
 /// its buyer has to act.
 package struct TrackPayment: Hashable, Sendable {
@@ -71,20 +44,6 @@ package struct TrackPayment: Hashable, Sendable {
         self.payment = payment
         self.reference = reference
         self.actionTimeout = actionTimeout
-    }
-}
-
-extension TrackPayment: CommandRecord {
-    package var kind: CommandKind { .trackPayment }
-    package static var blank: Self {
-        TrackPayment(payment: .blank, reference: "", actionTimeout: .zero)
-    }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("payment_id", &payment)
-        try visitor.field("reference", &reference)
-        try visitor.field("", &actionTimeout.rawValue)
     }
 }
 
@@ -123,31 +82,6 @@ package struct ObservePayment: Hashable, Sendable {
     }
 }
 
-extension ObservePayment: CommandRecord {
-    package var kind: CommandKind {
-        isPledged ? .bookPledged : cause == .declined ? .observePayment : .declinePayment
-    }
-    package static var blank: Self {
-        ObservePayment(
-            payment: .blank, status: .declined, amount: 0, currency: "", reference: "",
-            refund: .blank)
-    }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("payment_id", &payment)
-        try visitor.field("", &status)
-        try visitor.field("amount", &amount)
-        try visitor.field("currency", &currency)
-        try visitor.field("reference", &reference)
-        try visitor.field("", &refund)
-        isPledged = kind == .bookPledged
-        guard kind == .declinePayment else { return }
-        try visitor.field("reason", &cause)
-        try visitor.require(status == .declined)
-    }
-}
-
 /// Ends a confirmed order in one step: its seats become free, and its money is due back.
 package struct CancelOrder: Hashable, Sendable {
     package var order: OrderID
@@ -159,18 +93,6 @@ package struct CancelOrder: Hashable, Sendable {
         self.amount = amount
         self.order = order
         self.refund = refund
-    }
-}
-
-extension CancelOrder: CommandRecord {
-    package var kind: CommandKind { amount == nil ? .cancelOrder : .cancelOrderFor }
-    package static var blank: Self { CancelOrder(order: .blank, refund: .blank) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("order_id", &order)
-        try visitor.field("", &refund)
-        if kind == .cancelOrderFor { try visitor.present("refund", &amount) }
     }
 }
 
@@ -188,19 +110,6 @@ package struct CancelSeats: Hashable, Sendable {
         self.order = order
         self.seats = seats
         self.refund = refund
-    }
-}
-
-extension CancelSeats: CommandRecord {
-    package var kind: CommandKind { amount == nil ? .cancelSeats : .cancelSeatsFor }
-    package static var blank: Self { CancelSeats(order: .blank, seats: [], refund: .blank) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("order_id", &order)
-        try visitor.seats("seat_ids", &seats)
-        try visitor.field("", &refund)
-        if kind == .cancelSeatsFor { try visitor.present("refund", &amount) }
     }
 }
 
@@ -223,18 +132,5 @@ package struct ObserveRefund: Hashable, Sendable {
         self.refund = refund
         self.reference = reference
         self.word = word
-    }
-}
-
-extension ObserveRefund: CommandRecord {
-    package var kind: CommandKind { word == .succeeded ? .observeRefund : .settleRefund }
-    package static var blank: Self { ObserveRefund(refund: .blank, reference: "") }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("refund_id", &refund)
-        try visitor.field("reference", &reference)
-        guard kind == .settleRefund else { return }
-        try visitor.field("", &word)
     }
 }

@@ -23,19 +23,6 @@ package struct ImportVenuePart: Hashable, Sendable {
     }
 }
 
-extension ImportVenuePart: CommandRecord {
-    package var kind: CommandKind { .importVenuePart }
-    package static var blank: Self { ImportVenuePart(venue: .blank, part: 0, count: 0, bytes: []) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("venue_id", &venue)
-        try visitor.field("part", &part)
-        try visitor.field("parts", &count)
-        try visitor.bytes("bytes", &bytes)
-    }
-}
-
 /// Ends an import. The parts become a visible venue, all of them or none.
 package struct PublishVenue: Hashable, Sendable {
     package var venue: VenueID
@@ -65,31 +52,6 @@ package struct PublishVenue: Hashable, Sendable {
     }
 }
 
-extension PublishVenue: CommandRecord {
-    package var kind: CommandKind {
-        if address != nil { return .publishAddressedVenue }
-        return timeZone == nil ? .publishVenue : .publishZonedVenue
-    }
-    package static var blank: Self {
-        PublishVenue(
-            venue: .blank, owner: "", name: "", partCount: 0, layoutHash: 0, bodyHash: 0)
-    }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("venue_id", &venue)
-        try visitor.field("owner", &owner)
-        try visitor.field("name", &name)
-        try visitor.field("parts", &partCount)
-        try visitor.field("layout_hash", &layoutHash)
-        try visitor.field("", &bodyHash)
-        if kind == .publishZonedVenue { try visitor.present("time_zone", &timeZone) }
-        guard kind == .publishAddressedVenue else { return }
-        try visitor.field("time_zone", &timeZone)
-        try visitor.present("address", &address)
-    }
-}
-
 /// Keeps a genuine webhook that matches nothing of ours, so that an operator can look into it.
 package struct KeepWebhook: Hashable, Sendable {
     package var provider: String
@@ -100,17 +62,5 @@ package struct KeepWebhook: Hashable, Sendable {
         self.provider = provider
         self.bodyHash = bodyHash
         self.body = body
-    }
-}
-
-extension KeepWebhook: CommandRecord {
-    package var kind: CommandKind { .keepWebhook }
-    package static var blank: Self { KeepWebhook(provider: "", bodyHash: 0, body: []) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("provider", &provider)
-        try visitor.field("", &bodyHash)
-        try visitor.bytes("bytes", &body)
     }
 }

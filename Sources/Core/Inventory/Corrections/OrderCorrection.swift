@@ -34,36 +34,6 @@ package struct Reissue: Hashable, Sendable {
     }
 }
 
-extension OrderCorrection: CommandRecord {
-    package var kind: CommandKind {
-        switch action {
-        case .reissue: .reissueOrder
-        case .refund: .refundOrder
-        }
-    }
-    package static var blank: Self { OrderCorrection(order: .blank, key: "", .refund(0)) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("order_id", &order)
-        try visitor.field("idempotency_key", &key)
-        var (reissue, amount) = (Reissue(order: .blank, hold: .blank, user: nil), Int64(0))
-        switch action {
-        case .reissue(let fields): reissue = fields
-        case .refund(let field): amount = field
-        }
-        guard kind == .reissueOrder else {
-            try visitor.field("amount", &amount)
-            return action = .refund(amount)
-        }
-        try visitor.field("moved_to", &reissue.order)
-        try visitor.field("hold_id", &reissue.hold)
-        try visitor.field("user_id", &reissue.user)
-        try visitor.field("", &reissue.annotations)
-        action = .reissue(reissue)
-    }
-}
-
 /// A correction that was made, so that a repeated request is recognised.
 struct CorrectionRecord: Hashable, Sendable {
     var key: UInt128 = 0
@@ -72,23 +42,6 @@ struct CorrectionRecord: Hashable, Sendable {
 
     /// The limit for each order.
     static let countMax = 100
-}
-
-extension CorrectionRecord: FieldValue {
-    init(_ command: OrderCorrection) {
-        key = KeyDigest.of(.correction, command.key, "\(command.kind.rawValue)")
-        switch command.action {
-        case .reissue(let reissue):
-            body = KeyDigest.of(.holder, reissue.user ?? "") &+ (reissue.annotations == nil ? 0 : 1)
-        case .refund(let amount): body = UInt128(truncatingIfNeeded: amount)
-        }
-    }
-
-    static var blank: Self { Self() }
-    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
-        try visitor.field("key", &key)
-        try visitor.field("body", &body)
-    }
 }
 
 extension EventShard {

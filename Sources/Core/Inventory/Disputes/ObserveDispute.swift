@@ -9,14 +9,3 @@ package struct ObserveDispute: Hashable, Sendable {
         self.dispute = dispute
     }
 }
-
-extension ObserveDispute: CommandRecord {
-    package var kind: CommandKind { .observeDispute }
-    package static var blank: Self { ObserveDispute(payment: .blank, dispute: .blank) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("payment_id", &payment)
-        try visitor.field("", &dispute)
-    }
-}

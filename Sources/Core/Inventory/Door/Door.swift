@@ -99,7 +99,7 @@ package struct CheckInRow: Hashable, Sendable {
             hash.combine(checkIn.gate ?? "")
             hash.combine(checkIn.scanID ?? "")
         }
-        return hash.value
+        return hash.value &+ addedFieldsHash
     }
 
     /// Its place among the duplicates. Nil if it has none.

@@ -69,19 +69,6 @@ package struct AdmitGuests: Hashable, Sendable {
     }
 }
 
-extension AdmitGuests: CommandRecord {
-    package var kind: CommandKind { .admitGuests }
-    package static var blank: Self { AdmitGuests(event: .blank, scans: []) }
-
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("admissions", &scans)
-        try visitor.field("", &isBatch)
-    }
-}
-
 /// A guest goes out, and may come back with the same ticket.
 package struct LetOut: Hashable, Sendable {
     package var event: EventID
@@ -90,18 +77,6 @@ package struct LetOut: Hashable, Sendable {
     package init(event: EventID, code: String) {
         self.event = event
         self.code = code
-    }
-}
-
-extension LetOut: CommandRecord {
-    package var kind: CommandKind { .letOut }
-    package static var blank: Self { LetOut(event: .blank, code: "") }
-
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("", &code)
     }
 }
 

@@ -49,25 +49,6 @@ package struct DrawingPart: Hashable, Sendable {
     }
 }
 
-extension DrawingPart: CommandRecord {
-    package var kind: CommandKind { .drawingPart }
-
-    package static var blank: Self {
-        DrawingPart(venue: .blank, hash: 0, number: 0, count: 0, bytes: [])
-    }
-
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("venue_id", &venue)
-        try visitor.field("hash", &hash)
-        try visitor.field("part", &number)
-        try visitor.field("parts", &count)
-        try visitor.field("replaces", &replaces)
-        try visitor.bytes("bytes", &bytes)
-    }
-}
-
 package enum DrawingRefusal: Hashable, Sendable {
     case notFound
     /// Somebody else has replaced the drawing since the organizer read it.

@@ -79,68 +79,6 @@ package struct AmendEvent: Hashable, Sendable {
     }
 }
 
-extension AmendEvent: CommandRecord {
-    package var kind: CommandKind {
-        if description != nil || imageURL != nil { return .describeEvent }
-        if cancelAt != nil { return .scheduleCancellation }
-        return endsAt == nil && ticketTypes == nil ? .amendEvent : .amendShow
-    }
-    package static var blank: Self { AmendEvent(event: .blank) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        var changes = NumberedFields([
-            seen != nil, name != nil, startsAt != nil, onSaleAt != nil, offSaleAt != nil,
-            prices != nil, ttl != nil, maxSeatsPerUser != nil, isListed != nil, status != nil,
-            endsAt != nil, ticketTypes != nil, cancelAt != nil, description != nil, imageURL != nil,
-        ])
-        try changes.visitNext(&visitor)
-        try changes.visit(1, "seen_revision", &seen, &visitor)
-        try changes.visit(2, "name", &name, &visitor)
-        try changes.visit(3, "starts_at", &startsAt, &visitor)
-        try changes.visit(4, "on_sale_at", &onSaleAt, &visitor)
-        try changes.visit(5, "off_sale_at", &offSaleAt, &visitor)
-        try changes.visit(6, "prices", &prices, &visitor)
-        try changes.visit(7, "", &ttl, &visitor)
-        try changes.visit(8, "max_seats_per_user", &maxSeatsPerUser, &visitor)
-        try changes.visit(9, "listed", &isListed, &visitor)
-        try changes.visit(10, "status", &status, &visitor)
-        try changes.visit(11, "ends_at", &endsAt, &visitor)
-        try changes.visit(12, "ticket_types", &ticketTypes, &visitor)
-        try changes.visit(13, "cancel_at", &cancelAt, &visitor)
-        try changes.visit(14, "description", &description, &visitor)
-        try changes.visit(15, "image_url", &imageURL, &visitor)
-        try visitor.require(changes.next == 0)
-    }
-}
-
-/// Optional fields, of which only those with a value are written. Each comes after its number, in
-/// rising order, and 0 marks the end.
-private struct NumberedFields {
-    private let areGiven: [Bool]
-    /// The number of the next field.
-    private(set) var next: UInt8 = 0
-
-    init(_ areGiven: [Bool]) { self.areGiven = areGiven }
-
-    mutating func visitNext<Visitor: FieldVisitor>(
-        _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        let place = areGiven[Int(next)...].firstIndex(of: true)
-        next = place.map { UInt8($0 + 1) } ?? 0
-        try visitor.field("", &next)
-    }
-
-    mutating func visit<Value: FieldValue, Visitor: FieldVisitor>(
-        _ number: UInt8, _ name: StaticString, _ value: inout Value?, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        guard next == number else { return }
-        try visitor.present(name, &value)
-        try visitNext(&visitor)
-    }
-}
-
 /// Why an event can't be changed in this way.
 package enum EventFault: Hashable, Sendable {
     /// Another change came first.

@@ -68,23 +68,3 @@ extension EventRow {
         formerTypes = formerTypes.suffix(FormerTypes.countMax)
     }
 }
-
-extension EventRow: ExtensibleRow {
-    package static var table: StaticString { "events" }
-    package var rowNumber: UInt64 { UInt64(number) }
-    package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
-        _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added("ends_at", &content.endsAt)
-        try visitor.added("ticket_types", &content.ticketTypes)
-        try visitor.added("record", &record)
-        try visitor.added("scheduled_cancellation", &scheduledCancellation)
-        try visitor.added("former_ticket_types", &formerTypes)
-        try visitor.added("opened_early_at", &openedEarlyAt)
-        try visitor.added("closed_late_at", &closedLateAt)
-        try visitor.added("ended_wishes", &endedWishCount)
-        try visitor.added("description", &content.description)
-        try visitor.added("image_url", &content.imageURL)
-        try visitor.added("date_history", &dateHistory)
-    }
-}

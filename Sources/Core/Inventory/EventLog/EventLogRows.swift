@@ -68,7 +68,7 @@ package struct EventLogRow: Hashable, Sendable {
         }
         hash.combine(command)
         hash.combine(seats)
-        return hash.value
+        return hash.value &+ addedFieldsHash
     }
 }
 

@@ -13,7 +13,7 @@ extension ShardCommand {
             .beginPayment, .bookPaid, .settlePayment, .feature(.wishes(.set)):
             true
         case .hold(let hold): hold.options?.exchange != nil
-        case .moveStep(let step): step.kind == .pledgeSeats || step.kind == .pledgeForPayment
+        case .moveStep(let step): if case .pledge = step.action { true } else { false }
         case .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)), .amendHold,
             .releaseHold, .trackPayment, .observePayment, .observeDispute, .expireDue,
             .archiveEvent, .purgeEvent, .erasePersonalData, .feature(.door), .feature(.wishes),

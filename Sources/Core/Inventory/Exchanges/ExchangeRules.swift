@@ -64,7 +64,7 @@ extension EventShard {
         return orders.contains(order) && orders[order].row.status == .confirmed
             && terms.exchangedSeats.allSatisfy(orders[order].row.seats.contains)
             && !orders[order].row.hasPledged(anyOf: terms.exchangedSeats)
-            && hold.note(.formerHolder).map { $0 == ownership(of: orders[order].row) } ?? true
+            && hold.formerHolder.map { $0 == ownership(of: orders[order].row) } ?? true
             || Mutant.exchangedTwice.isPlanted
     }
 

@@ -12,19 +12,6 @@ package struct GiveOrder: Hashable, Sendable {
     }
 }
 
-extension GiveOrder: CommandRecord {
-    package var kind: CommandKind { annotations == nil ? .giveOrder : .annotateOrder }
-    package static var blank: Self { GiveOrder(order: .blank, user: "") }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("order_id", &order)
-        guard kind == .annotateOrder else { return try visitor.present("user_id", &user) }
-        try visitor.field("user_id", &user)
-        try visitor.present("", &annotations)
-    }
-}
-
 extension EventShard {
     func decideHandover(_ command: GiveOrder) -> Decision<Int> {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }

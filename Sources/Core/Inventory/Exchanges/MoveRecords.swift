@@ -177,50 +177,6 @@ package struct MoveStep: Hashable, Sendable {
     }
 }
 
-extension MoveStep: CommandRecord {
-    package var kind: CommandKind {
-        switch action {
-        case .pledge: latePayment == nil ? .pledgeSeats : .pledgeForPayment
-        case .release: .releasePledge
-        case .finish: .finishMove
-        case .refund: isGoodwill ? .passGoodwill : .refundMove
-        }
-    }
-    package static var blank: Self { MoveStep(order: .blank, hold: .blank, .release) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("order_id", &order)
-        var remote = RemoteID(hold)
-        try visitor.field("new_hold_id", &remote)
-        hold = remote.id
-        if kind == .pledgeForPayment { try visitor.present("", &latePayment) }
-        if kind == .pledgeSeats || kind == .pledgeForPayment {
-            var (seats, holder, taker): ([SeatIndex], UInt128, UInt128) = ([], 0, 0)
-            if case .pledge(let list, let user, let other) = action {
-                (seats, holder, taker) = (list, user, other)
-            }
-            try visitor.seats("seat_ids", &seats)
-            try visitor.field("", &holder)
-            try visitor.field("", &taker)
-            action = .pledge(seats: seats, holder: holder, taker: taker)
-        } else if kind == .finishMove {
-            var (successor, credit): (RemoteID<OrderKind>, Int64) = (.blank, 0)
-            if case .finish(let id, let amount) = action { (successor.id, credit) = (id, amount) }
-            try visitor.field("moved_to", &successor)
-            try visitor.field("amount", &credit)
-            action = .finish(successor: successor.id, credit: credit)
-        } else if kind == .refundMove || kind == .passGoodwill {
-            isGoodwill = kind == .passGoodwill
-            var (number, amount): (UInt64, Int64) = (0, 0)
-            if case .refund(let refund, let part) = action { (number, amount) = (refund, part) }
-            try visitor.field("", &number)
-            try visitor.field("amount", &amount)
-            action = .refund(number: number, amount: amount)
-        }
-    }
-}
-
 extension OrderRow {
     var moves: [Move] { terms?.moves ?? [] }
 

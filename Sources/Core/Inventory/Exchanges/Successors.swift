@@ -11,32 +11,6 @@ package struct Successor: Hashable, Sendable {
     package var isShownToBuyer: Bool { !changesHands && !isReissue }
 }
 
-/// How a change in the feed names the exchange that caused it.
-enum ExchangeMark {
-    /// The number of the new order, in the same event.
-    case exchanged(UInt64)
-    /// The position among the order's moves.
-    case moved(Int)
-
-    private static let movedBit: UInt64 = 1 << 48
-
-    /// Marks a change that is no exchange, but after which the holder needs the tickets anew.
-    static let ticketsChanged: UInt64 = 1 << 49
-
-    /// Nil for a change that has another cause.
-    init?(subject: UInt64) {
-        guard subject > 0, subject != Self.ticketsChanged else { return nil }
-        self = subject < Self.movedBit ? .exchanged(subject) : .moved(Int(subject - Self.movedBit))
-    }
-
-    var subject: UInt64 {
-        switch self {
-        case .exchanged(let number): number
-        case .moved(let place): Self.movedBit + UInt64(place)
-        }
-    }
-}
-
 extension EventShard {
     /// Called when the order is confirmed or loaded. Orders are loaded in the order of their
     /// creation, which may not be that of their confirmation.

@@ -148,9 +148,7 @@ extension EventShard {
                 return change
             }
             change.seats = row.seats
-            if row.kind == .eventChanged, row.refunded != 0 {
-                change.formerStart = WallTime(row.refunded)
-            }
+            change.formerStart = row.formerStart
             if !events[event].isArchived {
                 change.allotment = name(ofGroup: UInt8(clamping: row.amount), ofEvent: event)
             }
@@ -172,10 +170,8 @@ extension EventShard {
             .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered:
             break
         case .orderCancelled, .orderChanged:
-            change.changesTickets = row.subjectNumber == ExchangeMark.ticketsChanged
-            change.movedTo =
-                ExchangeMark(subject: row.subjectNumber)
-                .flatMap { successor($0, ofOrder: index) }?.order
+            change.changesTickets = row.changesTickets
+            change.movedTo = row.exchange.flatMap { successor($0, ofOrder: index) }?.order
         case .paymentOverdue, .paymentDisputed, .disputeWon, .disputeLost:
             change.payment = payments[subject].row.id
         case .refundDue, .refundSucceeded, .refundFailed: change.refund = view(ofRefund: subject)

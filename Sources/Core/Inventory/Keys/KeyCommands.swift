@@ -53,44 +53,10 @@ package struct IssueKey: Hashable, Sendable {
     package var id: KeyID { KeyID(digest: digest) }
 }
 
-extension IssueKey: CommandRecord {
-    package var kind: CommandKind { event == nil ? .issueKey : .issueEventKey }
-
-    package static var blank: Self { IssueKey(digest: .zero, name: "", role: "", issuer: "") }
-
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("name", &name)
-        try visitor.field("role", &role)
-        try visitor.field("organization", &organization)
-        try visitor.field("expires_at", &expiresAt)
-        try visitor.field("created_by", &issuer)
-        try visitor.field("", &digest)
-        guard kind == .issueEventKey else { return }
-        // The event is in another shard than the key.
-        var remote = event.map { RemoteID($0) }
-        try visitor.present("event_id", &remote)
-        event = remote?.id
-    }
-}
-
 /// Deletes an API key.
 package struct RevokeKey: Hashable, Sendable {
     package var key: KeyID
     package init(key: KeyID) { self.key = key }
-}
-
-extension RevokeKey: CommandRecord {
-    package var kind: CommandKind { .revokeKey }
-
-    package static var blank: Self { RevokeKey(key: .blank) }
-
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("key_id", &key)
-    }
 }
 
 package enum KeyRefusal: Hashable, Sendable {

@@ -25,7 +25,7 @@ package struct KeyRow: Hashable, Sendable {
         hash.combine(content.expiresAt)
         hash.combine(createdAt)
         if let event = content.event { hash.combine(event.text) }
-        return hash.value
+        return hash.value &+ addedFieldsHash
     }
 }
 

@@ -28,17 +28,6 @@ package struct ResendTickets: Hashable, Sendable {
     var traits: FeatureCommandTraits { .init(event: event, name: "resend", user: "\t\(address)") }
 }
 
-extension ResendTickets: CommandRecord {
-    package var kind: CommandKind { .resendTickets }
-    package static var blank: Self { ResendTickets(event: .blank, email: "") }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("", &address)
-    }
-}
-
 /// An address that an order has, or once had. Searching a stadium's list takes microseconds.
 struct OrderAddress: Sendable {
     var tag: UInt32

@@ -147,22 +147,20 @@ extension OrderRow {
     }
 }
 
-extension OrderRow: ExtensibleRow {
-    package static var table: StaticString { "orders" }
-    package var rowNumber: UInt64 { number }
+extension OrderRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         if var added = terms {
-            try visitor.added("past", &added.past)
-            try visitor.added("retained", nonzero: &added.retained)
-            try visitor.added("fees", &added.fees)
-            try visitor.added("moves", &added.moves)
-            try visitor.added("kept_fees", &added.keptFees)
-            try visitor.added("fees_returned", nonzero: &added.feesReturned)
-            try visitor.added("corrections", &added.corrections)
-            try visitor.added("late_payments", &added.latePayments)
-            try visitor.added("passed_refunds", &added.passedRefunds)
+            try visitor.added("past", &added.past, since: .wholeLives)
+            try visitor.added("retained", nonzero: &added.retained, since: .wholeLives)
+            try visitor.added("fees", &added.fees, since: .wholeLives)
+            try visitor.added("moves", &added.moves, since: .wholeLives)
+            try visitor.added("kept_fees", &added.keptFees, since: .recoveries)
+            try visitor.added("fees_returned", nonzero: &added.feesReturned, since: .recoveries)
+            try visitor.added("corrections", &added.corrections, since: .recoveries)
+            try visitor.added("late_payments", &added.latePayments, since: .recoveries)
+            try visitor.added("passed_refunds", &added.passedRefunds, since: .recoveries)
             terms = added
         }
         try origin.visitAddedFields(&visitor)
@@ -223,17 +221,15 @@ package struct PaymentRow: Hashable, Sendable {
     var isDisputed: Bool { disputes.contains { $0.status == .open } }
 }
 
-extension PaymentRow: ExtensibleRow {
-    package static var table: StaticString { "payments" }
-    package var rowNumber: UInt64 { number }
+extension PaymentRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         var reason = cause == .declined ? nil : cause
-        try visitor.added("reason", &reason)
+        try visitor.added("reason", &reason, since: .wholeLives)
         cause = reason ?? .declined
-        try visitor.added("disputes", &disputes)
-        try visitor.added("seller", &seller)
+        try visitor.added("disputes", &disputes, since: .wholeLives)
+        try visitor.added("seller", &seller, since: .wholeLives)
     }
 }
 

@@ -93,6 +93,25 @@ package struct EventRow: Hashable, Sendable {
     }
 }
 
+extension EventRow {
+    package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.added("ends_at", &content.endsAt, since: .wholeLives)
+        try visitor.added("ticket_types", &content.ticketTypes, since: .wholeLives)
+        try visitor.added("record", &record, since: .wholeLives)
+        try visitor.added("scheduled_cancellation", &scheduledCancellation, since: .recoveries)
+        try visitor.added("former_ticket_types", &formerTypes, since: .recoveries)
+        try visitor.added("opened_early_at", &openedEarlyAt, since: .recoveries)
+        try visitor.added("closed_late_at", &closedLateAt, since: .recoveries)
+        try visitor.added("ended_wishes", &endedWishCount, since: .recoveries)
+        try visitor.added("description", &content.description, since: .recoveries)
+        try visitor.added("image_url", &content.imageURL, since: .recoveries)
+        try visitor.added("date_history", &dateHistory, since: .eleven)
+        try content.visitAddedFields(&visitor)
+    }
+}
+
 /// An amendment with an idempotency key, so that a retry is answered instead of applied again.
 package struct AmendmentRecord: Hashable, Sendable {
     package var keyHash: UInt128
@@ -101,25 +120,6 @@ package struct AmendmentRecord: Hashable, Sendable {
         self.keyHash = keyHash
         self.bodyHash = bodyHash
     }
-
-    /// Something else that the hold remembers, stored in the same list as amendments. No key has
-    /// such a hash.
-    enum Note: UInt8 {
-        /// The digest of the `HoldOptions` that the hold was created with.
-        case options = 0
-        /// How many of its `requestedSeats` the hold was created with, once it has grown.
-        case firstSeatCount = 1
-        /// The digest of the user whose seats the hold will replace.
-        case formerHolder = 2
-        /// Why the hold could take its seats, as `Entrance` writes it.
-        case entrance = 3
-    }
-
-    init(_ note: Note, _ value: UInt128) {
-        self.init(keyHash: UInt128(note.rawValue), bodyHash: value)
-    }
-
-    var isNote: Bool { keyHash <= UInt128(Note.entrance.rawValue) }
 }
 
 /// A hold in any state. The fields are ordered so that there are few gaps between them, because a
@@ -210,32 +210,6 @@ package struct HoldRow: Equatable, Sendable {
         get { details.amendments }
         set { details.fields.amendments = newValue }
     }
-
-    /// The digest of the `HoldOptions` that the hold was created with.
-    package var optionsDigest: UInt128? { note(.options) }
-
-    func note(_ note: AmendmentRecord.Note) -> UInt128? {
-        amendments.first { $0.keyHash == UInt128(note.rawValue) }?.bodyHash
-    }
-
-    /// The seats that the hold was created with. Retries are compared with them.
-    package var firstSeats: [SeatIndex] {
-        note(.firstSeatCount).map { Array(requestedSeats.prefix(Int($0))) } ?? requestedSeats
-    }
-
-    /// Remembers seats that were added later. If there are too many, only the last ones are kept.
-    mutating func request(further seats: [SeatIndex]) {
-        guard !seats.isEmpty else { return }
-        let firstCount = firstSeats.count
-        if note(.firstSeatCount) == nil {
-            amendments.append(AmendmentRecord(.firstSeatCount, UInt128(firstCount)))
-        }
-        let all = requestedSeats + seats
-        requestedSeats =
-            all.prefix(firstCount) + all.dropFirst(firstCount).suffix(Self.furtherSeatsMax)
-    }
-
-    private static let furtherSeatsMax = 1_000
 
     /// The amount that the buyer has to pay. Never negative, although seats that they give back may
     /// be worth more.

@@ -34,22 +34,20 @@ package struct HoldTermsRow: Hashable, Sendable {
     }
 }
 
-extension HoldTermsRow: ExtensibleRow {
-    package static var table: StaticString { "hold_terms" }
-    package var rowNumber: UInt64 { holdNumber }
+extension HoldTermsRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added("reference", &annotations.reference)
-        try visitor.added("metadata", &annotations.metadata)
-        try visitor.added("holder", &annotations.holder)
-        try visitor.added("request_digest", &firstAnnotations)
-        try visitor.added("subjects", &subjects)
-        try visitor.added("fares", &fares)
-        try visitor.added("moved_from", &moveSource)
-        try visitor.added("exchanged_types", &exchangedTypes)
-        try visitor.added("first_issue", &firstIssue)
-        try visitor.added("rebates", &rebates)
+        try visitor.added("reference", &annotations.reference, since: .wholeLives)
+        try visitor.added("metadata", &annotations.metadata, since: .wholeLives)
+        try visitor.added("holder", &annotations.holder, since: .wholeLives)
+        try visitor.added("request_digest", &firstAnnotations, since: .wholeLives)
+        try visitor.added("subjects", &subjects, since: .wholeLives)
+        try visitor.added("fares", &fares, since: .wholeLives)
+        try visitor.added("moved_from", &moveSource, since: .wholeLives)
+        try visitor.added("exchanged_types", &exchangedTypes, since: .recoveries)
+        try visitor.added("first_issue", &firstIssue, since: .recoveries)
+        try visitor.added("rebates", &rebates, since: .recoveries)
     }
 }
 

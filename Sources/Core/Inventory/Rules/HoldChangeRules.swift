@@ -70,8 +70,7 @@ extension EventShard {
                 : .refuse(.idempotencyKeyReused)
         }
         if let refusal = refusal(toChange: place, at: now) { return .refuse(refusal) }
-        let amendmentCount = row.amendments.count { !$0.isNote }
-        if record != nil, amendmentCount >= AmendHold.recordsMax(level) {
+        if record != nil, row.amendmentCount >= AmendHold.recordsMax(level) {
             return .refuse(.limitExceeded(.amendments))
         }
         for seat in command.releaseSeats

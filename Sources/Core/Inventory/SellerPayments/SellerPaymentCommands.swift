@@ -29,28 +29,6 @@ package struct BookPaid: Hashable, Sendable {
     }
 }
 
-extension BookPaid: CommandRecord {
-    package var kind: CommandKind { annotations == nil ? .bookPaid : .annotatedBooking }
-    package static var blank: Self {
-        BookPaid(
-            hold: .blank, key: "", payment: .blank, order: .blank, method: "", reference: "",
-            amount: 0, currency: "")
-    }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("hold_id", &hold)
-        try visitor.field("idempotency_key", &key)
-        try visitor.field("payment_id", &payment)
-        try visitor.field("order_id", &order)
-        try visitor.field("method", &method)
-        try visitor.field("reference", &reference)
-        try visitor.field("amount", &amount)
-        try visitor.field("currency", &currency)
-        if kind == .annotatedBooking { try visitor.present("", &annotations) }
-    }
-}
-
 /// A seller's report about a payment that they collect themselves.
 package struct SettlePayment: Hashable, Sendable {
     package var payment: PaymentID
@@ -61,17 +39,5 @@ package struct SettlePayment: Hashable, Sendable {
         self.payment = payment
         self.isPaid = isPaid
         self.reference = reference
-    }
-}
-
-extension SettlePayment: CommandRecord {
-    package var kind: CommandKind { .settlePayment }
-    package static var blank: Self { SettlePayment(payment: .blank, isPaid: false, reference: "") }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("payment_id", &payment)
-        try visitor.field("", &isPaid)
-        try visitor.field("reference", &reference)
     }
 }

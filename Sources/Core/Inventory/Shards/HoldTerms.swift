@@ -36,8 +36,8 @@ struct OptionTerms {
     /// The parts that the hold's own row remembers.
     var notes: [AmendmentRecord] {
         [
-            digest.map { AmendmentRecord(.options, $0) },
-            formerHolder.map { AmendmentRecord(.formerHolder, $0) },
+            digest.map { AmendmentRecord(optionsDigest: $0) },
+            formerHolder.map { AmendmentRecord(formerHolder: $0) },
         ].compactMap(\.self)
     }
 }

@@ -10,32 +10,12 @@ package struct Shop: Hashable, Sendable {
     package init(of organization: String?) { self.organization = organization ?? "" }
 
     /// Differs if any byte does.
-    package var digest: UInt64 { fieldsDigest }
-}
+    package var digest: UInt64 { fieldsDigest &+ addedFieldsHash }
 
-extension Shop: CommandRecord, FieldValue {
-    package var kind: CommandKind { .setShop }
-    package static var blank: Self { Shop(of: nil) }
-
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visit("", &visitor)
-    }
-
-    package mutating func visit<Visitor: FieldVisitor>(
-        _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("organization", &organization)
-        try visitor.field("name", &name)
-        try visitor.field("contact", &contact)
-        try visitor.field("terms_url", &termsURL)
-        try visitor.field("privacy_url", &privacyURL)
-        try visitor.field("price_note", &priceNote)
-        try visitor.field("logo_url", &logoURL)
-        try visitor.field("color", &color)
-        try visitor.field("email_required", &requiresEmail)
-    }
+    /// One list serves the command and the row.
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {}
 }
 
 /// The shops of all organizations.

@@ -14,19 +14,6 @@ package struct AmendVenue: Hashable, Sendable {
     }
 }
 
-extension AmendVenue: CommandRecord {
-    package var kind: CommandKind { address == nil ? .amendVenue : .addressVenue }
-    package static var blank: Self { AmendVenue(venue: .blank) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("venue_id", &venue)
-        try visitor.field("name", &name)
-        try visitor.field("time_zone", &timeZone)
-        if kind == .addressVenue { try visitor.present("address", &address) }
-    }
-}
-
 extension SystemShard {
     /// The plan is the changed venue.
     func decideVenueChange(_ command: AmendVenue) -> Decision<PublishedVenue> {
@@ -41,9 +28,10 @@ extension SystemShard {
 }
 
 extension VenueView {
-    /// Changes whenever the name, the time zone or the address does.
+    /// Changes whenever the venue is amended.
     package var detailsDigest: UInt64 {
         [content.name, content.timeZone ?? "", content.address ?? ""].fieldsDigest
+            &+ VenueRow(content: content, createdAt: .zero).addedFieldsHash
     }
 }
 

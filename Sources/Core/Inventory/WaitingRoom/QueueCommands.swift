@@ -52,30 +52,6 @@ package struct SetQueue: Hashable, Sendable {
     }
 }
 
-extension SetQueue: CommandRecord {
-    package var kind: CommandKind {
-        if allowsRejoin != nil { return .setRejoin }
-        return state == nil || beacon != nil || beaconValue != nil ? .setDraw : .setQueue
-    }
-    package static var blank: Self { SetQueue(event: .blank, state: nil, secret: .zero) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        if kind == .setQueue { try visitor.present("state", &state) }
-        if kind != .setQueue { try visitor.field("state", &state) }
-        try visitor.field("rate_per_second", &ratePerSecond)
-        try visitor.field("active_max", &activeMax)
-        try visitor.field("session_seconds", &sessionSeconds)
-        try visitor.field("draw", &hasDraw)
-        try visitor.field("", &secret)
-        guard kind != .setQueue else { return }
-        try visitor.field("beacon", &beacon)
-        try visitor.field("beacon_value", &beaconValue)
-        if kind == .setRejoin { try visitor.present("rejoin", &allowsRejoin) }
-    }
-}
-
 extension SetQueue {
     /// The range that the state machine accepts for each setting.
     package static let ratesPerSecond: ClosedRange<UInt32> = 1...10_000
@@ -97,19 +73,6 @@ package struct JoinQueue: Hashable, Sendable {
     }
 }
 
-extension JoinQueue: CommandRecord {
-    package var kind: CommandKind { .joinQueue }
-    package static var blank: Self { JoinQueue(event: .blank, user: "", ticketBits: 0) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("user_id", &user)
-        // Anybody who knows the ticket can buy when its turn comes.
-        try visitor.field("", &ticketBits)
-    }
-}
-
 /// Ends expired admissions and admits the next people. The number of people is decided from the
 /// stamp when the command is applied. So it is harmless if two leaders propose the command, or one
 /// proposes it late.
@@ -120,17 +83,6 @@ package struct AdmitNext: Hashable, Sendable {
     package init(event: EventID, limit: UInt32) {
         self.event = event
         self.limit = limit
-    }
-}
-
-extension AdmitNext: CommandRecord {
-    package var kind: CommandKind { .admitNext }
-    package static var blank: Self { AdmitNext(event: .blank, limit: 0) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("limit", &limit)
     }
 }
 

@@ -43,14 +43,12 @@ package struct QueueRow: Hashable, Sendable {
     }
 }
 
-extension QueueRow: ExtensibleRow {
-    package static var table: StaticString { "queues" }
-    package var rowNumber: UInt64 { UInt64(eventNumber) }
+extension QueueRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added("terms", &terms)
-        try visitor.added("rejoin", &allowsRejoin)
+        try visitor.added("terms", &terms, since: .wholeLives)
+        try visitor.added("rejoin", &allowsRejoin, since: .wholeLives)
     }
 }
 

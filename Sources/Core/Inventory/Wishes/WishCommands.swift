@@ -59,22 +59,6 @@ package struct SetWishes: Hashable, Sendable {
     }
 }
 
-extension SetWishes: CommandRecord {
-    package var kind: CommandKind { .setWishes }
-    package static var blank: Self { SetWishes(event: .blank, state: nil, secret: .zero) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("state", &state)
-        try visitor.field("order", &order)
-        try visitor.field("offer_seconds", &offerSeconds)
-        try visitor.field("", &secret)
-        try visitor.field("beacon", &beacon)
-        try visitor.field("beacon_value", &beaconValue)
-    }
-}
-
 /// Adds a user's wish, unless they already have one.
 package struct MakeWish: Hashable, Sendable {
     /// The limit for each event, including wishes that are over.
@@ -103,22 +87,6 @@ package struct MakeWish: Hashable, Sendable {
     }
 }
 
-extension MakeWish: CommandRecord {
-    package var kind: CommandKind { holder == nil ? .makeWish : .namedWish }
-    package static var blank: Self { MakeWish(event: .blank, user: "", pick: .blank, bits: 0) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("user_id", &user)
-        try visitor.field("pick", &pick)
-        try visitor.field("accessible_count", &pick.accessibleCount)
-        try visitor.field("valid_until", &validUntil)
-        try visitor.field("", &bits)
-        if kind == .namedWish { try visitor.present("", &holder) }
-    }
-}
-
 /// Ends a wish, and releases its offer.
 package struct WithdrawWish: Hashable, Sendable {
     package var event: EventID
@@ -127,17 +95,6 @@ package struct WithdrawWish: Hashable, Sendable {
     package init(event: EventID, wish: WishID) {
         self.event = event
         self.wish = wish
-    }
-}
-
-extension WithdrawWish: CommandRecord {
-    package var kind: CommandKind { .withdrawWish }
-    package static var blank: Self { WithdrawWish(event: .blank, wish: .blank) }
-    package mutating func visitFields<Visitor: FieldVisitor>(
-        of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("event_id", &event)
-        try visitor.field("wish_id", &wish)
     }
 }
 

@@ -39,7 +39,7 @@ struct WishList: Sendable {
     init(_ row: WishListRow, endedCount: UInt32? = nil) {
         self.row = row
         self.endedCount = Int(endedCount ?? 0)
-        digest = row.fieldsDigest
+        digest = row.rowHash
     }
 
     var eventIndex: Int { Int(row.eventNumber) - 1 }
@@ -81,7 +81,7 @@ struct WishList: Sendable {
         let before = row
         change(&row)
         guard row != before else { return }
-        digest = digest &- before.fieldsDigest &+ row.fieldsDigest
+        digest = digest &- before.rowHash &+ row.rowHash
         changes.note(row)
     }
 
@@ -90,7 +90,7 @@ struct WishList: Sendable {
     ) {
         let before = wishes[place]
         change(&wishes[place])
-        digest = digest &- before.fieldsDigest &+ wishes[place].fieldsDigest
+        digest = digest &- before.rowHash &+ wishes[place].rowHash
         changes.wishes.append(wishes[place])
         let isWaiting = waits(wishes[place])
         guard isWaiting != waits(before) else { return }
@@ -126,12 +126,12 @@ struct WishList: Sendable {
         if let time = wish.validUntil, !wish.hasLapsed {
             lapses.insert(Lapse(time: time, place: place))
         }
-        digest &+= wish.fieldsDigest
+        digest &+= wish.rowHash
     }
 
     mutating func load(_ hall: HallRow) {
         (self.hall, hallDigest) = (hall, hall.publicDigest)
-        digest &+= hall.fieldsDigest
+        digest &+= hall.rowHash
     }
 
     mutating func eraseHolders(of user: UInt128, _ changes: inout WishRows) {

@@ -118,13 +118,14 @@ package struct HallRow: Hashable, Sendable {
 }
 
 /// A row whose fields are hashed and stored as it lists them.
-package protocol WishesRecord: FieldValue, Hashable, Sendable {
+package protocol WishesRecord: FieldValue, ExtensibleRow, Hashable {
     var eventNumber: UInt32 { get }
     var place: UInt32 { get }
 }
 
 extension WishesRecord {
     package var place: UInt32 { 0 }
+    var rowHash: UInt64 { fieldsDigest &+ addedFieldsHash }
 }
 
 /// All rows of a shard's wishes, sorted by event number and then by place. Or the rows that have
@@ -138,8 +139,8 @@ package struct WishRows: Sendable {
     package var count: Int { lists.count + wishes.count + halls.count }
 
     var digest: UInt64 {
-        lists.reduce(0) { $0 &+ $1.fieldsDigest } &+ wishes.reduce(0) { $0 &+ $1.fieldsDigest }
-            &+ halls.reduce(0) { $0 &+ $1.fieldsDigest }
+        lists.reduce(0) { $0 &+ $1.rowHash } &+ wishes.reduce(0) { $0 &+ $1.rowHash }
+            &+ halls.reduce(0) { $0 &+ $1.rowHash }
     }
 
     /// Keeps only the latest row of each list, because it changes with every wish.

@@ -74,7 +74,7 @@ extension EventShard {
             list = nil
         }
         if list == nil {
-            digest &+= row.fieldsDigest
+            digest &+= row.rowHash
             journal.changes.features.wishes.note(row)
         }
         let place = list ?? wishes.insert(WishList(row))

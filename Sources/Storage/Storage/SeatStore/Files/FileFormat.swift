@@ -29,16 +29,25 @@ package struct FileFormat: Sendable {
     /// The formats that this program knows. They follow from the lists in `ShardTables`.
     package static let present: FileFormat = {
         let all = ShardTables.ofEvents + ShardTables.ofSystem
-        let last = all.reduce(released) { max($0, $1.format) }
+        let last = number(of: .current)
+        invariant(all.allSatisfy { $0.format <= last }, "a table needs a format above \(last)")
         return FileFormat(
             steps: (released + 1...last).map { format in
                 let added = all.filter { $0.format == format }
                 return Step(
                     events: ShardTables.schema(of: ShardTables.ofEvents, addedIn: format),
                     system: ShardTables.schema(of: ShardTables.ofSystem, addedIn: format)
-                ) { changes in added.contains { $0.isNeeded(for: changes) } }
+                ) { changes in
+                    added.contains { $0.isNeeded(for: changes) }
+                        || format >= number(of: .eleven)
+                            && format <= number(of: changes.levelOfAddedFields)
+                }
             })
     }()
+
+    /// From level 11 on, each feature level has one format. A file takes it with the first field of
+    /// that level, because an older program would report the unknown field as damage.
+    private static func number(of level: FeatureLevel) -> Int { Int(level.rawValue) + 8 }
 
     /// The steps to format 9, format 10, and so on.
     package let steps: [Step]

@@ -2,83 +2,59 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// The fields of an `ExtensibleRow` that have no column in the row's own table.
+/// The fields of an event shard's rows that have no column in the row's own table.
 enum AddedFieldsTable: TableGroup {
     static let format = 13
-    static let schema = addedFields.schema
-
-    private static let addedFields = Table(
-        """
+    static let schema = """
         CREATE TABLE added_fields (
             table_name TEXT NOT NULL,
             row_no     INTEGER NOT NULL, -- the row's key in that table
             fields     TEXT NOT NULL CHECK (json_valid(fields)), -- by name; times are in ms
             PRIMARY KEY (table_name, row_no)
         ) STRICT, WITHOUT ROWID;
-        """,
-        blank: (table: "", number: 0 as UInt64, fields: TextBytes([]))
-    ) { row, column throws(StoreError) in
-        try column("table_name", &row.table, .key)
-        try column("row_no", &row.number, .key)
-        try column("fields", &row.fields)
-    }
+        """
 
-    static func isNeeded(for changes: RowChanges) -> Bool {
-        changes.events.contains(where: \.hasAddedFields)
-            || changes.payments.contains(where: \.hasAddedFields)
-            || changes.orders.contains(where: \.hasAddedFields)
-            || changes.terms.holds.contains(where: \.hasAddedFields)
-            || changes.features.queues.rows.contains(where: \.hasAddedFields)
-    }
+    static func isNeeded(for changes: RowChanges) -> Bool { changes.levelOfAddedFields > .first }
 
     /// This table has people's names. SQLite leaves deleted and moved cells in the file, and
     /// backups copy whole pages, so every write here overwrites what it frees.
     static func saveAddedFields(
         _ deltas: [ShardDelta], events: [EventRow], _ transaction: WriteTransaction
     ) throws(StoreError) {
-        func forget(_ number: UInt64, of table: StaticString) throws(StoreError) {
-            try transaction.delete(from: addedFields, table, number)
-        }
+        var writer = try FieldsWriter("added_fields", key: "row_no", transaction)
         try transaction.statements.connection.execute("PRAGMA secure_delete = ON")
-        try saveFields(of: events, transaction)
-        for delta in deltas {
-            try saveFields(of: delta.changes.payments, transaction)
-            try saveFields(of: delta.changes.orders, transaction)
-            try saveFields(of: delta.changes.terms.holds, transaction)
-            try saveFields(of: delta.changes.features.queues.rows, transaction)
-        }
+        try writer.visit(events)
+        for delta in deltas { try delta.changes.visitExtensibleRows(&writer) }
         for event in events where event.archivedAt != nil {
-            try forget(UInt64(event.number), of: QueueRow.table)
+            try writer.forget([event.number], of: QueueRow.table)
+            for table in tablesUntilArchived { try writer.forget(event: event.number, of: table) }
         }
-        for delta in deltas {
-            for key in delta.changes.forgottenEvents { try forget(UInt64(key), of: EventRow.table) }
-            for key in delta.changes.forgottenPayments { try forget(key, of: PaymentRow.table) }
-            for key in delta.changes.forgottenOrders { try forget(key, of: OrderRow.table) }
-            for key in delta.changes.terms.forgottenHolds {
-                try forget(key, of: HoldTermsRow.table)
+        for changes in deltas.lazy.map(\.changes) {
+            try writer.forget(changes.forgottenEvents, of: EventRow.table)
+            try writer.forget(changes.forgottenOrders, of: OrderRow.table)
+            try writer.forget(changes.forgottenPayments, of: PaymentRow.table)
+            try writer.forget(changes.forgottenRefunds, of: RefundRow.table)
+            try writer.forget(changes.terms.forgottenHolds, of: HoldTermsRow.table)
+            for (event, last) in changes.features.eventLogs.forgotten {
+                try writer.forget(event: event, through: last, of: EventLogRow.table)
             }
         }
         try transaction.statements.connection.execute("PRAGMA secure_delete = OFF")
     }
 
-    private static func saveFields<Row: ExtensibleRow>(
-        of rows: [Row], _ transaction: WriteTransaction
-    ) throws(StoreError) {
-        for var row in rows {
-            var (fields, text) = (FieldObject(), TextBytes([]))
-            row.visitAddedFields(&fields)
-            guard !fields.members.isEmpty else {
-                try transaction.delete(from: addedFields, Row.table, row.rowNumber)
-                continue
-            }
-            JSONValue.object(fields.members).appendJSON(to: &text.bytes)
-            try transaction.save(("\(Row.table)", row.rowNumber, text), in: addedFields)
-        }
-    }
+    private static let tablesUntilArchived = [
+        AllotmentRow.table, CheckInRow.table, WishListRow.table, WishRow.table, HallRow.table,
+    ]
 
     static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
-        try loadFields(into: &image.events, connection, in: KeyRange())
-        try loadFields(into: &image.features.queues.rows, connection, in: KeyRange())
+        try loadFields(into: &image.events, connection)
+        try loadFields(into: &image.features.queues.rows, connection)
+        try loadFields(into: &image.features.allotments.rows, connection)
+        try loadFields(into: &image.features.checkIns, connection)
+        try loadFields(into: &image.features.eventLogs, connection)
+        try loadFields(into: &image.features.wishes.lists, connection)
+        try loadFields(into: &image.features.wishes.wishes, connection)
+        try loadFields(into: &image.features.wishes.halls, connection)
     }
 
     static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
@@ -86,14 +62,15 @@ enum AddedFieldsTable: TableGroup {
         switch piece.table {
         case .orders: try loadFields(into: &image.orders, connection, in: range)
         case .payments: try loadFields(into: &image.payments, connection, in: range)
+        case .refunds: try loadFields(into: &image.refunds, connection, in: range)
         case .holdTerms: try loadFields(into: &image.terms.holds, connection, in: range)
-        case .seats, .holds, .refunds, .holdPrices, .feed: break
+        case .seats, .holds, .holdPrices, .feed: break
         }
     }
 
     /// - Parameter rows: sorted by number.
     private static func loadFields<Row: ExtensibleRow>(
-        into rows: inout [Row], _ connection: Connection, in range: KeyRange
+        into rows: inout [Row], _ connection: Connection, in range: KeyRange = KeyRange()
     ) throws(StoreError) {
         let found = try connection.prepare(
             """
@@ -105,20 +82,115 @@ enum AddedFieldsTable: TableGroup {
         var place = 0
         while try found.step() {
             let (number, text) = (try UInt64(from: found), TextBytes(from: found))
-            while place < rows.count, rows[place].rowNumber < number { place += 1 }
-            guard place < rows.count, rows[place].rowNumber == number else {
+            while place < rows.count, rows[place].rowKey < .number(number) { place += 1 }
+            guard place < rows.count, rows[place].rowKey == .number(number) else {
                 found.rewind()
                 found.skip()
                 throw found.damaged("no row \(number) in \(Row.table)")
             }
-            guard case .object(let members)? = try? JSONValue(parsing: text.bytes) else {
-                throw found.damaged("no fields of row \(number) in \(Row.table)")
+            try found.read(text, into: &rows[place])
+        }
+    }
+}
+
+/// The same for the system shard, whose rows have no numbers.
+enum SystemFieldsTable: TableGroup {
+    static let format = 19
+    static let schema = """
+        CREATE TABLE system_fields (
+            table_name TEXT NOT NULL,
+            row_key    TEXT NOT NULL, -- the row's key in that table
+            fields     TEXT NOT NULL CHECK (json_valid(fields)), -- by name; times are in ms
+            PRIMARY KEY (table_name, row_key)
+        ) STRICT, WITHOUT ROWID;
+        """
+
+    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        var writer = try FieldsWriter("system_fields", key: "row_key", transaction)
+        try changes.visitExtensibleRows(&writer)
+        for id in changes.features.keys.revoked {
+            try writer.delete.run(with: KeyRow.table, id)
+        }
+    }
+
+    static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
+        let found = try connection.prepare(
+            "SELECT fields FROM system_fields WHERE table_name = ? AND row_key = ?")
+        func loadFields<Row: ExtensibleRow>(into rows: inout [Row]) throws(StoreError) {
+            for place in rows.indices {
+                found.bind(word: Row.table)
+                let text: TextBytes? = try found.firstValue(for: rows[place].rowKey)
+                if let text { try found.read(text, into: &rows[place]) }
             }
-            do throws(FieldFault) {
-                try FieldObject(members).read(&rows[place])
-            } catch {
-                throw found.damaged("\(error.name) of row \(number) in \(Row.table)")
+        }
+        try loadFields(into: &image.venues)
+        try loadFields(into: &image.features.keys)
+        try loadFields(into: &image.features.shops)
+    }
+}
+
+private struct FieldsWriter: RowsVisitor {
+    let insert, delete, deleteRange: Statement
+
+    init(_ table: String, key: String, _ transaction: WriteTransaction) throws(StoreError) {
+        let statements = transaction.statements
+        let deletion = "DELETE FROM \(table) WHERE table_name = ? AND \(key)"
+        insert = try statements.prepared("INSERT OR REPLACE INTO \(table) VALUES (?, ?, ?)")
+        delete = try statements.prepared("\(deletion) = ?")
+        deleteRange = try statements.prepared("\(deletion) BETWEEN ? AND ?")
+    }
+
+    func visit<Row: ExtensibleRow>(_ rows: [Row]) throws(StoreError) {
+        for var row in rows {
+            var (fields, text) = (FieldObject(), TextBytes([]))
+            row.visitAddedFields(&fields)
+            guard !fields.members.isEmpty else {
+                if fields.hasVisitedAny { try delete.run(with: Row.table, row.rowKey) }
+                continue
             }
+            JSONValue.object(fields.members).appendJSON(to: &text.bytes)
+            try insert.run(with: Row.table, row.rowKey, text)
+        }
+    }
+
+    func forget(_ numbers: [some Parameter], of table: StaticString) throws(StoreError) {
+        for number in numbers { try delete.run(with: table, number) }
+    }
+
+    func forget(
+        event: UInt32, through last: UInt64 = .max, of table: StaticString
+    ) throws(StoreError) {
+        try deleteRange.run(with: table, RowKey.within(event, 0), RowKey.within(event, last))
+    }
+}
+
+extension RowKey: Parameter {
+    func bind(to statement: Statement) {
+        switch self {
+        case .number(let number): number.bind(to: statement)
+        case .text(let text): text.bind(to: statement)
+        }
+    }
+
+    fileprivate var shown: String {
+        switch self {
+        case .number(let number): "\(number)"
+        case .text(let text): text
+        }
+    }
+}
+
+extension Statement {
+    fileprivate func read<Row: ExtensibleRow>(
+        _ text: TextBytes, into row: inout Row
+    ) throws(StoreError) {
+        guard case .object(let members)? = try? JSONValue(parsing: text.bytes) else {
+            throw damaged("no fields of row \(row.rowKey.shown) in \(Row.table)")
+        }
+        do throws(FieldFault) {
+            try FieldObject(members).read(&row)
+        } catch {
+            throw damaged("\(error.name) of row \(row.rowKey.shown) in \(Row.table)")
         }
     }
 }

@@ -13,6 +13,8 @@ struct FieldFault: Error {
 struct FieldObject: AddedFieldVisitor, FieldVisitor {
     typealias Fault = Never
     private(set) var members: [JSONValue.Member] = []
+    /// False for a row whose type has no added fields yet.
+    private(set) var hasVisitedAny = false
 
     init() {}
     init(_ members: [JSONValue.Member]) { self.members = members }
@@ -51,7 +53,10 @@ struct FieldObject: AddedFieldVisitor, FieldVisitor {
         members.append(JSONValue.Member("\(name)", value))
     }
 
-    mutating func added<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
+    mutating func added<Value: FieldValue>(
+        _ name: StaticString, _ value: inout Value?, since _: FeatureLevel
+    ) {
+        hasVisitedAny = true
         optional(name, &value)
     }
     mutating func optional<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
@@ -132,7 +137,7 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
     }
 
     mutating func added<Value: FieldValue>(
-        _ name: StaticString, _ value: inout Value?
+        _ name: StaticString, _ value: inout Value?, since _: FeatureLevel
     ) throws(FieldFault) { try optional(name, &value) }
 
     mutating func optional<Value: FieldValue>(

@@ -8,15 +8,14 @@ struct ShardTables {
         EventTable.self, SeatTable.self, HoldTable.self, OrderTable.self, PaymentTable.self,
         RefundTable.self, RetiredTable.self, CheckoutTables.self, QueueTables.self,
         EventChangeTables.self, AllotmentTables.self, TermsTables.self, ForgottenEventsTable.self,
-        AddedFieldsTable.self, EventLogTable.self, CheckInTable.self, WishTables.self,
+        EventLogTable.self, CheckInTable.self, WishTables.self,
         ScheduledCancellationFormat.self, ShelfTables.self, PublicAllotmentTable.self,
-        VoidCheckInTable.self, DateHistoryFormat.self,
+        VoidCheckInTable.self, AddedFieldsTable.self,
     ]
     static let ofSystem: [any TableGroup.Type] = [
         VenueTable.self, WebhookTable.self, MembersTable.self, AgreementTable.self,
         FormerHistoryTable.self, KeyTable.self, VenueZoneTable.self, DrawingTable.self,
-        ShopTables.self,
-        KeyEventTable.self,
+        ShopTables.self, KeyEventTable.self, SystemFieldsTable.self,
     ]
 
     /// The statements that create what a format adds to a shard's file.

@@ -1,7 +1,7 @@
 package import Primitives
 
 /// Reads the output of `CommandWriter`. Errors say what was wrong.
-package struct CommandReader: FieldVisitor {
+package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
     package typealias Fault = CommandCodecError
 
     /// Limits texts and byte strings to what fits an entry. Memory is allocated only for bytes that
@@ -225,6 +225,19 @@ package struct CommandReader: FieldVisitor {
         value = isPresent ? Value.blank : nil
         try value?.visit(name, &self)
     }
+
+    package mutating func numbered<Value: FieldValue>(
+        _ tag: UInt8, _ name: StaticString, _ value: inout Value?
+    ) throws(CommandCodecError) {
+        var rest = input
+        guard (try? rest.u8()) == tag else { return }
+        input = rest
+        try present(name, &value)
+    }
+
+    package mutating func added<Value: FieldValue>(
+        _ number: UInt8, _ name: StaticString, _ value: inout Value?, since _: FeatureLevel
+    ) throws(CommandCodecError) { try numbered(tag(ofAddedField: number), name, &value) }
 
     package mutating func list<Value: FieldValue>(
         _ name: StaticString, _ values: inout [Value], count: Int?

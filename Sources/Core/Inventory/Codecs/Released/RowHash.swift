@@ -174,7 +174,7 @@ enum RowHash {
         hash.combine(row.settledAt)
         hash.combine(row.reference)
         if let failedAt = row.failedAt { hash.combine(failedAt) }
-        return hash.value
+        return hash.value &+ row.addedFieldsHash
     }
 
     static func holdPrices(_ row: HoldPricesRow) -> UInt64 {
@@ -215,7 +215,7 @@ enum RowHash {
         hash.combine(row.createdAt)
         if let zone = row.content.timeZone { hash.combine(zone) }
         if let address = row.content.address { hash.combine(address.fieldsDigest) }
-        return hash.value
+        return hash.value &+ row.addedFieldsHash
     }
 
     /// The entry that published a venue, which determines whether a replayed command sees the

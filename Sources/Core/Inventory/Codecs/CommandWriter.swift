@@ -105,6 +105,13 @@ struct CommandMeasure: CommandVisitor {
         level = max(level, kind.level)
     }
 
+    mutating func added<Value: FieldValue>(
+        _ number: UInt8, _ name: StaticString, _ value: inout Value?, since first: FeatureLevel
+    ) {
+        if value != nil { level = max(level, first) }
+        numbered(number, name, &value)
+    }
+
     mutating func number<Number: FixedWidthInteger>(_: StaticString, _: inout Number) {
         bytesMax += Number.bitWidth / 8 + 1
     }
@@ -143,6 +150,15 @@ extension ByteWriter {
         var writer = CommandWriter(self)
         for command in commands { command.visit(&writer) }
         return writer.output
+    }
+}
+
+extension CommandRecord {
+    /// The level that a program needs to read the record.
+    package var featureLevel: FeatureLevel {
+        var measure = CommandMeasure()
+        measure.visit(self, .system)
+        return measure.level
     }
 }
 

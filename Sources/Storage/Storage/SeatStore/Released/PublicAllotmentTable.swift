@@ -23,7 +23,7 @@ enum PublicAllotmentTable: TableGroup {
 
     static func isNeeded(for changes: RowChanges) -> Bool {
         changes.features.allotments.rows.contains { $0.then != nil }
-            || changes.events.contains { $0.content.kind == .createDescribedEvent }
+            || changes.events.contains { $0.content.description ?? $0.content.imageURL != nil }
     }
 
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {

@@ -1,5 +1,5 @@
-/// The number of each form of a command in the log. A number and its fields never change. When a
-/// command gains a field, commands with that field get a new number, and all others keep theirs.
+/// The number of each command in the log, below 128. A number and its fields never change. Released
+/// versions took another number whenever a command gained a field, so many commands have several.
 package enum CommandKind: UInt8, Sendable {
     // Commands of the system shard.
     case importVenuePart = 1
@@ -120,10 +120,10 @@ package enum CommandKind: UInt8, Sendable {
     /// `setAllotment` that says what becomes of its seats when it closes.
     case setAllotmentEnd = 111
 
-    package var isOfSystemShard: Bool { rawValue < 16 }
+    var isOfSystemShard: Bool { rawValue < 16 }
 
     /// The feature level that a program needs to read this kind.
-    package var level: FeatureLevel {
+    var level: FeatureLevel {
         switch self {
         case .importVenuePart, .publishVenue, .keepWebhook, .expireSystem, .createEvent,
             .setBlocked, .hold, .amendHold, .releaseHold, .beginPayment, .observePayment,

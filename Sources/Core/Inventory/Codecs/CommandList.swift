@@ -2,17 +2,26 @@ package import Primitives
 
 /// A command in the form that the log has.
 package protocol CommandRecord: Sendable {
-    /// The kind that has room for all of the command's fields.
-    var kind: CommandKind { get }
+    /// The kind that has room for all fields except the added ones.
+    var kindInLog: CommandKind { get }
     /// An empty value, used before its fields are read.
     static var blank: Self { get }
     /// Passes the fields of this kind to the visitor, in the log's order.
     mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor) throws(Visitor.Fault)
+    /// Lists the fields that the command has gained since its kinds were released.
+    mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor) throws(Visitor.Fault)
+}
+
+extension CommandRecord {
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _: inout Visitor
+    ) throws(Visitor.Fault) {}
 }
 
 /// A visitor that receives a command's kind and then its fields.
-package protocol CommandVisitor: FieldVisitor where Fault == Never {
+package protocol CommandVisitor: FieldVisitor, NumberedFieldVisitor where Fault == Never {
     mutating func begin(_ kind: CommandKind, of shard: ShardID)
 }
 
@@ -65,7 +74,7 @@ extension Command {
     }
 }
 
-extension FieldVisitor {
+extension CommandReader {
     /// Reads the fields of a command whose kind is known.
     mutating func command(_ kind: CommandKind, of shard: ShardID) throws(Fault) -> Command {
         switch kind {
@@ -128,16 +137,23 @@ extension FieldVisitor {
 }
 
 extension CommandVisitor {
+    package mutating func begin(_: CommandKind, of _: ShardID) {}
+
+    package mutating func added<Value: FieldValue>(
+        _ number: UInt8, _ name: StaticString, _ value: inout Value?, since _: FeatureLevel
+    ) { numbered(tag(ofAddedField: number), name, &value) }
+
     mutating func visit(
         _ command: consuming some CommandRecord, as kind: CommandKind? = nil, _ shard: ShardID
     ) {
-        let kind = kind ?? command.kind
+        let kind = kind ?? command.kindInLog
         begin(kind, of: shard)
         command.visitFields(of: kind, &self)
+        command.visitAddedFields(&self)
     }
 }
 
-extension FieldVisitor {
+extension CommandReader {
     /// - Parameter isOwnKind: whether the command is written with the same kind. If so, a command
     ///   that would fit a kind with fewer fields is refused, because each command must have only
     ///   one encoding.
@@ -146,7 +162,8 @@ extension FieldVisitor {
     ) throws(Fault) -> Record {
         var record = Record.blank
         try record.visitFields(of: kind, &self)
-        try require(!isOwnKind || record.kind == kind)
+        try record.visitAddedFields(&self)
+        try require(!isOwnKind || record.kindInLog == kind)
         return record
     }
 }

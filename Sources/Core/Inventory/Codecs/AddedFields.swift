@@ -1,36 +1,50 @@
 import Primitives
 
-/// A row whose type may gain fields after its table was released. These fields are optional, and a
-/// row without them keeps its old digest and columns. To add a field, list it here. The digest, the
-/// files and the tools that show rows need nothing else.
-package protocol ExtensibleRow: Sendable {
-    /// Its table in SQLite.
-    static var table: StaticString { get }
-    var rowNumber: UInt64 { get }
-    mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
-        _ visitor: inout Visitor) throws(Visitor.Fault)
+// The one way to add a field to a command or a row: an optional property, and its line in
+// `visitAddedFields`. A record without the field keeps its bytes, digest and columns. The log, the
+// digest, the files and their format all follow from that line.
+
+/// Visits the fields that were added to a command.
+package protocol NumberedFieldVisitor {
+    associatedtype Fault: Error
+    /// - Parameters:
+    ///   - number: 1 for the command's first added field, and so on up to 127. It never changes.
+    ///   - level: the feature level that added the field.
+    mutating func added<Value: FieldValue>(
+        _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel
+    ) throws(Fault)
 }
 
-/// Visits the fields that were added to a row's type.
-package protocol AddedFieldVisitor {
-    associatedtype Fault: Error
+/// Added fields follow their command's other fields, each after this tag. No kind has the highest
+/// bit, so a tag can't be taken for the next command, and a program that doesn't know it stops.
+func tag(ofAddedField number: UInt8) -> UInt8 { 0x80 + number }
+
+/// Visits the fields that were added to a row. Files store them by name, so they need no number.
+package protocol AddedFieldVisitor: NumberedFieldVisitor {
     mutating func added<Value: FieldValue>(
-        _ name: StaticString, _ value: inout Value?) throws(Fault)
+        _ name: StaticString, _ value: inout Value?, since level: FeatureLevel) throws(Fault)
 }
 
 extension AddedFieldVisitor {
+    /// For a row that stores a command.
+    package mutating func added<Value: FieldValue>(
+        _: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel
+    ) throws(Fault) { try added(name, &value, since: level) }
+
     /// An empty list counts as no list.
     mutating func added<Value: FieldValue>(
-        _ name: StaticString, _ values: inout [Value]
+        _ name: StaticString, _ values: inout [Value], since level: FeatureLevel
     ) throws(Fault) {
         var present = values.isEmpty ? nil : values
-        try added(name, &present)
+        try added(name, &present, since: level)
         values = present ?? []
     }
 
-    mutating func added(_ name: StaticString, nonzero value: inout Int64) throws(Fault) {
+    mutating func added(
+        _ name: StaticString, nonzero value: inout Int64, since level: FeatureLevel
+    ) throws(Fault) {
         var present = value == 0 ? nil : value
-        try added(name, &present)
+        try added(name, &present, since: level)
         value = present ?? 0
     }
 }
@@ -38,15 +52,9 @@ extension AddedFieldVisitor {
 extension ExtensibleRow {
     /// The added fields' part of the row's hash. Zero if there are none.
     var addedFieldsHash: UInt64 {
-        var (row, sum) = (self, AddedFieldsSum(table: Self.table, number: rowNumber))
+        var (row, sum) = (self, AddedFieldsSum(table: Self.table, key: rowKey))
         row.visitAddedFields(&sum)
         return sum.value
-    }
-
-    package var hasAddedFields: Bool {
-        var (row, search) = (self, AddedFieldsSearch())
-        row.visitAddedFields(&search)
-        return search.hasFound
     }
 }
 
@@ -59,32 +67,25 @@ extension FieldValue {
     }
 }
 
-private struct AddedFieldsSearch: AddedFieldVisitor {
-    var hasFound = false
-
-    mutating func added<Value: FieldValue>(_: StaticString, _ value: inout Value?) {
-        hasFound = hasFound || value != nil
-    }
-}
-
 private struct AddedFieldsSum: AddedFieldVisitor {
+    typealias Fault = Never
     let table: StaticString
-    let number: UInt64
+    let key: RowKey
     var value: UInt64 = 0
 
-    init(table: StaticString, number: UInt64) {
-        self.table = table
-        self.number = number
-    }
-
-    mutating func added<Value: FieldValue>(_ name: StaticString, _ field: inout Value?) {
+    mutating func added<Value: FieldValue>(
+        _ name: StaticString, _ field: inout Value?, since _: FeatureLevel
+    ) {
         guard var present = field else { return }
         var hash = FieldHash(StableHash(seed: 60))
         for word in [table, name] {
             hash.state.combine(
                 UnsafeRawBufferPointer(start: word.utf8Start, count: word.utf8CodeUnitCount))
         }
-        hash.state.combine(number)
+        switch key {
+        case .number(let number): hash.state.combine(number)
+        case .text(let text): hash.state.combine(text)
+        }
         present.visit(name, &hash)
         value &+= hash.state.value
     }

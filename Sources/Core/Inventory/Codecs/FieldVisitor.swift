@@ -23,7 +23,10 @@ package protocol FieldVisitor {
         _ name: StaticString, _ value: inout Word) throws(Fault)
     mutating func optional<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?) throws(Fault)
-    /// A field that a stored record has gained. Records without it keep their digests.
+    /// A field that the log has only if it is set, after a byte with its tag.
+    mutating func numbered<Value: FieldValue>(
+        _ tag: UInt8, _ name: StaticString, _ value: inout Value?) throws(Fault)
+    /// A field that a released record has gained. Records without it keep their digests.
     mutating func gained<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?) throws(Fault)
     /// - Parameter count: nil if no other field determines it.
@@ -37,6 +40,15 @@ extension FieldVisitor {
     package mutating func field<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value
     ) throws(Fault) { try value.visit(name, &self) }
+
+    package mutating func numbered<Value: FieldValue>(
+        _ tag: UInt8, _ name: StaticString, _ value: inout Value?
+    ) throws(Fault) {
+        guard value != nil else { return }
+        var tag = tag
+        try number("", &tag)
+        try value?.visit(name, &self)
+    }
 
     package mutating func gained<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?

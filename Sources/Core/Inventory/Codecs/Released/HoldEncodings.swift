@@ -1,0 +1,162 @@
+import Primitives
+
+extension HoldSeats: CommandRecord {
+    package var kindInLog: CommandKind {
+        if let options { return options.kindInLog }
+        return ticketBits != nil ? .admittedHold : amounts == nil ? .hold : .pricedHold
+    }
+    package static var blank: Self {
+        HoldSeats(event: .blank, hold: .blank, HoldDetails(), ttlSeconds: nil)
+    }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of kind: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("event_id", &event)
+        try visitor.field("hold_id", &hold)
+        try visitor.details(&details)
+        try visitor.field("ttl_seconds", &ttlSeconds)
+        if kind == .pricedHold { try visitAmounts(&visitor) }
+        if kind == .admittedHold {
+            try visitor.present("", &ticketBits)
+            var isPriced = amounts != nil
+            try visitor.field("", &isPriced)
+            if isPriced { try visitAmounts(&visitor) }
+        }
+        if HoldOptions.areIn(kind) { try visitOptions(of: kind, &visitor) }
+    }
+}
+
+extension AmendHold: CommandRecord {
+    package var kindInLog: CommandKind {
+        if !fares.isEmpty || annotations != nil { return .detailHold }
+        return addSeats.isEmpty ? .amendHold : .growHold
+    }
+    package static var blank: Self {
+        AmendHold(hold: .blank, extendSeconds: nil, releaseSeats: [], key: nil)
+    }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of kind: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("hold_id", &hold)
+        try visitor.field("extend_seconds", &extendSeconds)
+        try visitor.seats("release_seat_ids", &releaseSeats)
+        try visitor.field("idempotency_key", &key)
+        guard kind != .amendHold else { return }
+        try visitor.seats("add_seat_ids", &addSeats)
+        try visitor.field("", &seatsMax)
+        guard kind == .detailHold else { return }
+        try visitor.field("fares", &fares)
+        try visitor.field("", &annotations)
+    }
+}
+
+/// The field of `releaseHold`.
+extension ResourceID: CommandRecord where Kind == HoldKind {
+    package var kindInLog: CommandKind { .releaseHold }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) { try visitor.field("hold_id", &self) }
+}
+
+extension HoldOptions {
+    /// The kind of a hold with these options.
+    package var kindInLog: CommandKind {
+        if !exchangedTypes.isEmpty { return .typedExchange }
+        if annotations != nil || move != nil || !fares.isEmpty || pick?.accessibleCount != nil {
+            return .detailedHold
+        }
+        return exchange?.changesHands == true ? .handoverHold : .holdWithOptions
+    }
+
+    package var featureLevel: FeatureLevel { kindInLog.level }
+
+    fileprivate static func areIn(_ kind: CommandKind) -> Bool {
+        kind == .holdWithOptions || kind == .handoverHold || kind == .detailedHold
+            || kind == .typedExchange
+    }
+}
+
+// The encoding in the log, after the fields that every hold has.
+extension HoldSeats {
+    mutating func visitAmounts<Visitor: FieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        var list = amounts ?? []
+        try visitor.list("amounts", &list, count: details.seatList.count)
+        amounts = list
+    }
+
+    /// The parts of a hold with options, in the order of their bits.
+    private struct OptionalParts: OptionSet {
+        let rawValue: UInt8
+        static let amounts = OptionalParts(rawValue: 1)
+        static let ticket = OptionalParts(rawValue: 2)
+        static let pick = OptionalParts(rawValue: 4)
+        static let allotment = OptionalParts(rawValue: 8)
+        static let exchange = OptionalParts(rawValue: 16)
+        static let all = OptionalParts(rawValue: 31)
+    }
+
+    private var parts: OptionalParts {
+        var parts: OptionalParts = []
+        if amounts != nil { parts.insert(.amounts) }
+        if ticketBits != nil { parts.insert(.ticket) }
+        if options?.pick != nil { parts.insert(.pick) }
+        if options?.allotment != nil { parts.insert(.allotment) }
+        if options?.exchange != nil { parts.insert(.exchange) }
+        return parts
+    }
+
+    mutating func visitOptions<Visitor: FieldVisitor>(
+        of kind: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        var bits = parts.rawValue
+        try visitor.field("", &bits)
+        let parts = OptionalParts(rawValue: bits)
+        try visitor.require(parts.isSubset(of: .all))
+        var options = self.options ?? HoldOptions()
+        if parts.contains(.amounts) { try visitAmounts(&visitor) }
+        if parts.contains(.ticket) { try visitor.present("", &ticketBits) }
+        if parts.contains(.pick) { try visitor.present("", &options.pick) }
+        if parts.contains(.allotment) { try visitor.present("", &options.allotment) }
+        if parts.contains(.exchange) { try visitor.present("", &options.exchange) }
+        var changesHands = options.exchange?.changesHands ?? false
+        if kind == .typedExchange { try visitor.field("", &options.exchangedTypes) }
+        if kind == .detailedHold || kind == .typedExchange {
+            try visitor.field("", &changesHands)
+            try visitor.field("", &options.move)
+            try visitor.field("", &options.inherited)
+            try visitor.field("fares", &options.fares)
+            try visitor.field("", &options.annotations)
+            try visitor.require(
+                options.move == nil ? options.inherited == nil : options.exchange == nil)
+            if var pick = options.pick {
+                try visitor.field("accessible_count", &pick.accessibleCount)
+                options.pick = pick
+            }
+        } else {
+            changesHands = kind == .handoverHold
+        }
+        try visitor.require(options.exchange != nil || !changesHands)
+        options.exchange?.changesHands = changesHands
+        self.options = options
+    }
+}
+
+extension TicketHolder: FieldValue {
+    package static var blank: Self { TicketHolder() }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("name", &name)
+        // Released commands and rows have no field for the language, so it follows the address
+        // after a tab, which no address can have.
+        var both = language.map { "\(email ?? "")\t\($0)" } ?? email
+        try visitor.field("email", &both)
+        guard let bytes = both?.utf8, let tab = bytes.firstIndex(of: UInt8(ascii: "\t")) else {
+            return (email, language) = (both, nil)
+        }
+        email = tab == bytes.startIndex ? nil : String(bytes[..<tab])
+        language = String(bytes[tab...].dropFirst())
+    }
+}

@@ -1,0 +1,79 @@
+package import Primitives
+
+extension AmendmentRecord {
+    /// Something else that the hold remembers, stored in the same list as amendments. No key has
+    /// such a hash.
+    fileprivate enum Note: UInt8 {
+        /// The digest of the `HoldOptions` that the hold was created with.
+        case options = 0
+        /// How many of its `requestedSeats` the hold was created with, once it has grown.
+        case firstSeatCount = 1
+        /// The digest of the user whose seats the hold will replace.
+        case formerHolder = 2
+        /// Why the hold could take its seats, as `Entrance` writes it.
+        case entrance = 3
+    }
+
+    fileprivate init(_ note: Note, _ value: UInt128) {
+        self.init(keyHash: UInt128(note.rawValue), bodyHash: value)
+    }
+
+    init(optionsDigest: UInt128) { self.init(.options, optionsDigest) }
+    init(formerHolder: UInt128) { self.init(.formerHolder, formerHolder) }
+
+    fileprivate var isNote: Bool { keyHash <= UInt128(Note.entrance.rawValue) }
+}
+
+extension HoldRow {
+    /// The digest of the `HoldOptions` that the hold was created with.
+    package var optionsDigest: UInt128? { note(.options) }
+    /// The digest of the user whose seats the hold will replace.
+    var formerHolder: UInt128? { note(.formerHolder) }
+    var amendmentCount: Int { amendments.count { !$0.isNote } }
+
+    fileprivate func note(_ note: AmendmentRecord.Note) -> UInt128? {
+        amendments.first { $0.keyHash == UInt128(note.rawValue) }?.bodyHash
+    }
+
+    /// The seats that the hold was created with. Retries are compared with them.
+    package var firstSeats: [SeatIndex] {
+        note(.firstSeatCount).map { Array(requestedSeats.prefix(Int($0))) } ?? requestedSeats
+    }
+
+    /// Remembers seats that were added later. If there are too many, only the last ones are kept.
+    mutating func request(further seats: [SeatIndex]) {
+        guard !seats.isEmpty else { return }
+        let firstCount = firstSeats.count
+        if note(.firstSeatCount) == nil {
+            amendments.append(AmendmentRecord(.firstSeatCount, UInt128(firstCount)))
+        }
+        let all = requestedSeats + seats
+        requestedSeats =
+            all.prefix(firstCount) + all.dropFirst(firstCount).suffix(Self.furtherSeatsMax)
+    }
+
+    private static let furtherSeatsMax = 1_000
+}
+
+extension Entrance {
+    /// A hold keeps its entrance in its own row, which is written anyway.
+    var note: AmendmentRecord {
+        let place = UInt128(Way.allCases.firstIndex(of: way) ?? 0)
+        return AmendmentRecord(.entrance, place << 64 | UInt128(number) << 32 | UInt128(serving))
+    }
+
+    init?(of hold: HoldRow) {
+        guard let bits = hold.note(.entrance), bits >> 64 < Way.allCases.count else { return nil }
+        way = Way.allCases[Int(bits >> 64)]
+        number = UInt32(truncatingIfNeeded: bits >> 32)
+        serving = UInt32(truncatingIfNeeded: bits)
+    }
+}
+
+extension HoldRow {
+    mutating func setEntrance(_ entrance: Entrance?) {
+        guard entrance != Entrance(of: self) else { return }
+        amendments.removeAll { $0.keyHash == UInt128(AmendmentRecord.Note.entrance.rawValue) }
+        if let entrance { amendments.append(entrance.note) }
+    }
+}

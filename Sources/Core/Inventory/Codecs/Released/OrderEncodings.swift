@@ -1,0 +1,127 @@
+import Primitives
+
+extension OrderCorrection: CommandRecord {
+    package var kindInLog: CommandKind {
+        switch action {
+        case .reissue: .reissueOrder
+        case .refund: .refundOrder
+        }
+    }
+    package static var blank: Self { OrderCorrection(order: .blank, key: "", .refund(0)) }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of kind: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("order_id", &order)
+        try visitor.field("idempotency_key", &key)
+        var (reissue, amount) = (Reissue(order: .blank, hold: .blank, user: nil), Int64(0))
+        switch action {
+        case .reissue(let fields): reissue = fields
+        case .refund(let field): amount = field
+        }
+        guard kind == .reissueOrder else {
+            try visitor.field("amount", &amount)
+            return action = .refund(amount)
+        }
+        try visitor.field("moved_to", &reissue.order)
+        try visitor.field("hold_id", &reissue.hold)
+        try visitor.field("user_id", &reissue.user)
+        try visitor.field("", &reissue.annotations)
+        action = .reissue(reissue)
+    }
+}
+
+extension GiveOrder: CommandRecord {
+    package var kindInLog: CommandKind { annotations == nil ? .giveOrder : .annotateOrder }
+    package static var blank: Self { GiveOrder(order: .blank, user: "") }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of kind: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("order_id", &order)
+        guard kind == .annotateOrder else { return try visitor.present("user_id", &user) }
+        try visitor.field("user_id", &user)
+        try visitor.present("", &annotations)
+    }
+}
+
+extension MoveStep: CommandRecord {
+    package var kindInLog: CommandKind {
+        switch action {
+        case .pledge: latePayment == nil ? .pledgeSeats : .pledgeForPayment
+        case .release: .releasePledge
+        case .finish: .finishMove
+        case .refund: isGoodwill ? .passGoodwill : .refundMove
+        }
+    }
+    package static var blank: Self { MoveStep(order: .blank, hold: .blank, .release) }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of kind: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("order_id", &order)
+        var remote = RemoteID(hold)
+        try visitor.field("new_hold_id", &remote)
+        hold = remote.id
+        if kind == .pledgeForPayment { try visitor.present("", &latePayment) }
+        if kind == .pledgeSeats || kind == .pledgeForPayment {
+            var (seats, holder, taker): ([SeatIndex], UInt128, UInt128) = ([], 0, 0)
+            if case .pledge(let list, let user, let other) = action {
+                (seats, holder, taker) = (list, user, other)
+            }
+            try visitor.seats("seat_ids", &seats)
+            try visitor.field("", &holder)
+            try visitor.field("", &taker)
+            action = .pledge(seats: seats, holder: holder, taker: taker)
+        } else if kind == .finishMove {
+            var (successor, credit): (RemoteID<OrderKind>, Int64) = (.blank, 0)
+            if case .finish(let id, let amount) = action { (successor.id, credit) = (id, amount) }
+            try visitor.field("moved_to", &successor)
+            try visitor.field("amount", &credit)
+            action = .finish(successor: successor.id, credit: credit)
+        } else if kind == .refundMove || kind == .passGoodwill {
+            isGoodwill = kind == .passGoodwill
+            var (number, amount): (UInt64, Int64) = (0, 0)
+            if case .refund(let refund, let part) = action { (number, amount) = (refund, part) }
+            try visitor.field("", &number)
+            try visitor.field("amount", &amount)
+            action = .refund(number: number, amount: amount)
+        }
+    }
+}
+
+extension ErasePersonalData: CommandRecord {
+    package var kindInLog: CommandKind { .erasePersonalData }
+    package static var blank: Self { ErasePersonalData(user: "") }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("", &user)
+        try visitor.field("organization", &organization)
+    }
+}
+
+extension ResendTickets: CommandRecord {
+    package var kindInLog: CommandKind { .resendTickets }
+    package static var blank: Self { ResendTickets(event: .blank, email: "") }
+    package mutating func visitFields<Visitor: FieldVisitor>(
+        of _: CommandKind, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("event_id", &event)
+        try visitor.field("", &address)
+    }
+}
+
+extension CorrectionRecord: FieldValue {
+    init(_ command: OrderCorrection) {
+        key = KeyDigest.of(.correction, command.key, "\(command.kindInLog.rawValue)")
+        switch command.action {
+        case .reissue(let reissue):
+            body = KeyDigest.of(.holder, reissue.user ?? "") &+ (reissue.annotations == nil ? 0 : 1)
+        case .refund(let amount): body = UInt128(truncatingIfNeeded: amount)
+        }
+    }
+
+    static var blank: Self { Self() }
+    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
+        try visitor.field("key", &key)
+        try visitor.field("body", &body)
+    }
+}
