@@ -178,14 +178,12 @@ func theSameKeyWithAnotherBodyIsRefused(seats: [UInt32], ttl: UInt32?) throws {
     #expect(world.hold(event, [1]).tag == "hold held")
 }
 
-@Test func sectionRevisionsRisePerSeatAndTheEventsPerCommand() throws {
+@Test func eventRevisionRisesOncePerCommand() throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1, 2, 12])
     #expect(world.inventory.event(event)?.revision == Revision(1))
-    #expect(world.inventory.sectionRevisions(of: event) == [Revision(2), Revision(1)])
     _ = world.release(hold.id)
     #expect(world.inventory.event(event)?.revision == Revision(2))
-    #expect(world.inventory.sectionRevisions(of: event) == [Revision(4), Revision(2)])
     let seat = Tables.SeatKey(event: 1, seat: SeatIndex(12))
     #expect(
         world.tables[event.shard].seats[seat]

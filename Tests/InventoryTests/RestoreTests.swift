@@ -38,7 +38,6 @@ private func busyWorld() throws -> (World, EventID) {
     #expect(world.inventory.counts(of: event) == before.counts(of: event))
     #expect(world.inventory.seatMap(event)?.states == before.seatMap(event)?.states)
     #expect(world.inventory.event(event)?.revision == before.event(event)?.revision)
-    #expect(world.inventory.sectionRevisions(of: event) == before.sectionRevisions(of: event))
     #expect(world.inventory.openPayments() == before.openPayments())
     #expect(world.inventory.dueRefunds() == before.dueRefunds())
     #expect(world.inventory.activeHolds == before.activeHolds)

@@ -340,20 +340,7 @@ extension EventShard {
     }
 }
 
-// Seats may be reserved for a group of buyers, which has a number. Group 0 is everybody.
-
 extension EventState {
-    /// The group that may take the seat while it is free.
-    func group(of seat: SeatIndex) -> UInt8 {
-        if allotments.haveSeats { return allotments.number(of: seat) }
-        return 0
-    }
-
-    /// The groups of all seats. Empty if no seat is reserved.
-    var groups: [UInt8] {
-        if allotments.haveSeats { return allotments.numbers }
-        return []
-    }
 
     /// The seat has changed its state. Inlined, because each hold changes several.
     @inline(__always)
@@ -368,55 +355,30 @@ extension EventState {
         if stock != nil { repriceStock(after: before) }
     }
 
-    /// The seat is now reserved for another group.
-    mutating func noteGroup(of seat: SeatIndex) {
-        noteVacancy(of: seat)
-    }
 }
 
 extension EventShard {
-    /// The group of the hold's buyer.
-    func group(ofHold number: UInt64) -> UInt8 {
+    /// The number of the hold's allotment, or 0 for none.
+    func allotment(ofHold number: UInt64) -> UInt8 {
         holdTerms[forRules: number]?.allotment ?? 0
     }
 
-    /// When the group may hold these seats. Nil for any time.
+    /// When the allotment's buyers may hold these seats. Nil for any time.
     func opening(
-        of seats: [SeatIndex], for group: UInt8, ofEvent index: Int, at now: WallTime
+        of seats: [SeatIndex], for allotment: UInt8, ofEvent index: Int, at now: WallTime
     ) throws(Refusal) -> WallTime? {
-        if let time = try opening(ofAllotment: group, seats, index, at: now) { return time }
+        if let time = try opening(ofAllotment: allotment, seats, index, at: now) { return time }
         return events[index].row.content.onSaleAt
-    }
-
-    /// The group for which the command reserves seats.
-    func group(of command: SetBlocked, ofEvent index: Int) throws(Refusal) -> UInt8 {
-        if let name = command.allotment { return try allotment(named: name, ofEvent: index) }
-        return 0
-    }
-
-    /// The name by which buyers know the group. Nil for the public.
-    func name(ofGroup group: UInt8, ofEvent index: Int) -> String? {
-        if group > 0 { return allotmentName(group, ofEvent: index) }
-        return nil
-    }
-
-    /// The group may be new.
-    mutating func makeGroup(_ group: UInt8, for command: SetBlocked, ofEvent index: Int) {
-        makeAllotment(group, for: command, ofEvent: index)
-    }
-
-    mutating func keep(_ seat: SeatIndex, ofEvent index: Int, for group: UInt8) {
-        allot(seat, ofEvent: index, to: group)
     }
 
     /// Whether the hold may have these seats without a turn in the waiting room, because it returns
     /// as many or they belong to a presale.
     /// - Parameter count: how many seats the hold will have.
     func arePromised(
-        _ seats: [SeatIndex], count: Int, to group: UInt8, exchanged: Int, ofEvent index: Int
+        _ seats: [SeatIndex], count: Int, to allotment: UInt8, exchanged: Int, ofEvent index: Int
     ) -> Bool {
         if exchanged > 0, count <= exchanged { return true }
-        if isPresale(seats, of: group, ofEvent: index) { return true }
+        if isPresale(seats, of: allotment, ofEvent: index) { return true }
         return false
     }
 
@@ -426,7 +388,7 @@ extension EventShard {
     ) -> Bool {
         guard !holdTerms.isEmpty, let terms = holdTerms[number] else { return false }
         return arePromised(
-            seats, count: count, to: group(ofHold: number),
+            seats, count: count, to: allotment(ofHold: number),
             exchanged: terms.exchangedSeats.count, ofEvent: index)
     }
 }

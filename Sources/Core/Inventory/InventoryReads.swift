@@ -242,14 +242,6 @@ extension Inventory {
         return eventShards[place].events[index].counts
     }
 
-    /// The number of seat changes, by section of the event's layout.
-    package func sectionRevisions(of id: EventID) -> [Revision]? {
-        guard let place = place(id.shard), let index = eventShards[place].eventIndex(id) else {
-            return nil
-        }
-        return eventShards[place].events[index].sectionRevisions
-    }
-
     /// Nil if the event isn't known or was purged.
     package func stage(of id: EventID) -> EventStage? {
         guard let place = place(id.shard), let index = eventShards[place].eventIndex(id) else {

@@ -17,7 +17,6 @@ private struct Answers {
             note(inventory.event(event)?.content.event.name)
             note(inventory.stage(of: event))
             note(inventory.counts(of: event))
-            note(inventory.sectionRevisions(of: event))
             note(inventory.seatMap(event)?.states.count)
             note((try? inventory.seatMap(event, for: AllotmentKey(name: "none")))??.states.count)
             note(inventory.allotments(of: event)?.count)

@@ -9,7 +9,7 @@ extension EventShard {
         guard let key = command.options?.allotment else { return }
         let number = try allotment(key, ofEvent: plan.eventIndex, level).number
         plan.terms?.allotment = number
-        plan.group = number
+        plan.allotment = number
     }
 
     func allotment(
@@ -71,6 +71,6 @@ extension EventShard {
     /// Nil once the event is archived.
     func allotmentName(_ number: UInt8, ofEvent index: Int) -> String? {
         let rows = events[index].allotments.rows
-        return rows.isEmpty ? nil : rows[Int(number) - 1].name
+        return number == 0 || rows.isEmpty ? nil : rows[Int(number) - 1].name
     }
 }

@@ -40,7 +40,7 @@ extension EventShard {
             .prefix(Int(max(1, budget.remaining))).map { SeatIndex(UInt32($0)) }
         let command = SetBlocked(
             event: events[index].row.content.event, seats: Array(seats), target: .available)
-        changeSeats(command, BlockPlan(eventIndex: index, state: .available, group: 0), at: now)
+        changeSeats(command, BlockPlan(eventIndex: index, state: .available, allotment: 0), at: now)
         log(.seatsBlocked, .setBlocked(command), of: command.event, at: now)
         tell(.seatsUnblocked, of: command.event, seats: command.seats, at: now)
     }

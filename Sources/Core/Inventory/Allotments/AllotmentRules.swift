@@ -74,7 +74,8 @@ extension EventShard {
     // MARK: blocked seats
 
     /// The allotment's number, or the number that it will get if it doesn't exist yet.
-    func allotment(named name: String, ofEvent index: Int) throws(Refusal) -> UInt8 {
+    func allotment(named name: String?, ofEvent index: Int) throws(Refusal) -> UInt8 {
+        guard let name else { return 0 }
         let rows = events[index].allotments.rows
         if let row = rows.first(where: { $0.name.hasSameUTF8(as: name) }) { return row.number }
         guard rows.count < Self.allotmentsMax else { throw .optionRefused(.tooManyAllotments) }
@@ -140,6 +141,6 @@ extension EventState {
     fileprivate mutating func allot(_ seat: SeatIndex, to number: UInt8) {
         allotments.give(
             seat, to: number, isFree: state(of: seat) == .blocked, seatCount: states.count)
-        noteGroup(of: seat)
+        noteVacancy(of: seat)
     }
 }

@@ -17,8 +17,6 @@ struct Allotments: Sendable {
     /// The sum of the hashes of the allotments' rows and of their seats' rows.
     var hash: UInt64 = 0
 
-    var haveSeats: Bool { !numbers.isEmpty }
-
     /// The number of the seat's allotment, or 0 for none.
     func number(of seat: SeatIndex) -> UInt8 {
         numbers.isEmpty ? 0 : numbers[Int(seat.rawValue)]

@@ -76,7 +76,7 @@ extension EventShard {
         guard isRequested else { return Entrance(way: .wish) }
         if let exchanged = plan.terms?.exchangedSeats.count {
             if plan.seats.count <= exchanged { return Entrance(way: .exchange) }
-            if plan.group > 0, isPresale(plan.seats, of: plan.group, ofEvent: index) {
+            if plan.allotment > 0, isPresale(plan.seats, of: plan.allotment, ofEvent: index) {
                 return Entrance(way: .presale)
             }
         }

@@ -13,7 +13,7 @@ struct Vacancies: Sendable {
     }
 
     /// The allotment that the seats are reserved for, or 0 for seats that anybody may hold.
-    let group: UInt8
+    let allotment: UInt8
     /// Whether seats beside a free accessible seat count as taken.
     var sparesCompanions = false
     private let layout: Layout
@@ -32,12 +32,12 @@ struct Vacancies: Sendable {
     /// judged first and then applied.
     private var nearestBefore: (count: Int, ranges: [Range<Int>], seats: [SeatIndex]?)?
 
-    /// - Parameter groups: each seat's allotment number. Empty if all seats are for everybody.
-    init(of layout: Layout, for group: UInt8, _ states: [SeatState], groups: [UInt8]) {
-        self.group = group
+    /// - Parameter allotments: each seat's allotment number. Empty if all seats are for everybody.
+    init(of layout: Layout, for allotment: UInt8, _ states: [SeatState], allotments: [UInt8]) {
+        self.allotment = allotment
         self.layout = layout
         free = Self.bits(
-            ofSeats: states, in: group == 0 ? .available : .blocked, group, groups)
+            ofSeats: states, in: allotment == 0 ? .available : .blocked, allotment, allotments)
         accessible =
             layout.accessibleRows.isEmpty ? [] : Array(repeating: 0, count: free.count)
         rows = layout.rows.map { Row(first: $0.start) }
@@ -57,17 +57,17 @@ struct Vacancies: Sendable {
         }
     }
 
-    /// A bit for each seat, set if the seat is in this state and this group. A million seats take
+    /// A bit for each seat, set if the seat is in this state and this allotment. A million seats take
     /// at most a millisecond.
     private static func bits(
-        ofSeats states: [SeatState], in wanted: SeatState, _ group: UInt8, _ groups: [UInt8]
+        ofSeats states: [SeatState], in wanted: SeatState, _ allotment: UInt8, _ allotments: [UInt8]
     ) -> [UInt64] {
         var words = [UInt64](repeating: 0, count: states.count / 64 + 1)
-        if group > 0, groups.isEmpty { return words }
+        if allotment > 0, allotments.isEmpty { return words }
         for word in words.indices {
             var bits: UInt64 = 0
             for seat in word * 64..<min(word * 64 + 64, states.count)
-            where states[seat] == wanted && (groups.isEmpty || groups[seat] == group) {
+            where states[seat] == wanted && (allotments.isEmpty || allotments[seat] == allotment) {
                 bits |= 1 << UInt64(seat & 63)
             }
             words[word] = bits

@@ -196,7 +196,7 @@ extension EventShard {
         at now: WallTime
     ) {
         guard let index = place(of: event) else { return }
-        let group = allotment.flatMap { try? self.allotment(named: $0, ofEvent: index) }
-        noteChange(ofEvent: index, kind, seats: seats, numbers: (Int64(group ?? 0), 0), at: now)
+        let number = try? self.allotment(named: allotment, ofEvent: index)
+        noteChange(ofEvent: index, kind, seats: seats, numbers: (Int64(number ?? 0), 0), at: now)
     }
 }

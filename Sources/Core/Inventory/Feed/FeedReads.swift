@@ -152,7 +152,7 @@ extension EventShard {
                 change.formerStart = WallTime(row.refunded)
             }
             if !events[event].isArchived {
-                change.allotment = name(ofGroup: UInt8(clamping: row.amount), ofEvent: event)
+                change.allotment = allotmentName(UInt8(clamping: row.amount), ofEvent: event)
             }
             return change
         }

@@ -46,7 +46,7 @@ extension EventShard {
         var eventIndex: Int
         var state: SeatState
         /// The allotment that the seats are kept for; 0 for none.
-        var group: UInt8
+        var allotment: UInt8
     }
 
     func decideBlocking(_ command: SetBlocked, at now: WallTime) -> Decision<BlockPlan> {
@@ -54,9 +54,9 @@ extension EventShard {
             return .refuse(.notFound(.event))
         }
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
-        let group: UInt8
+        let allotment: UInt8
         do throws(Refusal) {
-            group = try self.group(of: command, ofEvent: index)
+            allotment = try self.allotment(named: command.allotment, ofEvent: index)
         } catch {
             return .refuse(error)
         }
@@ -68,7 +68,7 @@ extension EventShard {
             }
             let conflict = conflict(at: seat, ofEvent: index, at: now)
             if conflict != command.target.sameState
-                || events[index].group(of: seat) != group
+                || events[index].allotments.number(of: seat) != allotment
             {
                 changesNothing = false
             }
@@ -83,7 +83,7 @@ extension EventShard {
             return .answer(.blocked(event: command.event, revision: view.revision))
         }
         return .perform(
-            BlockPlan(eventIndex: index, state: command.target.seatState, group: group))
+            BlockPlan(eventIndex: index, state: command.target.seatState, allotment: allotment))
     }
 
     mutating func performBlocking(_ command: SetBlocked, _ plan: BlockPlan, at now: WallTime)
@@ -96,15 +96,15 @@ extension EventShard {
 
     mutating func changeSeats(_ command: SetBlocked, _ plan: BlockPlan, at now: WallTime) {
         let index = plan.eventIndex
-        makeGroup(plan.group, for: command, ofEvent: index)
+        makeAllotment(plan.allotment, for: command, ofEvent: index)
         var count = 0
         for seat in command.seats
         where conflict(at: seat, ofEvent: index, at: now) != command.target.sameState
-            || events[index].group(of: seat) != plan.group
+            || events[index].allotments.number(of: seat) != plan.allotment
         {
             freeLapsed(seat, ofEvent: index, at: now)
             if events[index].state(of: seat) != plan.state { count += 1 }
-            keep(seat, ofEvent: index, for: plan.group)
+            allot(seat, ofEvent: index, to: plan.allotment)
             setSeat(seat, ofEvent: index, to: plan.state, claim: nil)
         }
         recordBlocking(of: count, as: command.target, ofEvent: index)

@@ -134,16 +134,16 @@ extension EventShard {
         try checkTurn(
             toAdd: seats, to: row, having: plan.seats, isBySeller: command.isBySeller, at: now,
             level)
-        let group = group(ofHold: row.number)
+        let allotment = allotment(ofHold: row.number)
         let kept = level.keepsSeatsInExchanges ? keptSeats(of: row) : []
         try checkWishes(
-            before: seats.filter { !kept.contains($0) }, for: group, ofEvent: index, at: now)
+            before: seats.filter { !kept.contains($0) }, for: allotment, ofEvent: index, at: now)
         if let refusal = refusal(
-            ofSeats: seats, keeping: kept, in: content.layout, index, for: group, at: now)
+            ofSeats: seats, keeping: kept, in: content.layout, index, for: allotment, at: now)
         {
             throw refusal
         }
-        try checkOpening(of: seats, for: group, ofEvent: index, at: now)
+        try checkOpening(of: seats, for: allotment, ofEvent: index, at: now)
         guard plan.seats.count <= command.seatsMax else {
             throw .limitExceeded(.seatsPerHold(max: command.seatsMax))
         }

@@ -9,7 +9,7 @@ extension EventShard {
         /// The command's, with the seats that the hold gets.
         var details: HoldDetails
         /// The allotment that the seats may belong to; 0 for public seats.
-        var group: UInt8 = 0
+        var allotment: UInt8 = 0
         /// The options as the hold remembers them, if it has any.
         @Rare var terms: OptionTerms?
 
@@ -55,8 +55,8 @@ extension EventShard {
         try command.options?.pick?.checkQuantity()
         if plan.terms != nil { try checkAllotment(of: command, &plan, level) }
         // The opening depends on the seats only in an allotment.
-        let allotted = plan.group > 0 ? command.seats : []
-        try checkOpening(of: allotted, for: plan.group, ofEvent: plan.eventIndex, at: now)
+        let allotted = plan.allotment > 0 ? command.seats : []
+        try checkOpening(of: allotted, for: plan.allotment, ofEvent: plan.eventIndex, at: now)
         if plan.terms != nil { try checkExchange(of: command, &plan, level) }
         if content.isClosed(at: now), !content.isOpenAtTill(isBySeller: command.isBySeller, level),
             !Mutant.closedEventSold.isPlanted
@@ -65,7 +65,7 @@ extension EventShard {
         }
         if !wishes.lists.isEmpty {
             try checkWishes(
-                before: command.seats, for: plan.group, ofEvent: plan.eventIndex, at: now)
+                before: command.seats, for: plan.allotment, ofEvent: plan.eventIndex, at: now)
         }
         try checkTurn(of: command, plan, at: now, level)
         if try !chooseSeats(for: command, &plan, level) {
@@ -84,7 +84,7 @@ extension EventShard {
         guard !areFree(plan.details.seatList, ofEvent: plan.eventIndex),
             let refusal = refusal(
                 ofSeats: plan.seats, keeping: level.keepsSeatsInExchanges ? plan.keptSeats : [],
-                in: layout, plan.eventIndex, for: plan.group, at: now)
+                in: layout, plan.eventIndex, for: plan.allotment, at: now)
         else { return }
         throw refusal
     }
@@ -181,7 +181,7 @@ extension EventShard {
 
     func refusal(
         ofSeats seats: [SeatIndex], keeping kept: [SeatIndex] = [], in layout: Layout,
-        _ eventIndex: Int, for group: UInt8,
+        _ eventIndex: Int, for allotment: UInt8,
         at now: WallTime
     ) -> Refusal? {
         guard 1...HoldSeats.seatsMax ~= seats.count, seats.areDistinct else {
@@ -192,7 +192,7 @@ extension EventShard {
             guard seat.rawValue < events[eventIndex].row.seatCount else {
                 return .unknownSeat(seat)
             }
-            if let conflict = conflict(at: seat, ofEvent: eventIndex, for: group, at: now) {
+            if let conflict = conflict(at: seat, ofEvent: eventIndex, for: allotment, at: now) {
                 if conflicts.isEmpty { conflicts.reserveCapacity(seats.count) }
                 conflicts.append(SeatConflict(seat: seat, state: conflict))
             }
@@ -201,19 +201,20 @@ extension EventShard {
     }
 
     /// How the seat is taken. Nil if it is free, or held by a hold that has lapsed.
-    /// - Parameter group: the requester's allotment; 0 for the public.
+    /// - Parameter allotment: the requester's allotment; 0 for the public.
     func conflict(
-        at seat: SeatIndex, ofEvent index: Int, for group: UInt8 = 0, at now: WallTime
+        at seat: SeatIndex, ofEvent index: Int, for allotment: UInt8 = 0, at now: WallTime
     ) -> SeatConflict.State? {
         switch events[index].state(of: seat) {
         case .available: nil
         case .held where Mutant.heldSeatsGiven.isPlanted: nil
         case .held where !isHeldByLapsed(seat, ofEvent: index, at: now): .held
-        case .held: [0, group].contains(events[index].group(of: seat)) ? nil : .blocked
+        case .held:
+            [0, allotment].contains(events[index].allotments.number(of: seat)) ? nil : .blocked
         case .paymentPending: .held
         case .booked: .booked
         case .blocked:
-            group > 0 && events[index].group(of: seat) == group ? nil : .blocked
+            allotment > 0 && events[index].allotments.number(of: seat) == allotment ? nil : .blocked
         }
     }
 
@@ -239,9 +240,9 @@ extension HoldSeats {
 extension EventShard {
     /// Seats can't be held before their sale opens.
     func checkOpening(
-        of seats: [SeatIndex], for group: UInt8, ofEvent index: Int, at now: WallTime
+        of seats: [SeatIndex], for allotment: UInt8, ofEvent index: Int, at now: WallTime
     ) throws(Refusal) {
-        let opensAt = try opening(of: seats, for: group, ofEvent: index, at: now)
+        let opensAt = try opening(of: seats, for: allotment, ofEvent: index, at: now)
         if let opensAt, now < opensAt { throw .notOnSale(opensAt: opensAt) }
     }
 }

@@ -65,11 +65,11 @@ extension EventShard {
             return .giveBack(index, .seatsTaken)
         }
         let event = Int(hold.eventNumber) - 1
-        let group = group(ofHold: hold.number)
+        let allotment = allotment(ofHold: hold.number)
         let kept = keptSeats(of: hold)
         let canHave = hold.seats.allSatisfy { seat in
             events[event].claim(of: seat) == slot || kept.contains(seat)
-                || conflict(at: seat, ofEvent: event, for: group, at: now) == nil
+                || conflict(at: seat, ofEvent: event, for: allotment, at: now) == nil
         }
         // The buyer may have taken other seats after the hold ended.
         if level.limitsLatePayments, !hold.status(at: now).isLive,

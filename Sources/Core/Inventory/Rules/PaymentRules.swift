@@ -172,7 +172,8 @@ extension EventShard {
             invariant(
                 claim == slot
                     || claim == nil
-                        && events[index].isFree(seat, for: events[index].group(of: seat)),
+                        && events[index].isFree(
+                            seat, for: events[index].allotments.number(of: seat)),
                 "INV-43: seat \(seat.rawValue) of event \(index + 1) is not hold "
                     + "\(holds[slot].row.number)'s to take")
             setSeat(seat, ofEvent: index, to: state, claim: slot)

@@ -8,8 +8,6 @@ struct EventState: Sendable {
     /// Nil until the layout is known. After a restart, this shard may be ahead of the system shard.
     /// No command reaches the event until a replay has published its venue.
     private(set) var content: EventContent?
-    /// The number of seat changes in each section.
-    private(set) var sectionRevisions: [Revision] = []
     private(set) var counts: SeatCounts
     private(set) var states: [SeatState]
     private(set) var versions: [UInt32]
@@ -71,15 +69,6 @@ struct EventState: Sendable {
             "INV-40: event \(row.number) has \(row.seatCount) seats, its layout "
                 + "\(layout.seatCount)")
         describe(with: layout)
-        guard !isArchived else { return }
-        // The seats of a new event have not changed yet.
-        sectionRevisions =
-            row.revision == .zero
-            ? Array(repeating: .zero, count: layout.sections.count)
-            : layout.sections.indices.map { section in
-                let seats = layout.seats(ofSection: section)
-                return Revision(versions[seats].reduce(0) { $0 + UInt64($1) })
-            }
     }
 
     /// Updates the part of the row that clients see.
@@ -112,7 +101,6 @@ struct EventState: Sendable {
     mutating func archive(at now: WallTime) {
         row.archivedAt = now
         seatsHash = 0
-        sectionRevisions = []
         counts = SeatCounts(available: 0, held: 0, booked: 0, blocked: 0)
         states = []
         versions = []
@@ -122,8 +110,9 @@ struct EventState: Sendable {
 
     /// Whether a user of this allotment may have the seat. Seats that are kept for an allotment are
     /// blocked for everybody else.
-    func isFree(_ seat: SeatIndex, for group: UInt8) -> Bool {
-        state(of: seat) == (group == 0 ? .available : .blocked) && self.group(of: seat) == group
+    func isFree(_ seat: SeatIndex, for allotment: UInt8) -> Bool {
+        state(of: seat) == (allotment == 0 ? .available : .blocked)
+            && allotments.number(of: seat) == allotment
     }
 
     func state(of seat: SeatIndex) -> SeatState { states[Int(seat.rawValue)] }
@@ -139,9 +128,6 @@ struct EventState: Sendable {
     mutating func step(_ seat: SeatIndex, to state: SeatState, claim: Int?) {
         versions[Int(seat.rawValue)] += 1
         put(seat, state: state, claim: claim)
-        guard let content else { return }
-        let section = content.layout.section(of: seat)
-        sectionRevisions[section] = sectionRevisions[section].next
     }
 
     /// Sets the seat to its state in the file.

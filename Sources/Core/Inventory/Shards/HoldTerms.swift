@@ -145,7 +145,7 @@ extension EventShard {
         }
         let order = Int(row.exchangedOrder) - 1
         var view = HoldTermsView(
-            allotment: name(ofGroup: row.allotment, ofEvent: index),
+            allotment: allotmentName(row.allotment, ofEvent: index),
             exchange: orders.contains(order)
                 ? SeatExchange(
                     order: orders[order].row.id, seats: row.exchangedSeats,

@@ -55,7 +55,7 @@ extension EventShard {
     mutating func setSeat(
         _ seat: SeatIndex, ofEvent index: Int, to newState: SeatState, claim slot: Int?
     ) {
-        let isKept = newState == .available && events[index].group(of: seat) > 0
+        let isKept = newState == .available && events[index].allotments.number(of: seat) > 0
         let state = isKept ? .blocked : newState
         let number = events[index].row.number
         let before = image(of: seat, ofEvent: index)

@@ -59,19 +59,20 @@ extension EventShard {
     }
 
     /// Nobody may take public seats while a wish may have a right to them.
-    /// - Parameter seats: empty if the cluster chooses them among the group's.
+    /// - Parameter seats: empty if the cluster chooses them among the allotment's.
     @inline(never)
     func checkWishes(
-        before seats: [SeatIndex], for group: UInt8, ofEvent index: Int, at now: WallTime
+        before seats: [SeatIndex], for allotment: UInt8, ofEvent index: Int, at now: WallTime
     ) throws(Refusal) {
         guard let list = wishes.place(ofEvent: index), wishes.lists[list].waitingCount > 0,
             wishes.lists[list].row.state != .off, events[index].servesWishes(at: now),
             !Mutant.wishesOvertaken.isPlanted
         else { return }
         let arePublic =
-            group == 0
+            allotment == 0
             || seats.contains {
-                $0.rawValue < events[index].row.seatCount && events[index].group(of: $0) == 0
+                $0.rawValue < events[index].row.seatCount
+                    && events[index].allotments.number(of: $0) == 0
             }
         guard arePublic else { return }
         if wishes.lists[list].row.isBallotPending { throw .wishes(.ballotRuns) }

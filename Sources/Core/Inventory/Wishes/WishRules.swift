@@ -157,7 +157,7 @@ extension EventShard {
             let rows = events[index].content?.rows(for: wish.pick)
         else { return false }
         return level.boundsWishes && areBuyersAhead(of: wish.user, atEvent: index, at: now)
-            || events[index].seats(for: wish.pick, in: rows, group: 0, level) != nil
+            || events[index].seats(for: wish.pick, in: rows, allotment: 0, level) != nil
     }
 
     /// Whether the wish waits, or has seats.
