@@ -32,7 +32,7 @@ import Testing
     @Test func endedHoldsLeaveInOrderAndUnchanged() {
         var random = PRNG(seed: 1)
         var holds = EndedHolds()
-        var expected: [(place: Int, hold: HoldRow)] = []
+        var expected: [(place: HoldSlot, hold: HoldRow)] = []
         var count: UInt64 = 0
         for round in 0..<30 {
             for _ in 0..<random.next(in: 0...900) {
@@ -65,7 +65,7 @@ import Testing
         let first = holds.append(usual(1, &random))
         for number in UInt64(2)...100 { _ = holds.append(usual(number, &random)) }
         let last = holds.append(usual(101, &random))
-        #expect((last - first) * 4 <= 100 * 84)
+        #expect(first.distance(to: last) * 4 <= 100 * 84)
     }
 
     private func usual(_ number: UInt64, _ random: inout PRNG) -> HoldRow {

@@ -3,23 +3,42 @@ import Testing
 
 @testable import Inventory
 
+private struct Place: TableIndex { let position: Int }
+
+extension Place: ExpressibleByIntegerLiteral {
+    init(integerLiteral value: Int) { position = value }
+}
+
+extension Array {
+    fileprivate subscript(place: Place) -> Element { self[place.position] }
+}
+
+@Test func rowNumbersCountFromOneAndImpossibleOnesFindNoRecord() {
+    var table = SparseTable<OrderIndex, String>()
+    table.insert("first", at: table.endIndex)
+    #expect(table[OrderIndex(number: 1)] == "first" && table.endIndex.number == 2)
+    for number in [0, 2, 1 << 63, UInt64.max] {
+        #expect(!table.contains(OrderIndex(number: number)))
+    }
+}
+
 @Test func aTableOfIdsAgreesWithADictionary() {
     var random = PRNG(seed: 6)
-    var table = IDTable()
+    var table = IDTable<Place>()
     /// The key of the record at each position, or nil if it was removed.
     var records: [UInt128?] = []
-    var model: [UInt128: Int] = [:]
-    func place(of key: UInt128) -> Int? { table.place(of: key) { records[$0] ?? .max } }
+    var model: [UInt128: Place] = [:]
+    func place(of key: UInt128) -> Place? { table.place(of: key) { records[$0] ?? .max } }
     for _ in 0..<20_000 {
         // A few badly distributed keys, so that they collide, and holes are made and filled.
         let key = UInt128(random.next(below: 700)) << 57
         if let place = model[key], random.next(below: 3) > 0 {
             table.remove(key, at: place)
-            records[place] = nil
+            records[place.position] = nil
             model[key] = nil
         } else if model[key] == nil {
-            table.insert(key, at: records.count)
-            model[key] = records.count
+            table.insert(key, at: Place(position: records.count))
+            model[key] = Place(position: records.count)
             records.append(key)
         }
         #expect(place(of: key) == model[key])
@@ -31,9 +50,9 @@ import Testing
 
 @Test func idsWithTheSameHashAreDistinguished() {
     let keys: [UInt128] = [5, 5 << 64, 4 << 64 | 1]
-    var table = IDTable()
-    for place in keys.indices { table.insert(keys[place], at: place) }
-    for place in keys.indices { #expect(table.place(of: keys[place]) { keys[$0] } == place) }
+    var table = IDTable<Place>()
+    for place: Place in 0..<3 { table.insert(keys[place], at: place) }
+    for place: Place in 0..<3 { #expect(table.place(of: keys[place]) { keys[$0] } == place) }
     #expect(table.place(of: 6 << 64 | 3) { keys[$0] } == nil)
     table.remove(keys[1], at: 1)
     #expect(table.place(of: keys[1]) { keys[$0] } == nil)
@@ -41,7 +60,7 @@ import Testing
 }
 
 @Test func sortedNumbersAreASetInOrder() {
-    var numbers = SortedNumbers()
+    var numbers = SortedNumbers<UInt64>()
     for number in [3, 1, 2, 3, 9] as [UInt64] { _ = numbers.insert(number) }
     #expect(numbers.numbers == [1, 2, 3, 9])
     _ = numbers.remove(2)
@@ -56,11 +75,11 @@ import Testing
 }
 
 @Test func aChunkedArrayKeepsItsElementsAcrossChunks() {
-    var array = ChunkedArray<Int>()
+    var array = ChunkedArray<Place, Int>()
     for value in 0..<3_000 { array.append(value) }
     array[1_500] = 7
     #expect(array.count == 3_000)
-    #expect((0..<3_000).allSatisfy { array[$0] == ($0 == 1_500 ? 7 : $0) })
+    #expect(array.indices.allSatisfy { array[$0] == ($0 == 1_500 ? 7 : $0.position) })
 }
 
 private struct Numbered: Removable {
@@ -70,13 +89,13 @@ private struct Numbered: Removable {
 }
 
 @Test func sparseTableFindsRecordsThatComeAndGoInAnyOrder() {
-    var (table, model, random) = (SparseTable<Int>(), Set<Int>(), PRNG(seed: 1))
+    var (table, model, random) = (SparseTable<Place, Int>(), Set<Place>(), PRNG(seed: 1))
     for _ in 0..<5_000 {
-        let place = random.next(in: 0...300)
+        let place = Place(position: random.next(in: 0...300))
         if model.insert(place).inserted {
-            table.insert(-place, at: place)
+            table.insert(-place.position, at: place)
         } else {
-            #expect(table[place] == -place)
+            #expect(table[place] == -place.position)
             table.remove(at: place)
             model.remove(place)
         }
@@ -86,22 +105,24 @@ private struct Numbered: Removable {
 }
 
 @Test func recordTableListsItsOccupiedPositions() {
-    var table = RecordTable<Numbered>()
+    var table = RecordTable<Place, Numbered>()
     for number in 1...3_000 { table.append(Numbered(number: number)) }
-    for place in 0..<2_100 where place != 1_500 { table.remove(at: place) }
+    for place: Place in 0..<2_100 where place != 1_500 { table.remove(at: place) }
     table.skip(to: 9_000)
     table.append(table[1_500])
-    #expect(table.places == [1_500] + Array(2_100..<3_000) + [9_000])
+    #expect(table.places.map(\.position) == [1_500] + Array(2_100..<3_000) + [9_000])
     #expect(table.count == 9_001)
-    for place in [-1, 0, 1_499, 2_099, 3_000, 8_999, 9_001] { #expect(!table.contains(place)) }
-    for place in [1_500, 2_100, 9_000] { #expect(table.contains(place)) }
+    for place: Place in [-1, 0, 1_499, 2_099, 3_000, 8_999, 9_001] {
+        #expect(!table.contains(place))
+    }
+    for place: Place in [1_500, 2_100, 9_000] { #expect(table.contains(place)) }
 }
 
 #if DEBUG
     /// This holds in a small table too, so a test needn't purge a thousand records to notice.
     @Test func readingAVacantRecordTraps() async {
         await #expect(processExitsWith: .failure) {
-            var table = RecordTable<Numbered>()
+            var table = RecordTable<Place, Numbered>()
             table.append(.vacant)
             _ = table[0].number
         }

@@ -219,19 +219,20 @@ extension EventShard {
     }
 
     /// The organizer is about to change the event.
-    mutating func prepareChange(ofEvent index: Int, at now: WallTime, _ level: FeatureLevel) {
+    mutating func prepareChange(ofEvent index: EventIndex, at now: WallTime, _ level: FeatureLevel)
+    {
         advanceTurnClock(ofEvent: index, at: now, level)
         prepareBlocking(ofEvent: index, at: now)
         reviewWishes(ofEvent: index)
     }
 
     /// The organizer is about to block or unblock seats.
-    mutating func prepareBlocking(ofEvent index: Int, at now: WallTime) {
+    mutating func prepareBlocking(ofEvent index: EventIndex, at now: WallTime) {
         closeDueLot(ofEvent: index, at: now)
     }
 
     /// The organizer has changed the event.
-    mutating func finishChange(ofEvent index: Int, from before: EventRow, at now: WallTime) {
+    mutating func finishChange(ofEvent index: EventIndex, from before: EventRow, at now: WallTime) {
         recordLimit(ofEvent: index, at: now)
         noteOpening(ofEvent: index, from: before, at: now)
         adjustWishes(ofEvent: index, from: before, at: now)
@@ -240,7 +241,7 @@ extension EventShard {
     /// A buyer's command is about to be decided. It names these seats, or none.
     @inline(__always)
     mutating func prepareTaking(
-        _ seats: @autoclosure () -> [SeatIndex], ofEvent index: (inout EventShard) -> Int?,
+        _ seats: @autoclosure () -> [SeatIndex], ofEvent index: (inout EventShard) -> EventIndex?,
         at now: WallTime
     ) {
         if !wishes.lists.isEmpty { serveWishes(before: seats(), ofEvent: index(&self), at: now) }
@@ -250,13 +251,12 @@ extension EventShard {
     func end(ofGrowing hold: HoldRow, at now: WallTime, _ level: FeatureLevel) -> WallTime? {
         // An offer may last for days, but only for the seats that were wished for.
         guard level.boundsWishes, wish(offered: hold) != nil else { return nil }
-        let ttl = events[Int(hold.eventNumber) - 1].row.content.ttl
+        let ttl = events[hold.eventIndex].row.content.ttl
         return now + .seconds(Int64(ttl.defaultSeconds))
     }
 
     /// The seat has become free for the public.
-    @inline(__always)
-    mutating func noteFree(_ seat: SeatIndex, ofEvent index: Int) {
+    @inline(__always) mutating func noteFree(_ seat: SeatIndex, ofEvent index: EventIndex) {
         if !wishes.lists.isEmpty { noteFreeForWishes(seat, ofEvent: index) }
     }
 
@@ -267,14 +267,10 @@ extension EventShard {
     }
 
     /// Whether the sale's time has come, but something else has to happen before the public buys.
-    func isSaleDelayed(atEvent index: Int) -> Bool {
-        isBallotPending(atEvent: index)
-    }
+    func isSaleDelayed(atEvent index: EventIndex) -> Bool { isBallotPending(atEvent: index) }
 
     /// Whether buyers need a turn for the event's free seats.
-    func hasLine(atEvent index: Int) -> Bool {
-        waitingRooms.areNeeded(atEvent: index)
-    }
+    func hasLine(atEvent index: EventIndex) -> Bool { waitingRooms.areNeeded(atEvent: index) }
 
     /// A restore is about to release holds.
     /// - Returns: the holds that stay.
@@ -283,16 +279,14 @@ extension EventShard {
     }
 
     /// The hold has been paid.
-    mutating func noteBooking(ofHold slot: Int, event index: Int) {
+    mutating func noteBooking(ofHold slot: HoldSlot, event index: EventIndex) {
         endAdmission(byHold: slot, ofEvent: index)
         recordOrigin(ofHold: slot, event: index)
         noteReturn(ofHold: slot)
     }
 
     /// The hold's payment failed, and its buyer may try again.
-    mutating func noteFailure(ofHold slot: Int) {
-        noteReturn(ofHold: slot)
-    }
+    mutating func noteFailure(ofHold slot: HoldSlot) { noteReturn(ofHold: slot) }
 
     /// The order belongs to another user than its buyer. Also called when the order is loaded.
     mutating func noteHandover(of order: OrderRow) {
@@ -314,7 +308,7 @@ extension EventShard {
     }
 
     /// The event is being archived, so data about its seats is deleted.
-    mutating func forgetSale(ofEvent index: Int) {
+    mutating func forgetSale(ofEvent index: EventIndex) {
         forgetAllotments(ofEvent: index)
         events[index].vacancies = []
         forgetQueue(ofEvent: index)
@@ -324,18 +318,18 @@ extension EventShard {
     }
 
     /// The event has lost its last order, and is being deleted.
-    mutating func forgetPurged(event index: Int) {
+    mutating func forgetPurged(event index: EventIndex) {
         forgetCancellation(ofEvent: index)
         forgetLog(ofEvent: index)
     }
 
     /// Adds the features' part to what clients see of an event.
-    func describe(event index: Int, in view: inout EventView) {
+    func describe(event index: EventIndex, in view: inout EventView) {
         view.needsTicket = waitingRooms.areNeeded(atEvent: index)
     }
 
     /// The same for an event's seats.
-    func describe(event index: Int, in map: inout SeatMapFeatures) {
+    func describe(event index: EventIndex, in map: inout SeatMapFeatures) {
         map.queue = queueView(ofEvent: index)
     }
 }
@@ -359,13 +353,11 @@ extension EventState {
 
 extension EventShard {
     /// The number of the hold's allotment, or 0 for none.
-    func allotment(ofHold number: UInt64) -> UInt8 {
-        holdTerms[forRules: number]?.allotment ?? 0
-    }
+    func allotment(ofHold number: UInt64) -> UInt8 { holdTerms[forRules: number]?.allotment ?? 0 }
 
     /// When the allotment's buyers may hold these seats. Nil for any time.
     func opening(
-        of seats: [SeatIndex], for allotment: UInt8, ofEvent index: Int, at now: WallTime
+        of seats: [SeatIndex], for allotment: UInt8, ofEvent index: EventIndex, at now: WallTime
     ) throws(Refusal) -> WallTime? {
         if let time = try opening(ofAllotment: allotment, seats, index, at: now) { return time }
         return events[index].row.content.onSaleAt
@@ -375,7 +367,8 @@ extension EventShard {
     /// as many or they belong to a presale.
     /// - Parameter count: how many seats the hold will have.
     func arePromised(
-        _ seats: [SeatIndex], count: Int, to allotment: UInt8, exchanged: Int, ofEvent index: Int
+        _ seats: [SeatIndex], count: Int, to allotment: UInt8, exchanged: Int,
+        ofEvent index: EventIndex
     ) -> Bool {
         if exchanged > 0, count <= exchanged { return true }
         if isPresale(seats, of: allotment, ofEvent: index) { return true }
@@ -384,7 +377,7 @@ extension EventShard {
 
     /// The same for seats of an existing hold.
     func arePromised(
-        _ seats: [SeatIndex], toHold number: UInt64, having count: Int, ofEvent index: Int
+        _ seats: [SeatIndex], toHold number: UInt64, having count: Int, ofEvent index: EventIndex
     ) -> Bool {
         guard !holdTerms.isEmpty, let terms = holdTerms[number] else { return false }
         return arePromised(

@@ -37,19 +37,16 @@ extension Inventory {
 
     /// Makes the event's live holds searchable by user, as long as this node runs.
     package mutating func findHolds(ofEvent id: EventID) {
-        guard id.shard.rawValue < shardCount,
-            let event = eventShards[Int(id.shard.rawValue)].eventIndex(id),
-            !eventShards[Int(id.shard.rawValue)].events[event].findsHolds
-        else { return }
-        eventShards[Int(id.shard.rawValue)].findHolds(ofEvent: event)
+        guard let (shard, event) = locate(id) else { return }
+        if !eventShards[shard].events[event].findsHolds {
+            eventShards[shard].findHolds(ofEvent: event)
+        }
     }
 
     /// A user's holds that may still be paid for, oldest first. Nil if the event isn't known. Call
     /// `findHolds` before.
     package func holds(ofUser user: String, at id: EventID) -> [HoldView]? {
-        guard id.shard.rawValue < shardCount else { return nil }
-        let place = Int(id.shard.rawValue)
-        guard let event = eventShards[place].eventIndex(id) else { return nil }
+        guard let (place, event) = locate(id) else { return nil }
         return eventShards[place].holds(ofUser: user, event: event)
     }
 
@@ -61,9 +58,7 @@ extension Inventory {
         ofEvent id: EventID, skipping skipped: Int, status: OrderStatus?, limit: Int,
         hasSeats: Bool = true, matching search: OrderSearch? = nil
     ) -> (orders: [OrderMoney], next: Int?)? {
-        guard id.shard.rawValue < shardCount else { return nil }
-        let place = Int(id.shard.rawValue)
-        guard let event = eventShards[place].eventIndex(id) else { return nil }
+        guard let (place, event) = locate(id) else { return nil }
         var page = eventShards[place].orders(
             ofEvent: event, skipping: skipped, status: status, limit: limit, hasSeats: hasSeats,
             matching: search)
@@ -76,10 +71,10 @@ extension Inventory {
 
 extension EventShard {
     /// See `Inventory.holds`.
-    fileprivate func holds(ofUser user: String, event: Int) -> [HoldView] {
+    fileprivate func holds(ofUser user: String, event: EventIndex) -> [HoldView] {
         let now = clock
         let slots = events[event].claimsByUser[KeyHash.of(.user, user)]?.holds ?? []
-        return slots.map { Int($0) }
+        return slots.map { HoldSlot(packed: $0) }
             .filter { [.held, .paymentPending].contains(status(ofHold: $0, at: now)) }
             .sorted { holds[$0].row.number < holds[$1].row.number }
             .map { view(ofHold: $0, at: now) }
@@ -92,14 +87,14 @@ extension EventShard {
 
     /// See `Inventory.orders`.
     fileprivate func orders(
-        ofEvent event: Int, skipping skipped: Int, status: OrderStatus?, limit: Int, hasSeats: Bool,
-        matching search: OrderSearch?
+        ofEvent event: EventIndex, skipping skipped: Int, status: OrderStatus?, limit: Int,
+        hasSeats: Bool, matching search: OrderSearch?
     ) -> (orders: [OrderMoney], next: Int?) {
-        let numbers = events[event].orders
+        let all = events[event].orders
         var found: [OrderMoney] = []
-        var next = min(skipped, numbers.count)
+        var next = min(skipped, all.count)
         // If a status is rare, a single read must not go through a whole stadium's orders.
-        let end = min(numbers.count, next + max(limit, Self.ordersScannedMax))
+        let end = min(all.count, next + max(limit, Self.ordersScannedMax))
         // A row for a seat costs as much as ten seats that are only named.
         var partsLeft = hasSeats ? Inventory.partsShownMax / 10 : Inventory.partsShownMax
         var pass = search?.pass(overEvent: event, in: self)
@@ -107,7 +102,7 @@ extension EventShard {
         while next < end, found.count < limit, partsLeft > 0, bytesLeft > 0,
             pass?.effortLeft ?? 1 > 0
         {
-            let index = Int(numbers[next]) - 1
+            let index = all[next]
             next += 1
             if events[event].isArchived { bytesLeft -= bytes(ofOrder: index) }
             if let status, orders[index].row.status != status { continue }
@@ -116,19 +111,19 @@ extension EventShard {
             partsLeft -= order.order.seats.count + order.order.payments.count
             found.append(order)
         }
-        return (found, next < numbers.count ? next : nil)
+        return (found, next < all.count ? next : nil)
     }
 
-    private func money(withViewOfOrder index: Int, hasSeats: Bool) -> OrderMoney {
-        let refunds = orders[index].payments.flatMap { payments[Int($0) - 1].refunds }
+    private func money(withViewOfOrder index: OrderIndex, hasSeats: Bool) -> OrderMoney {
+        let refunds = orders[index].payments.flatMap { payments[$0].refunds }
         return OrderMoney(
-            order: view(ofOrder: index), refunds: refunds.map { view(ofRefund: Int($0) - 1) },
+            order: view(ofOrder: index), refunds: refunds.map { view(ofRefund: $0) },
             seats: hasSeats ? seats(ofOrder: orders[index].row) : [])
     }
 
     private func seats(ofOrder row: OrderRow) -> [OrderedSeat] {
         func price(_ seats: [SeatIndex]) -> Int64 {
-            self.price(of: seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+            self.price(of: seats, ofHold: row.holdNumber, event: row.eventIndex)
         }
         let isKnown = price(row.seats) == row.amount
         var feesReturned = row.terms?.feesReturned ?? 0

@@ -8,6 +8,15 @@ extension Inventory {
         id.rawValue < shardCount ? Int(id.rawValue) : nil
     }
 
+    /// Where the event is. Nil if it isn't known.
+    @inline(__always) func locate(_ id: EventID) -> (shard: Int, event: EventIndex)? {
+        place(id.shard).flatMap { shard in eventShards[shard].eventIndex(id).map { (shard, $0) } }
+    }
+
+    func locate(_ id: OrderID) -> (shard: Int, order: OrderIndex)? {
+        place(id.shard).flatMap { shard in eventShards[shard].orderIndex(id).map { (shard, $0) } }
+    }
+
     /// Reads the shard that a client's id names, if there is one. Swift copies an element of an
     /// array to call its methods, which takes 4,000 instructions for a shard. It doesn't copy what
     /// is passed `inout`, and `body` still can't change the shard.
@@ -62,7 +71,7 @@ extension Inventory {
         ofUser user: String, in organization: String? = nil, after: OrderPosition? = nil,
         limit: Int = .max
     ) -> [OrderView] {
-        var found: [(position: OrderPosition, place: Int, index: Int)] = []
+        var found: [(position: OrderPosition, place: Int, index: OrderIndex)] = []
         for place in eventShards.indices {
             let orders = eventShards[place].orders(
                 ofUser: user, in: organization, after: after, limit: limit)
@@ -95,9 +104,9 @@ extension Inventory {
     /// The number of payments that were started for the hold.
     package func paymentCount(ofHold id: HoldID) -> Int {
         read(id.shard) { shard -> Int? in
-            guard let hold = shard.holdPlace(id), let order = shard.holds.row(at: hold).orderNumber
+            guard let hold = shard.holdPlace(id), let order = shard.holds.row(at: hold).orderIndex
             else { return nil }
-            return shard.orders[Int(order) - 1].payments.count
+            return shard.orders[order].payments.count
         } ?? 0
     }
 
@@ -117,7 +126,7 @@ extension Inventory {
     package func refunds(ofPayment id: PaymentID) -> [RefundView] {
         read(id.shard) { shard in
             shard.paymentIndex(id).map { index in
-                shard.payments[index].refunds.map { shard.view(ofRefund: Int($0) - 1) }
+                shard.payments[index].refunds.map { shard.view(ofRefund: $0) }
             }
         } ?? []
     }
@@ -125,18 +134,14 @@ extension Inventory {
     /// Payments whose outcome the provider has not reported yet, by shard and age.
     package func openPayments() -> [PaymentDetails] {
         eventShards.indices.flatMap { place in
-            eventShards[place].openPayments.numbers.map {
-                eventShards[place].view(ofPayment: Int($0) - 1)
-            }
+            eventShards[place].openPayments.numbers.map { eventShards[place].view(ofPayment: $0) }
         }
     }
 
     /// Refunds that the provider has not confirmed yet, by shard and age.
     package func dueRefunds() -> [RefundView] {
         eventShards.indices.flatMap { place in
-            eventShards[place].dueRefunds.numbers.map {
-                eventShards[place].view(ofRefund: Int($0) - 1)
-            }
+            eventShards[place].dueRefunds.numbers.map { eventShards[place].view(ofRefund: $0) }
         }
     }
 
@@ -145,8 +150,8 @@ extension Inventory {
     package func nextOpenPayment(_ walk: inout ShardWalk) -> PaymentDetails? {
         for _ in 0..<Self.looksMax {
             let next = walk.next(of: shardCount) { eventShards[$0].openPayments.next(after: $1) }
-            guard let (place, number) = next else { return nil }
-            let payment = eventShards[place].view(ofPayment: Int(number) - 1)
+            guard let (place, index) = next else { return nil }
+            let payment = eventShards[place].view(ofPayment: index)
             if payment.provider != PaymentRow.external { return payment }
         }
         return nil
@@ -156,8 +161,8 @@ extension Inventory {
     package func nextDueRefund(_ walk: inout ShardWalk) -> RefundID? {
         for _ in 0..<Self.looksMax {
             let next = walk.next(of: shardCount) { eventShards[$0].dueRefunds.next(after: $1) }
-            guard let (place, number) = next else { return nil }
-            let refund = eventShards[place].view(ofRefund: Int(number) - 1)
+            guard let (place, index) = next else { return nil }
+            let refund = eventShards[place].view(ofRefund: index)
             if !refund.isByHand { return refund.id }
         }
         return nil
@@ -214,8 +219,7 @@ extension Inventory {
 
     /// The states are shared until the event's next change, not copied.
     package func seatMap(_ id: EventID) -> SeatMapView? {
-        guard let place = place(id.shard), let index = eventShards[place].eventIndex(id),
-            let view = eventShards[place].view(ofEvent: index)
+        guard let (place, index) = locate(id), let view = eventShards[place].view(ofEvent: index)
         else { return nil }
         var map = SeatMapView(
             event: withPlace(view), asOf: eventShards[place].clock,
@@ -227,26 +231,20 @@ extension Inventory {
     /// The same for readers that are notified of each change. The next change then copies all
     /// versions, too, so don't use this for others.
     package func followedSeatMap(_ id: EventID) -> SeatMapView? {
-        guard var map = seatMap(id), let place = place(id.shard),
-            let index = eventShards[place].eventIndex(id)
-        else { return nil }
+        guard var map = seatMap(id), let (place, index) = locate(id) else { return nil }
         map.versions = eventShards[place].events[index].versions
         return map
     }
 
     /// How many of the event's seats are in each state.
     package func counts(of id: EventID) -> SeatCounts? {
-        guard let place = place(id.shard), let index = eventShards[place].eventIndex(id) else {
-            return nil
-        }
+        guard let (place, index) = locate(id) else { return nil }
         return eventShards[place].events[index].counts
     }
 
     /// Nil if the event isn't known or was purged.
     package func stage(of id: EventID) -> EventStage? {
-        guard let place = place(id.shard), let index = eventShards[place].eventIndex(id) else {
-            return nil
-        }
+        guard let (place, index) = locate(id) else { return nil }
         return eventShards[place].stage(ofEvent: index)
     }
 

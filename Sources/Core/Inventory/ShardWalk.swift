@@ -10,17 +10,17 @@ package struct ShardWalk: Sendable {
 
     package init() {}
 
-    /// - Parameter following: returns a shard's first number after another.
-    mutating func next(
-        of shardCount: Int, _ following: (Int, UInt64) -> UInt64?
-    ) -> (shard: Int, number: UInt64)? {
+    /// - Parameter following: returns a shard's first index after another.
+    mutating func next<Index: RowIndex>(
+        of shardCount: Int, _ following: (Int, Index) -> Index?
+    ) -> (shard: Int, index: Index)? where Index.Number == UInt64 {
         if numbers.isEmpty { numbers = Array(repeating: 0, count: shardCount) }
         for _ in numbers.indices {
             let place = shard
             shard = (shard + 1) % numbers.count
-            guard let number = following(place, numbers[place]) else { continue }
-            numbers[place] = number
-            return (place, number)
+            guard let index = following(place, Index(number: numbers[place])) else { continue }
+            numbers[place] = index.number
+            return (place, index)
         }
         isOver = true
         return nil

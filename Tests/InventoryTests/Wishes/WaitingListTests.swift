@@ -237,7 +237,8 @@ import Testing
         let offers = try wishes.compactMap { try world.offer(of: $0, event) }
         _ = world.inventory.pauseSales()
         let shard = Int(event.shard.rawValue)
-        world.inventory.eventShards[shard].changeWishes(0) { list, changes in
+        world.inventory.eventShards[shard].changeWishes(WishListIndex(position: 0)) {
+            list, changes in
             for place in list.interrupted {
                 list.update(wish: place, &changes) { $0.status = .waiting }
             }

@@ -13,7 +13,7 @@ extension EventShard {
     }
 
     func allotment(
-        _ key: AllotmentKey, ofEvent index: Int, _ level: FeatureLevel
+        _ key: AllotmentKey, ofEvent index: EventIndex, _ level: FeatureLevel
     ) throws(Refusal) -> AllotmentRow {
         let rows = events[index].allotments.rows
         guard let row = rows.first(where: { $0.name.hasSameUTF8(as: key.name) }) else {
@@ -26,7 +26,7 @@ extension EventShard {
 
     /// If several allotments have the code, those that are open and have seats come first.
     func allotment(
-        withCode code: String?, ofEvent index: Int, _ level: FeatureLevel
+        withCode code: String?, ofEvent index: EventIndex, _ level: FeatureLevel
     ) throws(Refusal) -> AllotmentRow {
         let allotments = events[index].allotments
         let rows = allotments.rows.filter { $0.code != nil && $0.accepts(code: code, level) }
@@ -41,10 +41,10 @@ extension EventShard {
     /// The allotment's own opening time, if it has one. That time may be before the event's sale
     /// opens, so it applies only if all the seats belong to the allotment.
     func opening(
-        ofAllotment number: UInt8, _ seats: [SeatIndex], _ index: Int, at now: WallTime
+        ofAllotment number: UInt8, _ seats: [SeatIndex], _ index: EventIndex, at now: WallTime
     ) throws(Refusal) -> WallTime? {
         guard number > 0 else { return nil }
-        let row = events[index].allotments.rows[Int(number) - 1]
+        let row = events[index].allotments.rows[AllotmentIndex(number: number)]
         if let closesAt = row.closesAt, closesAt <= now { throw .optionRefused(.allotmentClosed) }
         return has(seats, allotment: number, ofEvent: index) ? row.opensAt : nil
     }
@@ -52,7 +52,7 @@ extension EventShard {
     /// Whether all the seats belong to the allotment. Ignores seats that the event doesn't have,
     /// because they are refused anyway.
     private func has(
-        _ seats: [SeatIndex], allotment number: UInt8, ofEvent index: Int
+        _ seats: [SeatIndex], allotment number: UInt8, ofEvent index: EventIndex
     ) -> Bool {
         let count = events[index].row.seatCount
         return seats.allSatisfy {
@@ -61,16 +61,16 @@ extension EventShard {
     }
 
     /// Whether all the seats belong to an allotment that has a code or its own opening time.
-    func isPresale(_ seats: [SeatIndex], of allotment: UInt8, ofEvent index: Int) -> Bool {
+    func isPresale(_ seats: [SeatIndex], of allotment: UInt8, ofEvent index: EventIndex) -> Bool {
         guard allotment > 0 else { return false }
-        let row = events[index].allotments.rows[Int(allotment) - 1]
+        let row = events[index].allotments.rows[AllotmentIndex(number: allotment)]
         return (row.code != nil || row.opensAt != nil)
             && has(seats, allotment: allotment, ofEvent: index)
     }
 
-    /// Nil once the event is archived.
-    func allotmentName(_ number: UInt8, ofEvent index: Int) -> String? {
+    /// Nil for 0, and once the event is archived.
+    func allotmentName(_ number: UInt8, ofEvent index: EventIndex) -> String? {
         let rows = events[index].allotments.rows
-        return number == 0 || rows.isEmpty ? nil : rows[Int(number) - 1].name
+        return number == 0 || rows.isEmpty ? nil : rows[AllotmentIndex(number: number)].name
     }
 }

@@ -4,19 +4,17 @@ import Primitives
 /// A seat that comes back later returns to its allotment, and the leader's next step releases it.
 extension EventShard {
     /// Called when the event's allotments are loaded, changed or forgotten.
-    mutating func noteReleases(ofEvent index: Int) {
-        let number = UInt64(events[index].row.number)
+    mutating func noteReleases(ofEvent index: EventIndex) {
         _ =
             events[index].allotments.rows.contains { $0.then != nil }
-            ? eventsToRelease.insert(number) : eventsToRelease.remove(number)
+            ? eventsToRelease.insert(index) : eventsToRelease.remove(index)
     }
 
     /// The earliest closing that leaves free seats. A paused sale waits, because its organizer may
     /// yet extend the presale, or be repeating the sales that a restore has lost.
-    var nextRelease: (at: WallTime, allotment: UInt8, event: Int)? {
-        var next: (at: WallTime, allotment: UInt8, event: Int)?
-        for number in eventsToRelease.numbers {
-            let index = Int(number) - 1
+    var nextRelease: (at: WallTime, allotment: UInt8, event: EventIndex)? {
+        var next: (at: WallTime, allotment: UInt8, event: EventIndex)?
+        for index in eventsToRelease.numbers {
             guard events[index].content?.status == .onSale else { continue }
             for row in events[index].allotments.rows where row.then == .public {
                 guard let at = row.closesAt, at < next?.at ?? WallTime(.max),

@@ -39,9 +39,10 @@ extension EventShard {
     mutating func performAllotment(_ plan: AllotmentPlan, at now: WallTime) -> Outcome {
         switch plan {
         case .make(let row), .change(let row):
-            if row.then != nil { prepareBlocking(ofEvent: Int(row.eventNumber) - 1, at: now) }
+            let index = EventIndex(number: row.eventNumber)
+            if row.then != nil { prepareBlocking(ofEvent: index, at: now) }
             put(row)
-            return .allotment(view(of: row, ofEvent: Int(row.eventNumber) - 1))
+            return .allotment(view(of: row, ofEvent: index))
         }
     }
 
@@ -49,17 +50,18 @@ extension EventShard {
         events.places.contains { !events[$0].allotments.rows.isEmpty }
     }
 
-    func nextAllotment(_ name: String, ofEvent index: Int) -> AllotmentRow {
+    func nextAllotment(_ name: String, ofEvent index: EventIndex) -> AllotmentRow {
         AllotmentRow(
             eventNumber: events[index].row.number,
-            number: UInt8(events[index].allotments.rows.count + 1), name: name)
+            number: events[index].allotments.rows.endIndex.number, name: name)
     }
 
     /// Stores a new or changed allotment.
     mutating func put(_ row: AllotmentRow) {
-        let (index, place) = (Int(row.eventNumber) - 1, Int(row.number) - 1)
+        let index = EventIndex(number: row.eventNumber)
+        let place = AllotmentIndex(number: row.number)
         var change = RowHash.allotment(row)
-        if place < events[index].allotments.rows.count {
+        if place < events[index].allotments.rows.endIndex {
             change &-= RowHash.allotment(events[index].allotments.rows[place])
             events[index].allotments.rows[place] = row
         } else {
@@ -74,15 +76,16 @@ extension EventShard {
     // MARK: blocked seats
 
     /// The allotment's number, or the number that it will get if it doesn't exist yet.
-    func allotment(named name: String?, ofEvent index: Int) throws(Refusal) -> UInt8 {
+    func allotment(named name: String?, ofEvent index: EventIndex) throws(Refusal) -> UInt8 {
         guard let name else { return 0 }
         let rows = events[index].allotments.rows
         if let row = rows.first(where: { $0.name.hasSameUTF8(as: name) }) { return row.number }
         guard rows.count < Self.allotmentsMax else { throw .optionRefused(.tooManyAllotments) }
-        return UInt8(rows.count + 1)
+        return rows.endIndex.number
     }
 
-    mutating func makeAllotment(_ number: UInt8, for command: SetBlocked, ofEvent index: Int) {
+    mutating func makeAllotment(_ number: UInt8, for command: SetBlocked, ofEvent index: EventIndex)
+    {
         guard let name = command.allotment, number > events[index].allotments.rows.count else {
             return
         }
@@ -91,7 +94,7 @@ extension EventShard {
 
     /// Moves a seat to an allotment, or out of its allotment if `number` is 0. If the seat is free,
     /// the caller must also block it or put it on sale.
-    mutating func allot(_ seat: SeatIndex, ofEvent index: Int, to number: UInt8) {
+    mutating func allot(_ seat: SeatIndex, ofEvent index: EventIndex, to number: UInt8) {
         let former = events[index].allotments.number(of: seat)
         guard former != number else { return }
         let eventNumber = events[index].row.number
@@ -108,7 +111,7 @@ extension EventShard {
 
     /// Called when the event is archived. The shard's file deletes the allotments together with the
     /// seats.
-    mutating func forgetAllotments(ofEvent index: Int) {
+    mutating func forgetAllotments(ofEvent index: EventIndex) {
         digest &-= events[index].allotments.hash
         events[index].allotments = Allotments()
         noteReleases(ofEvent: index)
@@ -117,7 +120,7 @@ extension EventShard {
     /// Restores allotments and their seats from their rows.
     mutating func loadAllotments(_ image: AllotmentImage) throws(InventoryRestoreError) {
         for row in image.rows {
-            let event = Int(row.eventNumber) - 1
+            let event = EventIndex(number: row.eventNumber)
             guard events.contains(event), row.number == events[event].allotments.rows.count + 1
             else {
                 throw .inconsistent("allotment \(row.number) of event \(row.eventNumber)")
@@ -127,7 +130,7 @@ extension EventShard {
             noteReleases(ofEvent: event)
         }
         for row in image.seats {
-            let event = Int(row.eventNumber) - 1
+            let event = EventIndex(number: row.eventNumber)
             guard events.contains(event), row.seat.rawValue < events[event].states.count,
                 row.allotment > 0, row.allotment <= events[event].allotments.rows.count
             else { throw .inconsistent("seat \(row.seat.rawValue) of allotment \(row.allotment)") }

@@ -20,7 +20,7 @@ package struct AllotmentView: Hashable, Sendable {
 }
 
 extension EventShard {
-    func view(of row: AllotmentRow, ofEvent index: Int) -> AllotmentView {
+    func view(of row: AllotmentRow, ofEvent index: EventIndex) -> AllotmentView {
         let counts = events[index].allotments.counts(of: row.number)
         var view = AllotmentView(row)
         (view.seatCount, view.freeCount) = (counts.seats, counts.free)
@@ -31,9 +31,7 @@ extension EventShard {
 extension Inventory {
     /// An event's allotments, oldest first. Nil if the event is unknown.
     package func allotments(of id: EventID) -> [AllotmentView]? {
-        guard let place = place(id.shard), let event = eventShards[place].eventIndex(id) else {
-            return nil
-        }
+        guard let (place, event) = locate(id) else { return nil }
         return eventShards[place].events[event].allotments.rows.map {
             eventShards[place].view(of: $0, ofEvent: event)
         }
@@ -42,12 +40,8 @@ extension Inventory {
     /// The seat map for a buyer who names an allotment. It shows the allotment's free seats as
     /// available.
     /// - Parameter key: if its name is empty, its code must be an allotment's.
-    package func seatMap(
-        _ id: EventID, for key: AllotmentKey
-    ) throws(Refusal) -> SeatMapView? {
-        guard var map = seatMap(id), let place = place(id.shard),
-            let index = eventShards[place].eventIndex(id)
-        else { return nil }
+    package func seatMap(_ id: EventID, for key: AllotmentKey) throws(Refusal) -> SeatMapView? {
+        guard var map = seatMap(id), let (place, index) = locate(id) else { return nil }
         let row =
             key.name.isEmpty
             ? try eventShards[place].allotment(withCode: key.code, ofEvent: index, appliedLevel)

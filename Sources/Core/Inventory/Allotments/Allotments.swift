@@ -8,8 +8,7 @@ struct Allotments: Sendable {
         var free = 0
     }
 
-    /// Indexed by allotment number - 1.
-    var rows: [AllotmentRow] = []
+    var rows = ArrayTable<AllotmentIndex, AllotmentRow>()
     /// Each seat's allotment number, or 0 for none. Empty if no seat has ever been allotted.
     private(set) var numbers: [UInt8] = []
     /// Indexed by allotment number. Empty if no seat has ever been allotted.

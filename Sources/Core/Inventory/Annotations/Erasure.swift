@@ -31,7 +31,7 @@ extension EventShard {
     func decideErasure(_ command: ErasePersonalData) -> Decision<[UInt64]> {
         var found: [UInt64] = []
         for number in personalHolds[command.user] {
-            let event = Int(holdTerms[number]?.subjects?.eventNumber ?? 0) - 1
+            let event = EventIndex(number: holdTerms[number]?.subjects?.eventNumber ?? 0)
             guard Owner.isVisible(owner(ofEvent: event), to: command.organization) else { continue }
             found.append(number)
             if found.count == ErasePersonalData.holdsMax { break }
@@ -59,7 +59,7 @@ extension EventShard {
         return .done
     }
 
-    private func wishLists(naming command: ErasePersonalData) -> [Int] {
+    private func wishLists(naming command: ErasePersonalData) -> [WishListIndex] {
         wishes.lists.indices.filter { list in
             wishes.lists[list].named[command.user].contains { _ in true }
                 && Owner.isVisible(

@@ -5,7 +5,7 @@ import Primitives
 /// effect depends only on the rows. Venues stay, because events in other shards may use them.
 extension EventShard {
     /// Whether the event is old enough for the step. Below level 11, no row has a `dateHistory`.
-    func isDue(_ step: RetireEvent, _ index: Int, at now: WallTime) -> Bool {
+    func isDue(_ step: RetireEvent, _ index: EventIndex, at now: WallTime) -> Bool {
         let row = events[index].row
         return max(
             row.content.lastsUntil, row.createdAt, row.dateHistory?.changedAt ?? row.createdAt)
@@ -14,7 +14,7 @@ extension EventShard {
 
     // MARK: archive
 
-    func decideArchive(_ step: RetireEvent, at now: WallTime) -> Decision<Int> {
+    func decideArchive(_ step: RetireEvent, at now: WallTime) -> Decision<EventIndex> {
         guard let index = eventIndex(step.event) else { return .refuse(.notFound(.event)) }
         guard isDue(step, index, at: now) else { return .answer(.done) }
         let hasWork =
@@ -31,7 +31,7 @@ extension EventShard {
 
     /// The first step removes all seats at once, because the sum of their hashes is known.
     mutating func performArchive(
-        _ step: RetireEvent, _ index: Int, at now: WallTime
+        _ step: RetireEvent, _ index: EventIndex, at now: WallTime
     ) -> Outcome {
         if !events[index].isArchived {
             digest &-= events[index].seatsHash
@@ -45,14 +45,14 @@ extension EventShard {
         let first = events[index].archivedOrderCount
         let last = min(events[index].orders.count, first + Int(step.limit))
         for place in first..<last {
-            archiveHold(ofOrder: Int(events[index].orders[place]) - 1, event: index)
+            archiveHold(ofOrder: events[index].orders[place], event: index)
         }
         events[index].archivedOrderCount = last
         if stage(ofEvent: index) == .archived { noteArchived(event: index) }
         return .done
     }
 
-    private mutating func archiveHold(ofOrder order: Int, event index: Int) {
+    private mutating func archiveHold(ofOrder order: OrderIndex, event index: EventIndex) {
         let slot = holdSlot(ofOrder: order)
         let hold = holds[slot].row
         if !events[index].claimsByUser.isEmpty {
@@ -65,7 +65,7 @@ extension EventShard {
         archivedHolds.insert(hold.id.bits, at: order)
     }
 
-    private mutating func forgetHold(_ slot: Int) {
+    private mutating func forgetHold(_ slot: HoldSlot) {
         // Every accepted hold's row is written, however short-lived the hold was.
         if holds[slot].isDirty { journal.changes.holds.append(holds[slot].row) }
         journal.changes.forgottenHolds.append(holds[slot].row.number)
@@ -82,7 +82,7 @@ extension EventShard {
 
     // MARK: purge
 
-    func decidePurge(_ step: RetireEvent, at now: WallTime) -> Decision<Int> {
+    func decidePurge(_ step: RetireEvent, at now: WallTime) -> Decision<EventIndex> {
         guard let index = eventIndex(step.event) else { return .refuse(.notFound(.event)) }
         let hasWork =
             stage(ofEvent: index) == .archived && isDue(step, index, at: now)
@@ -93,7 +93,7 @@ extension EventShard {
     /// If the feed still mentions the event, its rows stay until the feed has forgotten it, but it
     /// can no longer be found otherwise.
     mutating func performPurge(
-        _ step: RetireEvent, _ index: Int, _ level: FeatureLevel
+        _ step: RetireEvent, _ index: EventIndex, _ level: FeatureLevel
     ) -> Outcome {
         if level.retainsFeedReferences, events[index].feedReferenceCount > 0 {
             forget(event: index)
@@ -104,25 +104,25 @@ extension EventShard {
     }
 
     /// The newest orders are removed first, and the event together with its last order.
-    mutating func purgeOrders(ofEvent index: Int, atMost limit: UInt32) {
+    mutating func purgeOrders(ofEvent index: EventIndex, atMost limit: UInt32) {
         // A certificate must not be read or issued while some of its orders are gone.
         // A forgotten event can't be found anyway, and its row must not be written again.
         if !events[index].row.isForgotten { updateRecord(ofEvent: index) { $0 = nil } }
-        invariant(events[index].unlistedOrderCount == 0, "event \(index + 1) is purged unlisted")
-        let numbers = events[index].orders.suffix(Int(limit))
-        events[index].orders.removeLast(numbers.count)
-        events[index].archivedOrderCount -= numbers.count
-        for number in numbers.reversed() { purgeOrder(Int(number) - 1, ofEvent: index) }
+        invariant(events[index].unlistedOrderCount == 0, "event \(index.number) is purged unlisted")
+        let newest = events[index].orders.suffix(Int(limit))
+        events[index].orders.removeLast(newest.count)
+        events[index].archivedOrderCount -= newest.count
+        for order in newest.reversed() { purgeOrder(order, ofEvent: index) }
         if events[index].orders.isEmpty { return purgeEvent(index) }
         recountFeedReferences(ofEvent: index)
     }
 
-    private mutating func purgeOrder(_ index: Int, ofEvent event: Int) {
+    private mutating func purgeOrder(_ index: OrderIndex, ofEvent event: EventIndex) {
         let order = orders[index]
         unshelve(hold: order.row.holdNumber)
         events[event].money -= money(ofOrder: index)
         events[event].firstPurgedOrder = order.row.number
-        for payment in order.payments { purge(payments[Int(payment) - 1]) }
+        for payment in order.payments { purge(payments[payment]) }
         if order.isDirty { journal.changes.orders.append(order.row) }
         journal.changes.forgottenOrders.append(order.row.number)
         retire { $0.order = max($0.order, order.row.number) }
@@ -132,7 +132,7 @@ extension EventShard {
     }
 
     private mutating func purge(_ payment: PaymentRecord) {
-        for refund in payment.refunds { purge(refunds[Int(refund) - 1]) }
+        for refund in payment.refunds { purge(refunds[refund]) }
         if payment.isDirty { journal.changes.payments.append(payment.row) }
         journal.changes.forgottenPayments.append(payment.row.number)
         retire { $0.payment = max($0.payment, payment.row.number) }
@@ -146,7 +146,7 @@ extension EventShard {
         digest &-= RowHash.refund(refund.row)
     }
 
-    private mutating func purgeEvent(_ index: Int) {
+    private mutating func purgeEvent(_ index: EventIndex) {
         let event = events[index]
         if event.isDirty { journal.changes.events.append(event.row) }
         journal.changes.forgottenEvents.append(event.row.number)
@@ -156,7 +156,7 @@ extension EventShard {
         digest &-= RowHash.archival(event.row)
         digest &-= RowHash.forgetting(event.row)
         if !event.row.isForgotten { removeFromLists(event: index) }
-        _ = forgottenEvents.remove(UInt64(event.row.number))
+        _ = forgottenEvents.remove(index)
         shelf.events[event.row.number] = nil
         forgetPurged(event: index)
         events.remove(at: index)

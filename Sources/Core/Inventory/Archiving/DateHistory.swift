@@ -61,7 +61,7 @@ extension EventShard {
     /// Below level 11, changes left no history in the row, so they are replayed from the event's
     /// log. The log may lack its beginning, and never has a restore's pause. A pause at an unknown
     /// time counts as early, because that destroys nothing.
-    func dateHistory(ofEvent index: Int) -> DateHistory {
+    func dateHistory(ofEvent index: EventIndex) -> DateHistory {
         let present = events[index].row
         if let stored = present.dateHistory { return stored }
         guard present.terms?.revision ?? .zero > .zero else { return DateHistory() }
@@ -91,7 +91,7 @@ extension EventShard {
         }
     }
 
-    fileprivate func timeOfMoveIntoPast(ofEvent index: Int) -> WallTime? {
+    fileprivate func timeOfMoveIntoPast(ofEvent index: EventIndex) -> WallTime? {
         guard events[index].counts.booked > 0, events[index].row.terms?.status.isFinal == false,
             events[index].row.content.startsAt <= clock
         else { return nil }

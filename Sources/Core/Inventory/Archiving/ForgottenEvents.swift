@@ -4,23 +4,23 @@ import Primitives
 /// no longer be found otherwise, and its rows are deleted once the feed has forgotten the last of
 /// these changes.
 extension EventShard {
-    mutating func forget(event index: Int) {
+    mutating func forget(event index: EventIndex) {
         removeFromLists(event: index)
         events[index].row.isForgotten = true
         digest &+= RowHash.forgetting(events[index].row)
-        _ = forgottenEvents.insert(UInt64(events[index].row.number))
+        _ = forgottenEvents.insert(index)
         markEvent(index)
     }
 
     /// From now on, another event may have its id.
-    mutating func removeFromLists(event index: Int) {
+    mutating func removeFromLists(event index: EventIndex) {
         eventsByID.remove(events[index].row.content.event.bits, at: index)
         eventCounts.archived -= 1
     }
 
     /// A forgotten event that the feed no longer mentions.
-    var unreferencedEvent: Int? {
-        forgottenEvents.numbers.lazy.map { Int($0) - 1 }.first {
+    var unreferencedEvent: EventIndex? {
+        forgottenEvents.numbers.first {
             events[$0].feedReferenceCount == 0 && events[$0].awaitedCount == 0
         }
     }
@@ -31,14 +31,14 @@ extension EventShard {
     }
 
     /// The index of the event that the change concerns. Nil if its order or event was purged.
-    func event(of change: KeptChange) -> Int? {
-        let index = Int(change.event) - 1
+    func event(of change: KeptChange) -> EventIndex? {
+        let index = EventIndex(number: change.event)
         return events.contains(index) && change.row.orderNumber < events[index].firstPurgedOrder
             ? index : nil
     }
 
     /// Earlier rules purged orders that the feed still mentioned.
-    mutating func recountFeedReferences(ofEvent index: Int) {
+    mutating func recountFeedReferences(ofEvent index: EventIndex) {
         guard events[index].feedReferenceCount > 0 else { return }
         events[index].feedReferenceCount = feed.changes.places.count {
             event(of: feed.changes[$0]) == index

@@ -72,8 +72,7 @@ extension Inventory {
             event: event, ageMinSeconds: UInt32(clamping: age.rawValue / 1_000),
             limit: retirement.stepMax)
         // `judge` also uses the shard's clock, which follows a time server even if that is wrong.
-        guard let place = place(event.shard), let index = eventShards[place].eventIndex(event),
-            eventShards[place].isDue(step, index, at: now),
+        guard let (place, index) = locate(event), eventShards[place].isDue(step, index, at: now),
             !eventShards[place].isSpared(event: index, retirement, at: now)
         else { return nil }
         let command = Command.shard(
@@ -88,7 +87,8 @@ extension EventShard {
 
     /// Whether the leader holds back a step that the rules would accept. It does so at every level,
     /// because members needn't agree on what isn't proposed.
-    fileprivate func isSpared(event index: Int, _ ages: Retirement, at now: WallTime) -> Bool {
+    fileprivate func isSpared(event index: EventIndex, _ ages: Retirement, at now: WallTime) -> Bool
+    {
         guard stage(ofEvent: index) != .archiving else { return false }
         let (row, history) = (events[index].row, dateHistory(ofEvent: index))
         let age = now - max(row.content.lastsUntil, row.createdAt, history.changedAt ?? .zero)

@@ -32,7 +32,7 @@ extension EventShard {
         let limits = record.limits.prefix(Int(certificate.limitCount))
         var text = first == 0 ? certificate.head(of: events[index].row) : ""
         for place in min(first, end)..<end {
-            let order = orders[Int(events[index].orders[place]) - 1].row
+            let order = orders[events[index].orders[place]].row
             let then = order.origin.certified.first { $0.certificates > number }
             guard let seats = then.map(\.seats) ?? order.soldSeats else { continue }
             text += certificate.line(of: order, seats: seats, limit: limits.highest(for: order))

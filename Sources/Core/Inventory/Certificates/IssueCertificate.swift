@@ -40,7 +40,7 @@ package enum CertificateFault: Hashable, Sendable {
 extension EventShard {
     func decideCertificate(
         _ command: IssueCertificate, at now: WallTime
-    ) -> Decision<(eventIndex: Int, certificate: Certificate)> {
+    ) -> Decision<(eventIndex: EventIndex, certificate: Certificate)> {
         func refuse(_ fault: CertificateFault) -> Outcome {
             .refused(.feature(.certificate(fault)))
         }
@@ -67,13 +67,15 @@ extension EventShard {
         return .perform((index, certificate))
     }
 
-    mutating func performCertificate(_ certificate: Certificate, ofEvent index: Int) -> Outcome {
+    mutating func performCertificate(
+        _ certificate: Certificate, ofEvent index: EventIndex
+    ) -> Outcome {
         updateRecord(ofEvent: index) { $0?.certificates.append(certificate) }
         return .feature(.certificate(certificate.id, certificate.at, .first))
     }
 
     /// Nil while the public can buy seats, or may do so after a pause or a hold's expiry.
-    private func ending(ofEvent index: Int, at now: WallTime) -> Certificate.Ending? {
+    private func ending(ofEvent index: EventIndex, at now: WallTime) -> Certificate.Ending? {
         let (row, counts) = (events[index].row, events[index].counts)
         switch row.terms?.status ?? .onSale {
         case .cancelled: return .cancelled

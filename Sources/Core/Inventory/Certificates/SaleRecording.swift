@@ -11,7 +11,7 @@ extension SaleRecord {
 }
 
 extension EventShard {
-    mutating func updateRecord(ofEvent index: Int, _ change: (inout SaleRecord?) -> Void) {
+    mutating func updateRecord(ofEvent index: EventIndex, _ change: (inout SaleRecord?) -> Void) {
         var record = events[index].row.record
         change(&record)
         if record != events[index].row.record { updateEvent(index) { $0.record = record } }
@@ -21,8 +21,7 @@ extension EventShard {
 
     /// Called before a hold takes its seats. The first hold marks the opening, because the log has
     /// no entry at `on_sale_at`, and because organizers block seats after they create an event.
-    @inline(__always)
-    mutating func recordOpening(ofEvent index: Int, at now: WallTime) {
+    @inline(__always) mutating func recordOpening(ofEvent index: EventIndex, at now: WallTime) {
         guard case .some(nil) = events[index].row.record.map(\.opening),
             events[index].row.content.onSaleAt ?? now <= now
         else { return }
@@ -37,7 +36,9 @@ extension EventShard {
     }
 
     /// The organizer has put this many seats on the public sale, or taken them off it.
-    mutating func recordBlocking(of count: Int, as target: SetBlocked.Target, ofEvent index: Int) {
+    mutating func recordBlocking(
+        of count: Int, as target: SetBlocked.Target, ofEvent index: EventIndex
+    ) {
         guard events[index].row.record?.opening != nil else { return }
         updateRecord(ofEvent: index) { record in
             switch target {
@@ -48,7 +49,7 @@ extension EventShard {
     }
 
     /// The organizer has changed the event.
-    mutating func recordLimit(ofEvent index: Int, at now: WallTime) {
+    mutating func recordLimit(ofEvent index: EventIndex, at now: WallTime) {
         let seatsMax = events[index].row.content.maxSeatsPerUser ?? .max
         guard var limits = events[index].row.record?.limits, let last = limits.last,
             last.seatsMax != seatsMax
@@ -91,7 +92,7 @@ extension EventShard {
         of hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool,
         _ level: FeatureLevel
     ) -> Entrance? {
-        let (index, former) = (Int(hold.eventNumber) - 1, Entrance(of: hold))
+        let (index, former) = (hold.eventIndex, Entrance(of: hold))
         guard events[index].row.record != nil, former?.way != .seller,
             !arePromised(seats, toHold: hold.number, having: count, ofEvent: index)
         else { return former }
@@ -107,7 +108,7 @@ extension EventShard {
 
     /// The number is 0 if the buyer has none. Certificates show that as a broken rule.
     @inline(__always)
-    private func turn(atEvent index: Int, _ place: (WaitingRoom) -> UInt32?) -> Entrance {
+    private func turn(atEvent index: EventIndex, _ place: (WaitingRoom) -> UInt32?) -> Entrance {
         guard let queue = waitingRooms.place(ofEvent: index) else { return Entrance() }
         let number = place(waitingRooms.rooms[queue]).flatMap {
             waitingRooms.rooms[queue].number(ofPlace: $0)
@@ -118,23 +119,23 @@ extension EventShard {
     // MARK: orders
 
     /// The hold has been paid.
-    mutating func recordOrigin(ofHold slot: Int, event index: Int) {
-        guard events[index].row.record != nil, let number = holds[slot].row.orderNumber else {
+    mutating func recordOrigin(ofHold slot: HoldSlot, event index: EventIndex) {
+        guard events[index].row.record != nil, let order = holds[slot].row.orderIndex else {
             return
         }
         let entrance = Entrance(of: holds[slot].row)
         let received = holdTerms.isEmpty ? 0 : receivedSeats(of: holds[slot].row)
         guard entrance != nil || received > 0 else { return }
-        updateOrder(Int(number) - 1) { row in
+        updateOrder(order) { row in
             row.origin.entrance = entrance
             row.origin.received = received > 0 ? received : nil
         }
     }
 
     /// A reissue must not hide how its seats were bought. A turn stays with its buyer.
-    mutating func recordReissue(_ index: Int, of former: Int) {
+    mutating func recordReissue(_ index: OrderIndex, of former: OrderIndex) {
         let old = orders[former].row
-        guard let limits = events[Int(old.eventNumber) - 1].row.record?.limits else { return }
+        guard let limits = events[old.eventIndex].row.record?.limits else { return }
         updateOrder(index) { row in
             row.origin.limit = limits[...].highest(for: old)
             if row.user.hasSameUTF8(as: old.user) || old.origin.entrance?.way == .seller {
@@ -154,9 +155,9 @@ extension EventShard {
     }
 
     /// Called with every change of an order, so that the certificates issued so far stay the same.
-    mutating func keepCertified(_ seats: UInt32?, ofOrder index: Int) {
+    mutating func keepCertified(_ seats: UInt32?, ofOrder index: OrderIndex) {
         guard seats != orders[index].row.soldSeats else { return }
-        let event = Int(orders[index].row.eventNumber) - 1
+        let event = orders[index].row.eventIndex
         let count = UInt32(events[event].row.record?.certificates.count ?? 0)
         guard count > orders[index].row.origin.certified.last?.certificates ?? 0 else { return }
         orders[index].row.origin.certified.append(CertifiedSeats(certificates: count, seats: seats))

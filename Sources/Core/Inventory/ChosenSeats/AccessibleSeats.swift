@@ -28,9 +28,9 @@ extension EventState {
     }
 
     /// In the layout's order.
-    func freeAccessibleSeats(
-        in rows: [Range<Int>], for allotment: UInt8, _ layout: Layout
-    ) -> some Sequence<SeatIndex> {
+    func freeAccessibleSeats(in rows: [Range<Int>], for allotment: UInt8, _ layout: Layout)
+        -> some Sequence<SeatIndex>
+    {
         layout.accessibleRows.lazy.filter { rows.have($0) }
             .flatMap { row in
                 layout.seats(ofRow: row).lazy.filter { layout.isAccessible($0, inRow: row) }

@@ -25,7 +25,7 @@ extension EventShard {
 
     /// - Parameter allotment: the allotment to choose from, or 0 for seats that anybody may hold.
     private mutating func choose(
-        _ pick: SeatPick, for allotment: UInt8, ofEvent index: Int, _ level: FeatureLevel
+        _ pick: SeatPick, for allotment: UInt8, ofEvent index: EventIndex, _ level: FeatureLevel
     ) -> Choice {
         guard let content = events[index].content else { return .tooFew(available: 0) }
         let rows = content.rows(for: pick)

@@ -57,8 +57,8 @@ struct Vacancies: Sendable {
         }
     }
 
-    /// A bit for each seat, set if the seat is in this state and this allotment. A million seats take
-    /// at most a millisecond.
+    /// A bit for each seat, set if the seat is in this state and this allotment. A million seats
+    /// take at most a millisecond.
     private static func bits(
         ofSeats states: [SeatState], in wanted: SeatState, _ allotment: UInt8, _ allotments: [UInt8]
     ) -> [UInt64] {

@@ -4,9 +4,9 @@ import Primitives
 /// first. The rest is a rebate on the order's seats, which are then worth that much less when they
 /// are cancelled or exchanged.
 extension EventShard {
-    func refusal(toRefund amount: Int64, ofOrder index: Int) -> Refusal? {
+    func refusal(toRefund amount: Int64, ofOrder index: OrderIndex) -> Refusal? {
         let row = orders[index].row
-        let worth = price(of: row.seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+        let worth = price(of: row.seats, ofHold: row.holdNumber, event: row.eventIndex)
         let paid =
             keptFees(ofOrder: index).total + (row.status == .confirmed ? min(worth, row.amount) : 0)
         return 0 < amount && amount <= paid ? nil : .refundTooHigh(max: paid)
@@ -14,7 +14,7 @@ extension EventShard {
 
     /// The payments that hold the fees of the order's cancelled seats. Older levels didn't record
     /// them, so those fees are only found in orders that were not bought with other seats.
-    private func keptFees(ofOrder index: Int) -> [OrderCredit] {
+    private func keptFees(ofOrder index: OrderIndex) -> [OrderCredit] {
         let row = orders[index].row
         guard let terms = row.terms, row.confirmedAt != nil else { return [] }
         let unrecorded =
@@ -22,12 +22,13 @@ extension EventShard {
         guard unrecorded > 0, formerOrder(ofHold: row.holdNumber) == nil,
             moveSource(ofHold: row.holdNumber) == nil, let paid = payingPayment(ofOrder: index)
         else { return terms.keptFees }
-        return [OrderCredit(paymentNumber: UInt64(paid + 1), amount: unrecorded)] + terms.keptFees
+        return [OrderCredit(paymentNumber: paid.number, amount: unrecorded)] + terms.keptFees
     }
 
     /// - Parameter key: tells the refund apart from others of the same amount.
-    mutating func performRefund(_ amount: Int64, key: UInt128, ofOrder index: Int, at now: WallTime)
-    {
+    mutating func performRefund(
+        _ amount: Int64, key: UInt128, ofOrder index: OrderIndex, at now: WallTime
+    ) {
         var fees = keptFees(ofOrder: index)
         let rebate = max(0, amount - fees.total)
         var funds = fees.take(amount)
@@ -49,10 +50,10 @@ extension EventShard {
     }
 
     /// Each seat gets a share by its price, so that cancelling some seats refunds a fair part.
-    private mutating func grant(_ rebate: Int64, toOrder index: Int) {
+    private mutating func grant(_ rebate: Int64, toOrder index: OrderIndex) {
         let row = orders[index].row
         let prices = row.seats.map {
-            price(of: [$0], ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+            price(of: [$0], ofHold: row.holdNumber, event: row.eventIndex)
         }
         var (rest, worth) = (Int128(rebate), Int128(prices.reduce(0, +)))
         updateTerms(ofHold: row.holdNumber) { terms in

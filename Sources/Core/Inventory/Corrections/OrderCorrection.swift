@@ -93,7 +93,7 @@ extension CorrectionRecord: FieldValue {
 
 extension EventShard {
     /// The plan is the order's index.
-    func decideCorrection(_ command: OrderCorrection) -> Decision<Int> {
+    func decideCorrection(_ command: OrderCorrection) -> Decision<OrderIndex> {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
         let (row, record) = (orders[index].row, CorrectionRecord(command))
         let earlier = row.terms?.corrections ?? []
@@ -112,12 +112,14 @@ extension EventShard {
         return refusal.map(Decision.refuse) ?? .perform(index)
     }
 
-    private func replay(_ command: OrderCorrection, ofOrder index: Int) -> Decision<Int> {
+    private func replay(
+        _ command: OrderCorrection, ofOrder index: OrderIndex
+    ) -> Decision<OrderIndex> {
         guard case .reissue(let reissue) = command.action else {
             return .answer(.order(view(ofOrder: index), .replayed))
         }
         // A reissue takes all seats, so it is the order's last exchange.
-        let new = Int(orders[index].successor) - 1
+        let new = orders[index].successor
         guard orders.contains(new) else { return .refuse(.notFound(.order)) }
         let first = holdTerms[orders[new].row.holdNumber]?.firstAnnotations
         return first == nil || first == reissue.annotations?.fieldsDigest
@@ -125,7 +127,7 @@ extension EventShard {
     }
 
     mutating func performCorrection(
-        _ command: OrderCorrection, _ index: Int, at now: WallTime
+        _ command: OrderCorrection, _ index: OrderIndex, at now: WallTime
     ) -> Outcome {
         let record = CorrectionRecord(command)
         updateOrder(index) { $0.changeTerms { $0.corrections.append(record) } }

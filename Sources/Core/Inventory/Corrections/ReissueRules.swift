@@ -4,9 +4,9 @@ import Primitives
 /// in one command.
 extension EventShard {
     /// No rule of the sale applies.
-    func refusal(to reissue: Reissue, order index: Int) -> Refusal? {
+    func refusal(to reissue: Reissue, order index: OrderIndex) -> Refusal? {
         let row = orders[index].row
-        let event = Int(row.eventNumber) - 1
+        let event = row.eventIndex
         guard row.status == .confirmed, !events[event].isCancelled else { return .holdReleased }
         guard !events[event].isArchived else { return .eventArchived }
         let areIDsNew =
@@ -21,20 +21,21 @@ extension EventShard {
     }
 
     /// - Returns: the new order's index.
-    mutating func performReissue(_ reissue: Reissue, ofOrder former: Int, at now: WallTime) -> Int {
+    mutating func performReissue(
+        _ reissue: Reissue, ofOrder former: OrderIndex, at now: WallTime
+    ) -> OrderIndex {
         let row = orders[former].row
         let slot = holdSeats(of: row, for: reissue, at: now)
         let order = openOrder(reissue.order, ofHold: slot, at: now)
-        let number = orders[order].row.number
         var payment = PaymentRow(
-            number: UInt64(payments.count + 1),
+            number: payments.endIndex.number,
             id: PaymentID(beside: reissue.order, bits: Self.paymentBits(of: reissue)),
-            orderNumber: number,
+            orderNumber: order.number,
             key: holds[slot].row.key, token: "", provider: "", status: .succeeded, amount: 0,
             createdAt: now, deadline: now, settledAt: now, reference: "")
         payment.seller = onlySeller(ofOrder: former)
         _ = addPayment(payment, keyHash: purchaseKey(orders[order].row, payment))
-        updateHold(slot) { $0.orderNumber = number }
+        updateHold(slot) { $0.orderNumber = order.number }
         // Money that was given back for the seats is shown where the seats are.
         let rebate = rebate(on: row.seats, ofHold: row.holdNumber)
         updateOrder(former) { $0.changeTerms { $0.refundedElsewhere -= rebate } }
@@ -45,9 +46,10 @@ extension EventShard {
     }
 
     /// - Returns: the new hold's slot.
-    private mutating func holdSeats(of row: OrderRow, for reissue: Reissue, at now: WallTime) -> Int
-    {
-        let event = Int(row.eventNumber) - 1
+    private mutating func holdSeats(
+        of row: OrderRow, for reissue: Reissue, at now: WallTime
+    ) -> HoldSlot {
+        let event = row.eventIndex
         var options = HoldOptions(exchange: SeatExchange(order: row.id, seats: row.seats))
         options.annotations = reissue.annotations
         // A client's key can't have a control character. The keys of moved payments have a tab.
@@ -75,7 +77,7 @@ extension EventShard {
         return slot
     }
 
-    func isReissue(order index: Int) -> Bool {
+    func isReissue(order index: OrderIndex) -> Bool {
         holdTerms[forRules: orders[index].row.holdNumber]?.isReissue ?? false
     }
 }

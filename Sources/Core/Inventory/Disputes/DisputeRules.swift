@@ -5,7 +5,7 @@ import Primitives
 /// decide what to do.
 extension EventShard {
     struct DisputePlan {
-        var payment: Int
+        var payment: PaymentIndex
         /// The index among the payment's disputes. One past the last if the dispute is new.
         var place: Int
     }
@@ -14,7 +14,7 @@ extension EventShard {
     /// closed, and the message that opened it may arrive afterwards or never.
     func decideDispute(_ command: ObserveDispute) -> Decision<DisputePlan> {
         guard let index = paymentIndex(command.payment),
-            isKnown(event: Int(orders[orderIndex(ofPayment: index)].row.eventNumber) - 1)
+            isKnown(event: orders[orderIndex(ofPayment: index)].row.eventIndex)
         else { return .refuse(.notFound(.payment)) }
         let disputes = payments[index].row.disputes
         let known = disputes.firstIndex { $0.reference == command.dispute.reference }

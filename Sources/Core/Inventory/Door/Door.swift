@@ -38,6 +38,8 @@ package struct CheckInRow: Hashable, Sendable {
     package var checkIns: [CheckIn] = []
     /// The latest guests whom a scanner without a network let in with a ticket that is cancelled.
     package var voids: [CheckIn] = []
+    var eventIndex: EventIndex { EventIndex(number: eventNumber) }
+    var orderIndex: OrderIndex { OrderIndex(number: orderNumber) }
 
     package init(eventNumber: UInt32, seat: SeatIndex, orderNumber: UInt64) {
         self.eventNumber = eventNumber
@@ -144,7 +146,7 @@ struct Door: Sendable {
 
     /// By seat. An array, because a dictionary would stall the node each time that it grows.
     private var places: [UInt32]
-    private var rows = ChunkedArray<CheckInRow>()
+    private var rows = ChunkedArray<CheckInIndex, CheckInRow>()
     /// By seat: the slot of the hold whose guest is inside. If another hold claims the seat now,
     /// the ticket was cancelled since. This way, counting guests needs no look at their orders.
     private(set) var guests: [Int32]
@@ -164,20 +166,20 @@ struct Door: Sendable {
 
     subscript(seat: SeatIndex) -> CheckInRow? {
         let place = places[Int(seat.rawValue)]
-        return place == .max ? nil : rows[Int(place)]
+        return place == .max ? nil : rows[CheckInIndex(packed: place)]
     }
 
     /// - Returns: the change of the digest.
-    mutating func put(_ row: CheckInRow, ofHold slot: Int) -> UInt64 {
+    mutating func put(_ row: CheckInRow, ofHold slot: HoldSlot?) -> UInt64 {
         let (seat, former) = (Int(row.seat.rawValue), self[row.seat])
         if former == nil {
             places[seat] = UInt32(rows.count)
             rows.append(row)
         } else {
-            rows[Int(places[seat])] = row
+            rows[CheckInIndex(packed: places[seat])] = row
         }
-        guests[seat] = row.inside == nil ? -1 : Int32(slot)
-        leavers[seat] = row.inside == nil && row.lastVisit != nil ? Int32(slot) : -1
+        guests[seat] = row.inside == nil ? -1 : Int32(slot?.position ?? -1)
+        leavers[seat] = row.inside == nil && row.lastVisit != nil ? Int32(slot?.position ?? -1) : -1
         duplicates.replace(former?.duplicate, with: row.duplicate)
         voids.replace(former?.void, with: row.void)
         let change = row.hash &- (former?.hash ?? 0)
@@ -190,18 +192,18 @@ extension EventShard {
     /// - Returns: the change of the digest.
     @discardableResult
     mutating func put(_ row: CheckInRow) -> UInt64 {
-        let seatCount = Int(events[Int(row.eventNumber) - 1].row.seatCount)
-        let slot = row.checkIns.isEmpty ? -1 : holdSlot(ofOrder: Int(row.orderNumber) - 1)
+        let seatCount = Int(events[row.eventIndex].row.seatCount)
+        let slot = row.checkIns.isEmpty ? nil : holdSlot(ofOrder: row.orderIndex)
         return doors[row.eventNumber, default: Door(seatCount: seatCount)].put(row, ofHold: slot)
     }
 
-    mutating func forgetDoor(ofEvent index: Int) {
+    mutating func forgetDoor(ofEvent index: EventIndex) {
         digest &-= doors.removeValue(forKey: events[index].row.number)?.hash ?? 0
     }
 
     mutating func loadCheckIns(_ rows: [CheckInRow]) throws(InventoryRestoreError) {
         for row in rows {
-            let (event, order) = (Int(row.eventNumber) - 1, Int(row.orderNumber) - 1)
+            let (event, order) = (row.eventIndex, row.orderIndex)
             let hasOrder =
                 orders.contains(order) && orders[order].row.eventNumber == row.eventNumber
                 && orders[order].holdSlot != nil

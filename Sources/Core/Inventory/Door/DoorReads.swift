@@ -66,16 +66,15 @@ extension Inventory {
         }
     }
 
-    func live(_ id: EventID) -> (shard: Int, event: Int, layout: Layout)? {
-        guard stage(of: id) == .live, let shard = place(id.shard),
-            let event = eventShards[shard].eventIndex(id), let view = self.event(id)
+    func live(_ id: EventID) -> (shard: Int, event: EventIndex, layout: Layout)? {
+        guard stage(of: id) == .live, let (shard, event) = locate(id), let view = self.event(id)
         else { return nil }
         return (shard, event, view.content.layout)
     }
 }
 
 extension EventShard {
-    fileprivate func attendance(ofEvent index: Int, _ layout: Layout) -> Attendance {
+    fileprivate func attendance(ofEvent index: EventIndex, _ layout: Layout) -> Attendance {
         let (event, door) = (events[index], doors[events[index].row.number])
         let (guests, leavers) = (door?.guests ?? [], door?.leavers ?? [])
         let sections = layout.sections.indices.map { section in
@@ -85,8 +84,8 @@ extension EventShard {
                 guard event.state(of: seat) == .booked else { continue }
                 counts.tickets += 1
                 guard !guests.isEmpty, let claim = event.claim(of: seat) else { continue }
-                if claim == Int(guests[number]) { counts.admitted += 1 }
-                if claim == Int(leavers[number]) { counts.checkedOut += 1 }
+                if claim.position == Int(guests[number]) { counts.admitted += 1 }
+                if claim.position == Int(leavers[number]) { counts.checkedOut += 1 }
             }
             return counts
         }
@@ -99,7 +98,7 @@ extension EventShard {
     }
 
     fileprivate func tickets(
-        ofEvent index: Int, _ layout: Layout, from first: Int, limit: Int
+        ofEvent index: EventIndex, _ layout: Layout, from first: Int, limit: Int
     ) -> TicketPage {
         var page = TicketPage(layout: layout, tickets: [], next: nil)
         let event = events[index]
@@ -117,8 +116,8 @@ extension EventShard {
         return page
     }
 
-    func listedTicket(for seat: SeatIndex, inOrder order: Int) -> TicketPage.Ticket {
-        let (id, number) = (orders[order].row.id, orders[order].row.number)
+    func listedTicket(for seat: SeatIndex, inOrder order: OrderIndex) -> TicketPage.Ticket {
+        let (id, number) = (orders[order].row.id, order.number)
         var ticket = TicketPage.Ticket(
             seat: seat, code: TicketCode(order: id, number: number, seat: seat))
         ticket.type = ticketType(of: seat, inOrder: order)

@@ -51,7 +51,7 @@ extension EventShard {
     }
 
     /// The plan is the event's index. A paused or ended sale doesn't close the door.
-    private func decideDoor(of event: EventID) -> Decision<Int> {
+    private func decideDoor(of event: EventID) -> Decision<EventIndex> {
         guard let index = eventIndex(event) else { return .refuse(.notFound(.event)) }
         return events[index].isArchived ? .refuse(.eventArchived) : .perform(index)
     }
@@ -62,11 +62,11 @@ extension EventShard {
     }
 
     /// The seat stays booked, but in another order. A guest who is inside stays inside.
-    mutating func passCheckIns(of seat: SeatIndex, from former: Int, to order: Int) {
+    mutating func passCheckIns(of seat: SeatIndex, from former: OrderIndex, to order: OrderIndex) {
         guard var row = doors[orders[order].row.eventNumber]?[seat],
-            row.orderNumber == former + 1
+            row.orderNumber == former.number
         else { return }
-        row.orderNumber = UInt64(order + 1)
+        row.orderNumber = order.number
         record(row)
     }
 
@@ -76,24 +76,25 @@ extension EventShard {
         case unknown
     }
 
-    private func ticket(_ text: String, ofEvent index: Int, _ level: FeatureLevel) -> Ticket {
+    private func ticket(_ text: String, ofEvent index: EventIndex, _ level: FeatureLevel) -> Ticket
+    {
         guard let code = TicketCode(text), code.seat.rawValue < events[index].row.seatCount,
             let order = order(with: code, ofEvent: index)
         else { return .unknown }
         // A cancelled event's orders are cancelled step by step, but none of them admits.
         guard !events[index].isCancelled, self.order(booking: code.seat, ofEvent: index) == order
         else { return .cancelled(code.seat) }
-        let (row, number) = (checkIns(of: code.seat, ofEvent: index), orders[order].row.number)
+        let (row, number) = (checkIns(of: code.seat, ofEvent: index), order.number)
         return .valid(row.orderNumber == number ? row : row.passed(toOrder: number, level))
     }
 
-    private func checkIns(of seat: SeatIndex, ofEvent index: Int) -> CheckInRow {
+    private func checkIns(of seat: SeatIndex, ofEvent index: EventIndex) -> CheckInRow {
         let event = events[index].row.number
         return doors[event]?[seat] ?? CheckInRow(eventNumber: event, seat: seat, orderNumber: 0)
     }
 
     private func step(
-        of scan: Scan, in command: AdmitGuests, _ event: Int, at now: WallTime,
+        of scan: Scan, in command: AdmitGuests, _ event: EventIndex, at now: WallTime,
         _ level: FeatureLevel
     ) -> Step {
         switch ticket(scan.code, ofEvent: event, level) {
@@ -132,7 +133,7 @@ extension EventShard {
             changed.append(checkIn, level)
             return (admitted(checkIn, changed), changed)
         }
-        let seat = name(of: row.seat, ofEvent: Int(row.eventNumber) - 1)
+        let seat = name(of: row.seat, ofEvent: row.eventIndex)
         // If this guest was let in, too, the gate that admitted the other one must learn of it.
         checkIn.isDuplicate = true
         changed.append(checkIn, level)
@@ -141,7 +142,7 @@ extension EventShard {
     }
 
     private func admitted(_ checkIn: CheckIn, _ row: CheckInRow) -> ScanVerdict {
-        let (event, order) = (Int(row.eventNumber) - 1, Int(row.orderNumber) - 1)
+        let (event, order) = (row.eventIndex, row.orderIndex)
         return .admitted(
             seat: name(of: row.seat, ofEvent: event), checkIn,
             ticketType: ticketType(of: row.seat, inOrder: order),
@@ -149,7 +150,7 @@ extension EventShard {
     }
 
     private func decideExit(
-        _ exit: LetOut, _ event: Int, at now: WallTime, _ level: FeatureLevel
+        _ exit: LetOut, _ event: EventIndex, at now: WallTime, _ level: FeatureLevel
     ) -> Decision<CheckInRow> {
         switch ticket(exit.code, ofEvent: event, level) {
         case .unknown: return .answer(.feature(.door(.verdict(.unknown))))
@@ -176,18 +177,18 @@ extension EventShard {
     }
 
     /// The index of the order that has the seat now.
-    func order(booking seat: SeatIndex, ofEvent index: Int) -> Int? {
+    func order(booking seat: SeatIndex, ofEvent index: EventIndex) -> OrderIndex? {
         guard events[index].state(of: seat) == .booked, let slot = events[index].claim(of: seat)
         else { return nil }
-        return holds.row(at: slot).orderNumber.map { Int($0) - 1 }
+        return holds.row(at: slot).orderIndex
     }
 
-    func ticketType(of seat: SeatIndex, inOrder order: Int) -> String? {
+    func ticketType(of seat: SeatIndex, inOrder order: OrderIndex) -> String? {
         ownFares(ofHold: orders[order].row.holdNumber).first { $0.seat == seat }?.type
     }
 
     /// Only answers have the name. The layout may be missing while a node replays its log.
-    private func name(of seat: SeatIndex, ofEvent index: Int) -> String {
+    private func name(of seat: SeatIndex, ofEvent index: EventIndex) -> String {
         events[index].content?.layout.seatName(seat) ?? ""
     }
 }

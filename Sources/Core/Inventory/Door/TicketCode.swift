@@ -75,16 +75,16 @@ extension OrderView {
 
 extension EventShard {
     /// The index of the order for which the code was made, even if the ticket is no longer valid.
-    func order(with code: TicketCode, ofEvent index: Int) -> Int? {
-        guard let first = events[index].orders.first, let last = events[index].orders.last else {
-            return nil
-        }
+    func order(with code: TicketCode, ofEvent index: EventIndex) -> OrderIndex? {
+        guard let first = events[index].orders.first?.number,
+            let last = events[index].orders.last?.number
+        else { return nil }
         let period = TicketCode.numberPeriod
         for number in stride(
             from: first / period * period + code.orderNumber, through: last, by: Int(period))
-        where orders.contains(Int(number) - 1) {
-            let order = Int(number) - 1
-            if orders[order].row.eventNumber == events[index].row.number,
+        {
+            let order = OrderIndex(number: number)
+            if orders.contains(order), orders[order].row.eventNumber == events[index].row.number,
                 TicketCode(order: orders[order].row.id, number: number, seat: code.seat) == code
             {
                 return order

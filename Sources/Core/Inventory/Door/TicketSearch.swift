@@ -34,17 +34,18 @@ extension EventShard {
     private static let foundTicketsMax = 50
 
     fileprivate func tickets(
-        ofEvent index: Int, _ layout: Layout, matching search: OrderSearch, skipping skipped: Int
+        ofEvent index: EventIndex, _ layout: Layout, matching search: OrderSearch,
+        skipping skipped: Int
     ) -> TicketPage {
         var page = TicketPage(layout: layout, tickets: [], next: nil)
-        let numbers = events[index].isCancelled ? [] : events[index].orders
+        let all = events[index].isCancelled ? [] : events[index].orders
         var pass = search.pass(overEvent: index, in: self)
-        for place in numbers.indices.dropFirst(skipped) {
+        for place in all.indices.dropFirst(skipped) {
             guard page.tickets.count < Self.foundTicketsMax, pass.effortLeft > 0 else {
                 page.next = place
                 break
             }
-            let order = Int(numbers[place]) - 1
+            let order = all[place]
             guard pass.findsGuest(ofOrder: order, in: self) else { continue }
             let row = orders[order].row
             for seat in row.seats where self.order(booking: seat, ofEvent: index) == order {
@@ -57,12 +58,12 @@ extension EventShard {
     }
 
     fileprivate func liveEvent(of code: TicketCode) -> EventID? {
-        let last = events.places.reduce(0) { max($0, events[$1].orders.last ?? 0) }
+        let last = events.places.reduce(0) { max($0, events[$1].orders.last?.number ?? 0) }
         for number in stride(
             from: code.orderNumber, through: last, by: Int(TicketCode.numberPeriod))
-        where orders.contains(Int(number) - 1) {
-            let row = orders[Int(number) - 1].row
-            let event = Int(row.eventNumber) - 1
+        where orders.contains(OrderIndex(number: number)) {
+            let row = orders[OrderIndex(number: number)].row
+            let event = row.eventIndex
             if !events[event].isArchived,
                 TicketCode(order: row.id, number: number, seat: code.seat) == code
             {

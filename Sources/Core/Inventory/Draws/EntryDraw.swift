@@ -71,12 +71,12 @@ struct DrawnEvent {
 
 extension EventShard {
     /// Called when a lobby has closed. The beacon's value gets its full time from now on.
-    mutating func noteClosing(of event: DrawnEvent, _ index: Int, at now: WallTime) {
+    mutating func noteClosing(of event: DrawnEvent, _ index: EventIndex, at now: WallTime) {
         if event.closingTime + .seconds(1) < now { updateEvent(index) { $0.closedLateAt = now } }
     }
 
     /// If the sale's opening is moved into the past, people have entered after that time.
-    mutating func noteOpening(ofEvent index: Int, from before: EventRow, at now: WallTime) {
+    mutating func noteOpening(ofEvent index: EventIndex, from before: EventRow, at now: WallTime) {
         let opensAt = events[index].row.content.onSaleAt
         let hasLobby =
             waitingRooms.place(ofEvent: index).map { !waitingRooms.rooms[$0].isDrawn } ?? false

@@ -3,7 +3,7 @@ import Primitives
 /// Rules for changing an event, including the effects of cancelling it.
 extension EventShard {
     struct EventPlan {
-        var index: Int
+        var index: EventIndex
         var row: EventRow
     }
 

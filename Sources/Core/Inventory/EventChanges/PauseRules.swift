@@ -27,7 +27,7 @@ extension Inventory {
                 paused.append((change.event, event.row.content.name))
             }
             let kept = eventShards[index].prepareRestore()
-            for slot in 0..<eventShards[index].holds.slotCount {
+            for slot in eventShards[index].holds.slots {
                 let hold = eventShards[index].holds[slot].row
                 guard hold.status == .held, !kept.contains(hold.id) else { continue }
                 _ = eventShards[index].apply(

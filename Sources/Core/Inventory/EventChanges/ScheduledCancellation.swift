@@ -60,18 +60,16 @@ extension EventRow {
 
 extension EventShard {
     /// Called when the event is loaded or changed.
-    mutating func noteSchedule(ofEvent index: Int) {
-        let number = UInt64(events[index].row.number)
+    mutating func noteSchedule(ofEvent index: EventIndex) {
         _ =
             events[index].row.scheduledCancellation == nil
-            ? eventsToCancel.remove(number) : eventsToCancel.insert(number)
+            ? eventsToCancel.remove(index) : eventsToCancel.insert(index)
     }
 
     /// The earliest scheduled cancellation. At equal times, that of the oldest event.
-    var nextCancellation: (at: WallTime, event: Int)? {
-        var next: (at: WallTime, event: Int)?
-        for number in eventsToCancel.numbers {
-            let index = Int(number) - 1
+    var nextCancellation: (at: WallTime, event: EventIndex)? {
+        var next: (at: WallTime, event: EventIndex)?
+        for index in eventsToCancel.numbers {
             guard let at = events[index].row.scheduledCancellation?.at else { continue }
             if at < next?.at ?? WallTime(.max) { next = (at, index) }
         }
@@ -90,7 +88,7 @@ extension EventShard {
 
     /// - Parameter status: nil to leave the event paused or ended.
     fileprivate mutating func endSchedule(
-        ofEvent index: Int, as status: EventStatus?, at now: WallTime
+        ofEvent index: EventIndex, as status: EventStatus?, at now: WallTime
     ) {
         var row = events[index].row
         row.scheduledCancellation = nil
@@ -110,8 +108,8 @@ extension Inventory {
         for shard in eventShards.indices {
             let scope = EntryScope(
                 index: eventShards[shard].appliedIndex, level: appliedLevel, venues: system.venues)
-            for number in Array(eventShards[shard].eventsToCancel.numbers) {
-                let (index, now) = (Int(number) - 1, eventShards[shard].clock)
+            for index in Array(eventShards[shard].eventsToCancel.numbers) {
+                let now = eventShards[shard].clock
                 eventShards[shard].begin(scope)
                 eventShards[shard].endSchedule(ofEvent: index, as: nil, at: now)
                 let content = eventShards[shard].events[index].row.content

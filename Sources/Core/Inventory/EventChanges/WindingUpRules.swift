@@ -4,7 +4,7 @@ import Primitives
 /// from the rows.
 struct Cancellation: Sendable {
     /// The event's index.
-    let event: Int
+    let event: EventIndex
     /// The search for the next held seat.
     var seats: ResumedSearch
     /// The search for the event's next confirmed order.
@@ -14,7 +14,7 @@ struct Cancellation: Sendable {
 /// Winding up a cancelled event releases its holds and cancels its orders.
 extension EventShard {
     /// Called when the event is cancelled.
-    mutating func noteCancellation(ofEvent index: Int) {
+    mutating func noteCancellation(ofEvent index: EventIndex) {
         let place = place(ofCancellation: index, from: 0)
         cancellations[place].seats.goBack(to: 0)
         cancellations[place].orders.goBack(to: 0)
@@ -31,20 +31,20 @@ extension EventShard {
 
     /// Called when a payment has ended and its hold is held or booked. If the event is cancelled,
     /// this hold must be wound up, too, and the searches may already have passed it.
-    mutating func noteReturn(ofHold slot: Int) {
-        let event = Int(holds[slot].row.eventNumber) - 1
+    mutating func noteReturn(ofHold slot: HoldSlot) {
+        let event = holds[slot].row.eventIndex
         guard events[event].isCancelled else { return }
         let place = place(ofCancellation: event, from: .max)
         if let seat = holds[slot].row.seats.min() {
             cancellations[place].seats.goBack(to: Int(seat.rawValue))
         }
-        if let number = holds[slot].row.orderNumber {
+        if let order = holds[slot].row.orderIndex {
             cancellations[place].orders.goBack(
-                to: events[event].orders.partitionIndex { $0 >= number })
+                to: events[event].orders.partitionIndex { $0 >= order })
         }
     }
 
-    private mutating func place(ofCancellation event: Int, from start: Int) -> Int {
+    private mutating func place(ofCancellation event: EventIndex, from start: Int) -> Int {
         let place = cancellations.partitionIndex { $0.event >= event }
         if place == cancellations.count || cancellations[place].event != event {
             let search = ResumedSearch(from: start)
@@ -55,7 +55,7 @@ extension EventShard {
     }
 
     /// Called when the event is purged.
-    mutating func forgetCancellation(ofEvent index: Int) {
+    mutating func forgetCancellation(ofEvent index: EventIndex) {
         cancellations.removeAll { $0.event == index }
     }
 
@@ -68,7 +68,7 @@ extension EventShard {
     }
 
     /// The hold with the lowest held seat, in the first cancelled event that has one.
-    private mutating func nextHeldSlot() -> Int? {
+    private mutating func nextHeldSlot() -> HoldSlot? {
         for place in cancellations.indices {
             let event = cancellations[place].event
             let states = events[event].states
@@ -79,22 +79,21 @@ extension EventShard {
     }
 
     /// The oldest confirmed order among all cancelled events.
-    private mutating func nextOrderToCancel() -> Int? {
+    private mutating func nextOrderToCancel() -> OrderIndex? {
         if Mutant.cancelledEventKept.isPlanted { return nil }
-        var next: UInt64?
+        var next: OrderIndex?
         for place in cancellations.indices {
-            let numbers = events[cancellations[place].event].orders
+            let all = events[cancellations[place].event].orders
             var search = cancellations[place].orders
-            let found = search.next(upTo: numbers.count) {
+            let found = search.next(upTo: all.count) {
                 // A cancelled event's confirmed orders are never shelved.
-                orders.contains(Int(numbers[$0]) - 1)
-                    && orders[Int(numbers[$0]) - 1].row.status == .confirmed
-                    && !orders[Int(numbers[$0]) - 1].row.hasPledge
+                orders.contains(all[$0]) && orders[all[$0]].row.status == .confirmed
+                    && !orders[all[$0]].row.hasPledge
             }
             cancellations[place].orders = search
-            if let found { next = min(next ?? .max, numbers[found]) }
+            if let found { next = min(next ?? all[found], all[found]) }
         }
-        return next.map { Int($0) - 1 }
+        return next
     }
 
     /// Releases the holds of cancelled events, and cancels their orders as the organizer would.
@@ -120,12 +119,10 @@ extension EventShard {
     /// The id is derived from the payment's id, so a cluster that is restored from a backup asks
     /// the provider for the same refund again. Parts of the order may already have been refunded,
     /// so the id must be an unused one.
-    private func freeRefundID(ofOrder index: Int) -> RefundID {
-        let paid = orders[index].payments.last { number in
-            payments[Int(number) - 1].row.status == .succeeded
-        }
+    private func freeRefundID(ofOrder index: OrderIndex) -> RefundID {
+        let paid = orders[index].payments.last { payments[$0].row.status == .succeeded }
         return freeRefundID(
-            of: paid.map { payments[Int($0) - 1].row.id.refund }
+            of: paid.map { payments[$0].row.id.refund }
                 ?? RefundID(beside: orders[index].row.id, bits: orders[index].row.id.bits))
     }
 }

@@ -135,7 +135,7 @@ extension EventShard {
     }
 
     /// The log outlives the event's archiving, because orders can still be cancelled then.
-    mutating func forgetLog(ofEvent index: Int) {
+    mutating func forgetLog(ofEvent index: EventIndex) {
         let number = events[index].row.number
         guard let log = eventLogs.removeValue(forKey: number), let last = log.rows.last else {
             return
@@ -146,7 +146,7 @@ extension EventShard {
 
     mutating func loadEventLogs(_ rows: [EventLogRow]) throws(InventoryRestoreError) {
         for row in rows {
-            guard events.contains(Int(row.eventNumber) - 1) else {
+            guard events.contains(EventIndex(number: row.eventNumber)) else {
                 throw .inconsistent("entry \(row.number) in the log of event \(row.eventNumber)")
             }
             eventLogs[row.eventNumber, default: EventLog()].append(row)
@@ -173,10 +173,8 @@ extension Inventory {
 
     /// At most `limit` entries after the entry with this number. Nil if the event isn't known.
     package func log(of id: EventID, after number: UInt64, limit: Int) -> EventLogPage? {
-        guard let event = event(id), let place = place(id.shard),
-            let index = eventShards[place].eventIndex(id)
-        else { return nil }
-        let all = eventShards[place].eventLogs[UInt32(index + 1)]?.rows ?? []
+        guard let event = event(id), let (place, index) = locate(id) else { return nil }
+        let all = eventShards[place].eventLogs[index.number]?.rows ?? []
         let first = all.first?.number ?? 1
         let rest = all.dropFirst(Int(clamping: number < first ? 0 : number - first + 1))
         var bytesLeft = Self.logPageBytesMax

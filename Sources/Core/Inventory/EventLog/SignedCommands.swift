@@ -40,7 +40,7 @@ extension Inventory {
         -> Outcome
     {
         let place = shardIndex(shard)
-        let (digest, payments) = (eventShards[place].digest, eventShards[place].payments.count)
+        let (digest, payment) = (eventShards[place].digest, eventShards[place].payments.endIndex)
         let seats = eventShards[place].seats(cancelledBy: command)
         let isHandover = eventShards[place].isHandover(command)
         eventShards[place].signer = owner
@@ -48,8 +48,8 @@ extension Inventory {
         let outcome = apply(.shard(shard, command))
         // Refusals, repeated requests, and entries that were already applied leave no trace.
         guard eventShards[place].digest != digest else { return outcome }
-        if eventShards[place].payments.count > payments, !command.isCorrection {
-            eventShards[place].noteSeller(owner, ofPayment: payments)
+        if eventShards[place].payments.endIndex > payment, !command.isCorrection {
+            eventShards[place].noteSeller(owner, ofPayment: payment)
         }
         let now = max(eventShards[place].clock, stamp)
         eventShards[place].record(
@@ -127,7 +127,7 @@ extension EventShard {
             log(.exchangeOffered, of: step.order, seats, at: now)
         case .observeRefund(let word):
             guard let refund = refundIndex(word.refund) else { return }
-            let order = orderIndex(ofPayment: Int(refunds[refund].row.paymentNumber) - 1)
+            let order = orderIndex(ofPayment: refunds[refund].row.paymentIndex)
             log(.refundPaidOut, of: orders[order].row.id, subject: word.refund.text, at: now)
         case .hold(let hold):
             // A refused hold changes the digest, too, if it ends lapsed holds.
@@ -147,7 +147,7 @@ extension EventShard {
     /// Called when an order replaces seats of another one. That may be long after the request, when
     /// the provider reports the payment.
     mutating func logExchange(
-        of seats: [SeatIndex], ofOrder former: Int, for order: Int, at now: WallTime
+        of seats: [SeatIndex], ofOrder former: OrderIndex, for order: OrderIndex, at now: WallTime
     ) {
         let event = orders[former].row.eventNumber
         // The offer has begun the log, unless it was made before the cluster kept logs.
@@ -161,7 +161,7 @@ extension EventShard {
     }
 
     /// The same for seats that have moved to another event.
-    mutating func logMove(_ move: Move, ofOrder index: Int, at now: WallTime) {
+    mutating func logMove(_ move: Move, ofOrder index: OrderIndex, at now: WallTime) {
         var row = EventLogRow(
             eventNumber: orders[index].row.eventNumber, at: now, owner: move.signer,
             action: .orderExchanged)

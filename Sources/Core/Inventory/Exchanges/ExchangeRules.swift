@@ -9,11 +9,8 @@ extension EventShard {
     ) throws(Refusal) {
         guard let exchange = command.options?.exchange, var terms = plan.terms else { return }
         guard let order = orderIndex(exchange.order),
-            Int(orders[order].row.eventNumber) == plan.eventIndex + 1,
-            orders[order].row.status == .confirmed
-        else {
-            throw .optionRefused(.orderNotExchangeable)
-        }
+            orders[order].row.eventIndex == plan.eventIndex, orders[order].row.status == .confirmed
+        else { throw .optionRefused(.orderNotExchangeable) }
         let row = orders[order].row
         guard row.has(exchange.seats) else { throw .optionRefused(.seatsNotInOrder) }
         if row.hasPledged(anyOf: exchange.seats) { throw .optionRefused(.seatsPledged) }
@@ -57,10 +54,9 @@ extension EventShard {
         guard terms.exchangedOrder > 0 else {
             // The buyer must not give up seats for a show that won't take place.
             return terms.moveSource == nil
-                || (hold.status.isLive || isPledged)
-                    && !events[Int(hold.eventNumber) - 1].isCancelled
+                || (hold.status.isLive || isPledged) && !events[hold.eventIndex].isCancelled
         }
-        let order = Int(terms.exchangedOrder) - 1
+        let order = OrderIndex(number: terms.exchangedOrder)
         return orders.contains(order) && orders[order].row.status == .confirmed
             && terms.exchangedSeats.allSatisfy(orders[order].row.seats.contains)
             && !orders[order].row.hasPledged(anyOf: terms.exchangedSeats)
@@ -76,34 +72,32 @@ extension EventShard {
 
     /// The slots of the event's unbooked exchanges. One may claim no seat, so the event's seats
     /// don't lead to all of them.
-    func openExchanges(ofEvent index: Int) -> [Int] {
+    func openExchanges(ofEvent index: EventIndex) -> [HoldSlot] {
         exchangesByOrder.values.joined().filter { number, slot in
             holds.holds(number, in: slot) && holds[slot].row.status.isOpen
-                && holds[slot].row.eventNumber == index + 1
+                && holds[slot].row.eventIndex == index
         }.sorted { $0.key < $1.key }.map(\.value)
     }
 
     /// Whether the order once had the seat, and it was exchanged.
-    func wasExchanged(_ seat: SeatIndex, ofOrder number: UInt64) -> Bool {
-        if orders[Int(number) - 1].row.moves.contains(where: { $0.seats.contains(seat) }) {
-            return true
-        }
-        return exchangesByOrder[number]?.keys.contains {
+    func wasExchanged(_ seat: SeatIndex, ofOrder index: OrderIndex) -> Bool {
+        if orders[index].row.moves.contains(where: { $0.seats.contains(seat) }) { return true }
+        return exchangesByOrder[index.number]?.keys.contains {
             holdTerms[$0]?.exchangedSeats.contains(seat) ?? false
         } ?? false
     }
 
     /// The order whose seats a hold replaces. Nil if there is none.
-    func formerOrder(ofHold number: UInt64) -> Int? {
+    func formerOrder(ofHold number: UInt64) -> OrderIndex? {
         guard let terms = holdTerms[forRules: number], terms.exchangedOrder > 0 else {
             return nil
         }
-        return Int(terms.exchangedOrder) - 1
+        return OrderIndex(number: terms.exchangedOrder)
     }
 
     /// Frees the seats of holds that were meant to replace seats which the order or its holder no
     /// longer has, because nobody can buy them.
-    mutating func endImpossibleExchanges(ofOrder index: Int, at now: WallTime) {
+    mutating func endImpossibleExchanges(ofOrder index: OrderIndex, at now: WallTime) {
         guard !exchangesByOrder.isEmpty,
             let slots = exchangesByOrder[orders[index].row.number]
         else { return }
@@ -116,7 +110,8 @@ extension EventShard {
     }
 
     /// The price of a hold's seats, minus the value of the seats given back for them.
-    func amount(ofSeats seats: [SeatIndex], ofHold number: UInt64, event index: Int) -> Int64 {
+    func amount(ofSeats seats: [SeatIndex], ofHold number: UInt64, event index: EventIndex) -> Int64
+    {
         let price = price(of: seats, ofHold: number, event: index)
         guard let terms = holdTerms[forRules: number], terms.exchangedOrder > 0 else {
             return price - (moveSource(ofHold: number)?.worth ?? 0)
@@ -124,8 +119,8 @@ extension EventShard {
         return price - self.price(ofExchanged: terms, event: index)
     }
 
-    private func price(ofExchanged terms: HoldTermsRow, event index: Int) -> Int64 {
-        let order = Int(terms.exchangedOrder) - 1
+    private func price(ofExchanged terms: HoldTermsRow, event index: EventIndex) -> Int64 {
+        let order = OrderIndex(number: terms.exchangedOrder)
         guard orders.contains(order) else { return 0 }
         return price(
             of: terms.exchangedSeats, ofHold: orders[order].row.holdNumber, event: index)
@@ -133,13 +128,13 @@ extension EventShard {
 
     /// Called when the order's hold is paid for. The order receives the money of the seats that it
     /// replaces, and those seats become free.
-    mutating func carryOutExchange(for order: Int, at now: WallTime) {
+    mutating func carryOutExchange(for order: OrderIndex, at now: WallTime) {
         let hold = orders[order].row.holdNumber
         guard let terms = holdTerms[forRules: hold], terms.exchangedOrder > 0 else {
             return
         }
-        let event = Int(orders[order].row.eventNumber) - 1
-        let former = Int(terms.exchangedOrder) - 1
+        let event = orders[order].row.eventIndex
+        let former = OrderIndex(number: terms.exchangedOrder)
         let share = price(ofExchanged: terms, event: event)
         let slot = holdSlot(ofOrder: order)
         let price = price(of: holds[slot].row.seats, ofHold: hold, event: event)
@@ -156,17 +151,16 @@ extension EventShard {
             passCheckIns(of: seat, from: former, to: order)
         }
         takeSeats(
-            terms.exchangedSeats, worth: share, fromOrder: former,
-            for: .exchanged(orders[order].row.number), at: now)
+            terms.exchangedSeats, worth: share, fromOrder: former, for: .exchanged(order), at: now)
         logExchange(of: terms.exchangedSeats, ofOrder: former, for: order, at: now)
     }
 
     /// Removes seats from an order. An order that loses its last seat is cancelled.
     mutating func takeSeats(
-        _ seats: [SeatIndex], worth share: Int64, fromOrder index: Int, for mark: ExchangeMark,
-        at now: WallTime
+        _ seats: [SeatIndex], worth share: Int64, fromOrder index: OrderIndex,
+        for mark: ExchangeMark, at now: WallTime
     ) {
-        let event = Int(orders[index].row.eventNumber) - 1
+        let event = orders[index].row.eventIndex
         if !isArchived(order: index) {
             let slot = holdSlot(ofOrder: index)
             free(seats, ofHold: slot, event: event)

@@ -26,7 +26,7 @@ extension GiveOrder: CommandRecord {
 }
 
 extension EventShard {
-    func decideHandover(_ command: GiveOrder) -> Decision<Int> {
+    func decideHandover(_ command: GiveOrder) -> Decision<OrderIndex> {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
         let row = orders[index].row
         guard let user = command.user, !row.holder.hasSameUTF8(as: user) else {
@@ -44,7 +44,9 @@ extension EventShard {
         }
     }
 
-    mutating func performHandover(_ command: GiveOrder, _ index: Int, at now: WallTime) -> Outcome {
+    mutating func performHandover(
+        _ command: GiveOrder, _ index: OrderIndex, at now: WallTime
+    ) -> Outcome {
         var change = command.annotations
         let row = orders[index].row
         if let user = command.user, !row.holder.hasSameUTF8(as: user) {
@@ -70,9 +72,8 @@ extension EventShard {
         return .order(view(ofOrder: index), .first)
     }
 
-    private mutating func handOver(_ index: Int, to holder: String, at now: WallTime) {
-        let number = orders[index].row.number
-        ordersByUser.remove(number, for: KeyHash.of(.user, orders[index].row.holder))
+    private mutating func handOver(_ index: OrderIndex, to holder: String, at now: WallTime) {
+        ordersByUser.remove(index, for: KeyHash.of(.user, orders[index].row.holder))
         let moment = PastMoment(.handedOver(orders[index].row.holder), at: now)
         let past = rules.retainsOrderHistory ? [moment] : []
         updateOrder(index) { row in

@@ -3,7 +3,7 @@ import Primitives
 /// The side of a move that gives seats back.
 extension EventShard {
     /// The plan has the order's index, and the position among its moves. A new move comes last.
-    func decideMoveStep(_ step: MoveStep) -> Decision<(order: Int, move: Int)> {
+    func decideMoveStep(_ step: MoveStep) -> Decision<(order: OrderIndex, move: Int)> {
         guard let index = orderIndex(step.order) else { return .refuse(.notFound(.order)) }
         let row = orders[index].row
         let place = row.moves.firstIndex { $0.hold.id == step.hold }
@@ -27,14 +27,14 @@ extension EventShard {
     }
 
     /// A cancelled event refunds its orders, and an archived one has taken place.
-    func canMove(_ seats: [SeatIndex], ofOrder index: Int) -> Bool {
+    func canMove(_ seats: [SeatIndex], ofOrder index: OrderIndex) -> Bool {
         let row = orders[index].row
         return row.status == .confirmed && !isArchived(order: index)
-            && !events[Int(row.eventNumber) - 1].isCancelled && row.has(seats)
+            && !events[row.eventIndex].isCancelled && row.has(seats)
     }
 
     mutating func performMoveStep(
-        _ step: MoveStep, _ plan: (order: Int, move: Int), at now: WallTime
+        _ step: MoveStep, _ plan: (order: OrderIndex, move: Int), at now: WallTime
     ) -> Outcome {
         switch step.action {
         case .pledge(let seats, _, let taker):
@@ -59,11 +59,12 @@ extension EventShard {
     }
 
     private mutating func finish(
-        _ place: Int, ofOrder index: Int, as successor: OrderID, credit: Int64, at now: WallTime
+        _ place: Int, ofOrder index: OrderIndex, as successor: OrderID, credit: Int64,
+        at now: WallTime
     ) {
         let row = orders[index].row
         let seats = row.moves[place].seats
-        let share = price(of: seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+        let share = price(of: seats, ofHold: row.holdNumber, event: row.eventIndex)
         let funds = takeFunds(
             ofOrder: index, for: ReturnedSeats(seats: seats, worth: share),
             keeping: max(0, credit), at: now)
@@ -80,8 +81,8 @@ extension EventShard {
     }
 
     private mutating func passRefund(
-        _ number: UInt64, _ amount: Int64, isGoodwill: Bool, to place: Int, ofOrder index: Int,
-        at now: WallTime
+        _ number: UInt64, _ amount: Int64, isGoodwill: Bool, to place: Int,
+        ofOrder index: OrderIndex, at now: WallTime
     ) {
         var move = orders[index].row.moves[place]
         let returned = ReturnedSeats(
@@ -91,16 +92,15 @@ extension EventShard {
         updateMoves(ofOrder: index) { $0[place] = move }
         // The order that lost seats counts this refund already.
         updateOrder(index) { $0.changeTerms { $0.refundedElsewhere -= amount } }
-        let before = refunds.count
+        let before = refunds.endIndex
         for fund in funds { giveBack(fund, ofOrder: index, for: returned, at: now) }
         guard rules.tracesMoney else { return }
         let passed = PassedRefund(
-            hold: move.hold, number: number,
-            refunds: (before..<refunds.count).map { UInt64($0 + 1) })
+            hold: move.hold, number: number, refunds: (before..<refunds.endIndex).map(\.number))
         updateOrder(index) { $0.changeTerms { $0.passedRefunds.append(passed) } }
     }
 
-    private mutating func updateMoves(ofOrder index: Int, _ change: (inout [Move]) -> Void) {
+    private mutating func updateMoves(ofOrder index: OrderIndex, _ change: (inout [Move]) -> Void) {
         updateOrder(index) { row in
             row.changeTerms { terms in
                 change(&terms.moves)
@@ -110,15 +110,15 @@ extension EventShard {
         }
         notePledges(ofOrder: index)
         // Winding up skips orders with pledged seats.
-        let event = Int(orders[index].row.eventNumber) - 1
+        let event = orders[index].row.eventIndex
         if events[event].isCancelled { noteCancellation(ofEvent: event) }
     }
 
     /// An event isn't archived or purged while seats of its orders are pledged.
-    mutating func notePledges(ofOrder index: Int) {
+    mutating func notePledges(ofOrder index: OrderIndex) {
         let row = orders[index].row
-        events[Int(row.eventNumber) - 1].awaitedCount +=
-            row.hasPledge ? pledgedOrders.insert(row.number) : pledgedOrders.remove(row.number)
+        events[row.eventIndex].awaitedCount +=
+            row.hasPledge ? pledgedOrders.insert(index) : pledgedOrders.remove(index)
     }
 }
 
@@ -130,18 +130,17 @@ extension EventShard {
 
     /// Called when the order's hold is paid for. The money of the old seats becomes a payment of
     /// the order, so refunds and later exchanges treat it like any other.
-    mutating func receiveMove(for order: Int, at now: WallTime) {
+    mutating func receiveMove(for order: OrderIndex, at now: WallTime) {
         let row = orders[order].row
         guard let source = moveSource(ofHold: row.holdNumber) else { return }
         let slot = holdSlot(ofOrder: order)
-        let price = price(
-            of: holds[slot].row.seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+        let price = price(of: holds[slot].row.seats, ofHold: row.holdNumber, event: row.eventIndex)
         updateHold(slot) { $0.amount = price }
         let credit = min(price, source.worth)
         guard credit > 0 else { return }
         // A client's key can't have a control character.
         var payment = PaymentRow(
-            number: UInt64(payments.count + 1),
+            number: payments.endIndex.number,
             id: PaymentID(beside: row.id, bits: KeyDigest.of(.move, row.id.text)),
             orderNumber: row.number, key: "\t\(row.number)", token: "",
             provider: PaymentRow.moved, status: .succeeded, amount: credit, createdAt: now,
@@ -158,6 +157,6 @@ extension EventShard {
     /// Whether the refund is for money that a payment of another event holds. It is due until that
     /// payment has made it. If it can't be passed on, a person has to make it.
     func needsPassingOn(_ refund: RefundRow) -> Bool {
-        payments[Int(refund.paymentNumber) - 1].row.isMoved && refund.failedAt == nil
+        payments[refund.paymentIndex].row.isMoved && refund.failedAt == nil
     }
 }

@@ -10,8 +10,7 @@ extension Inventory {
     package func moveSource(
         _ exchange: SeatExchange, to event: EventID, for hold: (user: String, key: String)
     ) throws(Refusal) -> (source: MoveSource, inherited: Annotations) {
-        guard let place = place(exchange.order.shard),
-            let index = eventShards[place].orderIndex(exchange.order),
+        guard let (place, index) = locate(exchange.order),
             let target = self.event(event)
         else { throw .optionRefused(.orderNotExchangeable) }
         let row = eventShards[place].orders[index].row
@@ -35,7 +34,7 @@ extension Inventory {
             order: row.id, seats: exchange.seats,
             names: exchange.seats.map { former.layout.seatName($0) },
             worth: eventShards[place].price(
-                of: exchange.seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1),
+                of: exchange.seats, ofHold: row.holdNumber, event: row.eventIndex),
             holder: row.holder)
         source.holder = eventShards[place].ownership(of: row)
         source.seller = eventShards[place].onlySeller(ofOrder: index)
@@ -53,10 +52,8 @@ extension Inventory {
     }
 
     private func hasHold(of user: String, key: String, at id: EventID) -> Bool {
-        guard let place = place(id.shard), let event = eventShards[place].eventIndex(id) else {
-            return false
-        }
-        let hash = KeyHash.of(.hold, eventNumber: UInt32(event + 1), user, key)
+        guard let (place, event) = locate(id) else { return false }
+        let hash = KeyHash.of(.hold, eventNumber: event.number, user, key)
         return eventShards[place].holds.place(ofKey: hash) != nil
     }
 
@@ -113,16 +110,16 @@ extension Inventory {
     }
 
     /// The next step for a refund whose money a payment of another event holds.
-    private func step(forRefund number: UInt64, in place: Int) -> Command? {
-        let refund = eventShards[place].refunds[Int(number) - 1].row
-        let payer = eventShards[place].orderIndex(ofPayment: Int(refund.paymentNumber) - 1)
+    private func step(forRefund index: RefundIndex, in place: Int) -> Command? {
+        let refund = eventShards[place].refunds[index].row
+        let payer = eventShards[place].orderIndex(ofPayment: refund.paymentIndex)
         let order = eventShards[place].orders[payer].row
         guard let source = eventShards[place].moveSource(ofHold: order.holdNumber)?.order.id,
             let other = self.place(source.shard)
         else { return nil }
         if let settlement = settlement(ofPledgeOf: source) { return settlement }
         var step = MoveStep(
-            order: source, hold: order.hold, .refund(number: number, amount: refund.amount))
+            order: source, hold: order.hold, .refund(number: refund.number, amount: refund.amount))
         step.isGoodwill = refund.reason == RefundReason.goodwill.rawValue
         // The leader loads the old order before it proposes the step, and then looks again.
         guard queries(for: source).isEmpty,
@@ -130,7 +127,9 @@ extension Inventory {
         else {
             return step.command
         }
-        if eventShards[other].isStillDue(number, passedOnBy: order.hold, to: source) { return nil }
+        if eventShards[other].isStillDue(refund.number, passedOnBy: order.hold, to: source) {
+            return nil
+        }
         // If the other event was forgotten, a person has to return the money.
         var word = ObserveRefund(refund: refund.id, reference: "")
         if case .refused = outcome { word.word = .failed }
@@ -149,9 +148,9 @@ extension Inventory {
             let first = eventShards[place].lineage(ofOrder: index).last
         else { return nil }
         return eventShards[place].orders[first].payments
-            .flatMap { eventShards[place].payments[Int($0) - 1].refunds }
+            .flatMap { eventShards[place].payments[$0].refunds }
             .filter {
-                let refund = eventShards[place].refunds[Int($0) - 1].row
+                let refund = eventShards[place].refunds[$0].row
                 return refund.status == .due && eventShards[place].needsPassingOn(refund)
             }
             .lazy.compactMap { step(forRefund: $0, in: place) }.first
@@ -164,16 +163,16 @@ extension Inventory {
             let next = search.pledges.next(of: shardCount) {
                 eventShards[$0].pledgedOrders.next(after: $1)
             }
-            guard let (place, number) = next else { break }
-            let order = eventShards[place].orders[Int(number) - 1].row.id
+            guard let (place, index) = next else { break }
+            let order = eventShards[place].orders[index].row.id
             if let step = settlement(ofPledgeOf: order) { steps.append(step) }
         }
         for _ in 0..<count {
             let next = search.refunds.next(of: shardCount) {
                 eventShards[$0].refundsToPassOn.next(after: $1)
             }
-            guard let (place, number) = next else { break }
-            if let step = step(forRefund: number, in: place) { steps.append(step) }
+            guard let (place, index) = next else { break }
+            if let step = step(forRefund: index, in: place) { steps.append(step) }
         }
         if search.pledges.isOver { search.pledges = ShardWalk() }
         if search.refunds.isOver { search.refunds = ShardWalk() }
@@ -221,21 +220,18 @@ extension EventShard {
         let passed = orderIndex(id).flatMap { orders[$0].row.terms?.passedRefunds } ?? []
         return passed.contains { passed in
             passed.hold.id == hold && passed.number == number
-                && passed.refunds.contains { refunds[Int($0) - 1].row.status == .due }
+                && passed.refunds.contains { refunds[RefundIndex(number: $0)].row.status == .due }
         }
     }
 
     /// How the move to this hold has ended. Nil if the hold can still be paid for.
     fileprivate func end(ofMoveTo id: HoldID) -> MoveStep.Action? {
         let hold = holds.place(ofID: id).map { holds.row(at: $0) }
-        let order =
-            hold?.orderNumber.map { Int($0) - 1 }
-            ?? self.order(ofArchivedHold: id)
+        let order = hold?.orderIndex ?? self.order(ofArchivedHold: id)
         guard let order, orders[order].row.confirmedAt != nil else {
             return hold?.status.isLive == true ? nil : .release
         }
-        let credit = orders[order].payments.lazy.map { payments[Int($0) - 1].row }
-            .first(where: \.isMoved)
+        let credit = orders[order].payments.lazy.map { payments[$0].row }.first(where: \.isMoved)
         return .finish(successor: orders[order].row.id, credit: credit?.amount ?? 0)
     }
 }

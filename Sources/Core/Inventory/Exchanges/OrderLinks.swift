@@ -26,17 +26,15 @@ extension Inventory {
     /// Whether a disputed payment of another order holds money for this one.
     private func isCreditDisputed(of id: OrderID) -> Bool {
         var (order, hold) = (id, HoldID?.none)
-        while let place = place(order.shard), let index = eventShards[place].orderIndex(order) {
+        while let (place, index) = locate(order) {
             let terms = eventShards[place].orders[index].row.terms
             let funds =
                 hold == nil ? terms?.credits : terms?.moves.first { $0.hold.id == hold }?.funds
-            let payments = (funds ?? []).map {
-                eventShards[place].payments[Int($0.paymentNumber) - 1].row
-            }
+            let payments = (funds ?? []).map { eventShards[place].payments[$0.paymentIndex].row }
             if payments.contains(where: \.isDisputed) { return true }
             // Only the first order of a chain within an event can have money from another event.
             guard let moved = payments.first(where: \.isMoved) else { break }
-            let payer = eventShards[place].orders[Int(moved.orderNumber) - 1].row
+            let payer = eventShards[place].orders[moved.orderIndex].row
             guard let source = eventShards[place].moveSource(ofHold: payer.holdNumber) else {
                 break
             }
@@ -48,7 +46,7 @@ extension Inventory {
 
 extension EventShard {
     /// The order, and the orders of its event whose seats it has replaced, newest first.
-    func lineage(ofOrder index: Int) -> [Int] {
+    func lineage(ofOrder index: OrderIndex) -> [OrderIndex] {
         var all = [index]
         while let former = formerOrder(ofHold: orders[all[all.count - 1]].row.holdNumber),
             orders.contains(former)

@@ -14,7 +14,7 @@ package struct Successor: Hashable, Sendable {
 /// How a change in the feed names the exchange that caused it.
 enum ExchangeMark {
     /// The number of the new order, in the same event.
-    case exchanged(UInt64)
+    case exchanged(OrderIndex)
     /// The position among the order's moves.
     case moved(Int)
 
@@ -26,12 +26,14 @@ enum ExchangeMark {
     /// Nil for a change that has another cause.
     init?(subject: UInt64) {
         guard subject > 0, subject != Self.ticketsChanged else { return nil }
-        self = subject < Self.movedBit ? .exchanged(subject) : .moved(Int(subject - Self.movedBit))
+        self =
+            subject < Self.movedBit
+            ? .exchanged(OrderIndex(number: subject)) : .moved(Int(subject - Self.movedBit))
     }
 
     var subject: UInt64 {
         switch self {
-        case .exchanged(let number): number
+        case .exchanged(let order): order.number
         case .moved(let place): Self.movedBit + UInt64(place)
         }
     }
@@ -40,23 +42,23 @@ enum ExchangeMark {
 extension EventShard {
     /// Called when the order is confirmed or loaded. Orders are loaded in the order of their
     /// creation, which may not be that of their confirmation.
-    mutating func noteSuccessor(_ index: Int) {
+    mutating func noteSuccessor(_ index: OrderIndex) {
         let row = orders[index].row
         guard let time = row.confirmedAt, let former = formerOrder(ofHold: row.holdNumber),
             orders.contains(former)
         else { return }
-        let known = Int(orders[former].successor) - 1
+        let known = orders[former].successor
         if orders.contains(known),
             (orders[known].row.confirmedAt ?? .zero, known) > (time, index)
         {
             return
         }
-        orders[former].successor = row.number
+        orders[former].successor = index
     }
 
     /// The order with the latest exchange. Nil if none of the order's seats were exchanged.
-    func successor(ofOrder index: Int) -> Successor? {
-        let local = Int(orders[index].successor) - 1
+    func successor(ofOrder index: OrderIndex) -> Successor? {
+        let local = orders[index].successor
         let time = orders.contains(local) ? orders[local].row.confirmedAt : nil
         let moves = orders[index].row.moves
         guard let place = moves.lastIndex(where: { !$0.isPledge }),
@@ -65,14 +67,14 @@ extension EventShard {
         return successor(.moved(place), ofOrder: index)
     }
 
-    func successor(_ mark: ExchangeMark, ofOrder index: Int) -> Successor? {
+    func successor(_ mark: ExchangeMark, ofOrder index: OrderIndex) -> Successor? {
         switch mark {
-        case .exchanged(let number):
-            guard orders.contains(Int(number) - 1) else { return nil }
-            let row = orders[Int(number) - 1].row
+        case .exchanged(let order):
+            guard orders.contains(order) else { return nil }
+            let row = orders[order].row
             return Successor(
                 order: row.id, changesHands: !row.holder.hasSameUTF8(as: orders[index].row.holder),
-                isReissue: isReissue(order: Int(number) - 1))
+                isReissue: isReissue(order: order))
         case .moved(let place):
             let moves = orders[index].row.moves
             guard place < moves.count, let order = moves[place].successor else { return nil }

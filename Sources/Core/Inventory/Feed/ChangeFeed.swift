@@ -61,7 +61,7 @@ extension EventShard {
     /// Records a change of an order, with the order's current state.
     /// - Parameter subject: the number of the payment or refund that the change is about.
     mutating func note(
-        _ kind: FeedKind, ofOrder order: Int, subject: UInt64 = 0, at now: WallTime
+        _ kind: FeedKind, ofOrder order: OrderIndex, subject: UInt64 = 0, at now: WallTime
     ) {
         guard let index = feed.openEntry else { return }
         let row = orders[order].row
@@ -77,14 +77,14 @@ extension EventShard {
     /// Records a change of an event.
     /// - Parameter numbers: the row's `amount` and `refunded`.
     mutating func noteChange(
-        ofEvent event: Int, _ kind: FeedKind = .eventChanged, seats: [SeatIndex] = [],
+        ofEvent event: EventIndex, _ kind: FeedKind = .eventChanged, seats: [SeatIndex] = [],
         numbers: (Int64, Int64) = (0, 0), at now: WallTime
     ) {
         guard let index = feed.openEntry else { return }
         tell(
             FeedRow(
                 index: index, step: feed.nextStep(in: index), at: now, kind: kind,
-                orderNumber: 0, subjectNumber: UInt64(event + 1), status: .pending, seats: seats,
+                orderNumber: 0, subjectNumber: UInt64(event.number), status: .pending, seats: seats,
                 amount: numbers.0, refunded: numbers.1))
     }
 
@@ -96,7 +96,7 @@ extension EventShard {
 
     /// - Parameter pastEvent: the number of the order's event, if the order isn't in memory.
     mutating func keep(_ row: FeedRow, pastEvent: UInt32 = 0) {
-        let order = Int(row.orderNumber) - 1
+        let order = OrderIndex(number: row.orderNumber)
         let event =
             row.kind.isOfEvent
             ? UInt32(clamping: row.subjectNumber)
@@ -106,11 +106,11 @@ extension EventShard {
     }
 
     /// The amount refunded, or due back, for cancelled seats or as goodwill.
-    func refunded(ofOrder index: Int) -> Int64 {
+    func refunded(ofOrder index: OrderIndex) -> Int64 {
         orders[index].payments.reduce(orders[index].row.terms?.refundedElsewhere ?? 0) {
             sum, payment in
-            payments[Int(payment) - 1].refunds.reduce(sum) { sum, number in
-                let refund = refunds[Int(number) - 1].row
+            payments[payment].refunds.reduce(sum) { sum, index in
+                let refund = refunds[index].row
                 return refund.isSurplus ? sum : sum + refund.amount
             }
         }

@@ -140,7 +140,7 @@ extension FeedPosition {
 extension EventShard {
     func view(of row: FeedRow, at position: FeedPosition) -> FeedChange? {
         if row.kind.isOfEvent {
-            let event = Int(row.subjectNumber) - 1
+            let event = EventIndex(number: UInt32(clamping: row.subjectNumber))
             guard events.contains(event), let view = view(ofEvent: event) else { return nil }
             var change = FeedChange(position: position, at: row.at, kind: row.kind, event: view)
             if row.kind == .wishOffered {
@@ -156,9 +156,9 @@ extension EventShard {
             }
             return change
         }
-        let index = Int(row.orderNumber) - 1
+        let index = OrderIndex(number: row.orderNumber)
         guard orders.contains(index),
-            events[Int(orders[index].row.eventNumber) - 1].content != nil
+            events[orders[index].row.eventIndex].content != nil
         else { return nil }
         var order = view(ofOrder: index)
         // Once an order is cancelled, its seats and amount don't change any more.
@@ -166,7 +166,6 @@ extension EventShard {
         order.status = row.status
         order.refunded = row.refunded
         var change = FeedChange(position: position, at: row.at, kind: row.kind, order: order)
-        let subject = Int(row.subjectNumber) - 1
         switch row.kind {
         case .orderConfirmed, .ticketsRequested, .eventChanged, .eventCreated,
             .seatsBlocked, .seatsUnblocked, .allotmentChanged, .queueChanged, .wishOffered:
@@ -177,8 +176,9 @@ extension EventShard {
                 ExchangeMark(subject: row.subjectNumber)
                 .flatMap { successor($0, ofOrder: index) }?.order
         case .paymentOverdue, .paymentDisputed, .disputeWon, .disputeLost:
-            change.payment = payments[subject].row.id
-        case .refundDue, .refundSucceeded, .refundFailed: change.refund = view(ofRefund: subject)
+            change.payment = payments[PaymentIndex(number: row.subjectNumber)].row.id
+        case .refundDue, .refundSucceeded, .refundFailed:
+            change.refund = view(ofRefund: RefundIndex(number: row.subjectNumber))
         }
         return change
     }

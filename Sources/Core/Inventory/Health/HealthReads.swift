@@ -17,10 +17,10 @@ extension Inventory {
     package var refundsByHand: (sellersCount: Int, bounced: [RefundID]) {
         var found = (sellersCount: 0, bounced: [RefundID]())
         for shard in eventShards.indices {
-            for number in eventShards[shard].dueRefunds.numbers {
-                let refund = eventShards[shard].refunds[Int(number) - 1].row
-                let payment = Int(refund.paymentNumber) - 1
-                if eventShards[shard].payments[payment].row.provider == PaymentRow.external {
+            for index in eventShards[shard].dueRefunds.numbers {
+                let refund = eventShards[shard].refunds[index].row
+                let payment = eventShards[shard].payments[refund.paymentIndex].row
+                if payment.provider == PaymentRow.external {
                     found.sellersCount += 1
                 } else if refund.failedAt != nil {
                     found.bounced.append(refund.id)

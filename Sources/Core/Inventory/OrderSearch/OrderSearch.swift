@@ -27,13 +27,14 @@ package struct OrderSearch: Sendable {
     struct Pass {
         let search: OrderSearch
         let seat: SeatIndex?
-        let orderOfCode: Int?
+        let orderOfCode: OrderIndex?
         /// How much text may still be folded for this page, in about 50 ns.
         var effortLeft = OrderSearch.ordersMax * OrderSearch.effortPerOrder
     }
 
-    func pass(overEvent index: Int, in shard: borrowing EventShard) -> Pass {
-        let order = if let code { shard.order(with: code, ofEvent: index) } else { Int?.none }
+    func pass(overEvent index: EventIndex, in shard: borrowing EventShard) -> Pass {
+        let order =
+            if let code { shard.order(with: code, ofEvent: index) } else { OrderIndex?.none }
         let layout = shard.events[index].content?.layout
         let seat = layout?.index(ofSeat: text) ?? layout?.index(ofSeat: text.uppercased())
         return Pass(search: self, seat: seat, orderOfCode: order)
@@ -61,7 +62,7 @@ package struct OrderSearch: Sendable {
 }
 
 extension OrderSearch.Pass {
-    mutating func finds(order index: Int, in shard: borrowing EventShard) -> Bool {
+    mutating func finds(order index: OrderIndex, in shard: borrowing EventShard) -> Bool {
         let row = shard.orders[index].row
         effortLeft -= OrderSearch.effortPerOrder
         if index == orderOfCode || search.names(row.holder) || search.names(row.id.text) {
@@ -75,7 +76,7 @@ extension OrderSearch.Pass {
 
     /// The door finds a name, a seat or a whole email address. It may not read ids and addresses,
     /// so it can't try their beginnings either.
-    mutating func findsGuest(ofOrder index: Int, in shard: borrowing EventShard) -> Bool {
+    mutating func findsGuest(ofOrder index: OrderIndex, in shard: borrowing EventShard) -> Bool {
         let row = shard.orders[index].row
         effortLeft -= OrderSearch.effortPerOrder
         if let seat, row.seats.contains(seat) { return true }

@@ -64,12 +64,12 @@ extension Inventory {
 }
 
 extension EventShard {
-    func owner(ofEvent index: Int) -> String? {
+    func owner(ofEvent index: EventIndex) -> String? {
         events.contains(index) ? events[index].row.content.owner : nil
     }
 
-    func owner(ofOrder index: Int) -> String? {
-        orders.contains(index) ? owner(ofEvent: Int(orders[index].row.eventNumber) - 1) : nil
+    func owner(ofOrder index: OrderIndex) -> String? {
+        orders.contains(index) ? owner(ofEvent: orders[index].row.eventIndex) : nil
     }
 
     func owner(of change: KeptChange) -> String? {
@@ -78,7 +78,7 @@ extension EventShard {
 
     fileprivate func owner(of id: HoldID) -> String? {
         if let place = holds.place(ofID: id) {
-            return owner(ofEvent: Int(holds.row(at: place).eventNumber) - 1)
+            return owner(ofEvent: holds.row(at: place).eventIndex)
         }
         return order(ofArchivedHold: id).flatMap { owner(ofOrder: $0) }
     }

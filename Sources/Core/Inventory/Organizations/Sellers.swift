@@ -2,21 +2,20 @@
 
 extension EventShard {
     /// Called after a signed command has added a payment.
-    mutating func noteSeller(_ owner: String, ofPayment index: Int) {
+    mutating func noteSeller(_ owner: String, ofPayment index: PaymentIndex) {
         // Money from another event keeps the seller that it had there.
         if payments[index].row.isMoved { return }
         updatePayment(index) { $0.seller = owner }
     }
 
     /// The key that began the payment that paid for the order, or else its last payment.
-    func seller(ofOrder index: Int) -> String? {
-        let payment =
-            payingPayment(ofOrder: index) ?? orders[index].payments.last.map { Int($0) - 1 }
+    func seller(ofOrder index: OrderIndex) -> String? {
+        let payment = payingPayment(ofOrder: index) ?? orders[index].payments.last
         return payment.flatMap { payments[$0].row.seller }
     }
 
     /// The key that has sold the order, and also all seats that were exchanged for it.
-    func onlySeller(ofOrder index: Int) -> String? {
+    func onlySeller(ofOrder index: OrderIndex) -> String? {
         guard let seller = seller(ofOrder: index) else { return nil }
         var order = index
         while let former = formerOrder(ofHold: orders[order].row.holdNumber) {
@@ -35,9 +34,7 @@ extension Inventory {
     /// sold the seats that were exchanged for it. Otherwise a seller could cancel any order by
     /// exchanging it first.
     package func wasSold(_ id: OrderID, by owner: String) -> Bool? {
-        guard let place = place(id.shard), let index = eventShards[place].orderIndex(id) else {
-            return nil
-        }
+        guard let (place, index) = locate(id) else { return nil }
         return eventShards[place].onlySeller(ofOrder: index)?.hasSameUTF8(as: owner) ?? false
     }
 
@@ -51,7 +48,7 @@ extension Inventory {
         guard let place = place(id.shard), let index = eventShards[place].refundIndex(id) else {
             return nil
         }
-        let payment = Int(eventShards[place].refunds[index].row.paymentNumber) - 1
+        let payment = eventShards[place].refunds[index].row.paymentIndex
         return eventShards[place].payments[payment].row.seller?.hasSameUTF8(as: owner) ?? false
     }
 }

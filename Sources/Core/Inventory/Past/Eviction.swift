@@ -25,10 +25,10 @@ extension EventShard {
     /// The file lags behind memory. So it may have an order that was purged, or an older version of
     /// an order that is in memory.
     fileprivate mutating func load(_ answer: PastAnswer) {
-        var loaded: [Int] = []
+        var loaded: [OrderIndex] = []
         for past in answer.orders where isAbsent(past.order.number, of: past.order.eventNumber) {
             load(past)
-            loaded.append(Int(past.order.number) - 1)
+            loaded.append(OrderIndex(number: past.order.number))
         }
         cache(loaded)
         switch answer.query.subject {
@@ -40,12 +40,13 @@ extension EventShard {
 
     /// Whether an order that the event has had is only in the file.
     func isAbsent(_ order: UInt64, of event: UInt32) -> Bool {
-        events.contains(Int(event) - 1) && order < events[Int(event) - 1].firstPurgedOrder
-            && !orders.contains(Int(order) - 1)
+        let event = EventIndex(number: event)
+        return events.contains(event) && order < events[event].firstPurgedOrder
+            && !orders.contains(OrderIndex(number: order))
     }
 
     private mutating func load(_ past: PastOrder) {
-        let (index, hold) = (Int(past.order.number) - 1, past.order.holdNumber)
+        let (index, hold) = (OrderIndex(number: past.order.number), past.order.holdNumber)
         insert(past.order, holdSlot: nil)
         for row in past.payments { insert(row, keyHash: purchaseKey(past.order, row)) }
         for row in past.refunds { insert(row) }
@@ -54,27 +55,29 @@ extension EventShard {
         noteSuccessor(index)
         noteLink(ofOrder: index)
         shelf.copies[hold] = Shelf.Copy(order: index, isWritten: true)
-        changeList(ofEvent: Int(past.order.eventNumber) - 1) { list in
-            let place = list.partitionIndex { $0 >= past.order.number }
-            if place == list.count || list[place] != past.order.number {
-                list.insert(past.order.number, at: place)
-            }
+        changeList(ofEvent: past.order.eventIndex) { list in
+            let place = list.partitionIndex { $0 >= index }
+            if place == list.count || list[place] != index { list.insert(index, at: place) }
         }
     }
 
     /// Completes the event's list of orders.
     private mutating func list(_ absent: [UInt64], in event: UInt32) {
-        let index = Int(event) - 1
+        let index = EventIndex(number: event)
         guard events.contains(index), events[index].unlistedOrderCount > 0 else { return }
-        let all = (events[index].orders.filter { orders.contains(Int($0) - 1) } + absent).sorted()
-        changeList(ofEvent: index) { $0 = all }
+        let present = events[index].orders.filter { orders.contains($0) }
+        changeList(ofEvent: index) {
+            $0 = (present + absent.map(OrderIndex.init(number:))).sorted()
+        }
         invariant(
             events[index].unlistedOrderCount == 0,
             "the file lacks \(events[index].unlistedOrderCount) orders of event \(event)")
         shelf.addCached(.list(event: index))
     }
 
-    private mutating func changeList(ofEvent index: Int, _ change: (inout [UInt64]) -> Void) {
+    private mutating func changeList(
+        ofEvent index: EventIndex, _ change: (inout [OrderIndex]) -> Void
+    ) {
         let count = events[index].orderCount
         change(&events[index].orders)
         events[index].archivedOrderCount = events[index].orders.count
@@ -85,7 +88,7 @@ extension EventShard {
     }
 
     /// About the memory that the order takes.
-    func bytes(ofOrder index: Int) -> Int {
+    func bytes(ofOrder index: OrderIndex) -> Int {
         let paymentBytes =
             MemoryLayout<PaymentRecord>.size * max(0, orders[index].payments.count - 1)
         return PastOrder.bytesMin + paymentBytes
@@ -93,10 +96,10 @@ extension EventShard {
     }
 
     /// The orders leave memory first, and then their numbers leave their events' lists.
-    mutating func cache(_ indices: [Int]) {
+    mutating func cache(_ indices: [OrderIndex]) {
         for index in indices { shelf.addCached(.order(index), bytes: bytes(ofOrder: index)) }
-        for number in Set(indices.map { orders[$0].row.eventNumber }).sorted() {
-            shelf.addCached(.list(event: Int(number) - 1))
+        for event in Set(indices.map { orders[$0].row.eventIndex }).sorted() {
+            shelf.addCached(.list(event: event))
         }
     }
 
@@ -107,13 +110,13 @@ extension EventShard {
             left -= 1
             switch cached {
             case .order(let first):
-                guard orders.contains(first), mayEvict(Int(orders[first].row.eventNumber) - 1),
+                guard orders.contains(first), mayEvict(orders[first].row.eventIndex),
                     shelf.copies[orders[first].row.holdNumber]?.isWritten == true
                 else { continue }
                 for index in withLinked(first) { unload(order: index) }
             case .list(let event):
                 guard mayEvict(event) else { continue }
-                let present = events[event].orders.filter { orders.contains(Int($0) - 1) }
+                let present = events[event].orders.filter { orders.contains($0) }
                 left -= events[event].orders.count / Self.numbersPerOrder
                 changeList(ofEvent: event) { $0 = present }
             }
@@ -125,7 +128,7 @@ extension EventShard {
     private static let numbersPerOrder = 256
 
     /// Any step of expiry may purge orders of a forgotten event, so they would come back at once.
-    private func mayEvict(_ event: Int) -> Bool {
+    private func mayEvict(_ event: EventIndex) -> Bool {
         events.contains(event) && !events[event].row.isForgotten
     }
 }

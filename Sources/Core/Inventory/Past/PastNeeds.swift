@@ -78,7 +78,7 @@ extension Inventory {
             guard let event = shard.eventIndex(id), shard.events[event].isArchived else {
                 return nil
             }
-            return shard.query(PastKey(event: UInt32(event + 1), seat: seat))
+            return shard.query(PastKey(event: event.number, seat: seat))
         }
     }
 
@@ -168,7 +168,7 @@ extension Inventory {
         case .expireDue:
             queries(in: id) { shard in
                 shard.forgottenEvents.numbers.compactMap {
-                    shard.query(purging: Int($0) - 1, reach: commands.reach(in: id))
+                    shard.query(purging: $0, reach: commands.reach(in: id))
                 }.first
             }
         }
@@ -235,26 +235,24 @@ extension EventShard {
     }
 
     /// A purge removes the newest orders first.
-    fileprivate func query(purging event: Int, reach: Int) -> PastQuery.Subject? {
+    fileprivate func query(purging event: EventIndex, reach: Int) -> PastQuery.Subject? {
         let count = events[event].orderCount
         return query(ofEvent: event, max(0, count - reach)..<count, status: nil, limit: reach)
     }
 
     fileprivate func query(
-        ofEvent event: Int, _ places: Range<Int>, status: OrderStatus?, limit: Int,
+        ofEvent event: EventIndex, _ places: Range<Int>, status: OrderStatus?, limit: Int,
         bytesMax: Int = .max
     ) -> PastQuery.Subject? {
-        guard shelf.events[UInt32(event + 1)] != nil else { return nil }
-        guard events[event].unlistedOrderCount == 0 else { return .list(event: UInt32(event + 1)) }
+        guard shelf.events[event.number] != nil else { return nil }
+        guard events[event].unlistedOrderCount == 0 else { return .list(event: event.number) }
         var (left, bytesLeft, absent) = (limit, bytesMax, [UInt64]())
-        for number in events[event].orders[places] {
+        for order in events[event].orders[places] {
             guard left > 0, bytesLeft > 0, absent.count < PastQuery.ordersMax else { break }
-            let isPresent = orders.contains(Int(number) - 1)
-            if !isPresent { absent.append(number) }
-            bytesLeft -= isPresent ? bytes(ofOrder: Int(number) - 1) : PastOrder.bytesMin
-            if status == nil || isPresent && orders[Int(number) - 1].row.status == status {
-                left -= 1
-            }
+            let isPresent = orders.contains(order)
+            if !isPresent { absent.append(order.number) }
+            bytesLeft -= isPresent ? bytes(ofOrder: order) : PastOrder.bytesMin
+            if status == nil || isPresent && orders[order].row.status == status { left -= 1 }
         }
         return absent.isEmpty ? nil : .orders(absent)
     }

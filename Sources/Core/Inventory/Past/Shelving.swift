@@ -4,16 +4,16 @@ package import Primitives
 struct Shelf: Sendable {
     /// A shelved order that is in memory.
     struct Copy: Sendable {
-        var order: Int
+        var order: OrderIndex
         /// Until the file has the order's keys, it can't give the order back.
         var isWritten: Bool
     }
 
     /// Something in memory that the file can give back.
     enum Cached: Sendable {
-        case order(Int)
+        case order(OrderIndex)
         /// An event's complete list of orders.
-        case list(event: Int)
+        case list(event: EventIndex)
     }
 
     /// By event number.
@@ -21,7 +21,7 @@ struct Shelf: Sendable {
     /// By the number of the order's hold.
     var copies: [UInt64: Copy] = [:]
     /// Indices of orders that may be ready to be shelved.
-    var candidates = Ring<Int>()
+    var candidates = Ring<OrderIndex>()
     /// Holds' numbers of the orders that wait for `noteShelved`.
     var unwritten: [UInt64] = []
     /// Oldest first.
@@ -30,7 +30,7 @@ struct Shelf: Sendable {
     /// Searches whose orders are all in memory, and where the remaining orders begin.
     var answered: [PastSearch: PastCursor?] = [:]
     /// For archived orders in memory, the orders that have replaced some of their seats.
-    var laterOrders: [UInt64: [UInt64]] = [:]
+    var laterOrders: [OrderIndex: [OrderIndex]] = [:]
 
     var cachedBytes: Int { bytesInCache + answered.count * PastOrder.bytesMin }
 
@@ -69,8 +69,8 @@ extension Inventory {
     private var holdsWithPledges: Set<HoldID> {
         var holds: Set<HoldID> = []
         for place in eventShards.indices {
-            for number in eventShards[place].pledgedOrders.numbers {
-                let moves = eventShards[place].orders[Int(number) - 1].row.moves
+            for order in eventShards[place].pledgedOrders.numbers {
+                let moves = eventShards[place].orders[order].row.moves
                 holds.formUnion(moves.lazy.filter(\.isPledge).map(\.hold.id))
             }
         }
@@ -97,20 +97,20 @@ extension Inventory {
 
 extension EventShard {
     /// Called when the event has lost its last hold, and when it is loaded in that state.
-    mutating func noteArchived(event index: Int) {
-        for number in events[index].orders {
-            noteLink(ofOrder: Int(number) - 1)
-            shelf.candidates.append(Int(number) - 1)
+    mutating func noteArchived(event index: EventIndex) {
+        for order in events[index].orders {
+            noteLink(ofOrder: order)
+            shelf.candidates.append(order)
         }
     }
 
-    mutating func noteLink(ofOrder index: Int) {
+    mutating func noteLink(ofOrder index: OrderIndex) {
         guard let former = formerOrder(ofHold: orders[index].row.holdNumber) else { return }
-        shelf.laterOrders[UInt64(former + 1), default: []].append(UInt64(index + 1))
+        shelf.laterOrders[former, default: []].append(index)
     }
 
     /// Called before the rows of an archived event's order change.
-    mutating func prepareChange(ofArchivedOrder index: Int) {
+    mutating func prepareChange(ofArchivedOrder index: OrderIndex) {
         unshelve(hold: orders[index].row.holdNumber)
         if shelf.candidates.last != index { shelf.candidates.append(index) }
     }
@@ -151,52 +151,50 @@ extension EventShard {
 
     /// Whether only a command that names the order, its user or its event can concern it. If not,
     /// the order will change, and then becomes a candidate again.
-    private func isAtRest(_ index: Int) -> Bool {
-        let event = Int(orders[index].row.eventNumber) - 1
+    private func isAtRest(_ index: OrderIndex) -> Bool {
+        let event = orders[index].row.eventIndex
         guard stage(ofEvent: event) == .archived, !events[event].row.isForgotten,
             !orders[index].row.hasPledge,
             !events[event].isCancelled || orders[index].row.status != .confirmed
         else { return false }
-        return orders[index].payments.allSatisfy { number in
-            let payment = Int(number) - 1
-            return !payments[payment].row.status.isOpen && payments[payment].row.token.isEmpty
+        return orders[index].payments.allSatisfy { payment in
+            !payments[payment].row.status.isOpen && payments[payment].row.token.isEmpty
                 && !payments[payment].row.isDisputed
-                && payments[payment].refunds.allSatisfy { refunds[Int($0) - 1].row.status != .due }
+                && payments[payment].refunds.allSatisfy { refunds[$0].row.status != .due }
         }
     }
 
     /// The order, and all orders that a chain of exchanges connects with it.
-    func withLinked(_ first: Int) -> [Int] {
+    func withLinked(_ first: OrderIndex) -> [OrderIndex] {
         var (all, next) = ([first], 0)
         guard !shelf.laterOrders.isEmpty else { return all }
         var seen: Set = [first]
         while next < all.count {
-            all += linked(to: all[next]).map { Int($0) - 1 }.filter { seen.insert($0).inserted }
+            all += linked(to: all[next]).filter { seen.insert($0).inserted }
             next += 1
         }
         return all
     }
 
-    private func linked(to index: Int) -> [UInt64] {
-        let former = formerOrder(ofHold: orders[index].row.holdNumber).map { [UInt64($0 + 1)] }
-        return ((former ?? []) + (shelf.laterOrders[UInt64(index + 1)] ?? []))
-            .filter { orders.contains(Int($0) - 1) }
+    private func linked(to index: OrderIndex) -> [OrderIndex] {
+        let former = formerOrder(ofHold: orders[index].row.holdNumber).map { [$0] } ?? []
+        return (former + (shelf.laterOrders[index] ?? [])).filter { orders.contains($0) }
     }
 
-    private func pastOrder(_ index: Int) -> PastOrder {
+    private func pastOrder(_ index: OrderIndex) -> PastOrder {
         var past = PastOrder(orders[index].row)
-        for number in orders[index].payments {
-            past.payments.append(payments[Int(number) - 1].row)
-            past.refunds += payments[Int(number) - 1].refunds.map { refunds[Int($0) - 1].row }
+        for payment in orders[index].payments {
+            past.payments.append(payments[payment].row)
+            past.refunds += payments[payment].refunds.map { refunds[$0].row }
         }
         past.terms = holdTerms[past.order.holdNumber]
         past.prices = holdPrices[past.order.holdNumber]
-        past.linked = linked(to: index)
+        past.linked = linked(to: index).map(\.number)
         return past
     }
 
     /// Updates the sums of the order's event, and the journal.
-    private mutating func record(_ change: PastChanges.Change, ofOrder index: Int) {
+    private mutating func record(_ change: PastChanges.Change, ofOrder index: OrderIndex) {
         let number = orders[index].row.eventNumber
         var sums = shelf.events[number] ?? PastEvent(number: number)
         switch change {
@@ -233,7 +231,7 @@ extension EventShard {
     /// Takes the events' sums at a start.
     mutating func loadPast(_ rows: [PastEvent]) throws(InventoryRestoreError) {
         for row in rows {
-            let index = Int(row.number) - 1
+            let index = EventIndex(number: row.number)
             guard events.contains(index), stage(ofEvent: index) == .archived else {
                 throw .inconsistent("shelved orders of event \(row.number)")
             }

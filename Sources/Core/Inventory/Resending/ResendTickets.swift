@@ -47,16 +47,17 @@ struct OrderAddress: Sendable {
 
 extension EventShard {
     /// Every request goes through the log, so that its duration doesn't reveal who has bought.
-    func decideResending(_ command: ResendTickets) -> Decision<Int> {
+    func decideResending(_ command: ResendTickets) -> Decision<EventIndex> {
         eventIndex(command.event).map(Decision.perform) ?? .refuse(.notFound(.event))
     }
 
-    mutating func performResending(_ command: ResendTickets, ofEvent index: Int, at now: WallTime)
-        -> Outcome
-    {
+    mutating func performResending(
+        _ command: ResendTickets, ofEvent index: EventIndex, at now: WallTime
+    ) -> Outcome {
         let tag = UInt32(truncatingIfNeeded: command.address)
-        let candidates = Set(events[index].addresses.filter { $0.tag == tag }.map { Int($0.order) })
-        var found: [Int] = []
+        let candidates = Set(
+            events[index].addresses.filter { $0.tag == tag }.map { OrderIndex(packed: $0.order) })
+        var found: [OrderIndex] = []
         for order in candidates.sorted(by: >) where found.count < ResendTickets.ordersMax {
             guard orders[order].row.status == .confirmed, address(ofOrder: order) == command.address
             else { continue }
@@ -72,28 +73,29 @@ extension EventShard {
     }
 
     /// Called when the order is booked or loaded, and when its holder has changed.
-    mutating func noteAddress(ofOrder index: Int) {
+    mutating func noteAddress(ofOrder index: OrderIndex) {
         guard !holdTerms.isEmpty, orders[index].row.status == .confirmed,
             !isArchived(order: index), let address = address(ofOrder: index)
         else { return }
-        events[Int(orders[index].row.eventNumber) - 1].addresses.append(
+        events[orders[index].row.eventIndex].addresses.append(
             OrderAddress(
-                tag: UInt32(truncatingIfNeeded: address), order: UInt32(truncatingIfNeeded: index)))
+                tag: UInt32(truncatingIfNeeded: address),
+                order: UInt32(truncatingIfNeeded: index.position)))
     }
 
     /// The order has lost seats, or has another address.
-    mutating func noteNewTickets(ofOrder index: Int, at now: WallTime) {
+    mutating func noteNewTickets(ofOrder index: OrderIndex, at now: WallTime) {
         let mark = rules >= .recoveries ? ExchangeMark.ticketsChanged : 0
         note(.orderChanged, ofOrder: index, subject: mark, at: now)
     }
 
     mutating func loadAddresses() {
-        for event in 0..<events.count where events.contains(event) && !events[event].isArchived {
-            for number in events[event].orders { noteAddress(ofOrder: Int(number) - 1) }
+        for event in events.places where !events[event].isArchived {
+            for order in events[event].orders { noteAddress(ofOrder: order) }
         }
     }
 
-    private func address(ofOrder index: Int) -> UInt64? {
+    private func address(ofOrder index: OrderIndex) -> UInt64? {
         annotations(ofHold: orders[index].row.holdNumber).holder?.email.map(ResendTickets.hash)
     }
 }

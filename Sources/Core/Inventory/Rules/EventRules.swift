@@ -25,12 +25,12 @@ extension EventShard {
         -> Outcome
     {
         var row = EventRow(
-            number: UInt32(events.count + 1), content: command,
+            number: events.endIndex.number, content: command,
             seatCount: UInt32(layout.seatCount), createdAt: now, revision: .zero)
         if command.prices.haveRows(of: layout) { row.terms = EventTerms(revision: .zero) }
         row.takeInitialTerms()
         row.record = SaleRecord(ofNew: command, at: now, rules)
-        let index = events.count
+        let index = events.endIndex
         eventsByID.insert(command.event.bits, at: index)
         let event = EventState(row: row, layout: layout)
         digest &+= event.contentHash &+ RowHash.revision(eventNumber: row.number, .zero)
@@ -43,7 +43,7 @@ extension EventShard {
     }
 
     struct BlockPlan {
-        var eventIndex: Int
+        var eventIndex: EventIndex
         var state: SeatState
         /// The allotment that the seats are kept for; 0 for none.
         var allotment: UInt8

@@ -6,7 +6,7 @@ import Primitives
 extension EventShard {
     /// Sets a hold's timer. Holds with a payment have none, because a late success must still find
     /// them.
-    mutating func schedule(_ slot: Int) {
+    mutating func schedule(_ slot: HoldSlot) {
         guard holds[slot].row.status == .held else { return }
         timers.insert(
             ShardTimer(
@@ -15,11 +15,13 @@ extension EventShard {
         dropSpentTimers()
     }
 
-    mutating func schedule(payment index: Int) {
+    mutating func schedule(payment index: PaymentIndex) {
         let row = payments[index].row
         guard row.status == .pending, row.deadlineRule != .reported else { return }
         timers.insert(
-            ShardTimer(time: row.deadline, kind: .paymentDeadline, number: row.number, slot: 0))
+            ShardTimer(
+                time: row.deadline, kind: .paymentDeadline, number: row.number,
+                slot: HoldSlot(position: 0)))
         dropSpentTimers()
     }
 
@@ -43,8 +45,8 @@ extension EventShard {
                         && Mutant.lockedSeatsExpire.isPlanted)
                 && holds[due.slot].row.expiresAt == due.time
         case .paymentDeadline:
-            guard payments.contains(Int(due.number) - 1) else { return false }
-            let row = payments[Int(due.number) - 1].row
+            guard payments.contains(PaymentIndex(number: due.number)) else { return false }
+            let row = payments[PaymentIndex(number: due.number)].row
             return row.status == .pending && row.deadline == due.time
                 && row.deadlineRule != .reported
         }
@@ -94,7 +96,7 @@ extension EventShard {
                 budget.take(seats: holds[due.slot].row.seats.count)
                 endHold(due.slot, as: .expired, at: now)
             case .paymentDeadline:
-                let payment = Int(due.number) - 1
+                let payment = PaymentIndex(number: due.number)
                 budget.take(seats: orders[orderIndex(ofPayment: payment)].row.seats.count)
                 passDeadline(ofPayment: payment, at: now)
             }
@@ -110,7 +112,7 @@ extension EventShard {
         return refunds.isEmpty ? .done : .refundsDue(refunds)
     }
 
-    private mutating func passDeadline(ofPayment index: Int, at now: WallTime) {
+    private mutating func passDeadline(ofPayment index: PaymentIndex, at now: WallTime) {
         switch payments[index].row.deadlineRule {
         case .cancelOnceMoved where Mutant.freedWhileBuyerActs.isPlanted:
             settle(index, as: .cancelled, "", at: now)
@@ -131,8 +133,8 @@ extension EventShard {
 
     /// Forgets the tokens of payments that were settled at a feature level that kept them.
     private mutating func forgetSpentTokens(atMost limit: UInt32) {
-        for number in spentTokens.removeFirst(atMost: Int(limit)) {
-            updatePayment(Int(number) - 1) { $0.token = "" }
+        for payment in spentTokens.removeFirst(atMost: Int(limit)) {
+            updatePayment(payment) { $0.token = "" }
         }
     }
 
@@ -199,10 +201,10 @@ struct ShardTimer: Comparable, Sendable {
     /// - Parameters:
     ///   - number: the number of the hold or payment.
     ///   - slot: a hold's position in its shard's slab.
-    init(time: WallTime, kind: Kind, number: UInt64, slot: Int) {
+    init(time: WallTime, kind: Kind, number: UInt64, slot: HoldSlot) {
         let time = min(UInt64(clamping: time.rawValue), 1 << 46 - 1)
         let first = time << 18 | UInt64(kind.rawValue) << 16 | number >> 32 & 0xFFFF
-        let second = number << 32 | UInt64(UInt32(slot))
+        let second = number << 32 | UInt64(UInt32(slot.position))
         bits = UInt128(first) << 64 | UInt128(second)
     }
 
@@ -216,7 +218,7 @@ struct ShardTimer: Comparable, Sendable {
     }
 
     var number: UInt64 { UInt64(truncatingIfNeeded: bits >> 32) & (1 << 48 - 1) }
-    var slot: Int { Int(UInt32(truncatingIfNeeded: bits)) }
+    var slot: HoldSlot { HoldSlot(packed: UInt32(truncatingIfNeeded: bits)) }
 
     static func < (a: ShardTimer, b: ShardTimer) -> Bool { a.bits < b.bits }
 }

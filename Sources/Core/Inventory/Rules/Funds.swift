@@ -2,7 +2,7 @@ import Primitives
 
 /// Money that is taken from an order, and the payment that holds it.
 struct Fund {
-    var payment: Int
+    var payment: PaymentIndex
     var amount: Int64
 }
 
@@ -15,7 +15,7 @@ extension [OrderCredit] {
         var rest = amount
         while rest > 0, let credit = popLast() {
             let part = Swift.min(rest, credit.amount)
-            funds.append(Fund(payment: Int(credit.paymentNumber) - 1, amount: part))
+            funds.append(Fund(payment: credit.paymentIndex, amount: part))
             rest -= part
             guard part < credit.amount else { continue }
             append(OrderCredit(paymentNumber: credit.paymentNumber, amount: credit.amount - part))
@@ -26,13 +26,13 @@ extension [OrderCredit] {
 
 extension EventShard {
     /// Whether one of the order's own payments holds the money.
-    func isOwn(_ credit: OrderCredit, ofOrder index: Int) -> Bool {
-        orders[index].payments.contains(credit.paymentNumber)
+    func isOwn(_ credit: OrderCredit, ofOrder index: OrderIndex) -> Bool {
+        orders[index].payments.contains(credit.paymentIndex)
     }
 
     /// Takes money from an order: first from its own payment, then from the payments of other
     /// orders that hold money for it, the latest first.
-    mutating func takeFunds(_ amount: Int64, ofOrder index: Int) -> [Fund] {
+    mutating func takeFunds(_ amount: Int64, ofOrder index: OrderIndex) -> [Fund] {
         let row = orders[index].row
         var credits = row.terms?.credits ?? []
         let own = row.amount - credits.total
@@ -52,7 +52,7 @@ extension EventShard {
     /// Takes the money of seats that are exchanged, and refunds what the new seats don't need.
     /// - Returns: the money that pays for the new seats.
     mutating func takeFunds(
-        ofOrder index: Int, for seats: ReturnedSeats, keeping price: Int64, at now: WallTime
+        ofOrder index: OrderIndex, for seats: ReturnedSeats, keeping price: Int64, at now: WallTime
     ) -> [OrderCredit] {
         var surplus = max(0, seats.worth - price)
         var credits: [OrderCredit] = []
@@ -66,8 +66,7 @@ extension EventShard {
             }
             guard fund.amount > excess else { continue }
             credits.append(
-                OrderCredit(
-                    paymentNumber: payments[fund.payment].row.number, amount: fund.amount - excess))
+                OrderCredit(paymentNumber: fund.payment.number, amount: fund.amount - excess))
         }
         return credits
     }
@@ -77,7 +76,7 @@ extension EventShard {
     ///   - amount: how much to refund. The seller retains the rest. Nil for all of it.
     ///   - id: the id of the first refund.
     mutating func giveBack(
-        _ funds: [Fund], upTo amount: Int64?, ofOrder index: Int, for seats: ReturnedSeats,
+        _ funds: [Fund], upTo amount: Int64?, ofOrder index: OrderIndex, for seats: ReturnedSeats,
         as id: RefundID, at now: WallTime
     ) {
         let amount = Mutant.feeTakesAll.isPlanted ? amount.map { _ in 0 } : amount
@@ -92,7 +91,7 @@ extension EventShard {
             giveBack(part, ofOrder: index, for: seats, as: place == 0 ? id : nil, at: now)
             guard part.amount < fund.amount else { continue }
             let fee = OrderCredit(
-                paymentNumber: UInt64(fund.payment + 1), amount: fund.amount - part.amount)
+                paymentNumber: fund.payment.number, amount: fund.amount - part.amount)
             retain(fee.amount, of: fund.payment, forOrder: index)
             if rules.tracesMoney {
                 updateOrder(index) { $0.changeTerms { $0.keptFees.append(fee) } }
@@ -101,7 +100,7 @@ extension EventShard {
     }
 
     /// Makes money of the payment a fee. A negative amount undoes that.
-    mutating func retain(_ amount: Int64, of payment: Int, forOrder index: Int) {
+    mutating func retain(_ amount: Int64, of payment: PaymentIndex, forOrder index: OrderIndex) {
         let payer = orderIndex(ofPayment: payment)
         updateOrder(payer) { row in
             row.changeTerms { terms in
@@ -113,12 +112,12 @@ extension EventShard {
 
     /// The refund goes to the first seats, and the others make up the fee.
     private mutating func noteFees(
-        for seats: [SeatIndex], refunding amount: Int64, ofOrder index: Int
+        for seats: [SeatIndex], refunding amount: Int64, ofOrder index: OrderIndex
     ) {
         let row = orders[index].row
         var rest = amount
         let fees = seats.map { seat in
-            let price = price(of: [seat], ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+            let price = price(of: [seat], ofHold: row.holdNumber, event: row.eventIndex)
             defer { rest = max(0, rest - price) }
             return Fare(seat: seat, amount: max(0, price - rest))
         }.filter { $0.amount > 0 }
@@ -129,7 +128,7 @@ extension EventShard {
     /// paid for.
     /// - Parameter id: the refund's id from the command. Nil if the command has none.
     mutating func giveBack(
-        _ fund: Fund, ofOrder index: Int, for seats: ReturnedSeats, as id: RefundID? = nil,
+        _ fund: Fund, ofOrder index: OrderIndex, for seats: ReturnedSeats, as id: RefundID? = nil,
         at now: WallTime
     ) {
         guard fund.amount > 0 else { return }

@@ -3,7 +3,7 @@ import Primitives
 /// Releasing and amending a hold, and how a hold ends.
 extension EventShard {
     /// Why a buyer can't change the hold. Nil while it is held.
-    private func refusal(toChange hold: Int, at now: WallTime) -> Refusal? {
+    private func refusal(toChange hold: HoldSlot, at now: WallTime) -> Refusal? {
         switch status(ofHold: hold, at: now) {
         case .held: nil
         case .paymentPending: .paymentPending
@@ -16,13 +16,13 @@ extension EventShard {
 
     // MARK: release
 
-    func decideRelease(of hold: HoldID, at now: WallTime) -> Decision<Int> {
+    func decideRelease(of hold: HoldID, at now: WallTime) -> Decision<HoldSlot> {
         guard let place = holdPlace(hold) else { return .refuse(refusal(ofMissing: hold)) }
         guard let refusal = refusal(toChange: place, at: now) else { return .perform(place) }
         return refusal == .holdReleased ? .answer(.released) : .refuse(refusal)
     }
 
-    mutating func performRelease(_ slot: Int, at now: WallTime) -> Outcome {
+    mutating func performRelease(_ slot: HoldSlot, at now: WallTime) -> Outcome {
         endHold(slot, as: .released, at: now)
         advanceRevisions()
         return .released
@@ -31,7 +31,7 @@ extension EventShard {
     // MARK: amendment
 
     struct AmendPlan {
-        var slot: Int
+        var slot: HoldSlot
         var expiresAt: WallTime
         var extensions: UInt8
         /// The seats that stay, in their order, and then the added ones.
@@ -83,7 +83,7 @@ extension EventShard {
             seats: row.seats.filter { !command.releaseSeats.contains($0) }, record: record)
         if let extendSeconds = command.extendSeconds {
             guard row.extensions == 0 else { return .refuse(.limitExceeded(.extensions)) }
-            let ttl = events[Int(row.eventNumber) - 1].row.content.ttl
+            let ttl = events[row.eventIndex].row.content.ttl
             plan.expiresAt = min(
                 row.expiresAt + .seconds(Int64(extendSeconds)),
                 max(row.expiresAt, row.createdAt + .seconds(Int64(ttl.maxSeconds))))
@@ -126,7 +126,7 @@ extension EventShard {
         _ level: FeatureLevel
     ) throws(Refusal) {
         let row = holds.row(at: plan.slot)
-        let index = Int(row.eventNumber) - 1
+        let index = row.eventIndex
         guard let content = events[index].content else { throw .notFound(.event) }
         if content.isClosed(at: now), !content.isOpenAtTill(isBySeller: command.isBySeller, level) {
             throw .saleClosed(content.status)
@@ -159,7 +159,7 @@ extension EventShard {
 
     mutating func performHoldChange(_ plan: AmendPlan, at now: WallTime) -> Outcome {
         let slot = plan.slot
-        let index = Int(holds[slot].row.eventNumber) - 1
+        let index = holds[slot].row.eventIndex
         let added = plan.seats.filter { !holds[slot].row.seats.contains($0) }
         free(holds[slot].row.seats.filter { !plan.seats.contains($0) }, ofHold: slot, event: index)
         let kept = keptSeats(of: holds[slot].row)
@@ -198,7 +198,7 @@ extension EventShard {
     // MARK: ends
 
     /// Leaves out the seats that another hold claims, because an exchange keeps them.
-    mutating func free(_ seats: [SeatIndex], ofHold slot: Int, event index: Int) {
+    mutating func free(_ seats: [SeatIndex], ofHold slot: HoldSlot, event index: EventIndex) {
         for seat in seats where events[index].claim(of: seat) == slot {
             setSeat(seat, ofEvent: index, to: .available, claim: nil)
         }
@@ -208,8 +208,8 @@ extension EventShard {
     /// - Returns: the hold's new position. A hold with an order keeps its slot, because a late
     ///   payment may still need it.
     @discardableResult
-    mutating func endHold(_ slot: Int, as status: HoldStatus, at now: WallTime) -> Int {
-        let index = Int(holds[slot].row.eventNumber) - 1
+    mutating func endHold(_ slot: HoldSlot, as status: HoldStatus, at now: WallTime) -> HoldSlot {
+        let index = holds[slot].row.eventIndex
         free(holds[slot].row.seats, ofHold: slot, event: index)
         updateHold(slot) { row in
             row.status = status

@@ -3,7 +3,7 @@ import Primitives
 /// Taking seats: all of them or none.
 extension EventShard {
     struct HoldPlan {
-        var eventIndex: Int
+        var eventIndex: EventIndex
         var keyHash: UInt128
         var ttl: Milliseconds
         /// The command's, with the seats that the hold gets.
@@ -25,7 +25,7 @@ extension EventShard {
             return .refuse(.notFound(.event))
         }
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
-        let keyHash = KeyHash.of(command.details, eventNumber: UInt32(index + 1))
+        let keyHash = KeyHash.of(command.details, eventNumber: index.number)
         if let hold = holds.place(ofKey: keyHash), !Mutant.retryAppliedTwice.isPlanted {
             return .answer(replay(command, ofHold: hold, at: now, level))
         }
@@ -135,7 +135,7 @@ extension EventShard {
 
     /// The answer if the key was used before.
     private func replay(
-        _ command: HoldSeats, ofHold place: Int, at now: WallTime, _ level: FeatureLevel
+        _ command: HoldSeats, ofHold place: HoldSlot, at now: WallTime, _ level: FeatureLevel
     ) -> Outcome {
         let row = holds.row(at: place)
         // If the cluster chose the seats, they were not part of the request.
@@ -162,14 +162,15 @@ extension EventShard {
         }
         let seats = hold.firstSeats
         let usual = seats.map {
-            events[Int(hold.eventNumber) - 1].content?.price(of: [$0], atHold: hold.number) ?? 0
+            events[hold.eventIndex].content?.price(of: [$0], atHold: hold.number) ?? 0
         }
         return own.map { Array($0.prefix(seats.count)) } ?? usual == command.amounts ?? usual
     }
 
     /// Whether these are a few free seats, as in most holds. If so, `refusal` needn't be called,
     /// which would copy the whole shard. So would this function if it weren't `mutating`.
-    private mutating func areFree(_ seats: HoldDetails.SeatList, ofEvent index: Int) -> Bool {
+    private mutating func areFree(_ seats: HoldDetails.SeatList, ofEvent index: EventIndex) -> Bool
+    {
         guard 1...HoldSeats.seatsMax ~= seats.count, seats.areDistinct else { return false }
         for seat in seats {
             guard seat.rawValue < events[index].row.seatCount,
@@ -181,8 +182,7 @@ extension EventShard {
 
     func refusal(
         ofSeats seats: [SeatIndex], keeping kept: [SeatIndex] = [], in layout: Layout,
-        _ eventIndex: Int, for allotment: UInt8,
-        at now: WallTime
+        _ eventIndex: EventIndex, for allotment: UInt8, at now: WallTime
     ) -> Refusal? {
         guard 1...HoldSeats.seatsMax ~= seats.count, seats.areDistinct else {
             return .limitExceeded(.seatsPerHold(max: UInt32(HoldSeats.seatsMax)))
@@ -203,7 +203,7 @@ extension EventShard {
     /// How the seat is taken. Nil if it is free, or held by a hold that has lapsed.
     /// - Parameter allotment: the requester's allotment; 0 for the public.
     func conflict(
-        at seat: SeatIndex, ofEvent index: Int, for allotment: UInt8 = 0, at now: WallTime
+        at seat: SeatIndex, ofEvent index: EventIndex, for allotment: UInt8 = 0, at now: WallTime
     ) -> SeatConflict.State? {
         switch events[index].state(of: seat) {
         case .available: nil
@@ -218,13 +218,13 @@ extension EventShard {
         }
     }
 
-    func isHeldByLapsed(_ seat: SeatIndex, ofEvent index: Int, at now: WallTime) -> Bool {
+    func isHeldByLapsed(_ seat: SeatIndex, ofEvent index: EventIndex, at now: WallTime) -> Bool {
         guard let slot = events[index].claim(of: seat) else { return false }
         return holds[slot].row.status == .held && holds[slot].row.expiresAt <= now
     }
 
     /// If the seat's hold has lapsed, expires the whole hold.
-    mutating func freeLapsed(_ seat: SeatIndex, ofEvent index: Int, at now: WallTime) {
+    mutating func freeLapsed(_ seat: SeatIndex, ofEvent index: EventIndex, at now: WallTime) {
         guard isHeldByLapsed(seat, ofEvent: index, at: now),
             let slot = events[index].claim(of: seat)
         else { return }
@@ -240,7 +240,7 @@ extension HoldSeats {
 extension EventShard {
     /// Seats can't be held before their sale opens.
     func checkOpening(
-        of seats: [SeatIndex], for allotment: UInt8, ofEvent index: Int, at now: WallTime
+        of seats: [SeatIndex], for allotment: UInt8, ofEvent index: EventIndex, at now: WallTime
     ) throws(Refusal) {
         let opensAt = try opening(of: seats, for: allotment, ofEvent: index, at: now)
         if let opensAt, now < opensAt { throw .notOnSale(opensAt: opensAt) }

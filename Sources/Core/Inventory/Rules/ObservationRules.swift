@@ -7,11 +7,11 @@ import Primitives
 extension EventShard {
     enum ObservationPlan {
         /// The payment has paid for its hold's seats, which are still held or free.
-        case book(Int)
+        case book(PaymentIndex)
         /// The payment was declined or cancelled.
-        case close(Int, PaymentStatus)
+        case close(PaymentIndex, PaymentStatus)
         /// The payment took money, but the seats can't be given for it.
-        case giveBack(Int, RefundReason)
+        case giveBack(PaymentIndex, RefundReason)
     }
 
     func decidePaymentReport(
@@ -36,7 +36,8 @@ extension EventShard {
 
     /// Nil if the success is already known.
     func plan(
-        ofSuccess command: ObservePayment, _ index: Int, at now: WallTime, _ level: FeatureLevel
+        ofSuccess command: ObservePayment, _ index: PaymentIndex, at now: WallTime,
+        _ level: FeatureLevel
     ) -> ObservationPlan? {
         let payment = payments[index].row
         guard payment.status != .succeeded || Mutant.successAppliedTwice.isPlanted,
@@ -64,7 +65,7 @@ extension EventShard {
         guard canExchange(for: hold, isPledged: command.isPledged) else {
             return .giveBack(index, .seatsTaken)
         }
-        let event = Int(hold.eventNumber) - 1
+        let event = hold.eventIndex
         let allotment = allotment(ofHold: hold.number)
         let kept = keptSeats(of: hold)
         let canHave = hold.seats.allSatisfy { seat in
@@ -88,7 +89,7 @@ extension EventShard {
         _ command: ObservePayment, _ plan: ObservationPlan, at now: WallTime,
         _ level: FeatureLevel
     ) -> Outcome {
-        let index: Int
+        let index: PaymentIndex
         switch plan {
         case .book(let payment):
             index = payment
@@ -117,8 +118,8 @@ extension EventShard {
     }
 
     private mutating func settle(
-        _ index: Int, as status: PaymentStatus, _ command: ObservePayment, at now: WallTime,
-        _ level: FeatureLevel
+        _ index: PaymentIndex, as status: PaymentStatus, _ command: ObservePayment,
+        at now: WallTime, _ level: FeatureLevel
     ) {
         settle(
             index, as: status, command.reference, at: now, forgetsToken: level.forgetsTokens,
@@ -126,7 +127,7 @@ extension EventShard {
     }
 
     mutating func settle(
-        _ index: Int, as status: PaymentStatus, _ reference: String, at now: WallTime,
+        _ index: PaymentIndex, as status: PaymentStatus, _ reference: String, at now: WallTime,
         forgetsToken: Bool = true, cause: DeclineCause = .declined
     ) {
         updatePayment(index) { row in
@@ -140,9 +141,9 @@ extension EventShard {
 
     /// Gives the order its seats. After a late success, the hold may have ended. It may also have
     /// another payment in progress, which is then cancelled.
-    mutating func book(_ order: Int, at now: WallTime) {
+    mutating func book(_ order: OrderIndex, at now: WallTime) {
         let slot = holdSlot(ofOrder: order)
-        let event = Int(holds[slot].row.eventNumber) - 1
+        let event = holds[slot].row.eventIndex
         carryOutExchange(for: order, at: now)
         receiveMove(for: order, at: now)
         for seat in holds[slot].row.seats where events[event].claim(of: seat) != slot {
@@ -164,14 +165,13 @@ extension EventShard {
             noteSuccessor(order)
             endImpossibleExchanges(ofOrder: former, at: now)
         }
-        for number in orders[order].payments
-        where payments[Int(number) - 1].row.status == .pending {
+        for payment in orders[order].payments where payments[payment].row.status == .pending {
             // A seller can't be asked to cancel a payment.
-            if payments[Int(number) - 1].row.provider == PaymentRow.external {
-                settle(Int(number) - 1, as: .cancelled, "", at: now)
+            if payments[payment].row.provider == PaymentRow.external {
+                settle(payment, as: .cancelled, "", at: now)
                 continue
             }
-            updatePayment(Int(number) - 1) { $0.status = .cancelling }
+            updatePayment(payment) { $0.status = .cancelling }
         }
         noteBooking(ofHold: slot, event: event)
         noteAddress(ofOrder: order)
@@ -180,7 +180,7 @@ extension EventShard {
 
     /// Called when a payment has failed. Unless another payment has paid for the order, a declined
     /// payment leaves the hold as it is until it expires, and a cancelled payment ends it.
-    mutating func failOrder(ofPayment index: Int, at now: WallTime) {
+    mutating func failOrder(ofPayment index: PaymentIndex, at now: WallTime) {
         let order = orderIndex(ofPayment: index)
         guard orders[order].row.status == .pending else { return }
         let slot = holdSlot(ofOrder: order)

@@ -19,7 +19,7 @@ extension RefundRow {
 
 /// Cancellations by the organizer, and the record of refunds.
 extension EventShard {
-    func decideCancellation(_ command: CancelOrder, _ level: FeatureLevel) -> Decision<Int> {
+    func decideCancellation(_ command: CancelOrder, _ level: FeatureLevel) -> Decision<OrderIndex> {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
         switch orders[index].row.status {
         case .pending: return .refuse(.paymentPending)
@@ -38,9 +38,9 @@ extension EventShard {
     /// The answer if the seats are already cancelled. A request for another refund is refused,
     /// because its sender would believe that the money was paid.
     /// - Parameter named: nil for all seats.
-    private func replay(cancelling named: [SeatIndex]?, ofOrder index: Int, for amount: Int64?)
-        -> Outcome
-    {
+    private func replay(
+        cancelling named: [SeatIndex]?, ofOrder index: OrderIndex, for amount: Int64?
+    ) -> Outcome {
         let row = orders[index].row
         var batches = (row.terms?.past ?? []).compactMap { moment in
             if case .seatsCancelled(let seats) = moment.change { seats } else { nil }
@@ -49,7 +49,7 @@ extension EventShard {
         // If this request has cancelled any of the seats, they are those that were cancelled last.
         let last = batches.last { $0.contains { named?.contains($0) ?? true } } ?? []
         let refunded =
-            price(of: last, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+            price(of: last, ofHold: row.holdNumber, event: row.eventIndex)
             - (row.terms?.fees.price(of: last) ?? 0)
         return amount == nil || amount == refunded
             ? .order(view(ofOrder: index), .replayed) : .refused(.refundDiffers(refunded))
@@ -64,12 +64,11 @@ extension EventShard {
             row.status != .confirmed
             ? 0
             : seats.count == row.seats.count
-                ? row.amount
-                : price(of: seats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+                ? row.amount : price(of: seats, ofHold: row.holdNumber, event: row.eventIndex)
         return 0...max(0, paid) ~= amount ? nil : .refundTooHigh(max: paid)
     }
 
-    mutating func performCancellation(_ command: CancelOrder, _ index: Int, at now: WallTime)
+    mutating func performCancellation(_ command: CancelOrder, _ index: OrderIndex, at now: WallTime)
         -> Outcome
     {
         // An archived event has no seats to free, but its money can still be refunded.
@@ -92,19 +91,19 @@ extension EventShard {
     }
 
     /// The payment that paid for the order. Nil if none has.
-    func payingPayment(ofOrder index: Int) -> Int? {
-        orders[index].payments.last { number in
-            payments[Int(number) - 1].row.status == .succeeded
-                && !isSurplus(payment: Int(number) - 1) && !payments[Int(number) - 1].row.isMoved
-        }.map { Int($0) - 1 }
+    func payingPayment(ofOrder index: OrderIndex) -> PaymentIndex? {
+        orders[index].payments.last {
+            payments[$0].row.status == .succeeded
+                && !isSurplus(payment: $0) && !payments[$0].row.isMoved
+        }
     }
 
     /// Whether the payment's money was refunded because it did not pay for the order.
-    func isSurplus(payment index: Int) -> Bool {
-        payments[index].refunds.contains { refunds[Int($0) - 1].row.isSurplus }
+    func isSurplus(payment index: PaymentIndex) -> Bool {
+        payments[index].refunds.contains { refunds[$0].row.isSurplus }
     }
 
-    private mutating func endHold(ofOrder index: Int, at now: WallTime) {
+    private mutating func endHold(ofOrder index: OrderIndex, at now: WallTime) {
         let slot = holdSlot(ofOrder: index)
         guard holds[slot].row.status.isLive else { return }
         let isExpired = holds[slot].row.status(at: now) == .expired
@@ -113,25 +112,25 @@ extension EventShard {
 
     /// Records that a captured amount is due back. An amount of zero makes no refund.
     mutating func oweRefund(
-        _ id: RefundID, of payment: Int, _ amount: Int64, _ reason: RefundReason, at now: WallTime
+        _ id: RefundID, of payment: PaymentIndex, _ amount: Int64, _ reason: RefundReason,
+        at now: WallTime
     ) {
         guard amount > 0 else { return }
-        let index = refunds.count
-        let number = UInt64(index + 1)
+        let index = refunds.endIndex
         let order = orderIndex(ofPayment: payment)
         let row = RefundRow(
-            number: number, id: id, paymentNumber: payments[payment].row.number, amount: amount,
+            number: index.number, id: id, paymentNumber: payment.number, amount: amount,
             status: .due, reason: reason.rawValue, createdAt: now, settledAt: nil, reference: "")
         changeMoney(ofOrder: order) { $0.insert(row) }
         noteRefund(index)
         if needsPassingOn(refunds[index].row) { return }
-        note(.refundDue, ofOrder: order, subject: number, at: now)
+        note(.refundDue, ofOrder: order, subject: index.number, at: now)
     }
 
     // MARK: parts of orders
 
     struct PartPlan {
-        var order: Int
+        var order: OrderIndex
         /// The command's seats that the order still has.
         var seats: [SeatIndex]
     }
@@ -142,7 +141,7 @@ extension EventShard {
         let row = orders[index].row
         for seat in command.seats
         where !row.seats.contains(seat) && !row.cancelledSeats.contains(seat)
-            && !(level.remembersSeats && wasExchanged(seat, ofOrder: row.number))
+            && !(level.remembersSeats && wasExchanged(seat, ofOrder: index))
         {
             return .refuse(.unknownSeat(seat))
         }
@@ -171,7 +170,7 @@ extension EventShard {
                 CancelOrder(order: row.id, refund: command.refund, amount: command.amount), index,
                 at: now)
         }
-        let event = Int(row.eventNumber) - 1
+        let event = row.eventIndex
         let share = price(of: plan.seats, ofHold: row.holdNumber, event: event)
         if !isArchived(order: index) {
             for seat in plan.seats { setSeat(seat, ofEvent: event, to: .available, claim: nil) }
@@ -202,7 +201,7 @@ extension EventShard {
 
     /// The provider's reports count until it has given up. After that, only a person's report
     /// counts, so that a late message isn't mistaken for it.
-    func decideRefundReport(_ command: ObserveRefund) -> Decision<Int> {
+    func decideRefundReport(_ command: ObserveRefund) -> Decision<RefundIndex> {
         guard let index = refundIndex(command.refund) else { return .refuse(.notFound(.refund)) }
         let row = refunds[index].row
         let isNews =
@@ -214,9 +213,9 @@ extension EventShard {
         return isNews ? .perform(index) : .answer(.done)
     }
 
-    mutating func performRefundReport(_ command: ObserveRefund, _ index: Int, at now: WallTime)
-        -> Outcome
-    {
+    mutating func performRefundReport(
+        _ command: ObserveRefund, _ index: RefundIndex, at now: WallTime
+    ) -> Outcome {
         let hasFailed = command.word == .failed
         updateRefund(index) { row in
             row.status = hasFailed ? .due : .confirmed
@@ -228,8 +227,7 @@ extension EventShard {
         if needsPassingOn(row) { return .done }
         note(
             hasFailed ? .refundFailed : .refundSucceeded,
-            ofOrder: orderIndex(ofPayment: Int(row.paymentNumber) - 1), subject: row.number, at: now
-        )
+            ofOrder: orderIndex(ofPayment: row.paymentIndex), subject: row.number, at: now)
         return .done
     }
 }

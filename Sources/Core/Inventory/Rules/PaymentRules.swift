@@ -3,7 +3,7 @@ import Primitives
 /// Starting a payment. The seats are locked for payment before the provider is called.
 extension EventShard {
     struct PaymentPlan {
-        var slot: Int
+        var slot: HoldSlot
         var keyHash: UInt128
     }
 
@@ -31,7 +31,7 @@ extension EventShard {
         case .released: return .refuse(.holdReleased)
         case .expired: return .refuse(.holdExpired)
         // The hold counts as released.
-        case .held where events[Int(row.eventNumber) - 1].isCancelled: return .refuse(.holdReleased)
+        case .held where events[row.eventIndex].isCancelled: return .refuse(.holdReleased)
         case .held where !canExchange(for: row): return .refuse(.holdReleased)
         case .held:
             // Ids are random, so a known id means that the request was sent again with another key.
@@ -44,7 +44,7 @@ extension EventShard {
         }
     }
 
-    func paymentIndex(ofPurchase key: UInt128) -> Int? {
+    func paymentIndex(ofPurchase key: UInt128) -> PaymentIndex? {
         purchaseKeys.place(of: key) { index in
             purchaseKey(orders[orderIndex(ofPayment: index)].row, payments[index].row)
         }
@@ -54,7 +54,7 @@ extension EventShard {
         KeyHash.of(.purchase, eventNumber: order.eventNumber, order.user, payment.key)
     }
 
-    private func replay(payment index: Int, ofHold place: Int) -> Outcome {
+    private func replay(payment index: PaymentIndex, ofHold place: HoldSlot) -> Outcome {
         guard orders[orderIndex(ofPayment: index)].holdSlot == place else {
             return .refused(.idempotencyKeyReused)
         }
@@ -64,7 +64,7 @@ extension EventShard {
     /// The answer to the purchase that started this payment. While the order is pending, this is
     /// the payment as it is now. Afterwards it is the payment's result, unless the hold's state
     /// since then says more.
-    func outcome(ofPayment index: Int, _ replay: Replay) -> Outcome {
+    func outcome(ofPayment index: PaymentIndex, _ replay: Replay) -> Outcome {
         let order = orderIndex(ofPayment: index)
         let status = payments[index].row.status
         if status.isOpen, orders[order].row.status == .pending {
@@ -84,18 +84,18 @@ extension EventShard {
         }
     }
 
-    private func isPaid(_ order: Int, before payment: PaymentRow) -> Bool {
+    private func isPaid(_ order: OrderIndex, before payment: PaymentRow) -> Bool {
         guard let confirmed = orders[order].row.confirmedAt, let settled = payment.settledAt else {
             return false
         }
         return confirmed < settled
     }
 
-    func bookedOrder(ofHold slot: Int) -> Int {
-        guard let number = holds[slot].row.orderNumber else {
+    func bookedOrder(ofHold slot: HoldSlot) -> OrderIndex {
+        guard let order = holds[slot].row.orderIndex else {
             invariantFailure("INV-41: hold \(holds[slot].row.number) is booked without an order")
         }
-        return Int(number) - 1
+        return order
     }
 
     mutating func performPayment(
@@ -106,23 +106,21 @@ extension EventShard {
         let isFree = orders[order].row.amount == 0 && level.booksFreeOrders
         let index = addPayment(
             PaymentRow(
-                number: UInt64(payments.count + 1), id: command.payment,
-                orderNumber: orders[order].row.number, key: command.key,
-                token: isFree ? "" : command.token,
+                number: payments.endIndex.number, id: command.payment, orderNumber: order.number,
+                key: command.key, token: isFree ? "" : command.token,
                 provider: isFree && command.token.isEmpty ? "" : command.provider,
                 status: isFree ? .succeeded : .pending, amount: orders[order].row.amount,
                 createdAt: now, deadline: now + command.deadline, settledAt: isFree ? now : nil,
                 reference: "", deadlineRule: command.deadlineRule), keyHash: plan.keyHash)
-        let orderNumber = orders[order].row.number
         if isFree {
-            updateHold(plan.slot) { $0.orderNumber = orderNumber }
+            updateHold(plan.slot) { $0.orderNumber = order.number }
             book(order, at: now)
             advanceRevisions()
             return .order(view(ofOrder: order), .first)
         }
         updateHold(plan.slot) { row in
             row.status = .paymentPending
-            row.orderNumber = orderNumber
+            row.orderNumber = order.number
         }
         claimSeats(ofHold: plan.slot, as: .paymentPending)
         advanceRevisions()
@@ -130,9 +128,9 @@ extension EventShard {
     }
 
     /// Adds the next payment.
-    mutating func addPayment(_ row: PaymentRow, keyHash: UInt128) -> Int {
-        let index = payments.count
-        changeMoney(ofOrder: Int(row.orderNumber) - 1) { $0.insert(row, keyHash: keyHash) }
+    mutating func addPayment(_ row: PaymentRow, keyHash: UInt128) -> PaymentIndex {
+        let index = payments.endIndex
+        changeMoney(ofOrder: row.orderIndex) { $0.insert(row, keyHash: keyHash) }
         notePayment(index)
         schedule(payment: index)
         return index
@@ -140,32 +138,31 @@ extension EventShard {
 
     /// The hold's only order. Its first payment creates it. Later payments find it failed and
     /// reopen it.
-    mutating func openOrder(_ id: OrderID, ofHold slot: Int, at now: WallTime) -> Int {
+    mutating func openOrder(_ id: OrderID, ofHold slot: HoldSlot, at now: WallTime) -> OrderIndex {
         let hold = holds[slot].row
-        if let number = hold.orderNumber {
-            updateOrder(Int(number) - 1) { row in
+        if let order = hold.orderIndex {
+            updateOrder(order) { row in
                 row.status = .pending
                 row.seats = hold.seats
                 row.amount = hold.amountToPay
             }
-            return Int(number) - 1
+            return order
         }
-        let index = orders.count
-        let number = UInt64(index + 1)
+        let index = orders.endIndex
         insert(
             OrderRow(
-                number: number, id: id, holdNumber: hold.number, hold: hold.id,
+                number: index.number, id: id, holdNumber: hold.number, hold: hold.id,
                 eventNumber: hold.eventNumber, user: hold.user, seats: hold.seats,
                 status: .pending, amount: hold.amountToPay, createdAt: now, confirmedAt: nil,
                 cancelledAt: nil), holdSlot: slot)
-        events[Int(hold.eventNumber) - 1].orders.append(number)
+        events[hold.eventIndex].orders.append(index)
         noteOrder(index)
         return index
     }
 
     /// Sets the state of all the hold's seats. Each must be free or already belong to the hold.
-    mutating func claimSeats(ofHold slot: Int, as state: SeatState) {
-        let index = Int(holds[slot].row.eventNumber) - 1
+    mutating func claimSeats(ofHold slot: HoldSlot, as state: SeatState) {
+        let index = holds[slot].row.eventIndex
         let kept = keptSeats(of: holds[slot].row)
         for seat in holds[slot].row.seats where !kept.contains(seat) {
             let claim = events[index].claim(of: seat)
@@ -174,7 +171,7 @@ extension EventShard {
                     || claim == nil
                         && events[index].isFree(
                             seat, for: events[index].allotments.number(of: seat)),
-                "INV-43: seat \(seat.rawValue) of event \(index + 1) is not hold "
+                "INV-43: seat \(seat.rawValue) of event \(index.number) is not hold "
                     + "\(holds[slot].row.number)'s to take")
             setSeat(seat, ofEvent: index, to: state, claim: slot)
         }
@@ -182,7 +179,7 @@ extension EventShard {
 }
 
 extension EventShard {
-    func decideTracking(_ command: TrackPayment) -> Decision<Int> {
+    func decideTracking(_ command: TrackPayment) -> Decision<PaymentIndex> {
         guard let index = paymentIndex(command.payment) else {
             return .refuse(.notFound(.payment))
         }
@@ -199,7 +196,7 @@ extension EventShard {
         command.actionTimeout > .zero && row.status == .pending && row.deadlineRule == .cancel
     }
 
-    mutating func performTracking(_ command: TrackPayment, _ index: Int, at now: WallTime)
+    mutating func performTracking(_ command: TrackPayment, _ index: PaymentIndex, at now: WallTime)
         -> Outcome
     {
         let movesDeadline = movesDeadline(command, of: payments[index].row)

@@ -5,7 +5,7 @@ extension EventShard {
     /// Whether the user may have this many more seats. Lapsed holds don't count, but are only
     /// looked for when it matters, because a box office has thousands of holds.
     func isWithinSeatLimit(
-        _ seats: Int, of user: String, _ max: UInt32, eventIndex: Int, at now: WallTime,
+        _ seats: Int, of user: String, _ max: UInt32, eventIndex: EventIndex, at now: WallTime,
         _ level: FeatureLevel
     ) -> Bool {
         // The limit may have been lowered since the user got the seats that they exchange.
@@ -15,7 +15,7 @@ extension EventShard {
         }
         if claims.seatCount + seats <= max { return true }
         let live = claims.holds.reduce(0) { count, slot in
-            let hold = holds[Int(slot)].row
+            let hold = holds[HoldSlot(packed: slot)].row
             return hold.status(at: now).isLive
                 ? count + addedSeats(by: hold, having: hold.seats.count, level) : count
         }
@@ -28,22 +28,22 @@ extension EventShard {
         guard level.countsExchanges, !holdTerms.isEmpty, hold.status != .booked,
             let terms = holdTerms[hold.number], terms.exchangedOrder > 0
         else { return count }
-        let order = Int(terms.exchangedOrder) - 1
+        let order = OrderIndex(number: terms.exchangedOrder)
         guard orders.contains(order), orders[order].row.isOf(hold.user, level) else { return count }
         return max(0, count - terms.exchangedSeats.count)
     }
 
-    mutating func findHolds(ofEvent index: Int) {
+    mutating func findHolds(ofEvent index: EventIndex) {
         events[index].findsHolds = true
         if events[index].row.content.maxSeatsPerUser == nil { findClaims(ofEvent: index) }
     }
 
     /// Users' claims are only kept for events that need them.
-    mutating func findClaims(ofEvent index: Int) {
+    mutating func findClaims(ofEvent index: EventIndex) {
         let event = events[index]
         // Goes through the event's own seats, because the shard may have a million other holds. An
         // archived event has no seats.
-        var slots: [Int] = []
+        var slots: [HoldSlot] = []
         for number in event.states.indices {
             let seat = SeatIndex(UInt32(number))
             guard let slot = event.claim(of: seat), holds[slot].row.seats.first == seat else {

@@ -47,10 +47,7 @@ package struct SeatHistoryView: Sendable {
 extension Inventory {
     /// Nil if the event is unknown.
     package func history(of seat: SeatIndex, at id: EventID) -> SeatHistoryView? {
-        guard id.shard.rawValue < shardCount else { return nil }
-        let shard = Int(id.shard.rawValue)
-        guard let event = eventShards[shard].eventIndex(id),
-            let view = eventShards[shard].view(ofEvent: event)
+        guard let (shard, event) = locate(id), let view = eventShards[shard].view(ofEvent: event)
         else { return nil }
         return SeatHistoryView(
             event: view, seat: seat, state: eventShards[shard].lastState(of: seat, ofEvent: event),
@@ -60,22 +57,24 @@ extension Inventory {
 
 extension EventShard {
     /// An archived event's other orders don't concern the seat, if its queries are answered.
-    private func ordersInMemory(ofEvent index: Int) -> [UInt64] {
-        let numbers = events[index].orders
-        return events[index].isArchived ? numbers.filter { orders.contains(Int($0) - 1) } : numbers
+    private func ordersInMemory(ofEvent index: EventIndex) -> [OrderIndex] {
+        let all = events[index].orders
+        return events[index].isArchived ? all.filter { orders.contains($0) } : all
     }
 
     /// An archived event has no seats, so its orders decide whether the seat was booked at the end.
-    fileprivate func lastState(of seat: SeatIndex, ofEvent index: Int) -> SeatState {
+    fileprivate func lastState(of seat: SeatIndex, ofEvent index: EventIndex) -> SeatState {
         guard events[index].isArchived else { return events[index].state(of: seat) }
-        let isBooked = ordersInMemory(ofEvent: index).contains { number in
-            let order = orders[Int(number) - 1].row
+        let isBooked = ordersInMemory(ofEvent: index).contains { place in
+            let order = orders[place].row
             return order.status == .confirmed && order.seats.contains(seat)
         }
         return isBooked ? .booked : .available
     }
 
-    fileprivate func moments(of seat: SeatIndex, ofEvent index: Int) -> [SeatHistoryView.Moment] {
+    fileprivate func moments(
+        of seat: SeatIndex, ofEvent index: EventIndex
+    ) -> [SeatHistoryView.Moment] {
         let exchanges = exchanges(of: seat, ofEvent: index)
         let claim = events[index].isArchived ? nil : events[index].claim(of: seat)
         var held = claim.map { slot in
@@ -84,11 +83,10 @@ extension EventShard {
                 user: holds[slot].row.user)
         }
         // Stays don't overlap, because an order gets the seat only after the previous one lost it.
-        var stays: [[SeatHistoryView.Moment]] = ordersInMemory(ofEvent: index).compactMap {
-            number in
-            let exchangedAt = exchanges.isEmpty ? nil : exchanges[number]
-            guard exchangedAt != nil || orders[Int(number) - 1].hasHad(seat) else { return nil }
-            let order = orders[Int(number) - 1].row
+        var stays: [[SeatHistoryView.Moment]] = ordersInMemory(ofEvent: index).compactMap { place in
+            let exchangedAt = exchanges.isEmpty ? nil : exchanges[place]
+            guard exchangedAt != nil || orders[place].hasHad(seat) else { return nil }
+            let order = orders[place].row
             let moments = order.moments(of: seat, exchangedAt: exchangedAt)
             guard !moments.isEmpty else { return nil }
             guard let first = held, first.hold == order.hold else { return moments }
@@ -100,17 +98,18 @@ extension EventShard {
     }
 
     /// When the seat was exchanged, by the number of the order that gave it back.
-    private func exchanges(of seat: SeatIndex, ofEvent index: Int) -> [UInt64: WallTime] {
-        var exchanges: [UInt64: WallTime] = [:]
-        for number in ordersInMemory(ofEvent: index) {
-            let order = orders[Int(number) - 1].row
+    private func exchanges(of seat: SeatIndex, ofEvent index: EventIndex) -> [OrderIndex: WallTime]
+    {
+        var exchanges: [OrderIndex: WallTime] = [:]
+        for place in ordersInMemory(ofEvent: index) {
+            let order = orders[place].row
             if let move = order.terms?.moves.first(where: { $0.seats.contains(seat) }) {
-                exchanges[number] = move.movedAt
+                exchanges[place] = move.movedAt
             }
             guard let time = order.confirmedAt, let terms = holdTerms[forRules: order.holdNumber],
                 terms.exchangedSeats.contains(seat)
             else { continue }
-            exchanges[terms.exchangedOrder] = time
+            exchanges[OrderIndex(number: terms.exchangedOrder)] = time
         }
         return exchanges
     }

@@ -19,7 +19,7 @@ extension EventShard {
         }
         guard case .perform(let plan) = decision else { return decision }
         let hold = holds[plan.slot].row
-        let currency = events[Int(hold.eventNumber) - 1].row.content.currency
+        let currency = events[hold.eventIndex].row.content.currency
         guard hold.amountToPay == command.amount, currency == command.currency else {
             return .refuse(.amountMismatch(hold.amountToPay, currency))
         }
@@ -41,13 +41,11 @@ extension EventShard {
         let order = openOrder(command.order, ofHold: plan.slot, at: now)
         _ = addPayment(
             PaymentRow(
-                number: UInt64(payments.count + 1), id: command.payment,
-                orderNumber: orders[order].row.number, key: command.key, token: "",
-                provider: PaymentRow.external, status: .succeeded, amount: command.amount,
-                createdAt: now, deadline: now, settledAt: now, reference: command.reference,
-                method: command.method), keyHash: plan.keyHash)
-        let orderNumber = orders[order].row.number
-        updateHold(plan.slot) { $0.orderNumber = orderNumber }
+                number: payments.endIndex.number, id: command.payment, orderNumber: order.number,
+                key: command.key, token: "", provider: PaymentRow.external, status: .succeeded,
+                amount: command.amount, createdAt: now, deadline: now, settledAt: now,
+                reference: command.reference, method: command.method), keyHash: plan.keyHash)
+        updateHold(plan.slot) { $0.orderNumber = order.number }
         book(order, at: now)
         advanceRevisions()
         return .order(view(ofOrder: order), .first)
@@ -56,10 +54,10 @@ extension EventShard {
     // MARK: paid later
 
     enum SettlementPlan {
-        case book(Int)
-        case fail(Int)
+        case book(PaymentIndex)
+        case fail(PaymentIndex)
         /// The seller was paid, but the seats can't be booked, so the money is due back.
-        case giveBack(Int, RefundReason)
+        case giveBack(PaymentIndex, RefundReason)
     }
 
     /// Before the deadline, the seats are kept for this payment. A success after the deadline only
@@ -97,9 +95,9 @@ extension EventShard {
     }
 
     /// Why a late payment can't have its seats.
-    private func refusal(toBook order: Int, at now: WallTime) -> Refusal {
+    private func refusal(toBook order: OrderIndex, at now: WallTime) -> Refusal {
         let row = orders[order].row
-        let event = Int(row.eventNumber) - 1
+        let event = row.eventIndex
         guard !events[event].isArchived, let layout = events[event].content?.layout else {
             return .eventArchived
         }
@@ -116,7 +114,7 @@ extension EventShard {
     mutating func performSettlement(
         _ command: SettlePayment, _ plan: SettlementPlan, at now: WallTime
     ) -> Outcome {
-        let index: Int
+        let index: PaymentIndex
         switch plan {
         case .book(let payment):
             index = payment

@@ -58,15 +58,15 @@ package struct EventMoney: Hashable, Sendable {
 extension EventShard {
     /// Makes a change to an order, its payments or its refunds. The event's money is updated by
     /// comparing the rows before and after, whichever rule made the change.
-    mutating func changeMoney(ofOrder index: Int, _ change: (inout EventShard) -> Void) {
-        let event = Int(orders[index].row.eventNumber) - 1
+    mutating func changeMoney(ofOrder index: OrderIndex, _ change: (inout EventShard) -> Void) {
+        let event = orders[index].row.eventIndex
         if orders[index].holdSlot == nil { prepareChange(ofArchivedOrder: index) }
         events[event].money -= money(ofOrder: index)
         change(&self)
         events[event].money += money(ofOrder: index)
     }
 
-    func money(ofOrder index: Int) -> EventMoney {
+    func money(ofOrder index: OrderIndex) -> EventMoney {
         var money = EventMoney()
         let order = orders[index].row
         let credits = order.terms?.credits ?? []
@@ -83,12 +83,12 @@ extension EventShard {
             money.moved = -moved.total
             money.retained = terms.retained
         }
-        for number in orders[index].payments {
-            let payment = payments[Int(number) - 1]
+        for place in orders[index].payments {
+            let payment = payments[place]
             // If money did not pay for the order, the refund has the amount that was captured.
             var surplus: Int64?
-            for number in payment.refunds {
-                let refund = refunds[Int(number) - 1].row
+            for place in payment.refunds {
+                let refund = refunds[place].row
                 if refund.isSurplus { surplus = refund.amount }
                 let amount = needsPassingOn(refund) ? 0 : refund.amount
                 money.moved -= refund.amount - amount
@@ -115,18 +115,12 @@ extension EventShard {
 extension Inventory {
     /// The event's money. Nil if the event isn't known.
     package func money(of id: EventID) -> EventMoney? {
-        guard id.shard.rawValue < shardCount,
-            let index = eventShards[Int(id.shard.rawValue)].place(of: id)
-        else { return nil }
-        return eventShards[Int(id.shard.rawValue)].events[index].money
+        read(id.shard) { shard in shard.place(of: id).map { shard.events[$0].money } }
     }
 
     /// The order's money. Nil if the order isn't known.
     package func money(of id: OrderID) -> EventMoney? {
-        guard let place = place(id.shard), let index = eventShards[place].place(of: id) else {
-            return nil
-        }
-        return eventShards[place].money(ofOrder: index)
+        read(id.shard) { shard in shard.place(of: id).map { shard.money(ofOrder: $0) } }
     }
 
     /// The shard's first order whose money does not balance. There must be none.
@@ -173,8 +167,8 @@ extension Inventory {
     package var overduePaymentCount: Int {
         eventShards.indices.reduce(0) { count, shard in
             count
-                + eventShards[shard].openPayments.numbers.count { number in
-                    eventShards[shard].payments[Int(number) - 1].row.deadlineRule == .reported
+                + eventShards[shard].openPayments.numbers.count { place in
+                    eventShards[shard].payments[place].row.deadlineRule == .reported
                 }
         }
     }

@@ -13,27 +13,26 @@ struct EventShard: Sendable {
     /// The same sum for the rows that `digest` leaves out, which are the ended holds.
     var excludedDigest: UInt64 = 0
 
-    /// Indexed by number - 1, like orders, payments and refunds. Only a purge removes events.
-    var events = RecordTable<EventState>()
-    var eventsByID = IDTable()
+    /// Only a purge removes events.
+    var events = RecordTable<EventIndex, EventState>()
+    var eventsByID = IDTable<EventIndex>()
     /// Events whose layout isn't known yet.
     var unnamedEventCount = 0
     var holds = HoldSlab()
-    var orders = SparseTable<OrderRecord>()
-    var ordersByID = IDTable()
-    var payments = SparseTable<PaymentRecord>()
-    var paymentsByID = IDTable()
+    var orders = SparseTable<OrderIndex, OrderRecord>()
+    var ordersByID = IDTable<OrderIndex>()
+    var payments = SparseTable<PaymentIndex, PaymentRecord>()
+    var paymentsByID = IDTable<PaymentIndex>()
     /// Payments by the `KeyHash` of their purchase.
-    var purchaseKeys = IDTable()
-    var refunds = SparseTable<RefundRecord>()
-    var refundsByID = IDTable()
-    /// Order numbers by user (`KeyHash`), rising.
-    var ordersByUser = NumbersByUser()
+    var purchaseKeys = IDTable<PaymentIndex>()
+    var refunds = SparseTable<RefundIndex, RefundRecord>()
+    var refundsByID = IDTable<RefundIndex>()
+    /// Orders by user (`KeyHash`), rising.
+    var ordersByUser = NumbersByUser<OrderIndex>()
     /// Whether each user's later orders have later times. A restore may set the clock back.
     var areOrdersByTime = true
-    /// Indices of orders by their hold's id, for holds that were removed when their event was
-    /// archived.
-    var archivedHolds = IDTable()
+    /// Orders by their hold's id, for holds that were removed when their event was archived.
+    var archivedHolds = IDTable<OrderIndex>()
     var retired = RetiredNumbers()
     var shelf = Shelf()
     /// By hold number.
@@ -41,16 +40,16 @@ struct EventShard: Sendable {
     var holdTerms = HoldTermsTable()
     /// Holds that should replace an order's seats: for each order number, the holds' numbers and
     /// slots. A slot may belong to another hold by now.
-    var exchangesByOrder: [UInt64: [UInt64: Int]] = [:]
+    var exchangesByOrder: [UInt64: [UInt64: HoldSlot]] = [:]
     /// The numbers of holds with personal data, by the digest of its users.
-    var personalHolds = NumbersByUser()
-    /// Numbers of orders with seats that are pledged to a move, and of refunds that a payment of
-    /// another event has to make.
-    var pledgedOrders = SortedNumbers()
-    var refundsToPassOn = SortedNumbers()
+    var personalHolds = NumbersByUser<UInt64>()
+    /// Orders with seats that are pledged to a move, and refunds that a payment of another event
+    /// has to make.
+    var pledgedOrders = SortedNumbers<OrderIndex>()
+    var refundsToPassOn = SortedNumbers<RefundIndex>()
     var feed = ChangeFeed()
-    /// Numbers of events that only the feed still mentions.
-    var forgottenEvents = SortedNumbers()
+    /// Events that only the feed still mentions.
+    var forgottenEvents = SortedNumbers<EventIndex>()
     var waitingRooms = WaitingRooms()
     var wishes = WishLists()
     /// By event number.
@@ -58,20 +57,19 @@ struct EventShard: Sendable {
     var doors: [UInt32: Door] = [:]
     /// By rising event number.
     var cancellations: [Cancellation] = []
-    /// Numbers of events with a scheduled cancellation.
-    var eventsToCancel = SortedNumbers()
+    /// Events with a scheduled cancellation.
+    var eventsToCancel = SortedNumbers<EventIndex>()
     /// The events that have an allotment whose seats go on general sale.
-    var eventsToRelease = SortedNumbers()
+    var eventsToRelease = SortedNumbers<EventIndex>()
     /// The number of `events`, without purged ones.
     var eventCounts = EventCounts()
-    /// Numbers of open payments and of due refunds, rising.
-    var openPayments = SortedNumbers()
-    var dueRefunds = SortedNumbers()
+    var openPayments = SortedNumbers<PaymentIndex>()
+    var dueRefunds = SortedNumbers<RefundIndex>()
     /// Refunds that became due since the last call of `takeFurtherRefunds`, except those that
     /// commands name.
     var furtherRefunds: [RefundID] = []
-    /// Numbers of settled payments that still have their token, rising.
-    var spentTokens = SortedNumbers()
+    /// Settled payments that still have their token, rising.
+    var spentTokens = SortedNumbers<PaymentIndex>()
     var timers = BinaryHeap<ShardTimer>()
 
     /// The feature level whose rules apply to the current command.
@@ -79,8 +77,8 @@ struct EventShard: Sendable {
     /// The key that asked for the current command, if the command is signed.
     var signer: String?
     var journal = Journal()
-    /// Indices of events whose seats the current command has changed.
-    var touched: [Int] = []
+    /// Events whose seats the current command has changed.
+    var touched: [EventIndex] = []
 
     init(id: ShardID) { self.id = id }
 
@@ -207,7 +205,7 @@ struct EventShard: Sendable {
         _ command: AmendHold, at now: WallTime, _ level: FeatureLevel
     ) -> Outcome {
         if !command.addSeats.isEmpty, let place = holdPlace(command.hold) {
-            let index = Int(holds.row(at: place).eventNumber) - 1
+            let index = holds.row(at: place).eventIndex
             prepareTaking(command.addSeats, ofEvent: { _ in index }, at: now)
         }
         return perform(decideHoldChange(command, at: now, level)) {

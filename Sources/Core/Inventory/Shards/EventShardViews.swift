@@ -4,21 +4,21 @@ import Primitives
 /// and neither is anything that belongs to it.
 extension EventShard {
     /// Finds any event, even if its layout isn't known.
-    func place(of id: EventID) -> Int? {
+    func place(of id: EventID) -> EventIndex? {
         eventsByID.place(of: id.bits) { events[$0].row.content.event.bits }
     }
 
     /// Finds any order, even if its event's layout isn't known.
-    func place(of id: OrderID) -> Int? {
+    func place(of id: OrderID) -> OrderIndex? {
         ordersByID.place(of: id.bits) { orders[$0].row.id.bits }
     }
 
     /// Whether clients may see the event at this index, and everything that belongs to it.
-    func isKnown(event index: Int) -> Bool {
+    func isKnown(event index: EventIndex) -> Bool {
         events.contains(index) && events[index].content != nil && !events[index].row.isForgotten
     }
 
-    func eventIndex(_ id: EventID) -> Int? {
+    func eventIndex(_ id: EventID) -> EventIndex? {
         guard let index = place(of: id), events[index].content != nil else { return nil }
         return index
     }
@@ -31,9 +31,9 @@ extension EventShard {
 
     /// The hold's position, which is a slot as long as the hold may change. Also nil for a hold of
     /// an archived event. `refusal(ofMissing:)` tells the two cases apart.
-    func holdPlace(_ id: HoldID) -> Int? {
+    func holdPlace(_ id: HoldID) -> HoldSlot? {
         guard let place = holds.place(ofID: id) else { return nil }
-        let event = Int(holds.row(at: place).eventNumber) - 1
+        let event = holds.row(at: place).eventIndex
         // An ended hold without an order may outlive its event.
         guard events.contains(event), events[event].content != nil, !events[event].isArchived
         else { return nil }
@@ -43,53 +43,53 @@ extension EventShard {
     /// Why `holdPlace` doesn't find this hold.
     func refusal(ofMissing id: HoldID) -> Refusal {
         let event =
-            order(ofArchivedHold: id).map { orders[$0].row.eventNumber }
-            ?? holds.place(ofID: id).map { holds.row(at: $0).eventNumber }
-        let isArchived = event.map { isKnown(event: Int($0) - 1) && events[Int($0) - 1].isArchived }
+            order(ofArchivedHold: id).map { orders[$0].row.eventIndex }
+            ?? holds.place(ofID: id).map { holds.row(at: $0).eventIndex }
+        let isArchived = event.map { isKnown(event: $0) && events[$0].isArchived }
         return isArchived == true ? .eventArchived : .notFound(.hold)
     }
 
     /// The order's index. Nil if it isn't known.
-    func orderIndex(_ id: OrderID) -> Int? {
+    func orderIndex(_ id: OrderID) -> OrderIndex? {
         guard let index = place(of: id),
-            isKnown(event: Int(orders[index].row.eventNumber) - 1)
+            isKnown(event: orders[index].row.eventIndex)
         else { return nil }
         return index
     }
 
-    func paymentIndex(_ id: PaymentID) -> Int? {
+    func paymentIndex(_ id: PaymentID) -> PaymentIndex? {
         paymentsByID.place(of: id.bits) { payments[$0].row.id.bits }
     }
 
-    func refundIndex(_ id: RefundID) -> Int? {
+    func refundIndex(_ id: RefundID) -> RefundIndex? {
         refundsByID.place(of: id.bits) { refunds[$0].row.id.bits }
     }
 
     /// The slot of the order's hold. The event must not be archived.
-    func holdSlot(ofOrder index: Int) -> Int {
+    func holdSlot(ofOrder index: OrderIndex) -> HoldSlot {
         guard let slot = orders[index].holdSlot else {
-            invariantFailure("INV-47: order \(index + 1) has lost its hold to the archive")
+            invariantFailure("INV-47: order \(index.number) has lost its hold to the archive")
         }
         return slot
     }
 
-    func stage(ofEvent index: Int) -> EventStage {
+    func stage(ofEvent index: EventIndex) -> EventStage {
         guard events[index].isArchived else { return .live }
         return events[index].archivedOrderCount < events[index].orders.count
             ? .archiving : .archived
     }
 
-    func isArchived(order index: Int) -> Bool {
-        events[Int(orders[index].row.eventNumber) - 1].isArchived
+    func isArchived(order index: OrderIndex) -> Bool {
+        events[orders[index].row.eventIndex].isArchived
     }
 
-    func orderIndex(ofPayment index: Int) -> Int { Int(payments[index].row.orderNumber) - 1 }
+    func orderIndex(ofPayment index: PaymentIndex) -> OrderIndex { payments[index].row.orderIndex }
 
-    func status(ofHold place: Int, at now: WallTime) -> HoldStatus {
+    func status(ofHold place: HoldSlot, at now: WallTime) -> HoldStatus {
         holds.row(at: place).status(at: now)
     }
 
-    func view(ofEvent index: Int) -> EventView? {
+    func view(ofEvent index: EventIndex) -> EventView? {
         guard let content = events[index].content else { return nil }
         var refunds = events[index].money.refunds
         // Its orders are being cancelled step by step.
@@ -102,80 +102,76 @@ extension EventShard {
         return view
     }
 
-    private func view(ofEventNumber number: UInt32) -> EventView {
-        guard let view = view(ofEvent: Int(number) - 1) else {
-            invariantFailure("INV-42: event \(number) is looked at before its layout is known")
+    private func view(ofKnownEvent index: EventIndex) -> EventView {
+        guard let view = view(ofEvent: index) else {
+            invariantFailure(
+                "INV-42: event \(index.number) is looked at before its layout is known")
         }
         return view
     }
 
-    func view(ofHold place: Int, at now: WallTime) -> HoldView {
+    func view(ofHold place: HoldSlot, at now: WallTime) -> HoldView {
         var row = holds.row(at: place)
         let status = row.status(at: now)
         var order: OrderID?
-        if status == .booked, let number = row.orderNumber {
-            order = orders[Int(number) - 1].row.id
-        } else if status == .released, let number = row.orderNumber,
-            let whole = partsOfCancelled(orders[Int(number) - 1].row)
+        if status == .booked, let index = row.orderIndex {
+            order = orders[index].row.id
+        } else if status == .released, let index = row.orderIndex,
+            let whole = partsOfCancelled(orders[index].row)
         {
             (row.seats, row.amount) = whole
         }
         if row.orderNumber != nil { row.amount += rebate(on: row.seats, ofHold: row.number) }
         return HoldView(
-            row, of: view(ofEventNumber: row.eventNumber), status: status, order: order,
+            row, of: view(ofKnownEvent: row.eventIndex), status: status, order: order,
             terms: terms(
-                ofHold: row.number,
-                of: row.orderNumber.map { orders[Int($0) - 1].row.holder } ?? row.user,
-                event: Int(row.eventNumber) - 1))
+                ofHold: row.number, of: row.orderIndex.map { orders[$0].row.holder } ?? row.user,
+                event: row.eventIndex))
     }
 
-    func view(ofOrder index: Int) -> OrderView {
+    func view(ofOrder index: OrderIndex) -> OrderView {
         let row = orders[index].row
         let (seats, amount) = partsOfCancelled(row) ?? (row.seats, row.amount)
         let rebate = rebate(on: seats, ofHold: row.holdNumber)
         var view = OrderView(
-            id: row.id, hold: row.hold, event: view(ofEventNumber: row.eventNumber),
-            user: row.holder, seats: seats, status: row.status, amount: amount + rebate,
-            createdAt: row.createdAt,
-            confirmedAt: row.confirmedAt,
-            payments: shownPayments(ofOrder: index),
+            id: row.id, hold: row.hold, event: view(ofKnownEvent: row.eventIndex), user: row.holder,
+            seats: seats, status: row.status, amount: amount + rebate, createdAt: row.createdAt,
+            confirmedAt: row.confirmedAt, payments: shownPayments(ofOrder: index),
             refunded: refunded(ofOrder: index),
-            terms: terms(
-                ofHold: row.holdNumber, of: row.holder, event: Int(row.eventNumber) - 1))
+            terms: terms(ofHold: row.holdNumber, of: row.holder, event: row.eventIndex))
         if let terms = row.terms { view.paidElsewhere = paidElsewhere(terms, ofOrder: index) }
-        if let first = view.terms?.firstIssue, orders.contains(Int(first) - 1) {
-            view.formerPayments = shownPayments(ofOrder: Int(first) - 1)
+        if let first = view.terms?.firstIssue.map(OrderIndex.init(number:)), orders.contains(first)
+        {
+            view.formerPayments = shownPayments(ofOrder: first)
         }
-        view.isDisputed = orders[index].payments.contains { payments[Int($0) - 1].row.isDisputed }
+        view.isDisputed = orders[index].payments.contains { payments[$0].row.isDisputed }
         (view.buyer, view.number) = (row.user, row.number)
         let isSettled = row.confirmedAt != nil && view.terms == nil
-        let event = Int(row.eventNumber) - 1
+        let event = row.eventIndex
         let isForgotten =
             isSettled && price(of: row.seats, ofHold: row.holdNumber, event: event) != row.amount
         view.holdNumber = isForgotten ? nil : row.holdNumber
-        if row.terms != nil || orders[index].successor > 0 {
+        if row.terms != nil || orders[index].successor.number > 0 {
             view.successor = successor(ofOrder: index)
         }
         return view
     }
 
-    private func paidElsewhere(_ terms: OrderTerms, ofOrder index: Int) -> Int64 {
+    private func paidElsewhere(_ terms: OrderTerms, ofOrder index: OrderIndex) -> Int64 {
         var sum = terms.credits.filter { !isOwn($0, ofOrder: index) }.total
         // Such a payment only stands for money of another event.
-        for number in orders[index].payments where payments[Int(number) - 1].row.isMoved {
-            let payment = payments[Int(number) - 1]
-            sum += payment.refunds.reduce(payment.row.amount) {
-                $0 - refunds[Int($1) - 1].row.amount
-            }
+        for place in orders[index].payments where payments[place].row.isMoved {
+            let payment = payments[place]
+            sum += payment.refunds.reduce(payment.row.amount) { $0 - refunds[$1].row.amount }
         }
         let moved = terms.moves.flatMap(\.funds).filter { isOwn($0, ofOrder: index) }
         return sum - terms.lent - terms.retained - moved.total
     }
 
-    private func shownPayments(ofOrder index: Int) -> [PaymentView] {
-        // Not `map(view(ofPaymentNumber:))`, which would copy the whole shard.
+    private func shownPayments(ofOrder index: OrderIndex) -> [PaymentView] {
+        // Not `map(summary(ofPayment:))`, which would copy the whole shard.
         orders[index].payments.compactMap {
-            self.isShown(payment: Int($0) - 1) ? self.view(ofPaymentNumber: $0) : nil
+            self.isShown(payment: $0) ? self.summary(ofPayment: $0) : nil
         }
     }
 
@@ -186,32 +182,31 @@ extension EventShard {
         guard row.status == .cancelled, !row.cancelledSeats.isEmpty, !row.seats.isEmpty else {
             return nil
         }
-        let before = price(
-            of: row.cancelledSeats, ofHold: row.holdNumber, event: Int(row.eventNumber) - 1)
+        let before = price(of: row.cancelledSeats, ofHold: row.holdNumber, event: row.eventIndex)
         return ((row.cancelledSeats + row.seats).sorted(), row.amount + before)
     }
 
     /// Money from another event is only shown if a person has to refund it.
-    private func isShown(payment index: Int) -> Bool {
+    private func isShown(payment index: PaymentIndex) -> Bool {
         !payments[index].row.isMoved
-            || payments[index].refunds.contains { !needsPassingOn(refunds[Int($0) - 1].row) }
+            || payments[index].refunds.contains { !needsPassingOn(refunds[$0].row) }
     }
 
-    private func view(ofPaymentNumber number: UInt64) -> PaymentView {
-        let row = payments[Int(number) - 1].row
+    private func summary(ofPayment index: PaymentIndex) -> PaymentView {
+        let row = payments[index].row
         var view = PaymentView(
             id: row.id, provider: row.provider, status: row.status, amount: row.amount,
-            createdAt: row.createdAt, isSurplus: isSurplus(payment: Int(number) - 1),
+            createdAt: row.createdAt, isSurplus: isSurplus(payment: index),
             method: row.method, reference: row.reference, settledAt: row.settledAt)
         view.cause = row.cause
         view.disputes = row.disputes
         return view
     }
 
-    func view(ofPayment index: Int) -> PaymentDetails {
+    func view(ofPayment index: PaymentIndex) -> PaymentDetails {
         let row = payments[index].row
         let order = orders[orderIndex(ofPayment: index)].row
-        let event = events[Int(order.eventNumber) - 1].row.content
+        let event = events[order.eventIndex].row.content
         var view = PaymentDetails(
             id: row.id, order: order.id, hold: order.hold, status: row.status, token: row.token,
             provider: row.provider, amount: row.amount,
@@ -226,43 +221,38 @@ extension EventShard {
         return view
     }
 
-    func view(ofRefund index: Int) -> RefundView {
+    func view(ofRefund index: RefundIndex) -> RefundView {
         let row = refunds[index].row
-        let payment = payments[Int(row.paymentNumber) - 1].row
+        let payment = payments[row.paymentIndex].row
         return RefundView(
             id: row.id, payment: payment.id, provider: payment.provider,
             paymentReference: payment.reference, amount: row.amount,
-            currency: currency(ofPayment: Int(row.paymentNumber) - 1), status: row.status,
+            currency: currency(ofPayment: row.paymentIndex), status: row.status,
             isByHand: payment.provider == PaymentRow.external || row.failedAt != nil,
             reason: row.reason, reference: row.reference, createdAt: row.createdAt,
             settledAt: row.settledAt, failedAt: row.failedAt)
     }
 
-    func currency(ofPayment index: Int) -> String {
-        let order = orders[orderIndex(ofPayment: index)].row
-        return events[Int(order.eventNumber) - 1].row.content.currency
+    func currency(ofPayment index: PaymentIndex) -> String {
+        events[orders[orderIndex(ofPayment: index)].row.eventIndex].row.content.currency
     }
 
     /// The user's first orders after `after`: at least `limit`, if there are that many. If several
     /// orders were created at the same time as the last one, all of them are included.
     func orders(
         ofUser user: String, in organization: String?, after: OrderPosition?, limit: Int
-    ) -> [(position: OrderPosition, index: Int)] {
-        var numbers = ordersByUser[KeyHash.of(.user, user)]
-        if !areOrdersByTime {
-            numbers.sort { orders[Int($0) - 1].row.createdAt < orders[Int($1) - 1].row.createdAt }
+    ) -> [(position: OrderPosition, index: OrderIndex)] {
+        var all = ordersByUser[KeyHash.of(.user, user)]
+        if !areOrdersByTime { all.sort { orders[$0].row.createdAt < orders[$1].row.createdAt } }
+        let first = all.partitionIndex { index in
+            after.map { orders[index].row.createdAt >= $0.createdAt } ?? true
         }
-        let first = numbers.partitionIndex { number in
-            after.map { orders[Int(number) - 1].row.createdAt >= $0.createdAt } ?? true
-        }
-        var found: [(position: OrderPosition, index: Int)] = []
-        for number in numbers[first...] {
-            let index = Int(number) - 1
+        var found: [(position: OrderPosition, index: OrderIndex)] = []
+        for index in all[first...] {
             let row = orders[index].row
             if found.count >= limit, found.last?.position.createdAt != row.createdAt { break }
             let position = OrderPosition(createdAt: row.createdAt, order: row.id)
-            guard isKnown(event: Int(row.eventNumber) - 1),
-                after.map({ $0 < position }) ?? true,
+            guard isKnown(event: row.eventIndex), after.map({ $0 < position }) ?? true,
                 Owner.isVisible(owner(ofOrder: index), to: organization)
             else { continue }
             found.append((position, index))

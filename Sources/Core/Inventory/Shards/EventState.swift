@@ -15,8 +15,8 @@ struct EventState: Sendable {
     private var claims: [UInt32]
     /// By `KeyHash` of the user. Only kept if `keepsClaims` is true.
     var claimsByUser: [UInt128: UserClaims] = [:]
-    /// Numbers of its orders, rising. Orders that are only in the file may be left out.
-    var orders: [UInt64] = []
+    /// The oldest first. Orders that are only in the file may be left out.
+    var orders: [OrderIndex] = []
     var addresses: [OrderAddress] = []
     /// How many are left out.
     var unlistedOrderCount = 0
@@ -119,30 +119,30 @@ struct EventState: Sendable {
     func version(of seat: SeatIndex) -> UInt32 { versions[Int(seat.rawValue)] }
 
     /// The slot of the hold that claims the seat.
-    func claim(of seat: SeatIndex) -> Int? {
+    func claim(of seat: SeatIndex) -> HoldSlot? {
         let claim = claims[Int(seat.rawValue)]
-        return claim == Self.noClaim ? nil : Int(claim)
+        return claim == Self.noClaim ? nil : HoldSlot(packed: claim)
     }
 
     /// Changes the seat and increments its version.
-    mutating func step(_ seat: SeatIndex, to state: SeatState, claim: Int?) {
+    mutating func step(_ seat: SeatIndex, to state: SeatState, claim: HoldSlot?) {
         versions[Int(seat.rawValue)] += 1
         put(seat, state: state, claim: claim)
     }
 
     /// Sets the seat to its state in the file.
-    mutating func load(_ seat: SeatIndex, _ image: SeatImage, claim: Int?) {
+    mutating func load(_ seat: SeatIndex, _ image: SeatImage, claim: HoldSlot?) {
         versions[Int(seat.rawValue)] = image.version
         put(seat, state: image.state, claim: claim)
     }
 
-    private mutating func put(_ seat: SeatIndex, state: SeatState, claim: Int?) {
+    private mutating func put(_ seat: SeatIndex, state: SeatState, claim: HoldSlot?) {
         let index = Int(seat.rawValue)
         counts[states[index]] -= 1
         counts[state] += 1
         let former = states[index]
         states[index] = state
-        claims[index] = claim.map(UInt32.init) ?? Self.noClaim
+        claims[index] = claim.map { UInt32($0.position) } ?? Self.noClaim
         noteChange(of: seat, from: former, to: state)
     }
 }

@@ -15,7 +15,7 @@ extension EventShard {
     /// - Parameter left: seats that were added in this way and are now released.
     mutating func changePrices(
         ofHold number: UInt64, adding seats: [SeatIndex], dropping left: [SeatIndex],
-        event index: Int
+        event index: EventIndex
     ) {
         guard !seats.isEmpty || !left.isEmpty, !holdPrices.isEmpty,
             var row = holdPrices[number]
@@ -44,14 +44,12 @@ extension EventShard {
 extension Inventory {
     /// The seat's price in the event's price list. If the user already has a hold with this key,
     /// this is the list that applied when the hold was created.
-    package func price(
-        of seat: SeatIndex, at id: EventID, forHoldOf user: String, key: String
-    ) -> Int64 {
-        guard let place = place(id.shard), let event = eventShards[place].eventIndex(id) else {
-            return 0
-        }
+    package func price(of seat: SeatIndex, at id: EventID, forHoldOf user: String, key: String)
+        -> Int64
+    {
+        guard let (place, event) = locate(id) else { return 0 }
         let hold = eventShards[place].holds.place(
-            ofKey: KeyHash.of(.hold, eventNumber: UInt32(event + 1), user, key))
+            ofKey: KeyHash.of(.hold, eventNumber: event.number, user, key))
         let number = hold.map { eventShards[place].holds.row(at: $0).number }
         return eventShards[place].events[event].content?.price(
             of: [seat], atHold: number ?? .max) ?? 0

@@ -70,7 +70,7 @@ package struct MoveView: Hashable, Sendable {
 
 extension EventShard {
     /// Stores nothing for most holds, because they have no terms.
-    mutating func setTerms(_ terms: OptionTerms, of hold: HoldRow, in slot: Int) {
+    mutating func setTerms(_ terms: OptionTerms, of hold: HoldRow, in slot: HoldSlot) {
         guard
             terms.allotment > 0 || terms.exchangedOrder > 0 || terms.moveSource != nil
                 || terms.annotations != nil || terms.inherited != nil || !terms.fares.isEmpty
@@ -106,11 +106,12 @@ extension EventShard {
     }
 
     /// - Parameter slot: the hold's slot. Nil if the hold has ended.
-    mutating func noteTerms(_ row: HoldTermsRow, _ slot: Int?) {
+    mutating func noteTerms(_ row: HoldTermsRow, _ slot: HoldSlot?) {
         holdTerms.set(row)
         indexSubjects(ofHold: row.holdNumber, from: nil, to: row.subjects)
         guard row.exchangedOrder > 0 else { return }
-        exchangesByOrder[row.exchangedOrder, default: [:]][row.holdNumber] = slot ?? .max
+        exchangesByOrder[row.exchangedOrder, default: [:]][row.holdNumber] =
+            slot ?? HoldSlot(position: .max)
     }
 
     /// Called when neither the hold nor its order can be requested any more.
@@ -135,7 +136,7 @@ extension EventShard {
 
     /// - Parameter holder: the user who has the hold or its order now.
     func terms(
-        ofHold number: UInt64, of holder: @autoclosure () -> String, event index: Int
+        ofHold number: UInt64, of holder: @autoclosure () -> String, event index: EventIndex
     ) -> HoldTermsView? {
         if holdTerms.isEmpty, holdPrices.isEmpty { return nil }
         guard let row = holdTerms[number] else {
@@ -143,7 +144,7 @@ extension EventShard {
             view.fares = ownFares(ofHold: number)
             return view.fares.isEmpty ? nil : view
         }
-        let order = Int(row.exchangedOrder) - 1
+        let order = OrderIndex(number: row.exchangedOrder)
         var view = HoldTermsView(
             allotment: allotmentName(row.allotment, ofEvent: index),
             exchange: orders.contains(order)

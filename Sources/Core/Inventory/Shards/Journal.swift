@@ -6,11 +6,11 @@ struct Journal: Sendable {
     /// All changes except for the rows below.
     var changes = RowChanges()
     /// Indices of events, slots of holds, indices of orders, payments and refunds, each once.
-    var events: [Int] = []
-    var holds: [Int] = []
-    var orders: [Int] = []
-    var payments: [Int] = []
-    var refunds: [Int] = []
+    var events: [EventIndex] = []
+    var holds: [HoldSlot] = []
+    var orders: [OrderIndex] = []
+    var payments: [PaymentIndex] = []
+    var refunds: [RefundIndex] = []
 
     /// At least the number of changes that `takeChanges` returns.
     var count: Int {
@@ -53,7 +53,7 @@ extension EventShard {
     /// Changes a seat and records the change. The event's revision rises when the command ends. If
     /// a seat becomes free but is kept for an allotment, it stays blocked.
     mutating func setSeat(
-        _ seat: SeatIndex, ofEvent index: Int, to newState: SeatState, claim slot: Int?
+        _ seat: SeatIndex, ofEvent index: EventIndex, to newState: SeatState, claim slot: HoldSlot?
     ) {
         let isKept = newState == .available && events[index].allotments.number(of: seat) > 0
         let state = isKept ? .blocked : newState
@@ -76,7 +76,7 @@ extension EventShard {
         touched.append(index)
     }
 
-    func image(of seat: SeatIndex, ofEvent index: Int) -> SeatImage {
+    func image(of seat: SeatIndex, ofEvent index: EventIndex) -> SeatImage {
         let state = events[index].state(of: seat)
         let claim = events[index].claim(of: seat)
         return SeatImage(
@@ -100,7 +100,7 @@ extension EventShard {
     }
 
     /// For a change that clients don't see, so the event's revision stays as it is.
-    mutating func updateEvent(_ index: Int, _ change: (inout EventRow) -> Void) {
+    mutating func updateEvent(_ index: EventIndex, _ change: (inout EventRow) -> Void) {
         var row = events[index].row
         change(&row)
         digest &-= events[index].contentHash
@@ -109,13 +109,13 @@ extension EventShard {
         markEvent(index)
     }
 
-    mutating func markEvent(_ index: Int) {
+    mutating func markEvent(_ index: EventIndex) {
         guard !events[index].isDirty else { return }
         events[index].isDirty = true
         journal.events.append(index)
     }
 
-    mutating func updateHold(_ slot: Int, _ change: (inout HoldRow) -> Void) {
+    mutating func updateHold(_ slot: HoldSlot, _ change: (inout HoldRow) -> Void) {
         let wasOpen = holds[slot].row.status.isOpen
         let seatsBefore = countedSeats(ofHold: slot)
         subtractHash(ofHold: slot)
@@ -127,7 +127,7 @@ extension EventShard {
     }
 
     /// Adds a hold's row to the digest and the journal.
-    mutating func noteHold(_ slot: Int) {
+    mutating func noteHold(_ slot: HoldSlot) {
         addHash(ofHold: slot)
         guard !holds[slot].isDirty else { return }
         holds[slot].isDirty = true
@@ -136,29 +136,29 @@ extension EventShard {
 
     /// Adds the hold's hash to the digest. If the hold has ended, adds it to the excluded digest
     /// instead.
-    mutating func addHash(ofHold slot: Int) {
+    mutating func addHash(ofHold slot: HoldSlot) {
         let hash = RowHash.hold(holds[slot].row)
         if holds[slot].row.status.isLive { digest &+= hash } else { excludedDigest &+= hash }
     }
 
     /// Undoes `addHash(ofHold:)`, before the row changes.
-    mutating func subtractHash(ofHold slot: Int) {
+    mutating func subtractHash(ofHold slot: HoldSlot) {
         let hash = RowHash.hold(holds[slot].row)
         if holds[slot].row.status.isLive { digest &-= hash } else { excludedDigest &-= hash }
     }
 
     /// The number of a live hold's seats, if the event keeps users' claims. Otherwise zero.
-    private func countedSeats(ofHold slot: Int) -> Int {
-        let index = Int(holds[slot].row.eventNumber) - 1
+    private func countedSeats(ofHold slot: HoldSlot) -> Int {
+        let index = holds[slot].row.eventIndex
         guard events[index].keepsClaims, holds[slot].row.status.isLive else { return 0 }
         return holds[slot].row.seats.count
     }
 
     /// Updates the claims of the hold's user, if the event keeps claims.
-    mutating func noteClaims(of slot: Int, seatsBefore: Int = 0) {
+    mutating func noteClaims(of slot: HoldSlot, seatsBefore: Int = 0) {
         let seats = countedSeats(ofHold: slot)
         guard seats != seatsBefore else { return }
-        let index = Int(holds[slot].row.eventNumber) - 1
+        let index = holds[slot].row.eventIndex
         let user = KeyHash.of(.user, holds[slot].row.user)
         if seatsBefore == 0 {
             events[index].claimsByUser[user, default: UserClaims()].insert(slot)
@@ -171,7 +171,7 @@ extension EventShard {
         }
     }
 
-    mutating func updateOrder(_ index: Int, _ change: (inout OrderRow) -> Void) {
+    mutating func updateOrder(_ index: OrderIndex, _ change: (inout OrderRow) -> Void) {
         let seats = orders[index].row.soldSeats
         digest &-= RowHash.order(orders[index].row)
         changeMoney(ofOrder: index) { change(&$0.orders[index].row) }
@@ -180,24 +180,24 @@ extension EventShard {
     }
 
     /// Adds an order's row to the digest and the journal.
-    mutating func noteOrder(_ index: Int) {
+    mutating func noteOrder(_ index: OrderIndex) {
         digest &+= RowHash.order(orders[index].row)
         guard !orders[index].isDirty else { return }
         orders[index].isDirty = true
         journal.orders.append(index)
     }
 
-    mutating func updatePayment(_ index: Int, _ change: (inout PaymentRow) -> Void) {
+    mutating func updatePayment(_ index: PaymentIndex, _ change: (inout PaymentRow) -> Void) {
         digest &-= RowHash.payment(payments[index].row)
         changeMoney(ofOrder: orderIndex(ofPayment: index)) { change(&$0.payments[index].row) }
         notePayment(index)
     }
 
-    mutating func notePayment(_ index: Int) {
+    mutating func notePayment(_ index: PaymentIndex) {
         let row = payments[index].row
         digest &+= RowHash.payment(row)
         noteAwaited(
-            row.status.isOpen ? openPayments.insert(row.number) : openPayments.remove(row.number),
+            row.status.isOpen ? openPayments.insert(index) : openPayments.remove(index),
             payment: index)
         noteToken(of: index)
         guard !payments[index].isDirty else { return }
@@ -206,40 +206,37 @@ extension EventShard {
     }
 
     /// The token of a settled payment is no longer needed.
-    mutating func noteToken(of index: Int) {
+    mutating func noteToken(of index: PaymentIndex) {
         let row = payments[index].row
         _ =
             row.status.isOpen || row.token.isEmpty
-            ? spentTokens.remove(row.number) : spentTokens.insert(row.number)
+            ? spentTokens.remove(index) : spentTokens.insert(index)
     }
 
     /// Counts the payments and refunds of an event that still wait for the provider.
-    mutating func noteAwaited(_ change: Int, payment index: Int) {
+    mutating func noteAwaited(_ change: Int, payment index: PaymentIndex) {
         guard change != 0 else { return }
-        let order = orders[orderIndex(ofPayment: index)].row
-        events[Int(order.eventNumber) - 1].awaitedCount += change
+        events[orders[orderIndex(ofPayment: index)].row.eventIndex].awaitedCount += change
     }
 
     /// A due refund waits for its provider or a person, or else for the event that has the money.
     mutating func noteDue(_ row: RefundRow) {
         let (isDue, needsPassingOn) = (row.status == .due, needsPassingOn(row))
-        let number = row.number
-        var change =
-            isDue && !needsPassingOn ? dueRefunds.insert(number) : dueRefunds.remove(number)
+        let index = RefundIndex(number: row.number)
+        var change = isDue && !needsPassingOn ? dueRefunds.insert(index) : dueRefunds.remove(index)
         change +=
-            isDue && needsPassingOn
-            ? refundsToPassOn.insert(number) : refundsToPassOn.remove(number)
-        noteAwaited(change, payment: Int(row.paymentNumber) - 1)
+            isDue && needsPassingOn ? refundsToPassOn.insert(index) : refundsToPassOn.remove(index)
+        noteAwaited(change, payment: row.paymentIndex)
     }
 
-    mutating func updateRefund(_ index: Int, _ change: (inout RefundRow) -> Void) {
-        let payment = Int(refunds[index].row.paymentNumber) - 1
+    mutating func updateRefund(_ index: RefundIndex, _ change: (inout RefundRow) -> Void) {
+        let payment = refunds[index].row.paymentIndex
         digest &-= RowHash.refund(refunds[index].row)
         changeMoney(ofOrder: orderIndex(ofPayment: payment)) { change(&$0.refunds[index].row) }
         noteRefund(index)
     }
 
-    mutating func noteRefund(_ index: Int) {
+    mutating func noteRefund(_ index: RefundIndex) {
         let row = refunds[index].row
         digest &+= RowHash.refund(row)
         noteDue(row)

@@ -3,8 +3,8 @@ import Primitives
 /// Puts orders, payments and refunds into memory and takes them out, with their places in the
 /// tables that find them. The digest and the journal are the caller's business.
 extension EventShard {
-    mutating func insert(_ row: OrderRow, holdSlot: Int?) {
-        let index = Int(row.number) - 1
+    mutating func insert(_ row: OrderRow, holdSlot: HoldSlot?) {
+        let index = OrderIndex(number: row.number)
         orders.insert(OrderRecord(row: row, holdSlot: holdSlot), at: index)
         ordersByID.insert(row.id.bits, at: index)
         if holdSlot == nil { archivedHolds.insert(row.hold.bits, at: index) }
@@ -12,57 +12,57 @@ extension EventShard {
     }
 
     mutating func insert(_ row: PaymentRow, keyHash: UInt128) {
-        let index = Int(row.number) - 1
+        let index = PaymentIndex(number: row.number)
         payments.insert(PaymentRecord(row: row), at: index)
         paymentsByID.insert(row.id.bits, at: index)
         purchaseKeys.insert(keyHash, at: index)
-        orders[Int(row.orderNumber) - 1].payments.append(row.number)
+        orders[row.orderIndex].payments.append(index)
     }
 
     mutating func insert(_ row: RefundRow) {
-        let index = Int(row.number) - 1
+        let index = RefundIndex(number: row.number)
         refunds.insert(RefundRecord(row: row), at: index)
         refundsByID.insert(row.id.bits, at: index)
-        payments[Int(row.paymentNumber) - 1].refunds.append(row.number)
+        payments[row.paymentIndex].refunds.append(index)
     }
 
-    mutating func indexByHolder(order index: Int) {
-        let (user, number) = (KeyHash.of(.user, orders[index].row.holder), UInt64(index + 1))
-        guard ordersByUser.insert(number, for: user), areOrdersByTime else { return }
+    mutating func indexByHolder(order index: OrderIndex) {
+        let user = KeyHash.of(.user, orders[index].row.holder)
+        guard ordersByUser.insert(index, for: user), areOrdersByTime else { return }
         let all = ordersByUser[user]
-        let place = all.partitionIndex { $0 >= number }
+        let place = all.partitionIndex { $0 >= index }
         let times = all[max(all.startIndex, place - 1)...].prefix(3).map {
-            orders[Int($0) - 1].row.createdAt
+            orders[$0].row.createdAt
         }
         areOrdersByTime = zip(times, times.dropFirst()).allSatisfy(<=)
     }
 
     /// Removes an order of an archived event with everything that belongs to it.
-    mutating func unload(order index: Int) {
+    mutating func unload(order index: OrderIndex) {
         let order = orders[index].row
-        for payment in orders[index].payments.map({ Int($0) - 1 }) {
-            for refund in payments[payment].refunds.map({ Int($0) - 1 }) {
+        for payment in orders[index].payments {
+            for refund in payments[payment].refunds {
                 refundsByID.remove(refunds[refund].row.id.bits, at: refund)
                 refunds.remove(at: refund)
             }
             paymentsByID.remove(payments[payment].row.id.bits, at: payment)
             purchaseKeys.remove(purchaseKey(order, payments[payment].row), at: payment)
-            _ = spentTokens.remove(UInt64(payment + 1))
+            _ = spentTokens.remove(payment)
             payments.remove(at: payment)
         }
         ordersByID.remove(order.id.bits, at: index)
         archivedHolds.remove(order.hold.bits, at: index)
-        ordersByUser.remove(order.number, for: KeyHash.of(.user, order.holder))
+        ordersByUser.remove(index, for: KeyHash.of(.user, order.holder))
         orders.remove(at: index)
         _ = unloadTerms(ofHold: order.holdNumber)
         holdPrices[order.holdNumber] = nil
         holdPrices.shrinkIfSparse()
         shelf.copies[order.holdNumber] = nil
-        shelf.laterOrders[order.number] = nil
+        shelf.laterOrders[index] = nil
     }
 
     /// The index of the order whose hold was removed when its event was archived.
-    func order(ofArchivedHold id: HoldID) -> Int? {
+    func order(ofArchivedHold id: HoldID) -> OrderIndex? {
         archivedHolds.place(of: id.bits) { orders[$0].row.hold.bits }
     }
 }

@@ -10,20 +10,20 @@ struct HoldRecord: Sendable {
 
 struct OrderRecord: Sendable {
     var row: OrderRow
-    /// Payment numbers, rising.
-    var payments: [UInt64] = []
-    /// The number of the event's order that last replaced some of its seats; 0 for none.
-    var successor: UInt64 = 0
+    /// The oldest first.
+    var payments: [PaymentIndex] = []
+    /// The event's order that last replaced some of its seats. Its number is 0 if there is none.
+    var successor = OrderIndex(number: 0)
     /// Nil once the hold was removed because its event was archived.
-    var holdSlot: Int?
+    var holdSlot: HoldSlot?
     var isDirty = false
 }
 
 struct PaymentRecord: Sendable {
     var row: PaymentRow
-    /// Refund numbers, rising: one for each cancelled part of the order, or one for money that did
-    /// not pay for it.
-    var refunds: [UInt64] = []
+    /// The oldest first: one for each cancelled part of the order, or one for money that did not
+    /// pay for it.
+    var refunds: [RefundIndex] = []
     var isDirty = false
 }
 
@@ -34,23 +34,23 @@ struct RefundRecord: Sendable {
 
 /// A set of numbers in rising order. New numbers are usually the highest and don't stay long, so
 /// most changes are near one of the ends.
-struct SortedNumbers: Sendable {
-    /// Slots before `first` were removed and are zero.
-    private var slots: [UInt64] = []
+struct SortedNumbers<Number: Comparable & Sendable>: Sendable {
+    /// Slots before `first` were removed.
+    private var slots: [Number] = []
     private var first = 0
 
-    var numbers: ArraySlice<UInt64> { slots[first...] }
+    var numbers: ArraySlice<Number> { slots[first...] }
 
-    private func place(of number: UInt64) -> Int { slots.partitionIndex { $0 >= number } }
+    private func place(of number: Number) -> Int { numbers.partitionIndex { $0 >= number } }
 
     /// The lowest number above this one.
-    func next(after number: UInt64) -> UInt64? {
-        let place = place(of: number + 1)
+    func next(after number: Number) -> Number? {
+        let place = numbers.partitionIndex { $0 > number }
         return place < slots.count ? slots[place] : nil
     }
 
     /// - Returns: the change in the set's size.
-    mutating func insert(_ number: UInt64) -> Int {
+    mutating func insert(_ number: Number) -> Int {
         let place = place(of: number)
         if place < slots.count, slots[place] == number { return 0 }
         slots.insert(number, at: place)
@@ -59,7 +59,7 @@ struct SortedNumbers: Sendable {
 
     /// Moves the numbers on the shorter side.
     /// - Returns: the change in the set's size, which is never positive.
-    mutating func remove(_ number: UInt64) -> Int {
+    mutating func remove(_ number: Number) -> Int {
         let place = place(of: number)
         guard place < slots.count, slots[place] == number else { return 0 }
         if place - first < slots.count - place {
@@ -72,7 +72,7 @@ struct SortedNumbers: Sendable {
     }
 
     /// Removes and returns the lowest numbers.
-    mutating func removeFirst(atMost count: Int) -> [UInt64] {
+    mutating func removeFirst(atMost count: Int) -> [Number] {
         let lowest = Array(numbers.prefix(count))
         leaveFirst(lowest.count)
         return lowest
@@ -81,7 +81,6 @@ struct SortedNumbers: Sendable {
     /// At least as many numbers were removed as have to move now, so a removal's average cost is
     /// constant.
     private mutating func leaveFirst(_ count: Int) {
-        for slot in first..<first + count { slots[slot] = 0 }
         first += count
         guard first * 2 >= slots.count else { return }
         slots.removeFirst(first)
@@ -95,16 +94,16 @@ struct UserClaims: Sendable {
     private(set) var holds: [UInt32] = []
     var seatCount = 0
 
-    mutating func insert(_ slot: Int) {
-        holds.insert(UInt32(slot), at: holds.partitionIndex { $0 >= slot })
+    mutating func insert(_ slot: HoldSlot) {
+        holds.insert(UInt32(slot.position), at: holds.partitionIndex { $0 >= slot.position })
     }
 
-    mutating func remove(_ slot: Int) {
-        let place = holds.partitionIndex { $0 >= slot }
-        if place < holds.count, holds[place] == slot { holds.remove(at: place) }
+    mutating func remove(_ slot: HoldSlot) {
+        let place = holds.partitionIndex { $0 >= slot.position }
+        if place < holds.count, holds[place] == slot.position { holds.remove(at: place) }
     }
 
-    mutating func add(_ slot: Int, seatCount count: Int) {
+    mutating func add(_ slot: HoldSlot, seatCount count: Int) {
         insert(slot)
         seatCount += count
     }

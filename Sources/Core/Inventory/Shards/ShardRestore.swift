@@ -41,7 +41,7 @@ extension EventShard {
         try loadPast(image.pastEvents)
         try loadFeatures(image)
         for index in orders.places {
-            events[Int(orders[index].row.eventNumber) - 1].money += money(ofOrder: index)
+            events[orders[index].row.eventIndex].money += money(ofOrder: index)
             if !holdTerms.isEmpty { noteSuccessor(index) }
             if orders[index].row.hasPledge { notePledges(ofOrder: index) }
         }
@@ -73,12 +73,13 @@ extension EventShard {
             guard
                 follows(UInt64(row.number), events.count, gone: UInt64(retired.event))
             else { throw .inconsistent("event \(row.number) after \(events.count)") }
-            events.skip(to: Int(row.number) - 1)
+            let index = EventIndex(number: row.number)
+            events.skip(to: index.position)
             let event = EventState(row: row, layout: nil)
             if row.isForgotten {
-                _ = forgottenEvents.insert(UInt64(row.number))
+                _ = forgottenEvents.insert(index)
             } else {
-                eventsByID.insert(row.content.event.bits, at: events.count)
+                eventsByID.insert(row.content.event.bits, at: index)
                 if event.isArchived { eventCounts.archived += 1 } else { eventCounts.live += 1 }
             }
             events.append(event)
@@ -89,11 +90,11 @@ extension EventShard {
     /// - Returns: the slots of the holds that have one, by number.
     private mutating func loadHolds(
         _ pieces: AnySequence<ShardImage>, _ group: GroupID
-    ) throws(InventoryRestoreError) -> [UInt64: Int] {
-        var slots: [UInt64: Int] = [:]
+    ) throws(InventoryRestoreError) -> [UInt64: HoldSlot] {
+        var slots: [UInt64: HoldSlot] = [:]
         // Packed until their order is known, because there may be millions.
         var packed = EndedHolds()
-        var ended: [(at: WallTime, place: Int)] = []
+        var ended: [(at: WallTime, place: HoldSlot)] = []
         for piece in pieces {
             let rows = piece.holds
             for place in rows.indices.sorted(by: { rows[$0].number < rows[$1].number }) {
@@ -111,7 +112,7 @@ extension EventShard {
             let row = packed[place]
             // The hold may outlive its event.
             guard row.eventNumber > 0,
-                row.eventNumber <= retired.event || events.contains(Int(row.eventNumber) - 1)
+                row.eventNumber <= retired.event || events.contains(row.eventIndex)
             else { throw .inconsistent("hold \(row.number) of event \(row.eventNumber)") }
             holds.insertEnded(row, key: try newKey(of: row))
         }
@@ -119,9 +120,9 @@ extension EventShard {
     }
 
     private mutating func loadHold(
-        _ row: HoldRow, _ slots: inout [UInt64: Int]
+        _ row: HoldRow, _ slots: inout [UInt64: HoldSlot]
     ) throws(InventoryRestoreError) {
-        let event = Int(row.eventNumber) - 1
+        let event = row.eventIndex
         guard events.contains(event), slots[row.number] == nil else {
             throw .inconsistent("hold \(row.number) of event \(row.eventNumber)")
         }
@@ -144,11 +145,12 @@ extension EventShard {
     }
 
     private mutating func loadSeats(
-        _ seats: [(eventNumber: UInt32, images: [SeatImage])], _ slots: [UInt64: Int]
+        _ seats: [(eventNumber: UInt32, images: [SeatImage])], _ slots: [UInt64: HoldSlot]
     ) throws(InventoryRestoreError) {
         for (number, images) in seats {
-            guard events.contains(Int(number) - 1),
-                images.count == events[Int(number) - 1].states.count
+            let event = EventIndex(number: number)
+            guard events.contains(event),
+                images.count == events[event].states.count
             else { throw .inconsistent("\(images.count) seats of event \(number)") }
             for (index, image) in images.enumerated() where image != .initial {
                 let seat = SeatIndex(UInt32(index))
@@ -157,14 +159,13 @@ extension EventShard {
                     throw .inconsistent(
                         "seat \(index) of event \(number), which hold \(image.holdNumber) has")
                 }
-                events[Int(number) - 1].load(seat, image, claim: slot)
-                events[Int(number) - 1].seatsHash &+= RowHash.seat(
-                    eventNumber: number, seat, image)
+                events[event].load(seat, image, claim: slot)
+                events[event].seatsHash &+= RowHash.seat(eventNumber: number, seat, image)
             }
         }
     }
 
-    private func claimFits(_ image: SeatImage, _ slot: Int?) -> Bool {
+    private func claimFits(_ image: SeatImage, _ slot: HoldSlot?) -> Bool {
         let status = slot.map { holds[$0].row.status }
         return switch image.state {
         case .available, .blocked: image.holdNumber == 0
@@ -176,9 +177,9 @@ extension EventShard {
 
     /// Every live hold must have all of its seats, unless its event is archived.
     private func checkClaims() throws(InventoryRestoreError) {
-        for slot in 0..<holds.slotCount where holds[slot].row.status.isLive {
+        for slot in holds.slots where holds[slot].row.status.isLive {
             let row = holds[slot].row
-            let event = Int(row.eventNumber) - 1
+            let event = row.eventIndex
             if events[event].isArchived { continue }
             for seat in row.seats
             where seat.rawValue >= events[event].row.seatCount
@@ -190,10 +191,10 @@ extension EventShard {
     }
 
     private mutating func loadOrders(
-        _ rows: [OrderRow], _ slots: [UInt64: Int], _ group: GroupID, gone: UInt64
+        _ rows: [OrderRow], _ slots: [UInt64: HoldSlot], _ group: GroupID, gone: UInt64
     ) throws(InventoryRestoreError) {
         for row in rows.sorted(by: { $0.number < $1.number }) {
-            let event = Int(row.eventNumber) - 1
+            let event = row.eventIndex
             let slot = slots[row.holdNumber]
             try checkIDs(areOwn: row.id.isOf(id, in: group) && row.hold.isOf(id, in: group))
             guard follows(row.number, orders.count, gone: gone),
@@ -204,7 +205,7 @@ extension EventShard {
             insert(row, holdSlot: slot)
             if row.terms?.holder != nil { noteHandover(of: row) }
             if slot == nil { events[event].archivedOrderCount += 1 }
-            events[event].orders.append(row.number)
+            events[event].orders.append(OrderIndex(number: row.number))
         }
     }
 
@@ -213,20 +214,16 @@ extension EventShard {
     {
         for row in rows.sorted(by: { $0.number < $1.number }) {
             try checkIDs(areOwn: row.id.isOf(id, in: group))
-            guard follows(row.number, payments.count, gone: gone),
-                let place = Int(exactly: row.orderNumber), orders.contains(place - 1),
+            guard follows(row.number, payments.count, gone: gone), orders.contains(row.orderIndex),
                 paymentIndex(row.id) == nil
             else { throw .inconsistent("payment \(row.number) of order \(row.orderNumber)") }
-            let order = Int(row.orderNumber) - 1
-            let key = purchaseKey(orders[order].row, row)
+            let key = purchaseKey(orders[row.orderIndex].row, row)
             guard paymentIndex(ofPurchase: key) == nil else {
                 throw .inconsistent("the key of payment \(row.number) is taken")
             }
-            let index = Int(row.number) - 1
+            let index = PaymentIndex(number: row.number)
             insert(row, keyHash: key)
-            if row.status.isOpen {
-                noteAwaited(openPayments.insert(row.number), payment: index)
-            }
+            if row.status.isOpen { noteAwaited(openPayments.insert(index), payment: index) }
             noteToken(of: index)
             schedule(payment: index)
         }
@@ -238,8 +235,7 @@ extension EventShard {
         for row in rows.sorted(by: { $0.number < $1.number }) {
             try checkIDs(areOwn: row.id.isOf(id, in: group))
             guard follows(row.number, refunds.count, gone: gone),
-                let place = Int(exactly: row.paymentNumber), payments.contains(place - 1),
-                refundIndex(row.id) == nil
+                payments.contains(row.paymentIndex), refundIndex(row.id) == nil
             else { throw .inconsistent("refund \(row.number) of payment \(row.paymentNumber)") }
             insert(row)
             if row.status == .due { noteDue(row) }
@@ -250,7 +246,7 @@ extension EventShard {
         for row in rows { holdPrices[row.holdNumber] = row }
     }
 
-    private mutating func loadTerms(_ image: TermsImage, _ slots: [UInt64: Int]) {
+    private mutating func loadTerms(_ image: TermsImage, _ slots: [UInt64: HoldSlot]) {
         for row in image.holds { noteTerms(row, slots[row.holdNumber]) }
     }
 

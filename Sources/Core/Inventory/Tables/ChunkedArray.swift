@@ -1,12 +1,14 @@
 import Primitives
 
 /// An array that grows in chunks, so that no append has to move millions of elements.
-struct ChunkedArray<Element> {
+struct ChunkedArray<Index: TableIndex, Element> {
     private static var chunkBits: Int { 10 }
     fileprivate static var chunkSize: Int { 1 << chunkBits }
     /// All chunks are full except the last, unless somebody empties one.
     fileprivate var chunks: [[Element]] = []
     fileprivate(set) var count = 0
+    var endIndex: Index { Index(position: count) }
+    var indices: Range<Index> { Index(position: 0)..<endIndex }
 
     mutating func append(_ element: consuming Element) {
         if count == chunks.count << Self.chunkBits { chunks.append([]) }
@@ -14,18 +16,18 @@ struct ChunkedArray<Element> {
         count += 1
     }
 
-    subscript(index: Int) -> Element {
+    subscript(index: Index) -> Element {
         unsafeAddress { address(of: index) }
-        _modify { yield &chunks[index &>> Self.chunkBits][index & (Self.chunkSize - 1)] }
+        _modify { yield &chunks[Self.chunk(of: index)][index.position & (Self.chunkSize - 1)] }
     }
 
     /// Only for `unsafeAddress`, during which Swift keeps the array alive and unchanged. A getter
     /// would copy the whole record to read one field, and an event has hundreds of bytes.
-    @inline(__always) func address(of index: Int) -> UnsafePointer<Element> {
-        chunks[index &>> Self.chunkBits].withUnsafeBufferPointer { chunk in
-            let place = index & (Self.chunkSize - 1)
+    @inline(__always) func address(of index: Index) -> UnsafePointer<Element> {
+        chunks[Self.chunk(of: index)].withUnsafeBufferPointer { chunk in
+            let place = index.position & (Self.chunkSize - 1)
             guard place < chunk.count, let start = chunk.baseAddress else {
-                invariantFailure("there is no record at \(index)")
+                invariantFailure("there is no record at \(index.position)")
             }
             return start + place
         }
@@ -37,7 +39,7 @@ struct ChunkedArray<Element> {
 
     /// If all elements in the index's chunk are like those of `chunk`, frees the chunk's memory
     /// until one of them changes.
-    mutating func share(_ chunk: [Element], at index: Int, if isAlike: (Element) -> Bool) {
+    mutating func share(_ chunk: [Element], at index: Index, if isAlike: (Element) -> Bool) {
         let own = chunks[Self.chunk(of: index)]
         guard own.count == chunk.count, isAlike(own[own.count - 1]), own.allSatisfy(isAlike) else {
             return
@@ -45,7 +47,7 @@ struct ChunkedArray<Element> {
         chunks[Self.chunk(of: index)] = chunk
     }
 
-    fileprivate static func chunk(of index: Int) -> Int { index &>> chunkBits }
+    fileprivate static func chunk(of index: Index) -> Int { index.position &>> chunkBits }
 }
 
 extension ChunkedArray: Sendable where Element: Sendable {}
@@ -59,29 +61,32 @@ protocol Removable {
 /// Records whose positions never change and are never reused. Memory is freed one chunk at a time,
 /// so the position of a removed record can't be read. Use `places` to go through the records that
 /// are left.
-struct RecordTable<Record: Removable> {
-    private var records = ChunkedArray<Record>()
+struct RecordTable<Index: TableIndex, Record: Removable> {
+    private typealias Records = ChunkedArray<Index, Record>
+    private var records = Records()
 
     /// The number of positions, including those of removed records.
     var count: Int { records.count }
+    /// The index of the next new record.
+    var endIndex: Index { records.endIndex }
 
     /// The positions that have a record, rising.
-    var places: [Int] {
+    var places: [Index] {
         records.chunks.indices.filter { !records.chunks[$0].isEmpty }.flatMap { chunk in
             records.chunks[chunk].indices.filter { !records.chunks[chunk][$0].isVacant }
-                .map { chunk * ChunkedArray<Record>.chunkSize + $0 }
+                .map { Index(position: chunk * Records.chunkSize + $0) }
         }
     }
 
     /// Whether the position has a record that was not removed.
-    func contains(_ place: Int) -> Bool {
-        guard 0..<count ~= place, !records.chunks[ChunkedArray<Record>.chunk(of: place)].isEmpty
+    func contains(_ place: Index) -> Bool {
+        guard 0..<count ~= place.position, !records.chunks[Records.chunk(of: place)].isEmpty
         else { return false }
         return !records[place].isVacant
     }
 
     /// The position must have a record.
-    subscript(place: Int) -> Record {
+    subscript(place: Index) -> Record {
         @inline(__always) unsafeAddress {
             expectRecord(at: place)
             return records.address(of: place)
@@ -94,18 +99,18 @@ struct RecordTable<Record: Removable> {
 
     /// Only debug builds check this, because holds come here very often. Without the check, access
     /// fails only if the whole chunk is gone, and tests seldom remove a thousand records.
-    private func expectRecord(at place: Int) {
+    private func expectRecord(at place: Index) {
         #if DEBUG
-            invariant(contains(place), "there is no record at \(place)")
+            invariant(contains(place), "there is no record at \(place.position)")
         #endif
     }
 
     mutating func append(_ record: consuming Record) { records.append(record) }
 
-    mutating func remove(at place: Int) {
+    mutating func remove(at place: Index) {
         records[place] = .vacant
-        let chunk = ChunkedArray<Record>.chunk(of: place)
-        let size = ChunkedArray<Record>.chunkSize
+        let chunk = Records.chunk(of: place)
+        let size = Records.chunkSize
         // Records usually leave in order, so one of the chunk's ends stays until last.
         guard records.chunks[chunk].count == size, records.chunks[chunk][0].isVacant,
             records.chunks[chunk][size - 1].isVacant, records.chunks[chunk].allSatisfy(\.isVacant)
@@ -115,7 +120,7 @@ struct RecordTable<Record: Removable> {
 
     /// Continues at `place`, as if all earlier positions had records that were removed.
     mutating func skip(to place: Int) {
-        let size = ChunkedArray<Record>.chunkSize
+        let size = Records.chunkSize
         while count < place {
             if count % size == 0, place - count >= size {
                 records.chunks.append([])

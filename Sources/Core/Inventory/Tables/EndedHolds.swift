@@ -31,7 +31,7 @@ struct EndedHolds: Sendable {
 
     /// Adds a hold, which must not have ended before the others.
     /// - Returns: its position, which never changes.
-    mutating func append(_ hold: HoldRow) -> Int {
+    mutating func append(_ hold: HoldRow) -> HoldSlot {
         if newest.count >= Self.pieceBytes {
             let hasRoom = full.offer(newest.bytes)
             invariant(hasRoom, "INV-48: more ended holds than places")
@@ -45,22 +45,23 @@ struct EndedHolds: Sendable {
         return place(piece: oldestPiece + full.count, offset)
     }
 
-    private func place(piece: Int, _ offset: Int) -> Int {
-        Self.firstPlace + (piece % Self.pieceCountMax) * Self.pieceWords
-            + offset / Self.wordBytes
+    private func place(piece: Int, _ offset: Int) -> HoldSlot {
+        HoldSlot(
+            position: Self.firstPlace + (piece % Self.pieceCountMax) * Self.pieceWords
+                + offset / Self.wordBytes)
     }
 
-    subscript(place: Int) -> HoldRow {
+    subscript(place: HoldSlot) -> HoldRow {
         read(place) { reader throws(ByteReaderError) in try reader.hold() }
     }
 
     /// The own bits of the hold's id.
-    func idBits(at place: Int) -> UInt128 {
+    func idBits(at place: HoldSlot) -> UInt128 {
         read(place) { reader throws(ByteReaderError) in try reader.u128() }
     }
 
     /// Removes and returns the hold that ended first.
-    mutating func popFirst() -> (place: Int, hold: HoldRow)? {
+    mutating func popFirst() -> (place: HoldSlot, hold: HoldRow)? {
         guard oldestEnd != nil else { return nil }
         let place = place(piece: oldestPiece, start)
         let (hold, end) = read(place) { reader throws(ByteReaderError) in
@@ -85,9 +86,9 @@ struct EndedHolds: Sendable {
     }
 
     private func read<Value>(
-        _ place: Int, _ body: (inout ByteReader) throws(ByteReaderError) -> Value
+        _ place: HoldSlot, _ body: (inout ByteReader) throws(ByteReaderError) -> Value
     ) -> Value {
-        let (piece, word) = (place - Self.firstPlace).quotientAndRemainder(
+        let (piece, word) = (place.position - Self.firstPlace).quotientAndRemainder(
             dividingBy: Self.pieceWords)
         let position = (piece - oldestPiece + Self.pieceCountMax) % Self.pieceCountMax
         let bytes = position < full.count ? full[position] : newest.bytes

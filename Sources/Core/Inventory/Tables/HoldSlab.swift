@@ -4,44 +4,45 @@ import Primitives
 /// reused once the hold is gone. A hold that can't change any more is packed, and its position is
 /// after all slots. Numbers are never reused.
 struct HoldSlab: Sendable {
-    private var records = ChunkedArray<HoldRecord>()
-    private var free: [Int] = []
+    private var records = ChunkedArray<HoldSlot, HoldRecord>()
+    private var free: [HoldSlot] = []
     private var ended = EndedHolds()
-    private var byID = IDTable()
+    private var byID = IDTable<HoldSlot>()
     /// By the `KeyHash` of (event, user, key).
-    private var byKey = IDTable()
+    private var byKey = IDTable<HoldSlot>()
     /// The newest hold's number.
     private(set) var lastNumber: UInt64 = 0
     /// Holds that are held or being paid for.
     var openCount = 0
 
     /// Includes free slots.
-    var slotCount: Int { records.count }
+    var slots: Range<HoldSlot> { records.indices }
 
     /// The memory used by packed holds.
     var endedBytes: Int { ended.bytes }
 
-    subscript(slot: Int) -> HoldRecord {
+    subscript(slot: HoldSlot) -> HoldRecord {
         unsafeAddress { records.address(of: slot) }
         _modify { yield &records[slot] }
     }
 
     /// Whether the slot still has that hold.
-    func holds(_ number: UInt64, in slot: Int) -> Bool {
-        slot < records.count && records[slot].row.number == number
+    func holds(_ number: UInt64, in slot: HoldSlot) -> Bool {
+        slot < records.endIndex && records[slot].row.number == number
     }
 
     // MARK: finding
 
-    func place(ofID id: HoldID) -> Int? {
+    func place(ofID id: HoldID) -> HoldSlot? {
         byID.place(of: id.bits) { place in
-            place < EndedHolds.firstPlace ? records[place].row.id.bits : ended.idBits(at: place)
+            place.position < EndedHolds.firstPlace
+                ? records[place].row.id.bits : ended.idBits(at: place)
         }
     }
 
-    func place(ofKey key: UInt128) -> Int? {
+    func place(ofKey key: UInt128) -> HoldSlot? {
         byKey.place(of: key) { place in
-            place < EndedHolds.firstPlace
+            place.position < EndedHolds.firstPlace
                 ? KeyHash.of(records[place].row) : KeyHash.of(ended[place])
         }
     }
@@ -50,21 +51,21 @@ struct HoldSlab: Sendable {
         byID.touch(id) ^ byKey.touch(key)
     }
 
-    func row(at place: Int) -> HoldRow {
-        place < EndedHolds.firstPlace ? records[place].row : ended[place]
+    func row(at place: HoldSlot) -> HoldRow {
+        place.position < EndedHolds.firstPlace ? records[place].row : ended[place]
     }
 
     // MARK: changing
 
     /// Adds a hold. Its id and key must be new.
     /// - Returns: its slot.
-    mutating func insert(_ record: HoldRecord, key: UInt128) -> Int {
-        let slot: Int
+    mutating func insert(_ record: HoldRecord, key: UInt128) -> HoldSlot {
+        let slot: HoldSlot
         if let vacant = free.popLast() {
             slot = vacant
             records[slot] = record
         } else {
-            slot = records.count
+            slot = records.endIndex
             records.append(record)
         }
         name(record.row, key, at: slot)
@@ -77,7 +78,7 @@ struct HoldSlab: Sendable {
         name(row, key, at: ended.append(row))
     }
 
-    private mutating func name(_ row: HoldRow, _ key: UInt128, at place: Int) {
+    private mutating func name(_ row: HoldRow, _ key: UInt128, at place: HoldSlot) {
         byID.insert(row.id.bits, at: place)
         byKey.insert(key, at: place)
         lastNumber = max(lastNumber, row.number)
@@ -88,7 +89,7 @@ struct HoldSlab: Sendable {
 
     /// Packs a hold that has just ended without an order.
     /// - Returns: its new position.
-    mutating func pack(_ slot: Int) -> Int {
+    mutating func pack(_ slot: HoldSlot) -> HoldSlot {
         let row = records[slot].row
         let place = ended.append(row)
         byID.move(row.id.bits, from: slot, to: place)
@@ -97,20 +98,21 @@ struct HoldSlab: Sendable {
         return place
     }
 
-    private mutating func vacate(_ slot: Int) {
+    private mutating func vacate(_ slot: HoldSlot) {
         records[slot] = HoldRecord(row: .vacant)
         free.append(slot)
     }
 
-    mutating func remove(_ slot: Int) {
+    mutating func remove(_ slot: HoldSlot) {
         unname(records[slot].row, at: slot)
         vacate(slot)
         records.share(Self.vacantChunk, at: slot) { $0.row.number == 0 }
     }
 
-    private static let vacantChunk = ChunkedArray.chunk(repeating: HoldRecord(row: .vacant))
+    private static let vacantChunk = ChunkedArray<HoldSlot, _>.chunk(
+        repeating: HoldRecord(row: .vacant))
 
-    private mutating func unname(_ row: HoldRow, at place: Int) {
+    private mutating func unname(_ row: HoldRow, at place: HoldSlot) {
         byID.remove(row.id.bits, at: place)
         byKey.remove(KeyHash.of(row), at: place)
     }

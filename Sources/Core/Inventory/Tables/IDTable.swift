@@ -5,14 +5,15 @@ import Primitives
 /// has only the position and 32 bits of the key's hash. The key itself is read from the record. The
 /// table is split into segments that grow one at a time, so that no single insertion moves a table
 /// of millions.
-struct IDTable: Sendable {
-    private static let segmentBits: UInt64 = 6
+struct IDTable<Index: TableIndex>: Sendable {
+    private static var segmentBits: UInt64 { 6 }
     private var segments = [Segment](repeating: Segment(), count: 1 << segmentBits)
 
     /// The position of the record with this key. `keyAt` returns the key of a record.
-    func place(of key: UInt128, _ keyAt: (Int) -> UInt128) -> Int? {
+    func place(of key: UInt128, _ keyAt: (Index) -> UInt128) -> Index? {
         let hash = Self.hash(key)
-        return segments[Self.segment(hash)].find(hash) { keyAt($0) == key }
+        return segments[Self.segment(hash)].find(hash) { keyAt(Index(position: $0)) == key }
+            .map { Index(position: $0) }
     }
 
     /// Reads the entry at which a search for the key begins, which brings it into the cache.
@@ -22,23 +23,23 @@ struct IDTable: Sendable {
     }
 
     /// The key must not be in the table.
-    mutating func insert(_ key: UInt128, at place: Int) {
+    mutating func insert(_ key: UInt128, at place: Index) {
         let hash = Self.hash(key)
-        segments[Self.segment(hash)].insert(Segment.Entry(hash, place))
+        segments[Self.segment(hash)].insert(Segment.Entry(hash, place.position))
     }
 
     /// Updates the position of the key's record. The table must have the key with the first
     /// position.
-    mutating func move(_ key: UInt128, from place: Int, to newPlace: Int) {
+    mutating func move(_ key: UInt128, from place: Index, to newPlace: Index) {
         let hash = Self.hash(key)
         segments[Self.segment(hash)].replace(
-            Segment.Entry(hash, place), by: Segment.Entry(hash, newPlace))
+            Segment.Entry(hash, place.position), by: Segment.Entry(hash, newPlace.position))
     }
 
     /// Does nothing if the table doesn't have the key with this position.
-    mutating func remove(_ key: UInt128, at place: Int) {
+    mutating func remove(_ key: UInt128, at place: Index) {
         let hash = Self.hash(key)
-        segments[Self.segment(hash)].remove(Segment.Entry(hash, place))
+        segments[Self.segment(hash)].remove(Segment.Entry(hash, place.position))
     }
 
     /// Folding is enough, because keys are already random or digests.

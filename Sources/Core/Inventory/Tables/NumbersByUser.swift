@@ -1,16 +1,15 @@
-/// Rising numbers of orders or holds, by a hash of their user. Most users have only one, which then
-/// needs no allocation.
-struct NumbersByUser: Sendable {
-    private var single: [UInt128: UInt64] = [:]
-    private var several: [UInt128: SortedNumbers] = [:]
+/// Rising numbers or indexes, by a hash of their user. Most users have only one, which then needs
+/// no allocation.
+struct NumbersByUser<Number: Comparable & Sendable>: Sendable {
+    private var single: [UInt128: Number] = [:]
+    private var several: [UInt128: SortedNumbers<Number>] = [:]
 
-    subscript(user: UInt128) -> ArraySlice<UInt64> {
+    subscript(user: UInt128) -> ArraySlice<Number> {
         single[user].map { [$0] } ?? several[user]?.numbers ?? []
     }
 
     /// - Returns: whether the user has other numbers.
-    @discardableResult
-    mutating func insert(_ number: UInt64, for user: UInt128) -> Bool {
+    @discardableResult mutating func insert(_ number: Number, for user: UInt128) -> Bool {
         if several[user]?.insert(number) != nil { return true }
         guard let other = single.updateValue(number, forKey: user) else { return false }
         single[user] = nil
@@ -18,7 +17,7 @@ struct NumbersByUser: Sendable {
         return true
     }
 
-    mutating func remove(_ number: UInt64, for user: UInt128) {
+    mutating func remove(_ number: Number, for user: UInt128) {
         if single[user] == number {
             single[user] = nil
             single.shrinkIfSparse()

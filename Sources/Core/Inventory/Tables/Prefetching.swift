@@ -15,7 +15,7 @@ extension Inventory {
             let place = Int(shard.rawValue)
             guard place < shardCount, let event = eventShards[place].place(ofEvent: hold.event)
             else { continue }
-            let key = KeyHash.of(hold.details, eventNumber: UInt32(event + 1))
+            let key = KeyHash.of(hold.details, eventNumber: event.number)
             holds.append((place, hold.hold.bits, key))
         }
         var read: UInt32 = 0
@@ -25,7 +25,7 @@ extension Inventory {
 }
 
 extension EventShard {
-    fileprivate mutating func place(ofEvent id: EventID) -> Int? { eventIndex(id) }
+    fileprivate mutating func place(ofEvent id: EventID) -> EventIndex? { eventIndex(id) }
 }
 
 /// Keeps the optimiser from dropping the reads that gave this value.

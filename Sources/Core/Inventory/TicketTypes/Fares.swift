@@ -86,7 +86,7 @@ struct InheritedTypes {
 /// A hold remembers its fares if its event has ticket types, or if its prices were changed. For all
 /// other holds, they follow from the event's prices or from the seller's first `amounts`.
 extension EventShard {
-    func fares(of seats: [SeatIndex], ofHold number: UInt64, event index: Int) -> [Fare] {
+    func fares(of seats: [SeatIndex], ofHold number: UInt64, event index: EventIndex) -> [Fare] {
         guard let content = events[index].content else { return [] }
         let own = ownFares(ofHold: number)
         let listed = Mutant.newPriceForOldHold.isPlanted ? .max : number
@@ -94,7 +94,7 @@ extension EventShard {
     }
 
     /// What some of a hold's seats are worth: their price, less the money given back for them.
-    func price(of seats: [SeatIndex], ofHold number: UInt64, event index: Int) -> Int64 {
+    func price(of seats: [SeatIndex], ofHold number: UInt64, event index: EventIndex) -> Int64 {
         let own = ownFares(ofHold: number)
         let listed = Mutant.newPriceForOldHold.isPlanted ? .max : number
         return (events[index].content?.price(of: seats, atHold: listed, own: own) ?? 0)
@@ -105,7 +105,7 @@ extension EventShard {
     func fares(
         of hold: HoldRow, having seats: [SeatIndex], _ choices: [FareChoice]
     ) throws(Refusal) -> [Fare]? {
-        guard let content = events[Int(hold.eventNumber) - 1].content else { return nil }
+        guard let content = events[hold.eventIndex].content else { return nil }
         let terms = holdTerms[forRules: hold.number]
         let stored = terms?.fares ?? []
         let isGrowing = !seats.allSatisfy(hold.seats.contains)

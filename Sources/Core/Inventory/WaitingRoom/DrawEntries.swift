@@ -33,7 +33,7 @@ extension DrawEntries {
 extension Inventory {
     /// The page of the draw's list that begins at `place`. Nil while the list may still grow.
     package func drawEntries(of id: EventID, from place: UInt32) -> DrawEntries? {
-        guard let shard = self.place(id.shard), let index = eventShards[shard].eventIndex(id),
+        guard let (shard, index) = locate(id),
             let queue = eventShards[shard].waitingRooms.place(ofEvent: index),
             eventShards[shard].waitingRooms.rooms[queue].entriesDigest != nil
         else { return nil }

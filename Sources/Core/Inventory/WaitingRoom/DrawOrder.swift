@@ -16,9 +16,9 @@ struct DrawOrder: Sendable {
     private let secret: HMACSHA256
     private let event: EventID
     /// The first 32 bits of each place's code.
-    private var codes = ChunkedArray<UInt32>()
+    private var codes = ChunkedArray<QueuePlaceIndex, UInt32>()
     /// Each place's successor in its bucket, or `end` for none.
-    private var successors = ChunkedArray<UInt32>()
+    private var successors = ChunkedArray<QueuePlaceIndex, UInt32>()
     private var heads = [UInt32](repeating: end, count: bucketCount)
     /// The buckets' sizes as a Fenwick tree, so a prefix sum or an update takes 14 steps.
     private var sums = [UInt32](repeating: 0, count: bucketCount + 1)
@@ -47,7 +47,7 @@ struct DrawOrder: Sendable {
     /// - Parameter ticketAt: returns a place's ticket, to order codes that begin with the same
     ///   bits.
     func rank(of place: UInt32, _ ticketAt: (UInt32) -> UInt128) -> UInt32 {
-        let code = codes[Int(place)]
+        let code = codes[QueuePlaceIndex(packed: place)]
         var rank: UInt32 = 0
         var node = Self.bucket(code)
         while node > 0 {
@@ -56,7 +56,7 @@ struct DrawOrder: Sendable {
         }
         var other = heads[Self.bucket(code)]
         while other != Self.end {
-            let otherCode = codes[Int(other)]
+            let otherCode = codes[QueuePlaceIndex(packed: other)]
             if otherCode < code {
                 rank += 1
             } else if otherCode == code, other != place {
@@ -65,7 +65,7 @@ struct DrawOrder: Sendable {
                 )
                 if (first.high, first.low, other) < (second.high, second.low, place) { rank += 1 }
             }
-            other = successors[Int(other)]
+            other = successors[QueuePlaceIndex(packed: other)]
         }
         return rank
     }

@@ -5,7 +5,7 @@ extension EventShard {
     /// place's state is derived from its number.
     mutating func loadQueues(_ image: QueueImage) throws(InventoryRestoreError) {
         for row in image.rows {
-            let event = Int(row.eventNumber) - 1
+            let event = EventIndex(number: row.eventNumber)
             guard events.contains(event), waitingRooms.place(ofEvent: event) == nil,
                 !events[event].isArchived
             else { throw .inconsistent("a waiting room of event \(row.eventNumber)") }
@@ -43,10 +43,9 @@ extension EventShard {
         }
     }
 
-    private func queue(ofEvent number: UInt32) throws(InventoryRestoreError) -> Int {
-        guard events.contains(Int(number) - 1),
-            let queue = waitingRooms.place(ofEvent: Int(number) - 1)
-        else {
+    private func queue(ofEvent number: UInt32) throws(InventoryRestoreError) -> QueueIndex {
+        let event = EventIndex(number: number)
+        guard events.contains(event), let queue = waitingRooms.place(ofEvent: event) else {
             throw .inconsistent("event \(number) has no waiting room")
         }
         return queue

@@ -5,15 +5,16 @@ import Primitives
 extension EventShard {
     /// Changes the waiting room at `queue`, records its changed rows and updates the digest.
     private mutating func changeQueue(
-        _ queue: Int, _ change: (inout WaitingRoom, inout QueueChanges) -> Void
+        _ queue: QueueIndex, _ change: (inout WaitingRoom, inout QueueChanges) -> Void
     ) {
         digest &-= waitingRooms.rooms[queue].digest
         change(&waitingRooms.rooms[queue], &journal.changes.features.queues)
         digest &+= waitingRooms.rooms[queue].digest
     }
 
-    private mutating func take(_ step: EntryDraw.Step, inLobby queue: Int, at now: WallTime) {
-        let index = Int(waitingRooms.rooms[queue].row.eventNumber) - 1
+    private mutating func take(_ step: EntryDraw.Step, inLobby queue: QueueIndex, at now: WallTime)
+    {
+        let index = waitingRooms.rooms[queue].eventIndex
         let event = DrawnEvent(events[index], at: now, rules)
         changeQueue(queue) { $0.take(step, of: event, at: now, &$1) }
         if step == .close { noteClosing(of: event, index, at: now) }
@@ -22,7 +23,7 @@ extension EventShard {
     // MARK: the operator
 
     struct QueuePlan {
-        var eventIndex: Int
+        var eventIndex: EventIndex
         var row: QueueRow
     }
 
@@ -65,11 +66,11 @@ extension EventShard {
         _ plan: QueuePlan, at now: WallTime, _ level: FeatureLevel
     ) -> Outcome {
         let index = plan.eventIndex
-        let queue: Int
+        let queue: QueueIndex
         if let place = waitingRooms.place(ofEvent: index) {
             queue = place
         } else {
-            queue = waitingRooms.rooms.count
+            queue = waitingRooms.rooms.endIndex
             let new = QueueRow.new(ofEvent: plan.row.eventNumber, at: now, level)
             waitingRooms.add(WaitingRoom(row: new, event: events[index].row.content.event))
             events[index].keepStock()
@@ -87,7 +88,9 @@ extension EventShard {
     }
 
     /// Winds up the turn clock. Call this before any change that affects whether the clock runs.
-    mutating func advanceTurnClock(ofEvent index: Int, at now: WallTime, _ level: FeatureLevel) {
+    mutating func advanceTurnClock(
+        ofEvent index: EventIndex, at now: WallTime, _ level: FeatureLevel
+    ) {
         guard let queue = waitingRooms.place(ofEvent: index),
             let turns = turns(ofEvent: index, queue, at: now, level)
         else { return }
@@ -97,8 +100,8 @@ extension EventShard {
     // MARK: joining
 
     struct JoinPlan {
-        var eventIndex: Int
-        var queue: Int
+        var eventIndex: EventIndex
+        var queue: QueueIndex
         var user: UInt128
     }
 
@@ -144,7 +147,7 @@ extension EventShard {
     // MARK: admission
 
     struct AdmissionPlan {
-        var queue: Int
+        var queue: QueueIndex
         var lobbyStep: EntryDraw.Step?
         var turns: TurnClock?
         var count: UInt32
@@ -203,7 +206,7 @@ extension EventShard {
     }
 
     /// A buyer who has their order makes room for the next one, unless the order needed no turn.
-    mutating func endAdmission(byHold slot: Int, ofEvent index: Int) {
+    mutating func endAdmission(byHold slot: HoldSlot, ofEvent index: EventIndex) {
         guard let queue = waitingRooms.place(ofEvent: index) else { return }
         let hold = holds[slot].row
         let user = QueuePlaceRow.digest(ofUser: hold.user)
@@ -218,7 +221,7 @@ extension EventShard {
 
     /// Called when the event is archived. The shard's file deletes the waiting room together with
     /// the seats.
-    mutating func forgetQueue(ofEvent index: Int) {
+    mutating func forgetQueue(ofEvent index: EventIndex) {
         guard let queue = waitingRooms.place(ofEvent: index) else { return }
         digest &-= waitingRooms.rooms[queue].digest
         waitingRooms.remove(at: queue)

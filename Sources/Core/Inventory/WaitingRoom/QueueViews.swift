@@ -68,18 +68,18 @@ package struct TicketView: Hashable, Sendable {
 
 extension EventShard {
     /// Nil if the event has no waiting room.
-    func queueView(ofEvent index: Int) -> QueueView? {
+    func queueView(ofEvent index: EventIndex) -> QueueView? {
         waitingRooms.place(ofEvent: index).map { queueView(ofEvent: index, $0) }
     }
 
     /// The same with what is left at each price.
-    func pricedQueueView(ofEvent index: Int) -> QueueView? {
+    func pricedQueueView(ofEvent index: EventIndex) -> QueueView? {
         var view = queueView(ofEvent: index)
         view?.prices = events[index].stock?.prices ?? []
         return view
     }
 
-    private func queueView(ofEvent index: Int, _ queue: Int) -> QueueView {
+    private func queueView(ofEvent index: EventIndex, _ queue: QueueIndex) -> QueueView {
         let row = waitingRooms.rooms[queue].row
         let counts = events[index].counts
         var view = QueueView(
@@ -94,7 +94,7 @@ extension EventShard {
         return view
     }
 
-    private func drawView(_ queue: Int) -> DrawView? {
+    private func drawView(_ queue: QueueIndex) -> DrawView? {
         let row = waitingRooms.rooms[queue].row
         guard let commitment = waitingRooms.rooms[queue].commitment else { return nil }
         var draw = DrawView(
@@ -109,7 +109,7 @@ extension EventShard {
     }
 
     func ticketView(
-        at place: UInt32, ofEvent index: Int, _ queue: Int, at now: WallTime
+        at place: UInt32, ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime
     ) -> TicketView {
         let view = queueView(ofEvent: index, queue)
         let number = waitingRooms.rooms[queue].number(ofPlace: place)
@@ -142,7 +142,7 @@ extension EventShard {
     }
 
     /// The seconds until the sale opens. Nil if the sale is paused or over.
-    private func untilSale(_ index: Int, from now: WallTime) -> Int64? {
+    private func untilSale(_ index: EventIndex, from now: WallTime) -> Int64? {
         let hours = SaleHours(events[index].row)
         let opensAt = max(now, hours.opensAt ?? now)
         return hours.areOpen(at: opensAt) ? (opensAt - now).rawValue / 1_000 : nil
@@ -165,9 +165,7 @@ extension QueueView {
 extension Inventory {
     /// Nil if the event has no waiting room.
     package func queue(of id: EventID) -> QueueView? {
-        guard let place = place(id.shard), let index = eventShards[place].eventIndex(id) else {
-            return nil
-        }
+        guard let (place, index) = locate(id) else { return nil }
         return eventShards[place].pricedQueueView(ofEvent: index)
     }
 
@@ -192,7 +190,8 @@ extension Inventory {
         for place in eventShards.indices where !eventShards[place].waitingRooms.rooms.isEmpty {
             for queue in eventShards[place].waitingRooms.rooms.indices {
                 let row = eventShards[place].waitingRooms.rooms[queue].row
-                let event = eventShards[place].events[Int(row.eventNumber) - 1].row.content.event
+                let event = eventShards[place].events[EventIndex(number: row.eventNumber)].row
+                    .content.event
                 let step = AdmitNext(event: event, limit: row.limit(ofStep: percent))
                 let command = Command.shard(event.shard, .admitNext(step))
                 if judge(command, at: now, by: level) == nil { due.append(command) }

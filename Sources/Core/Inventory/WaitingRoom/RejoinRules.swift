@@ -8,8 +8,8 @@ extension EventShard {
 
     /// - Parameter place: the user's latest place.
     func mayRejoin(
-        _ user: String, after place: UInt32, ofEvent index: Int, _ queue: Int, at now: WallTime,
-        _ level: FeatureLevel
+        _ user: String, after place: UInt32, ofEvent index: EventIndex, _ queue: QueueIndex,
+        at now: WallTime, _ level: FeatureLevel
     ) -> Bool {
         waitingRooms.rooms[queue].row.allowsRejoin == true
             && turnFault(ofPlace: place, ofEvent: index, queue, at: now) == .over
@@ -17,36 +17,37 @@ extension EventShard {
     }
 
     /// Whether the user is paying for an order of this event or has ever completed one.
-    private func hasBought(_ user: String, atEvent index: Int, _ level: FeatureLevel) -> Bool {
+    private func hasBought(_ user: String, atEvent index: EventIndex, _ level: FeatureLevel) -> Bool
+    {
         let key = KeyHash.of(.user, user)
         if events[index].givers.contains(key) { return true }
         guard let first = events[index].orders.first else { return false }
         let all = ordersByUser[key]
-        var numbers = all[all.partitionIndex { $0 >= first }...]
+        var later = all[all.partitionIndex { $0 >= first }...]
         // Orders of archived events may not be in memory, so they must not count.
         if level.shelvesOrders {
-            let live = numbers.lazy.filter { !isArchived(order: Int($0) - 1) }
-            numbers = ArraySlice(live.prefix(Self.ordersSearchedMax + 1))
+            let live = later.lazy.filter { !isArchived(order: $0) }
+            later = ArraySlice(live.prefix(Self.ordersSearchedMax + 1))
         }
-        return numbers.count > Self.ordersSearchedMax
-            || numbers.contains { number in
-                let order = orders[Int(number) - 1].row
-                return order.eventNumber == index + 1 && order.user.hasSameUTF8(as: user)
+        return later.count > Self.ordersSearchedMax
+            || later.contains { place in
+                let order = orders[place].row
+                return order.eventIndex == index && order.user.hasSameUTF8(as: user)
                     && (order.status == .pending || order.confirmedAt != nil)
             }
     }
 
     /// The order is no longer among its buyer's, because they have handed it over.
     mutating func noteHandedOverOrder(of order: OrderRow) {
-        let index = Int(order.eventNumber) - 1
+        let index = order.eventIndex
         if !events[index].isArchived { events[index].givers.insert(KeyHash.of(.user, order.user)) }
     }
 
     /// Finds the rejoined places that orders have ended, after a restart.
-    mutating func loadForfeits(_ queue: Int) {
+    mutating func loadForfeits(_ queue: QueueIndex) {
         guard waitingRooms.rooms[queue].hasRejoins else { return }
-        for number in events[Int(waitingRooms.rooms[queue].row.eventNumber) - 1].orders {
-            let order = orders[Int(number) - 1].row
+        for place in events[waitingRooms.rooms[queue].eventIndex].orders {
+            let order = orders[place].row
             guard order.confirmedAt != nil else { continue }
             waitingRooms.rooms[queue].noteOrder(ofUser: QueuePlaceRow.digest(ofUser: order.user))
         }

@@ -6,7 +6,7 @@ extension EventShard {
 
     /// When the turns of an event's waiting room run: while the sale is open and the room is not
     /// off.
-    private func turnHours(ofEvent index: Int, _ queue: Int) -> SaleHours {
+    private func turnHours(ofEvent index: EventIndex, _ queue: QueueIndex) -> SaleHours {
         var hours = SaleHours(events[index].row)
         if waitingRooms.rooms[queue].row.state == .off { hours.isInterrupted = true }
         return hours
@@ -14,7 +14,7 @@ extension EventShard {
 
     /// The turn clock, wound up to `now`. Nil while turns still end by the log's clock.
     func turns(
-        ofEvent index: Int, _ queue: Int, at now: WallTime, _ level: FeatureLevel
+        ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime, _ level: FeatureLevel
     ) -> TurnClock? {
         guard let turns = waitingRooms.rooms[queue].row.terms?.turns else {
             return level.keepsTurns ? TurnClock(time: now, at: now) : nil
@@ -22,13 +22,13 @@ extension EventShard {
         return TurnClock(time: turns.time(at: now, turnHours(ofEvent: index, queue)), at: now)
     }
 
-    func turnTime(ofEvent index: Int, _ queue: Int, at now: WallTime) -> WallTime {
+    func turnTime(ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime) -> WallTime {
         waitingRooms.rooms[queue].row.terms?.turns.time(at: now, turnHours(ofEvent: index, queue))
             ?? now
     }
 
     /// Whether turns are running and their clock would soon stop.
-    func needsAdvancing(ofEvent index: Int, _ queue: Int, at now: WallTime) -> Bool {
+    func needsAdvancing(ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime) -> Bool {
         guard waitingRooms.rooms[queue].admissions.activeCount > 0 else { return false }
         let turns = waitingRooms.rooms[queue].row.terms?.turns
         return turns?.needsAdvancing(at: now, turnHours(ofEvent: index, queue)) ?? true
@@ -37,7 +37,7 @@ extension EventShard {
     /// The wall time for a turn that ends at `end` on the turn clock, assuming that the sale
     /// continues as scheduled.
     func wallTime(
-        ofTurnEnd end: WallTime, ofEvent index: Int, _ queue: Int, at now: WallTime
+        ofTurnEnd end: WallTime, ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime
     ) -> WallTime {
         guard waitingRooms.rooms[queue].row.terms != nil else { return end }
         let opensAt = events[index].row.content.onSaleAt ?? now
@@ -71,7 +71,7 @@ extension EventShard {
 
     /// Why the user may not hold seats now. Nil if they may.
     private func admissionFault(
-        ofUser user: String, _ ticketBits: UInt128?, ofEvent index: Int, at now: WallTime
+        ofUser user: String, _ ticketBits: UInt128?, ofEvent index: EventIndex, at now: WallTime
     ) -> AdmissionFault? {
         guard let queue = waitingRooms.place(ofEvent: index) else { return nil }
         guard let ticketBits else { return .noTicket }
@@ -93,7 +93,7 @@ extension EventShard {
         toAdd seats: [SeatIndex], to hold: HoldRow, having all: [SeatIndex], isBySeller: Bool,
         at now: WallTime, _ level: FeatureLevel
     ) throws(Refusal) {
-        let index = Int(hold.eventNumber) - 1
+        let index = hold.eventIndex
         guard level.keepsTurns, waitingRooms.areNeeded(atEvent: index),
             let queue = waitingRooms.place(ofEvent: index),
             !arePromised(seats, toHold: hold.number, having: all.count, ofEvent: index),
@@ -109,7 +109,7 @@ extension EventShard {
 
     /// Whether admitted buyers may still get the seats that are held now, and this user has had no
     /// turn.
-    func areBuyersAhead(of user: String, atEvent index: Int, at now: WallTime) -> Bool {
+    func areBuyersAhead(of user: String, atEvent index: EventIndex, at now: WallTime) -> Bool {
         guard let queue = waitingRooms.place(ofEvent: index), events[index].counts.held > 0,
             waitingRooms.rooms[queue].admissions.activeCount(
                 at: turnTime(ofEvent: index, queue, at: now)) > 0
@@ -119,7 +119,7 @@ extension EventShard {
     }
 
     func turnFault(
-        ofPlace place: UInt32, ofEvent index: Int, _ queue: Int, at now: WallTime
+        ofPlace place: UInt32, ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime
     ) -> AdmissionFault? {
         if Mutant.ticketNotAdmitted.isPlanted { return nil }
         guard let number = waitingRooms.rooms[queue].number(ofPlace: place) else { return .waiting }

@@ -26,9 +26,9 @@ struct WaitingRoom: Sendable {
     private(set) var row: QueueRow
     private let event: EventID
     /// In order of arrival.
-    private var places = ChunkedArray<Place>()
+    private var places = ChunkedArray<QueuePlaceIndex, Place>()
     /// Finds each user's latest place.
-    private var byUser = IDTable()
+    private var byUser = IDTable<QueuePlaceIndex>()
     private(set) var hasRejoins = false
     /// The numbers of rejoined places whose users have got an order since. Derived from the orders.
     private var forfeited: Set<UInt32> = []
@@ -72,10 +72,12 @@ struct WaitingRoom: Sendable {
     // MARK: finding
 
     func place(ofUser user: UInt128) -> UInt32? {
-        byUser.place(of: user) { places[$0].user }.map { UInt32($0) }
+        byUser.place(of: user) { places[$0].user }.map { UInt32($0.position) }
     }
 
-    func ticketBits(at place: UInt32) -> UInt128 { places[Int(place)].ticketBits(at: place) }
+    func ticketBits(at place: UInt32) -> UInt128 {
+        places[QueuePlaceIndex(packed: place)].ticketBits(at: place)
+    }
 
     /// Nil if the ticket doesn't belong to this room.
     func place(ofTicket bits: UInt128) -> UInt32? {
@@ -84,9 +86,11 @@ struct WaitingRoom: Sendable {
         return place
     }
 
-    func isPlace(_ place: UInt32, ofUser user: UInt128) -> Bool { places[Int(place)].user == user }
+    func isPlace(_ place: UInt32, ofUser user: UInt128) -> Bool {
+        places[QueuePlaceIndex(packed: place)].user == user
+    }
 
-    func isRejoined(_ place: UInt32) -> Bool { places[Int(place)].isRejoined }
+    func isRejoined(_ place: UInt32) -> Bool { places[QueuePlaceIndex(packed: place)].isRejoined }
 
     /// Whether the number is still to be served, but will bring no turn.
     func isForfeited(_ number: UInt32) -> Bool {
@@ -200,10 +204,12 @@ struct WaitingRoom: Sendable {
                 userHigh: UInt64(truncatingIfNeeded: row.user >> 64),
                 userLow: UInt64(truncatingIfNeeded: row.user)))
         if let earlier {
-            byUser.move(row.user, from: Int(earlier), to: Int(row.place))
+            byUser.move(
+                row.user, from: QueuePlaceIndex(packed: earlier),
+                to: QueuePlaceIndex(packed: row.place))
             hasRejoins = true
         } else {
-            byUser.insert(row.user, at: Int(row.place))
+            byUser.insert(row.user, at: QueuePlaceIndex(packed: row.place))
         }
         if isInDraw { enter(row.ticketBits) }
         digest &+= RowHash.queuePlace(row)

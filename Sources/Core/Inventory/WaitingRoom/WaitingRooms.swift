@@ -4,40 +4,32 @@ import Primitives
 struct WaitingRooms: Sendable {
     /// When a room is removed, the last room moves to its position. `EventShard.changeQueue`
     /// changes the rooms.
-    var rooms: [WaitingRoom] = []
-    /// For each event, its room's position in `rooms` plus 1, or 0 for none. The array ends with
-    /// the last event that has had a room.
-    private var places: [UInt32] = []
+    var rooms = ArrayTable<QueueIndex, WaitingRoom>()
+    /// Ends with the last event that has had a room.
+    private var places = ArrayTable<EventIndex, QueueIndex?>()
 
     /// The position of the event's room in `rooms`. Nil if it has none.
-    func place(ofEvent index: Int) -> Int? {
-        guard index < places.count, places[index] > 0 else { return nil }
-        return Int(places[index]) - 1
+    func place(ofEvent index: EventIndex) -> QueueIndex? {
+        index < places.endIndex ? places[index] : nil
     }
 
     /// Whether buyers must be admitted by the event's room before they can hold seats.
-    func areNeeded(atEvent index: Int) -> Bool {
+    func areNeeded(atEvent index: EventIndex) -> Bool {
         guard let place = place(ofEvent: index) else { return false }
         return rooms[place].row.state != .off
     }
 
     mutating func add(_ room: WaitingRoom) {
-        let event = room.eventIndex
-        if event >= places.count {
-            places += Array(repeating: 0, count: event + 1 - places.count)
-        }
+        while places.endIndex <= room.eventIndex { places.append(nil) }
+        places[room.eventIndex] = rooms.endIndex
         rooms.append(room)
-        places[event] = UInt32(rooms.count)
     }
 
-    mutating func remove(at place: Int) {
-        places[rooms[place].eventIndex] = 0
-        rooms.swapAt(place, rooms.count - 1)
-        rooms.removeLast()
-        if place < rooms.count { places[rooms[place].eventIndex] = UInt32(place + 1) }
+    mutating func remove(at place: QueueIndex) {
+        places[rooms[place].eventIndex] = nil
+        let last = rooms.remove(at: rooms.endIndex.advanced(by: -1))
+        if place < rooms.endIndex { (rooms[place], places[last.eventIndex]) = (last, place) }
     }
 }
 
-extension WaitingRoom {
-    fileprivate var eventIndex: Int { Int(row.eventNumber) - 1 }
-}
+extension WaitingRoom { var eventIndex: EventIndex { EventIndex(number: row.eventNumber) } }

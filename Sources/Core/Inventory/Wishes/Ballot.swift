@@ -33,7 +33,7 @@ extension EventShard {
     /// Closes the lobby and draws, if it is time. The hall is recorded with the lobby, so that both
     /// are fixed before the order can be known.
     /// - Parameter wasOff: whether the public could take seats until now.
-    mutating func advanceLot(_ list: Int, at now: WallTime, wasOff: Bool = false) {
+    mutating func advanceLot(_ list: WishListIndex, at now: WallTime, wasOff: Bool = false) {
         let index = wishes.lists[list].eventIndex
         guard !wishes.lists[list].isDrawn, let before = wishes.lists[list].row.lot else { return }
         var event = DrawnEvent(events[index], at: now, rules)
@@ -48,7 +48,7 @@ extension EventShard {
 
     /// The organizer may be faster than the step that closes the lobby, most of all after an
     /// outage.
-    mutating func closeDueLot(ofEvent index: Int, at now: WallTime) {
+    mutating func closeDueLot(ofEvent index: EventIndex, at now: WallTime) {
         guard rules.fixesDraws, let list = wishes.place(ofEvent: index),
             wishes.lists[list].row.state != .off, wishes.lists[list].wishes.count > 0,
             wishes.lists[list].row.lot?.draw.closedAt == nil
@@ -57,7 +57,7 @@ extension EventShard {
     }
 
     /// Decides the next ranks of a lot that is lined up.
-    mutating func runBallot(_ list: Int, _ budget: inout WishBudget, at now: WallTime) {
+    mutating func runBallot(_ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime) {
         let index = wishes.lists[list].eventIndex
         guard !budget.isSpent, let lot = wishes.lists[list].row.lot,
             let content = events[index].content
@@ -67,7 +67,7 @@ extension EventShard {
         var matcher = WishMatcher(sections: [], rules)
         var (rank, isInterrupted) = (Int(lot.decidedCount), false)
         while rank < lot.entries, !budget.isSpent {
-            let place = Int(wishes.lists[list].line[rank].place)
+            let place = WishIndex(packed: wishes.lists[list].line[rank].place)
             let pick = wishes.lists[list].wishes[place].pick
             budget.pay(.rank)
             if let seats = matcher.choose(for: pick, in: &ballot.hall, &budget) {
@@ -97,17 +97,17 @@ extension EventShard {
     }
 
     /// The seats that are left according to the rows. Older levels record the hall only now.
-    private mutating func resumeBallot(_ list: Int, _ content: EventContent) -> Ballot {
+    private mutating func resumeBallot(_ list: WishListIndex, _ content: EventContent) -> Ballot {
         var ballot = Ballot(wishes.lists[list].hall ?? recordHall(list, content), content.layout)
         guard wishes.lists[list].row.lot?.decidedCount != 0 else { return ballot }
-        for place in 0..<wishes.lists[list].wishes.count {
+        for place in wishes.lists[list].wishes.indices {
             for seat in wishes.lists[list].wishes[place].won { ballot.take(seat) }
         }
         return ballot
     }
 
     @discardableResult
-    private mutating func recordHall(_ list: Int, _ content: EventContent) -> HallRow {
+    private mutating func recordHall(_ list: WishListIndex, _ content: EventContent) -> HallRow {
         let states = events[wishes.lists[list].eventIndex].states
         var hall = HallRow(
             eventNumber: wishes.lists[list].row.eventNumber,
@@ -196,7 +196,7 @@ extension Inventory {
             let place =
                 kind == .entries
                 ? number : Int(eventShards[shard].wishes.lists[list].line[number].place)
-            let wish = eventShards[shard].wishes.lists[list].wishes[place]
+            let wish = eventShards[shard].wishes.lists[list].wishes[WishIndex(position: place)]
             text += kind == .entries ? wish.entryLine : wish.resultLine
             number += 1
         }

@@ -7,20 +7,19 @@ extension EventShard {
     // MARK: what the kernel calls
 
     /// The seat has become free for the public.
-    @inline(never)
-    mutating func noteFreeForWishes(_ seat: SeatIndex, ofEvent index: Int) {
+    @inline(never) mutating func noteFreeForWishes(_ seat: SeatIndex, ofEvent index: EventIndex) {
         guard let list = wishes.place(ofEvent: index), let layout = events[index].content?.layout
         else { return }
         beginSearch(list, WishSearch(rank: 0, sections: [UInt32(layout.section(of: seat))]))
     }
 
     /// The event's prices or times are about to change, so any wish may fit.
-    mutating func reviewWishes(ofEvent index: Int) {
+    mutating func reviewWishes(ofEvent index: EventIndex) {
         if let list = wishes.place(ofEvent: index) { beginSearch(list, WishSearch(rank: 0)) }
     }
 
     /// Called when the event has changed.
-    mutating func adjustWishes(ofEvent index: Int, from before: EventRow, at now: WallTime) {
+    mutating func adjustWishes(ofEvent index: EventIndex, from before: EventRow, at now: WallTime) {
         guard let list = wishes.place(ofEvent: index), rules.boundsWishes else { return }
         let count = UInt32(wishes.lists[list].wishes.count)
         let haveEnded = before.endOfWishes(at: now) != nil
@@ -42,8 +41,9 @@ extension EventShard {
     }
 
     /// Somebody is about to ask for these seats. If their holds have lapsed, wishes come first.
-    @inline(never)
-    mutating func serveWishes(before seats: [SeatIndex], ofEvent index: Int?, at now: WallTime) {
+    @inline(never) mutating func serveWishes(
+        before seats: [SeatIndex], ofEvent index: EventIndex?, at now: WallTime
+    ) {
         guard let index, let list = wishes.place(ofEvent: index),
             wishes.lists[list].waitingCount > 0, !Mutant.wishesOvertaken.isPlanted
         else { return }
@@ -62,7 +62,7 @@ extension EventShard {
     /// - Parameter seats: empty if the cluster chooses them among the allotment's.
     @inline(never)
     func checkWishes(
-        before seats: [SeatIndex], for allotment: UInt8, ofEvent index: Int, at now: WallTime
+        before seats: [SeatIndex], for allotment: UInt8, ofEvent index: EventIndex, at now: WallTime
     ) throws(Refusal) {
         guard let list = wishes.place(ofEvent: index), wishes.lists[list].waitingCount > 0,
             wishes.lists[list].row.state != .off, events[index].servesWishes(at: now),
@@ -80,7 +80,7 @@ extension EventShard {
     }
 
     /// Whether the public has to wait for a ballot.
-    func isBallotPending(atEvent index: Int) -> Bool {
+    func isBallotPending(atEvent index: EventIndex) -> Bool {
         guard let list = wishes.place(ofEvent: index) else { return false }
         return wishes.lists[list].row.isBallotPending && wishes.lists[list].row.state != .off
     }
@@ -130,8 +130,9 @@ extension EventShard {
         // Each step begins with another list, so that a long one doesn't hold up the others.
         var (budget, dice) = (budget, StableHash(seed: 74))
         dice.combine(UInt64(truncatingIfNeeded: now.rawValue))
-        for offset in wishes.lists.indices where !budget.isSpent {
-            let list = (Int(dice.value >> 32) + offset) % wishes.lists.count
+        for offset in 0..<wishes.lists.count where !budget.isSpent {
+            let list = WishListIndex(
+                position: (Int(dice.value >> 32) + offset) % wishes.lists.count)
             let index = wishes.lists[list].eventIndex
             let isOver =
                 events[index].isOpening(at: now) && events[index].endOfWishes(at: now) != nil
@@ -159,19 +160,19 @@ extension EventShard {
     // MARK: searching
 
     /// Widens the list's search, or begins one.
-    mutating func beginSearch(_ list: Int, _ search: WishSearch) {
+    mutating func beginSearch(_ list: WishListIndex, _ search: WishSearch) {
         guard wishes.lists[list].waitingCount > 0 else { return }
         changeWishes(list) { $0.update(&$1) { $0.search = $0.search?.union(search) ?? search } }
         stir(list)
     }
 
-    private mutating func stir(_ list: Int) {
+    private mutating func stir(_ list: WishListIndex) {
         let index = wishes.lists[list].eventIndex
         if !wishes.dirtyLists.contains(index) { wishes.dirtyLists.append(index) }
     }
 
     /// Searches with the entry's budget.
-    mutating func searchNow(_ list: Int, at now: WallTime) {
+    mutating func searchNow(_ list: WishListIndex, at now: WallTime) {
         guard wishes.lists[list].row.search != nil, canServe(list, at: now) else { return }
         stir(list)
         var budget = wishes.budget
@@ -179,13 +180,15 @@ extension EventShard {
         wishes.budget = budget
     }
 
-    private func canServe(_ list: Int, at now: WallTime) -> Bool {
+    private func canServe(_ list: WishListIndex, at now: WallTime) -> Bool {
         wishes.lists[list].row.state != .off && wishes.lists[list].isLinedUp
             && events[wishes.lists[list].eventIndex].servesWishes(at: now)
     }
 
     /// Goes along the line once. That is enough, because an offer never makes another wish fit.
-    private mutating func search(_ list: Int, _ budget: inout WishBudget, at now: WallTime) {
+    private mutating func search(
+        _ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime
+    ) {
         guard let search = wishes.lists[list].row.search, !wishes.lists[list].row.isBallotPending
         else { return }
         renewOffers(list, &budget, at: now)
@@ -196,7 +199,7 @@ extension EventShard {
         while rank < end, !budget.isSpent, events[index].counts.available > 0 {
             rank = matcher.firstCandidate(in: wishes.lists[list].line, from: rank, &budget)
             guard rank < end, !budget.isSpent else { break }
-            let place = Int(wishes.lists[list].line[rank].place)
+            let place = WishIndex(packed: wishes.lists[list].line[rank].place)
             let pick = wishes.lists[list].wishes[place].pick
             rank += 1
             guard let seats = matcher.seats(for: pick, in: &events[index], &budget),
@@ -217,7 +220,7 @@ extension EventShard {
 
     /// Whether the wish may have seats now. If a waiting wish may not, it is over.
     mutating func admit(
-        wish place: Int, _ list: Int, _ budget: inout WishBudget, at now: WallTime
+        wish place: WishIndex, _ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime
     ) -> Bool {
         var wish = wishes.lists[list].wishes[place]
         guard wishes.lists[list].waits(wish) else { return false }
@@ -249,8 +252,8 @@ extension EventShard {
     /// - Parameter former: the event when the seats were promised. A seat whose price has risen
     ///   above the wish's limit since keeps its former price.
     mutating func offer(
-        _ seats: [SeatIndex], to place: Int, _ list: Int, _ budget: inout WishBudget,
-        pricedAs former: EventContent? = nil, at now: WallTime
+        _ seats: [SeatIndex], to place: WishIndex, _ list: WishListIndex,
+        _ budget: inout WishBudget, pricedAs former: EventContent? = nil, at now: WallTime
     ) {
         let isBallot = wishes.lists[list].row.isBallotPending
         changeWishes(list) { list, changes in

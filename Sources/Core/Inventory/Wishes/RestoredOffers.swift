@@ -9,7 +9,7 @@ extension EventShard {
     mutating func keepOffers() -> Set<HoldID> {
         var kept: Set<HoldID> = []
         for list in wishes.lists.indices {
-            for place in 0..<wishes.lists[list].wishes.count {
+            for place in wishes.lists[list].wishes.indices {
                 let wish = wishes.lists[list].wishes[place]
                 guard wish.status == .offered, let slot = holds.place(ofID: wish.hold),
                     status(ofHold: slot, at: clock) == .held
@@ -30,7 +30,7 @@ extension EventShard {
     /// Removes the marks. Earlier releases let a marked wish wait again, and released its hold.
     /// Such a wish is offered its former seats. If they aren't free, they are being kept for an
     /// order that the backup lacks, so the wish is over.
-    mutating func renewOffers(_ list: Int, _ budget: inout WishBudget, at now: WallTime) {
+    mutating func renewOffers(_ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime) {
         let index = wishes.lists[list].eventIndex
         while !budget.isSpent, let place = wishes.lists[list].interrupted.popLast() {
             let seats = wishes.lists[list].wishes[place].formerSeats
@@ -51,7 +51,7 @@ extension EventShard {
 extension EventShard {
     /// The wish that was offered this hold, as long as the hold is live.
     func wish(offered hold: HoldRow) -> WishRow? {
-        guard let list = wishes.place(ofEvent: Int(hold.eventNumber) - 1),
+        guard let list = wishes.place(ofEvent: hold.eventIndex),
             let place = wishes.lists[list].place(ofUser: hold.user)
         else { return nil }
         let wish = wishes.lists[list].wishes[place]
@@ -65,7 +65,7 @@ extension Inventory {
         read(id.shard) { shard -> Bool? in
             guard !shard.wishes.lists.isEmpty, let slot = shard.holdPlace(id) else { return nil }
             let hold = shard.holds.row(at: slot)
-            return shard.events[Int(hold.eventNumber) - 1].row.terms?.status == .paused
+            return shard.events[hold.eventIndex].row.terms?.status == .paused
                 && shard.wish(offered: hold)?.formerSeats.isEmpty == false
         } ?? false
     }

@@ -4,11 +4,11 @@ import Primitives
 /// position in the line in which wishes are served. Only a lot makes them differ.
 struct WishList: Sendable {
     private(set) var row: WishListRow
-    private(set) var wishes = ChunkedArray<WishRow>()
+    private(set) var wishes = ChunkedArray<WishIndex, WishRow>()
     /// Each user's latest wish.
-    private var byUser = IDTable()
+    private var byUser = IDTable<WishIndex>()
     /// The places of the wishes that have a holder, by their user's digest.
-    private(set) var named = NumbersByUser()
+    private(set) var named = NumbersByUser<WishIndex>()
     private(set) var lobby = Lobby()
     /// By rank.
     private(set) var line: [WishSummary] = []
@@ -23,7 +23,7 @@ struct WishList: Sendable {
     private(set) var hall: HallRow?
     private(set) var hallDigest: Digest256?
     /// The places of the wishes that have `formerSeats`, rising.
-    var interrupted: [Int] = []
+    var interrupted: [WishIndex] = []
     /// The seats that a running ballot has left. Derived from the rows when it is needed.
     var ballot: Ballot?
     /// The sum of the hashes of all its rows.
@@ -31,7 +31,7 @@ struct WishList: Sendable {
 
     private struct Lapse: Comparable {
         var time: WallTime
-        var place: Int
+        var place: WishIndex
 
         static func < (a: Lapse, b: Lapse) -> Bool { (a.time, a.place) < (b.time, b.place) }
     }
@@ -42,7 +42,7 @@ struct WishList: Sendable {
         digest = row.fieldsDigest
     }
 
-    var eventIndex: Int { Int(row.eventNumber) - 1 }
+    var eventIndex: EventIndex { EventIndex(number: row.eventNumber) }
     var isDrawn: Bool { row.lot == nil || row.lot?.drawnAt != nil }
     var isLinedUp: Bool { isDrawn && line.count == wishes.count }
     var nextLapse: WallTime? { lapses.min?.time }
@@ -52,19 +52,19 @@ struct WishList: Sendable {
 
     // MARK: finding
 
-    func place(of id: WishID) -> Int? {
-        let place = Int(UInt32(truncatingIfNeeded: id.bits))
-        return place < wishes.count && wishes[place].id == id ? place : nil
+    func place(of id: WishID) -> WishIndex? {
+        let place = WishIndex(packed: UInt32(truncatingIfNeeded: id.bits))
+        return place < wishes.endIndex && wishes[place].id == id ? place : nil
     }
 
-    func place(ofUser user: String) -> Int? {
+    func place(ofUser user: String) -> WishIndex? {
         byUser.place(of: KeyHash.of(.user, user)) { KeyHash.of(.user, wishes[$0].user) }
     }
 
     /// Nil until the wish is in the line.
-    func rank(of place: Int) -> Int? {
-        let isInLot = place < row.lot?.entries ?? 0
-        let rank = isInLot ? lobby.rank(of: UInt32(place)).map { Int($0) } : place
+    func rank(of place: WishIndex) -> Int? {
+        let isInLot = place.position < row.lot?.entries ?? 0
+        let rank = isInLot ? lobby.rank(of: UInt32(place.position)).map { Int($0) } : place.position
         return rank.flatMap { $0 < line.count ? $0 : nil }
     }
 
@@ -86,7 +86,7 @@ struct WishList: Sendable {
     }
 
     mutating func update(
-        wish place: Int, _ changes: inout WishRows, _ change: (inout WishRow) -> Void
+        wish place: WishIndex, _ changes: inout WishRows, _ change: (inout WishRow) -> Void
     ) {
         let before = wishes[place]
         change(&wishes[place])
@@ -112,15 +112,15 @@ struct WishList: Sendable {
     }
 
     mutating func load(_ wish: WishRow) {
-        let (user, place) = (KeyHash.of(.user, wish.user), wishes.count)
+        let (user, place) = (KeyHash.of(.user, wish.user), wishes.endIndex)
         if let former = self.place(ofUser: wish.user) {
             byUser.move(user, from: former, to: place)
         } else {
             byUser.insert(user, at: place)
         }
         wishes.append(wish)
-        if wish.holder != nil { named.insert(UInt64(place), for: KeyDigest.of(.holder, wish.user)) }
-        if place < row.lot?.entries ?? 0 { lobby.append(line: wish.entryLine) }
+        if wish.holder != nil { named.insert(place, for: KeyDigest.of(.holder, wish.user)) }
+        if place.position < row.lot?.entries ?? 0 { lobby.append(line: wish.entryLine) }
         if waits(wish) { waitingCount += 1 }
         if !wish.formerSeats.isEmpty { interrupted.append(place) }
         if let time = wish.validUntil, !wish.hasLapsed {
@@ -136,7 +136,7 @@ struct WishList: Sendable {
 
     mutating func eraseHolders(of user: UInt128, _ changes: inout WishRows) {
         for place in Array(named[user]) {
-            update(wish: Int(place), &changes) { $0.holder = nil }
+            update(wish: place, &changes) { $0.holder = nil }
             named.remove(place, for: user)
         }
     }
@@ -191,7 +191,7 @@ struct WishList: Sendable {
     mutating func extendLine(to count: Int) {
         for rank in line.count..<count {
             let drawn = rank < row.lot?.entries ?? 0 ? lobby.place(at: UInt32(rank)) : nil
-            let wish = wishes[drawn.map { Int($0) } ?? rank]
+            let wish = wishes[WishIndex(packed: drawn ?? UInt32(rank))]
             let summary = WishSummary(wish, isWaiting: waits(wish))
             if rank % Self.blockSize == 0 { waitingByBlock.append(0) }
             if summary.isWaiting { waitingByBlock[rank / Self.blockSize] += 1 }
@@ -203,28 +203,29 @@ struct WishList: Sendable {
 /// The wish lists of a shard's events.
 struct WishLists: Sendable {
     /// By rising event number.
-    var lists: [WishList] = []
+    var lists = ArrayTable<WishListIndex, WishList>()
     /// The indices of the events whose search has begun during the current entry.
-    var dirtyLists: [Int] = []
+    var dirtyLists: [EventIndex] = []
     /// The budget that is left for these searches during the current entry.
     var budget = WishBudget.ofEntry
 
-    func place(ofEvent index: Int) -> Int? {
+    func place(ofEvent index: EventIndex) -> WishListIndex? {
         let place = lists.partitionIndex { $0.eventIndex >= index }
-        return place < lists.count && lists[place].eventIndex == index ? place : nil
+        return place < lists.endIndex && lists[place].eventIndex == index ? place : nil
     }
 
-    mutating func insert(_ list: WishList) -> Int {
+    mutating func insert(_ list: WishList) -> WishListIndex {
         let place = lists.partitionIndex { $0.eventIndex >= list.eventIndex }
         lists.insert(list, at: place)
         return place
     }
+
 }
 
 extension EventShard {
     /// Changes a list, records its changed rows and updates the digest.
     mutating func changeWishes<Result>(
-        _ list: Int, _ change: (inout WishList, inout WishRows) -> Result
+        _ list: WishListIndex, _ change: (inout WishList, inout WishRows) -> Result
     ) -> Result {
         digest &-= wishes.lists[list].digest
         defer { digest &+= wishes.lists[list].digest }
@@ -232,31 +233,29 @@ extension EventShard {
     }
 
     /// Called when the event is archived.
-    mutating func forgetWishes(ofEvent index: Int) {
+    mutating func forgetWishes(ofEvent index: EventIndex) {
         guard let list = wishes.place(ofEvent: index) else { return }
         digest &-= wishes.lists.remove(at: list).digest
     }
 
     mutating func loadWishes(_ rows: WishRows) throws(InventoryRestoreError) {
         for row in rows.lists {
-            let index = Int(row.eventNumber) - 1
+            let index = EventIndex(number: row.eventNumber)
             guard events.contains(index), !events[index].isArchived,
                 wishes.place(ofEvent: index) == nil
             else { throw .inconsistent("wishes of event \(row.eventNumber)") }
             _ = wishes.insert(WishList(row, endedCount: events[index].row.endedWishCount))
         }
         for row in rows.wishes {
-            guard let list = wishes.place(ofEvent: Int(row.eventNumber) - 1),
-                row.id
-                    == WishID(
-                        beside: events[Int(row.eventNumber) - 1].row.content.event,
-                        bits: row.id.bits),
+            let index = EventIndex(number: row.eventNumber)
+            guard let list = wishes.place(ofEvent: index),
+                row.id == WishID(beside: events[index].row.content.event, bits: row.id.bits),
                 row.place == wishes.lists[list].wishes.count
             else { throw .inconsistent("wish \(row.place) of event \(row.eventNumber)") }
             wishes.lists[list].load(row)
         }
         for row in rows.halls {
-            guard let list = wishes.place(ofEvent: Int(row.eventNumber) - 1) else {
+            guard let list = wishes.place(ofEvent: EventIndex(number: row.eventNumber)) else {
                 throw .inconsistent("a ballot of event \(row.eventNumber)")
             }
             wishes.lists[list].load(row)

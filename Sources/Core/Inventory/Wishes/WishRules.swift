@@ -28,7 +28,7 @@ extension EventShard {
     }
 
     /// The position of the event's list.
-    func wishList(of event: EventID) throws(Refusal) -> Int {
+    func wishList(of event: EventID) throws(Refusal) -> WishListIndex {
         guard let index = eventIndex(event) else { throw .notFound(.event) }
         guard !events[index].isArchived else { throw .eventArchived }
         guard let list = wishes.place(ofEvent: index) else { throw .wishes(.noList) }
@@ -63,7 +63,7 @@ extension EventShard {
     }
 
     private mutating func performWishSettings(_ row: WishListRow, at now: WallTime) -> Outcome {
-        let index = Int(row.eventNumber) - 1
+        let index = EventIndex(number: row.eventNumber)
         var list = wishes.place(ofEvent: index)
         // An empty list starts over, because its lobby may belong to a former lot.
         if let former = list, wishes.lists[former].wishes.count == 0,
@@ -90,7 +90,7 @@ extension EventShard {
 
     private mutating func decideWish(
         _ command: MakeWish, at now: WallTime, _ level: FeatureLevel
-    ) -> Decision<Int> {
+    ) -> Decision<WishListIndex> {
         do throws(Refusal) {
             let list = try wishList(of: command.event)
             let index = wishes.lists[list].eventIndex
@@ -123,7 +123,9 @@ extension EventShard {
         }
     }
 
-    private func checkNew(_ command: MakeWish, in list: Int, at now: WallTime) throws(Refusal) {
+    private func checkNew(
+        _ command: MakeWish, in list: WishListIndex, at now: WallTime
+    ) throws(Refusal) {
         switch wishes.lists[list].row.state {
         case .open: break
         case .closed: throw .wishes(.closed)
@@ -147,7 +149,7 @@ extension EventShard {
     /// Whether the wish would get seats that people in a waiting room are queueing for. A lot takes
     /// precedence over the waiting room on purpose.
     private mutating func jumpsLine(
-        _ wish: MakeWish, _ list: Int, at now: WallTime, _ level: FeatureLevel
+        _ wish: MakeWish, _ list: WishListIndex, at now: WallTime, _ level: FeatureLevel
     ) -> Bool {
         let (index, lot) = (wishes.lists[list].eventIndex, wishes.lists[list].row.lot)
         let entersLot =
@@ -161,7 +163,7 @@ extension EventShard {
     }
 
     /// Whether the wish waits, or has seats.
-    private func isAlive(_ wish: WishRow, in list: Int, at now: WallTime) -> Bool {
+    private func isAlive(_ wish: WishRow, in list: WishListIndex, at now: WallTime) -> Bool {
         guard wish.status == .offered else {
             return wishes.lists[list].waits(wish) && wish.isWaiting(at: now)
         }
@@ -169,8 +171,9 @@ extension EventShard {
     }
 
     /// The first wish after the sale's opening closes the lobby, and stands behind the lot.
-    private mutating func performWish(_ command: MakeWish, _ list: Int, at now: WallTime) -> Outcome
-    {
+    private mutating func performWish(
+        _ command: MakeWish, _ list: WishListIndex, at now: WallTime
+    ) -> Outcome {
         let (index, place) = (wishes.lists[list].eventIndex, wishes.lists[list].wishes.count)
         var wish = WishRow(
             eventNumber: events[index].row.number,
@@ -183,14 +186,14 @@ extension EventShard {
         changeWishes(list) { $0.add(wish, &$1) }
         beginSearch(list, WishSearch(rank: wishes.lists[list].isLinedUp ? UInt32(place) : 0))
         searchNow(list, at: now)
-        return .wishes(.wish(view(ofWish: place, list, at: now), .first))
+        return .wishes(.wish(view(ofWish: WishIndex(position: place), list, at: now), .first))
     }
 
     // MARK: withdrawing
 
     private enum Withdrawal {
-        case wish(Int, list: Int)
-        case offer(slot: Int)
+        case wish(WishIndex, list: WishListIndex)
+        case offer(slot: HoldSlot)
     }
 
     private func decideWithdrawal(

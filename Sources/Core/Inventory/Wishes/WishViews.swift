@@ -59,7 +59,7 @@ package struct WishOffer: Hashable, Sendable {
 }
 
 extension EventShard {
-    func view(ofWishes list: Int) -> WishListView {
+    func view(ofWishes list: WishListIndex) -> WishListView {
         let (row, index) = (wishes.lists[list].row, wishes.lists[list].eventIndex)
         var view = WishListView(
             event: events[index].row.content.event, state: row.state,
@@ -79,12 +79,12 @@ extension EventShard {
         return view
     }
 
-    fileprivate func waitingWishCount(_ list: Int) -> Int {
+    fileprivate func waitingWishCount(_ list: WishListIndex) -> Int {
         let isOver = events[wishes.lists[list].eventIndex].endOfWishes(at: clock) != nil
         return isOver ? 0 : wishes.lists[list].waitingCount
     }
 
-    func view(ofWish place: Int, _ list: Int, at now: WallTime) -> WishView {
+    func view(ofWish place: WishIndex, _ list: WishListIndex, at now: WallTime) -> WishView {
         let (wish, index) = (wishes.lists[list].wishes[place], wishes.lists[list].eventIndex)
         guard let content = events[index].content else {
             invariantFailure("INV-42: a wish for event \(wish.eventNumber) without its layout")
@@ -112,8 +112,8 @@ extension EventShard {
         guard let place = holds.place(ofID: id) else { return .over(.offerEnded) }
         let hold = holds.row(at: place)
         let offer = WishOffer(hold: id, seats: hold.seats, expiresAt: hold.expiresAt)
-        if let number = hold.orderNumber, orders[Int(number) - 1].row.confirmedAt != nil {
-            return .served(offer, orders[Int(number) - 1].row.id)
+        if let order = hold.orderIndex, orders[order].row.confirmedAt != nil {
+            return .served(offer, orders[order].row.id)
         }
         return hold.status(at: now).isLive ? .offered(offer) : .over(.offerEnded)
     }
@@ -121,20 +121,21 @@ extension EventShard {
     /// Tells the feed's readers about an offer. Its row has the wish's place as its `amount`, and
     /// the offer's end as `refunded`.
     mutating func noteOffer(
-        ofEvent index: Int, toWish place: Int, seats: [SeatIndex], until end: WallTime,
+        ofEvent index: EventIndex, toWish place: WishIndex, seats: [SeatIndex], until end: WallTime,
         at now: WallTime
     ) {
         noteChange(
-            ofEvent: index, .wishOffered, seats: seats, numbers: (Int64(place), end.rawValue),
-            at: now)
+            ofEvent: index, .wishOffered, seats: seats,
+            numbers: (Int64(place.position), end.rawValue), at: now)
     }
 
     /// Nil once the event is archived.
     func offer(in row: FeedRow) -> FeedChange.Offer? {
-        guard let list = wishes.place(ofEvent: Int(row.subjectNumber) - 1),
+        let event = EventIndex(number: UInt32(clamping: row.subjectNumber))
+        guard let list = wishes.place(ofEvent: event),
             0..<wishes.lists[list].wishes.count ~= Int(row.amount)
         else { return nil }
-        let wish = wishes.lists[list].wishes[Int(row.amount)]
+        let wish = wishes.lists[list].wishes[WishIndex(position: Int(row.amount))]
         let offer = WishOffer(hold: wish.hold, seats: row.seats, expiresAt: WallTime(row.refunded))
         return FeedChange.Offer(wish: wish.id, user: wish.user, offer: offer, holder: wish.holder)
     }
@@ -150,7 +151,7 @@ extension FeedChange {
 }
 
 extension Inventory {
-    func wishList(of event: EventID) throws(Refusal) -> (shard: Int, list: Int) {
+    func wishList(of event: EventID) throws(Refusal) -> (shard: Int, list: WishListIndex) {
         guard let shard = place(event.shard) else { throw .notFound(.event) }
         return (shard, try eventShards[shard].wishList(of: event))
     }
