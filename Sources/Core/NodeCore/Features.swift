@@ -19,20 +19,6 @@ package enum FeatureRead: Sendable {
     /// Starting at a place among the event's orders.
     case certificate(CertificateID, of: EventID, from: Int)
 
-    /// Whether this read is for buyers, not for organizers.
-    var isForBuyers: Bool {
-        switch self {
-        case .allotments: false
-        case .seatHistory: false
-        case .venues: false
-        case .eventLog, .keys(.list): false
-        case .keys(.catchUp), .drawing, .shop: true
-        case .door: false
-        case .wishes(_, let operation): operation.isForBuyers
-        case .certificate: false
-        case .waitingRoom(let operation): operation.isForBuyers
-        }
-    }
 }
 
 /// Answers that only features' reads have.

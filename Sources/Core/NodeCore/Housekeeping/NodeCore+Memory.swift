@@ -40,8 +40,6 @@ extension NodeCore {
     private static let reportAgeMax = Milliseconds.seconds(10)
     /// By then every member has measured and reported what it has applied.
     private static let reportDelayMax = Milliseconds.seconds(1)
-    /// The attempts to pay for a hold that are accepted even when memory is exhausted.
-    private static let lastAttemptsMax = 2
     private static let endedHoldBytesTypical = 84
     /// A seat's state, version and claim, and its share of the tables and maps that are made later.
     private static let bytesPerSeat = 16
@@ -83,11 +81,10 @@ extension NodeCore {
     /// promised to the command.
     /// - Parameter importedBytes: the size of the parts that come before the command.
     mutating func shortage(for command: Command, importedBytes: Int = 0) -> Unavailability? {
-        guard hasDiskSpace(for: command) else { return .storageFull }
-        switch memory.ofCluster.room {
-        case .ample: break
-        case .scarce: if command.startsNewWork { return .memoryFull }
-        case .exhausted: if !finishesExistingWork(command) { return .memoryFull }
+        if space.ofCluster != .ample || isMemoryFull,
+            let shortage = shortage(of: command.roomNeed(in: inventory))
+        {
+            return shortage
         }
         if !memory.canRememberHolds, case .shard(_, .hold) = command.unsigned { return .overloaded }
         // A few small requests for large halls could fill the memory between two reports.
@@ -107,35 +104,17 @@ extension NodeCore {
         return nil
     }
 
-    /// Whether the command brings something to its end. Unlike changes, such commands can't be
-    /// repeated until the memory is full. But purchases and cancellations may take more than was
-    /// reserved for them, so they stop at the limit. Payments that have begun always finish.
-    private func finishesExistingWork(_ command: Command) -> Bool {
-        switch command {
-        case .signed: finishesExistingWork(command.unsigned)
-        case .shard(_, .cancelOrder), .shard(_, .cancelSeats): !memory.ofCluster.isAtLimit
-        case .shard(_, .beginPayment(let payment)):
-            !memory.ofCluster.isAtLimit && payment.annotations?.metadata == nil
-                && inventory.paymentCount(ofHold: payment.hold) < Self.lastAttemptsMax
-        case .shard(_, .bookPaid(let payment)):
-            !memory.ofCluster.isAtLimit && payment.annotations?.metadata == nil
-        case .shard(_, .amendEvent(let change)):
-            // A full memory must not keep an organizer from taking a cancellation back.
-            change.status.map { $0 != .onSale } == true
-                || change.cancelAt.map { $0 != inventory.event(change.event)?.content.cancelAt }
-                    == true
-        case .shard(_, .feature(let command)): command.traits.isUrgent
-        case .system(.importVenuePart), .system(.publishVenue), .system(.keys(.issue)),
-            .system(.drawingPart), .system(.amendVenue), .system(.setShop), .system(.keepWebhook),
-            .shard(_, .createEvent), .shard(_, .hold), .shard(_, .setBlocked),
-            .shard(_, .giveOrder), .shard(_, .correctOrder), .shard(_, .amendHold):
-            false
-        case .system(.expireDue), .system(.keys(.revoke)), .shard(_, .releaseHold),
-            .shard(_, .trackPayment), .shard(_, .observePayment), .shard(_, .observeDispute),
-            .shard(_, .settlePayment), .shard(_, .observeRefund), .shard(_, .expireDue),
-            .shard(_, .archiveEvent), .shard(_, .purgeEvent), .shard(_, .moveStep),
-            .shard(_, .erasePersonalData):
-            true
+    private func shortage(of need: RoomNeed) -> Unavailability? {
+        if space.ofCluster == .exhausted || space.ofCluster == .scarce && need == .ample {
+            return .storageFull
+        }
+        let isExhausted = memory.ofCluster.room == .exhausted
+        return switch need {
+        case .ample: isMemoryFull ? .memoryFull : nil
+        case .little: isExhausted ? .memoryFull : nil
+        case .belowLimit: isExhausted && memory.ofCluster.isAtLimit ? .memoryFull : nil
+        case .reserved: nil
         }
     }
+
 }

@@ -71,16 +71,6 @@ extension NodeCore {
             && raft.cachedBytes > Self.unappliedTailsMax * configuration.raft.tailBytesMax
     }
 
-    /// Whether the cluster has room for a client's command. Commands that give seats back or finish
-    /// something are accepted as long as possible. Commands that begin something need ample space.
-    func hasDiskSpace(for command: Command) -> Bool {
-        switch space.ofCluster {
-        case .ample: true
-        case .scarce: !command.startsNewWork
-        case .exhausted: false
-        }
-    }
-
     /// If a leader's own disk fills up, it hands over to a member with more space.
     mutating func watchSpace(_ effects: inout Effects) {
         guard isLeading else { return }
@@ -119,27 +109,5 @@ extension NodeCore {
         }
         if isThere(atMost: .ample) { return .ample }
         return isThere(atMost: .scarce) ? .scarce : .exhausted
-    }
-}
-
-extension Command {
-    var startsNewWork: Bool {
-        switch self {
-        case .system(.importVenuePart), .system(.publishVenue), .shard(_, .createEvent),
-            .shard(_, .hold), .system(.keys(.issue)), .system(.drawingPart):
-            true
-        case .signed: unsigned.startsNewWork
-        case .shard(_, .feature(let command)): command.traits.user != nil
-        case .system(.keepWebhook), .system(.expireDue), .shard(_, .amendEvent),
-            .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .correctOrder),
-            .shard(_, .amendHold),
-            .shard(_, .releaseHold), .shard(_, .beginPayment), .shard(_, .bookPaid),
-            .shard(_, .trackPayment), .shard(_, .observePayment), .shard(_, .observeDispute),
-            .shard(_, .settlePayment), .shard(_, .cancelOrder), .shard(_, .cancelSeats),
-            .shard(_, .observeRefund), .shard(_, .expireDue), .shard(_, .archiveEvent),
-            .shard(_, .purgeEvent), .shard(_, .moveStep), .shard(_, .erasePersonalData),
-            .system(.amendVenue), .system(.setShop), .system(.keys(.revoke)):
-            false
-        }
     }
 }

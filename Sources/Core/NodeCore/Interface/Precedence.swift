@@ -1,5 +1,3 @@
-import Inventory
-
 /// Which requests come first under overload. If a payment can't continue, the sale loses the seats
 /// that are being paid for. Organizers, on the other hand, can wait until a rush is over.
 package enum Precedence: Sendable {
@@ -27,41 +25,9 @@ extension Operation {
     /// How early the request is rejected under overload.
     package var precedence: Precedence {
         switch self {
-        case .write(let operation): operation.precedence
-        case .read(let operation, _): operation.precedence
+        case .write(let operation): operation.traits.precedence
+        case .read(let operation, _): operation.traits.precedence
         case .administer: .payment
-        }
-    }
-}
-
-extension WriteOperation {
-    var precedence: Precedence {
-        switch self {
-        // It must be possible to stop a sale even during its greatest rush.
-        case .amendEvent: .payment
-        case .createVenue, .createEvent, .setBlocked, .cancelOrder, .giveOrder, .correctOrder,
-            .payOutRefund,
-            .amendVenue, .setShop, .setDrawing, .erasePersonalData:
-            .backOffice
-        case .feature(let command): command.traits.isUrgent ? .payment : .backOffice
-        case .hold, .amendHold: .sale
-        case .releaseHold, .purchase, .settlePayment, .webhook: .payment
-        // A stolen key may be the cause of the rush.
-        case .keys(.revoke): .payment
-        case .keys(.issue): .backOffice
-        case .remembered(let operation, _), .by(_, let operation): operation.precedence
-        }
-    }
-}
-
-extension ReadOperation {
-    fileprivate var precedence: Precedence {
-        switch self {
-        case .orders, .eventOrders, .changes: .backOffice
-        case .venue, .event, .events, .layout, .seatMap, .followedSeats, .hold, .userHolds, .order:
-            .sale
-        case .feature(let operation): operation.isForBuyers ? .sale : .backOffice
-        case .by(_, let operation): operation.precedence
         }
     }
 }

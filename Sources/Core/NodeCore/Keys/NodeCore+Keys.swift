@@ -67,29 +67,8 @@ extension NodeCore {
 
     /// Plans a write if the requester may make it, and signs its command.
     mutating func plan(_ operation: WriteOperation, by requester: Requester) -> Plan {
-        if let refusal = refusal(ofKeyOf: requester)
-            ?? requester.organization.flatMap({ refusal(of: operation, outside: $0) })
-            ?? requester.event.flatMap({ refusal(of: operation, outside: $0) })
-            ?? refusal(of: operation, toSeller: requester)
-        {
-            return .refuse(refusal)
-        }
+        if let refusal = refusal(of: operation.traits, to: requester) { return .refuse(refusal) }
         return signed(plan(operation), by: requester)
     }
 
-    /// Why the requester may not read this. Nil if they may.
-    func refusal(of operation: ReadOperation, to requester: Requester) -> Refusal? {
-        refusal(ofKeyOf: requester)
-            ?? requester.organization.flatMap { refusal(of: operation, outside: $0) }
-            ?? requester.event.flatMap { refusal(of: operation, outside: $0) }
-    }
-
-    /// The request handler has checked the key, too. But a request may wait for a long time, and
-    /// the handler's copy of the keys may be older than the state that decides the request.
-    private func refusal(ofKeyOf requester: Requester) -> Refusal? {
-        guard let key = requester.issuedKey, inventory.keyring[key]?.isValid(at: now.wall) != true,
-            !Mutant.revokedKeyWorks.isPlanted
-        else { return nil }
-        return .feature(.keys(.invalid))
-    }
 }

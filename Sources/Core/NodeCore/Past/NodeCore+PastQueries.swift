@@ -1,33 +1,18 @@
 import Inventory
 import Primitives
 
-// What the files must give back before a request can be decided. These switches name every
-// operation, so a new operation doesn't compile until it has a line here.
+// What the files must give back before a request can be decided.
 extension NodeCore {
     mutating func queries(for operation: WriteOperation) -> [PastQuery] {
-        switch operation {
-        case .createVenue, .amendVenue, .setShop, .setDrawing, .createEvent, .amendEvent,
-            .setBlocked,
-            .feature, .keys:
-            []
-        case .hold(let hold): hold.options?.exchange.map { inventory.queries(for: $0.order) } ?? []
-        case .amendHold(let change): inventory.queries(forChanging: change.hold)
-        case .releaseHold(let hold): inventory.queries(for: hold)
-        case .purchase(let payment): inventory.queries(forChanging: payment.hold)
-        case .cancelOrder(let order, _, _, _): inventory.queries(for: order)
-        case .giveOrder(let change): inventory.queries(for: change.order)
-        case .correctOrder(let change): inventory.queries(for: change.order)
-        case .erasePersonalData(let erasure): inventory.queries(for: erasure)
-        case .settlePayment(let settlement): inventory.queries(for: settlement.payment)
-        case .payOutRefund(let refund, _): inventory.queries(for: refund)
-        case .webhook(let notice):
-            switch notice.subject {
-            case .payment(let id, _), .dispute(let id, _): inventory.queries(for: id)
-            case .refund(let id, _, _, _): inventory.queries(for: id)
-            case .unmatched: []
-            }
-        // Both operations name the same things.
-        case .remembered(let inner, _), .by(_, let inner): queries(for: inner)
+        switch operation.traits.subject {
+        case .venue, .layout, .event, .shop, .key, .own, .notice(.unmatched): []
+        case .hold(let id): inventory.queries(for: id)
+        case .changingHold(let id): inventory.queries(forChanging: id)
+        case .order(let id), .exchange(let id, _): inventory.queries(for: id)
+        case .payment(let id), .notice(.payment(let id, _)), .notice(.dispute(let id, _)):
+            inventory.queries(for: id)
+        case .refund(let id), .notice(.refund(let id, _, _, _)): inventory.queries(for: id)
+        case .personalData(let erasure): inventory.queries(for: erasure)
         }
     }
 
@@ -38,7 +23,9 @@ extension NodeCore {
         switch operation {
         case .by(let requester, let inner):
             // An event's owner is known without its orders, so a stranger can't have them loaded.
-            if case .eventOrders = inner, refusal(of: inner, to: requester) != nil { return [] }
+            if case .eventOrders = inner, refusal(of: inner.traits, to: requester) != nil {
+                return []
+            }
             return queries(for: inner, in: requester.organization)
         case .hold(let id): return inventory.queries(for: id)
         case .order(let id): return inventory.queries(forReading: id)

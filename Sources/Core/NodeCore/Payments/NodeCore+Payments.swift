@@ -14,9 +14,8 @@ extension NodeCore {
         switch command {
         case .shard(_, .hold), .shard(_, .createEvent), .shard(_, .amendEvent),
             .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),
-            .shard(_, .releaseHold), .system(.importVenuePart), .system(.publishVenue),
-            .shard(_, .observeDispute), .shard(_, .feature), .shard(_, .erasePersonalData),
-            .system(.amendVenue), .system(.setShop), .system(.keys), .system(.drawingPart):
+            .shard(_, .releaseHold), .shard(_, .observeDispute), .shard(_, .feature),
+            .shard(_, .erasePersonalData):
             break
         case .shard(let shard, .moveStep):
             features.moves.stepped()
@@ -75,6 +74,8 @@ extension NodeCore {
             }
         case .system(.keepWebhook(let webhook)):
             effects.events.append(.webhookUnmatched(provider: webhook.provider))
+        // The system shard has no payments.
+        case .system: break
         }
     }
 
@@ -158,8 +159,7 @@ extension NodeCore {
     /// If the buyer is back, or the provider has sent news, asks the payment's provider
     /// immediately.
     mutating func heed(_ operation: WriteOperation) {
-        switch operation {
-        case .webhook(let notice):
+        if case .webhook(let notice) = operation {
             if isRestored, case .refund(let id, _, _, false) = notice.subject, isOurs(id),
                 let refund = inventory.refund(id), refund.awaitsProvider, !refund.isPassedOn
             {
@@ -169,17 +169,12 @@ extension NodeCore {
                 return
             }
             payments.wake(id, at: now.monotonic)
-        case .purchase(let purchase):
-            guard let id = inventory.openPayment(ofHold: purchase.hold, key: purchase.key) else {
-                return
-            }
+        } else if case .purchase(let purchase) = operation,
+            let id = inventory.openPayment(ofHold: purchase.hold, key: purchase.key)
+        {
             payments.wake(id, proof: purchase.proof, at: now.monotonic)
-        case .by(_, let operation): heed(operation)
-        case .createVenue, .createEvent, .amendEvent, .setBlocked, .hold, .amendHold, .giveOrder,
-            .correctOrder,
-            .releaseHold, .cancelOrder, .settlePayment, .payOutRefund, .remembered, .feature,
-            .amendVenue, .setShop, .erasePersonalData, .keys, .setDrawing:
-            break
+        } else if case .by(_, let operation) = operation {
+            heed(operation)
         }
     }
 

@@ -81,7 +81,7 @@ extension NodeCore {
             inventory.findHolds(ofEvent: event)
         }
         if case .by(let requester, let inner) = operation, case .userHolds = inner,
-            refusal(of: inner, to: requester) == nil
+            refusal(of: inner.traits, to: requester) == nil
         {
             prepare(inner)
         }
@@ -91,7 +91,7 @@ extension NodeCore {
     private func read(_ operation: ReadOperation, in organization: String? = nil) -> Answer {
         switch operation {
         case .by(let requester, let operation):
-            refusal(of: operation, to: requester).map { .outcome(.refused($0)) }
+            refusal(of: operation.traits, to: requester).map { .outcome(.refused($0)) }
                 ?? read(operation, in: requester.organization)
         case .venue(let id):
             found(inventory.venue(id).map { .outcome(.venue($0, .first)) }, .venue)

@@ -42,7 +42,7 @@ extension NodeCore {
         let rowsMax = configuration.writeBehindRowsMax
         guard
             rows <= Precedence.backOffice.share(of: rowsMax)
-                || rows <= operation.precedence.share(of: rowsMax)
+                || rows <= operation.traits.precedence.share(of: rowsMax)
         else {
             return answer(request, .unavailable(.overloaded), &effects)
         }
@@ -252,16 +252,9 @@ extension WriteOperation {
     /// stored a request under its first idempotency key, revoked the requester's API key, or erased
     /// a name that an exchange would copy.
     fileprivate var needsAllCommitted: Bool {
-        switch self {
-        case .remembered: true
-        case .hold(let hold): hold.options?.exchange != nil
-        case .by(let requester, let operation):
-            requester.issuedKey != nil || operation.needsAllCommitted
-        case .createVenue, .amendVenue, .setShop, .setDrawing, .createEvent, .amendEvent,
-            .setBlocked,
-            .feature, .amendHold, .releaseHold, .purchase, .cancelOrder, .giveOrder, .correctOrder,
-            .erasePersonalData, .settlePayment, .payOutRefund, .webhook, .keys:
-            false
-        }
+        if case .hold(let hold) = self { return hold.options?.exchange != nil }
+        if case .remembered = self { return true }
+        guard case .by(let requester, let operation) = self else { return false }
+        return requester.issuedKey != nil || operation.needsAllCommitted
     }
 }

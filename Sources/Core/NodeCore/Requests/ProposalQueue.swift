@@ -254,11 +254,7 @@ package struct ProposalQueue: Sendable {
 extension Command {
     /// Whether the command is useless without the one that publishes its venue or drawing.
     fileprivate var isPart: Bool {
-        switch self {
-        case .system(.importVenuePart), .system(.drawingPart): true
-        case .system(.publishVenue), .system(.amendVenue), .system(.setShop), .system(.keepWebhook),
-            .system(.expireDue), .system(.keys), .shard, .signed:
-            false
-        }
+        if case .system(.importVenuePart) = self { return true }
+        return if case .system(.drawingPart) = self { true } else { false }
     }
 }

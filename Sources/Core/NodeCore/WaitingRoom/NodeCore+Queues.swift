@@ -7,12 +7,6 @@ package enum WaitingRoomRead: Sendable {
     /// A draw's entries, starting at a place.
     case drawEntries(EventID, from: UInt32)
 
-    var isForBuyers: Bool {
-        switch self {
-        case .queue, .ticket: true
-        case .drawEntries: false
-        }
-    }
 }
 
 extension ReadOperation {

@@ -7,12 +7,6 @@ package enum WishRead: Sendable {
     case lines(BallotList, from: Int)
     case hall
 
-    var isForBuyers: Bool {
-        switch self {
-        case .list, .wish: true
-        case .lines, .hall: false
-        }
-    }
 }
 
 extension NodeCore {

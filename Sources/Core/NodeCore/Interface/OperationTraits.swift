@@ -1,0 +1,197 @@
+import Inventory
+
+/// What the node must know about an operation before it looks at the details. No field has a
+/// default, so a new operation doesn't compile until its rights are decided.
+struct OperationTraits {
+    /// What the operation names. A key of an organization may only name what belongs to it.
+    enum Subject {
+        case venue(VenueID)
+        case layout(hash: UInt128)
+        case event(EventID)
+        /// A new hold that replaces seats of the order.
+        case exchange(OrderID, at: EventID)
+        case hold(HoldID)
+        /// A hold, and the order that it takes seats from.
+        case changingHold(HoldID)
+        case order(OrderID)
+        case payment(PaymentID)
+        case refund(RefundID)
+        /// The shop of an organization.
+        case shop(of: String)
+        indirect case personalData(ErasePersonalData)
+        indirect case key(KeyCommand)
+        indirect case notice(ProviderNotice.Subject)
+        /// Something new that the requester will own, or a list that `read` limits to the
+        /// requester's organization.
+        case own
+    }
+
+    /// The right of a buyer's token with the claim `event`, and of a door key with an `event_id`.
+    enum EventKeyRight { case refused, ownEvent, anyEvent }
+
+    /// The right of a key below the role `organizer`, provided that the route admits its role.
+    enum SellerRight {
+        case anySale, ownSales
+        /// Keys from the configuration may act on any sale, and the event's log names them.
+        case ownSalesIfIssued
+    }
+
+    let subject: Subject
+    let precedence: Precedence
+    let eventKeys: EventKeyRight
+    let sellers: SellerRight
+
+    fileprivate init(
+        _ subject: Subject, _ precedence: Precedence, eventKeys: EventKeyRight, sellers: SellerRight
+    ) {
+        (self.subject, self.precedence) = (subject, precedence)
+        (self.eventKeys, self.sellers) = (eventKeys, sellers)
+    }
+}
+
+extension WriteOperation {
+    var traits: OperationTraits {
+        switch self {
+        case .createVenue: .init(.own, .backOffice, eventKeys: .refused, sellers: .anySale)
+        case .amendVenue(let change):
+            .init(.venue(change.venue), .backOffice, eventKeys: .refused, sellers: .anySale)
+        case .setDrawing(let drawing):
+            .init(.venue(drawing.venue), .backOffice, eventKeys: .refused, sellers: .anySale)
+        case .setShop(let shop):
+            .init(.shop(of: shop.organization), .backOffice, eventKeys: .refused, sellers: .anySale)
+        case .createEvent(let event):
+            .init(.venue(event.venue), .backOffice, eventKeys: .refused, sellers: .anySale)
+        // It must be possible to stop a sale even during its greatest rush.
+        case .amendEvent(let change, _):
+            .init(.event(change.event), .payment, eventKeys: .refused, sellers: .anySale)
+        case .setBlocked(let event, _, _, _):
+            .init(.event(event), .backOffice, eventKeys: .refused, sellers: .anySale)
+        case .feature(let command):
+            .init(
+                .event(command.traits.event), command.traits.isUrgent ? .payment : .backOffice,
+                eventKeys: .ownEvent, sellers: .anySale)
+        // With prices of its own, an exchange could refund any order in full.
+        case .hold(let hold):
+            .init(
+                hold.options?.exchange.map { .exchange($0.order, at: hold.event) }
+                    ?? .event(hold.event), .sale, eventKeys: .ownEvent,
+                sellers: hold.amounts == nil ? .anySale : .ownSalesIfIssued)
+        case .amendHold(let change):
+            .init(
+                .changingHold(change.hold), .sale, eventKeys: .ownEvent,
+                sellers: change.amounts.isEmpty ? .anySale : .ownSalesIfIssued)
+        case .releaseHold(let hold):
+            .init(.hold(hold), .payment, eventKeys: .ownEvent, sellers: .anySale)
+        case .purchase(let payment):
+            .init(.changingHold(payment.hold), .payment, eventKeys: .ownEvent, sellers: .anySale)
+        case .cancelOrder(let order, _, _, _):
+            .init(.order(order), .backOffice, eventKeys: .refused, sellers: .ownSales)
+        case .giveOrder(let change):
+            .init(.order(change.order), .backOffice, eventKeys: .refused, sellers: .ownSales)
+        case .correctOrder(let change):
+            .init(.order(change.order), .backOffice, eventKeys: .refused, sellers: .ownSales)
+        case .erasePersonalData(let erasure):
+            .init(.personalData(erasure), .backOffice, eventKeys: .refused, sellers: .anySale)
+        case .settlePayment(let word):
+            .init(
+                .payment(word.payment), .payment, eventKeys: .refused,
+                sellers: word.isPaid ? .anySale : .ownSalesIfIssued)
+        case .payOutRefund(let refund, _):
+            .init(.refund(refund), .backOffice, eventKeys: .refused, sellers: .ownSales)
+        case .webhook(let notice):
+            .init(.notice(notice.subject), .payment, eventKeys: .refused, sellers: .anySale)
+        case .keys(.issue(let key)):
+            .init(.key(.issue(key)), .backOffice, eventKeys: .refused, sellers: .anySale)
+        // A stolen key may be the cause of the rush.
+        case .keys(.revoke(let key)):
+            .init(.key(.revoke(key)), .payment, eventKeys: .refused, sellers: .anySale)
+        // Both operations of `remembered` name the same things.
+        case .remembered(let operation, _), .by(_, let operation): operation.traits
+        }
+    }
+}
+
+extension ReadOperation {
+    var traits: OperationTraits {
+        switch self {
+        case .venue(let venue), .feature(.drawing(let venue)):
+            .init(.venue(venue), .sale, eventKeys: .anyEvent, sellers: .anySale)
+        case .layout(let hash):
+            .init(.layout(hash: hash), .sale, eventKeys: .anyEvent, sellers: .anySale)
+        case .event(let event), .seatMap(let event, _), .followedSeats(let event),
+            .userHolds(_, let event), .feature(.waitingRoom(.ticket(_, let event))),
+            .feature(.wishes(let event, .list)), .feature(.wishes(let event, .wish)):
+            .init(.event(event), .sale, eventKeys: .ownEvent, sellers: .anySale)
+        case .feature(.waitingRoom(.queue(let event))), .feature(.shop(let event?)):
+            .init(.event(event), .sale, eventKeys: .anyEvent, sellers: .anySale)
+        case .feature(.door(let event, _)), .feature(.wishes(let event, .lines)),
+            .feature(.wishes(let event, .hall)):
+            .init(.event(event), .backOffice, eventKeys: .ownEvent, sellers: .anySale)
+        case .feature(.allotments(let event)), .feature(.seatHistory(_, let event)),
+            .feature(.eventLog(let event, _, _)), .feature(.certificate(_, let event, _)),
+            .feature(.waitingRoom(.drawEntries(let event, _))):
+            .init(.event(event), .backOffice, eventKeys: .anyEvent, sellers: .anySale)
+        case .eventOrders(let query):
+            .init(.event(query.event), .backOffice, eventKeys: .anyEvent, sellers: .anySale)
+        case .hold(let hold): .init(.hold(hold), .sale, eventKeys: .ownEvent, sellers: .anySale)
+        case .order(let order): .init(.order(order), .sale, eventKeys: .ownEvent, sellers: .anySale)
+        case .events, .feature(.keys(.catchUp)), .feature(.shop(nil)):
+            .init(.own, .sale, eventKeys: .anyEvent, sellers: .anySale)
+        // For a key of one event, the answer leaves out other events' orders.
+        case .orders, .changes, .feature(.venues), .feature(.keys(.list)):
+            .init(.own, .backOffice, eventKeys: .anyEvent, sellers: .anySale)
+        case .by(_, let operation): operation.traits
+        }
+    }
+}
+
+/// How much room on the disks and in memory a client's command needs.
+enum RoomNeed {
+    /// The command begins something, so it is the first to be refused.
+    case ample
+    /// The command changes something, and could be repeated until the memory is full.
+    case little
+    /// The command ends something, but may take more memory than was reserved for that.
+    case belowLimit
+    /// The command ends something. Only a full disk stops it.
+    case reserved
+}
+
+extension Command {
+    /// The attempts to pay for a hold that are accepted even when memory is exhausted.
+    private static let lastAttemptsMax = 2
+
+    /// The need belongs to the command, because an operation's commands depend on the state. For
+    /// example, a webhook either ends a payment or is kept as a new row.
+    func roomNeed(in inventory: borrowing Inventory) -> RoomNeed {
+        switch self {
+        case .system(.importVenuePart), .system(.publishVenue), .system(.drawingPart),
+            .system(.keys(.issue)), .shard(_, .createEvent), .shard(_, .hold):
+            return .ample
+        case .system(.amendVenue), .system(.setShop), .system(.keepWebhook), .shard(_, .setBlocked),
+            .shard(_, .giveOrder), .shard(_, .correctOrder), .shard(_, .amendHold):
+            return .little
+        case .shard(_, .cancelOrder), .shard(_, .cancelSeats): return .belowLimit
+        case .shard(_, .beginPayment(let payment)):
+            let mayTry = inventory.paymentCount(ofHold: payment.hold) < Self.lastAttemptsMax
+            return mayTry && payment.annotations?.metadata == nil ? .belowLimit : .little
+        case .shard(_, .bookPaid(let payment)):
+            return payment.annotations?.metadata == nil ? .belowLimit : .little
+        case .shard(_, .amendEvent(let change)):
+            if let status = change.status, status != .onSale { return .reserved }
+            // A full memory must not keep an organizer from taking a cancellation back.
+            guard let time = change.cancelAt else { return .little }
+            return time == inventory.event(change.event)?.content.cancelAt ? .little : .reserved
+        case .shard(_, .feature(let command)):
+            if command.traits.user != nil { return .ample }
+            return command.traits.isUrgent ? .reserved : .little
+        case .system(.expireDue), .system(.keys(.revoke)), .shard(_, .releaseHold),
+            .shard(_, .trackPayment), .shard(_, .observePayment), .shard(_, .observeDispute),
+            .shard(_, .settlePayment), .shard(_, .observeRefund), .shard(_, .expireDue),
+            .shard(_, .archiveEvent), .shard(_, .purgeEvent), .shard(_, .moveStep),
+            .shard(_, .erasePersonalData):
+            return .reserved
+        case .signed: return unsigned.roomNeed(in: inventory)
+        }
+    }
+}

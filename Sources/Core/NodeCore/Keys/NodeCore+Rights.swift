@@ -1,0 +1,94 @@
+import Inventory
+import Primitives
+
+extension NodeCore {
+    private typealias Subject = OperationTraits.Subject
+
+    /// Why the requester may not ask for the operation. Nil if they may.
+    func refusal(of traits: OperationTraits, to requester: Requester) -> Refusal? {
+        // The request handler has checked the key, too. But a request may wait for a long time, and
+        // the handler's copy of the keys may be older than the state that decides the request.
+        if let key = requester.issuedKey, inventory.keyring[key]?.isValid(at: now.wall) != true,
+            !Mutant.revokedKeyWorks.isPlanted
+        {
+            return .feature(.keys(.invalid))
+        }
+        if let organization = requester.organization,
+            let refusal = refusal(of: traits.subject, outside: organization)
+        {
+            return refusal
+        }
+        if let event = requester.event, traits.eventKeys != .anyEvent {
+            guard traits.eventKeys == .ownEvent, isPart(traits.subject, of: event) else {
+                return .feature(.keys(.otherEvent))
+            }
+        }
+        if requester.mayOrganize || traits.sellers == .anySale { return nil }
+        if traits.sellers == .ownSalesIfIssued, requester.issuedKey == nil { return nil }
+        return refusal(of: traits.subject, toSeller: requester.owner)
+    }
+
+    /// Anything that isn't the organization's gets the same refusal, whether it exists or not.
+    private func refusal(of subject: Subject, outside organization: String) -> Refusal? {
+        func unlessOwn(_ owner: String?, _ refusal: @autoclosure () -> Refusal) -> Refusal? {
+            Owner.isVisible(owner, to: organization) ? nil : refusal()
+        }
+        return switch subject {
+        case .own: nil
+        case .venue(let id): unlessOwn(inventory.owner(of: id), .notFound(.venue))
+        case .layout(let hash):
+            inventory.hasLayout(hash, in: organization) ? nil : .notFound(.venue)
+        case .event(let id): unlessOwn(inventory.owner(of: id), .notFound(.event))
+        case .exchange(let order, let event):
+            unlessOwn(inventory.owner(of: event), .notFound(.event))
+                ?? unlessOwn(inventory.owner(of: order), .optionRefused(.orderNotExchangeable))
+        case .hold(let id), .changingHold(let id):
+            unlessOwn(inventory.owner(of: id), .notFound(.hold))
+        case .order(let id): unlessOwn(inventory.owner(of: id), .notFound(.order))
+        case .payment(let id): unlessOwn(inventory.owner(of: id), .notFound(.payment))
+        case .refund(let id): unlessOwn(inventory.owner(of: id), .notFound(.refund))
+        case .shop(let owner): owner.hasSameUTF8(as: organization) ? nil : .notFound(.event)
+        case .personalData(let data): data.organization == organization ? nil : .notFound(.order)
+        case .key(.issue(let key)):
+            key.isVisible(to: organization) ? nil : .feature(.keys(.notFound))
+        case .key(.revoke(let revocation)):
+            inventory.keyring[revocation.key]?.content.isVisible(to: organization) == true
+                ? nil : .feature(.keys(.notFound))
+        // Providers send no key.
+        case .notice: .notFound(.payment)
+        }
+    }
+
+    /// Also true for a hold or an order that doesn't exist, so that it gets its usual refusal.
+    private func isPart(_ subject: Subject, of event: EventID) -> Bool {
+        switch subject {
+        case .event(let named), .exchange(_, let named): named == event
+        case .hold(let id), .changingHold(let id):
+            !isOurs(id) || inventory.hold(id)?.event.content.event.event ?? event == event
+        case .order(let id):
+            !isOurs(id) || inventory.order(id)?.event.content.event.event ?? event == event
+        case .venue, .layout, .payment, .refund, .shop, .personalData, .key, .notice, .own: false
+        }
+    }
+
+    /// Nil unless the subject belongs to another seller's sale.
+    private func refusal(of subject: Subject, toSeller seller: String) -> Refusal? {
+        let isOwn: Bool?
+        switch subject {
+        case .order(let id):
+            isOwn = inventory.wasSold(id, by: seller)
+            if isOwn == nil { return .notFound(.order) }
+        case .refund(let id):
+            isOwn = inventory.wasTaken(id, by: seller)
+            if isOwn == nil { return .notFound(.refund) }
+        case .payment(let id): isOwn = inventory.seller(of: id).map { $0 == seller }
+        case .exchange(let order, _): isOwn = inventory.wasSold(order, by: seller)
+        case .hold(let id), .changingHold(let id):
+            let terms = inventory.hold(id)?.terms
+            let former = terms?.exchange?.order ?? terms?.move?.order
+            isOwn = former.flatMap { inventory.wasSold($0, by: seller) }
+        case .venue, .layout, .event, .shop, .personalData, .key, .notice, .own: return nil
+        }
+        return isOwn == false ? .feature(.soldByAnother) : nil
+    }
+}
