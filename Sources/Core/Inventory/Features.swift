@@ -219,19 +219,20 @@ extension EventShard {
     }
 
     /// The organizer is about to change the event.
-    mutating func prepareChange(ofEvent index: Int, at now: WallTime, _ level: FeatureLevel) {
+    mutating func prepareChange(ofEvent index: EventIndex, at now: WallTime, _ level: FeatureLevel)
+    {
         advanceTurnClock(ofEvent: index, at: now, level)
         prepareBlocking(ofEvent: index, at: now)
         reviewWishes(ofEvent: index)
     }
 
     /// The organizer is about to block or unblock seats.
-    mutating func prepareBlocking(ofEvent index: Int, at now: WallTime) {
+    mutating func prepareBlocking(ofEvent index: EventIndex, at now: WallTime) {
         closeDueLot(ofEvent: index, at: now)
     }
 
     /// The organizer has changed the event.
-    mutating func finishChange(ofEvent index: Int, from before: EventRow, at now: WallTime) {
+    mutating func finishChange(ofEvent index: EventIndex, from before: EventRow, at now: WallTime) {
         recordLimit(ofEvent: index, at: now)
         noteOpening(ofEvent: index, from: before, at: now)
         adjustWishes(ofEvent: index, from: before, at: now)
@@ -240,7 +241,7 @@ extension EventShard {
     /// A buyer's command is about to be decided. It names these seats, or none.
     @inline(__always)
     mutating func prepareTaking(
-        _ seats: @autoclosure () -> [SeatIndex], ofEvent index: (inout EventShard) -> Int?,
+        _ seats: @autoclosure () -> [SeatIndex], ofEvent index: (inout EventShard) -> EventIndex?,
         at now: WallTime
     ) {
         if !wishes.lists.isEmpty { serveWishes(before: seats(), ofEvent: index(&self), at: now) }
@@ -250,13 +251,12 @@ extension EventShard {
     func end(ofGrowing hold: HoldRow, at now: WallTime, _ level: FeatureLevel) -> WallTime? {
         // An offer may last for days, but only for the seats that were wished for.
         guard level.boundsWishes, wish(offered: hold) != nil else { return nil }
-        let ttl = events[Int(hold.eventNumber) - 1].row.content.ttl
+        let ttl = events[hold.eventIndex].row.content.ttl
         return now + .seconds(Int64(ttl.defaultSeconds))
     }
 
     /// The seat has become free for the public.
-    @inline(__always)
-    mutating func noteFree(_ seat: SeatIndex, ofEvent index: Int) {
+    @inline(__always) mutating func noteFree(_ seat: SeatIndex, ofEvent index: EventIndex) {
         if !wishes.lists.isEmpty { noteFreeForWishes(seat, ofEvent: index) }
     }
 
@@ -267,14 +267,10 @@ extension EventShard {
     }
 
     /// Whether the sale's time has come, but something else has to happen before the public buys.
-    func isSaleDelayed(atEvent index: Int) -> Bool {
-        isBallotPending(atEvent: index)
-    }
+    func isSaleDelayed(atEvent index: EventIndex) -> Bool { isBallotPending(atEvent: index) }
 
     /// Whether buyers need a turn for the event's free seats.
-    func hasLine(atEvent index: Int) -> Bool {
-        waitingRooms.areNeeded(atEvent: index)
-    }
+    func hasLine(atEvent index: EventIndex) -> Bool { waitingRooms.areNeeded(atEvent: index) }
 
     /// A restore is about to release holds.
     /// - Returns: the holds that stay.
@@ -283,16 +279,14 @@ extension EventShard {
     }
 
     /// The hold has been paid.
-    mutating func noteBooking(ofHold slot: Int, event index: Int) {
+    mutating func noteBooking(ofHold slot: HoldSlot, event index: EventIndex) {
         endAdmission(byHold: slot, ofEvent: index)
         recordOrigin(ofHold: slot, event: index)
         noteReturn(ofHold: slot)
     }
 
     /// The hold's payment failed, and its buyer may try again.
-    mutating func noteFailure(ofHold slot: Int) {
-        noteReturn(ofHold: slot)
-    }
+    mutating func noteFailure(ofHold slot: HoldSlot) { noteReturn(ofHold: slot) }
 
     /// The order belongs to another user than its buyer. Also called when the order is loaded.
     mutating func noteHandover(of order: OrderRow) {
@@ -314,7 +308,7 @@ extension EventShard {
     }
 
     /// The event is being archived, so data about its seats is deleted.
-    mutating func forgetSale(ofEvent index: Int) {
+    mutating func forgetSale(ofEvent index: EventIndex) {
         forgetAllotments(ofEvent: index)
         events[index].vacancies = []
         forgetQueue(ofEvent: index)
@@ -324,36 +318,23 @@ extension EventShard {
     }
 
     /// The event has lost its last order, and is being deleted.
-    mutating func forgetPurged(event index: Int) {
+    mutating func forgetPurged(event index: EventIndex) {
         forgetCancellation(ofEvent: index)
         forgetLog(ofEvent: index)
     }
 
     /// Adds the features' part to what clients see of an event.
-    func describe(event index: Int, in view: inout EventView) {
+    func describe(event index: EventIndex, in view: inout EventView) {
         view.needsTicket = waitingRooms.areNeeded(atEvent: index)
     }
 
     /// The same for an event's seats.
-    func describe(event index: Int, in map: inout SeatMapFeatures) {
+    func describe(event index: EventIndex, in map: inout SeatMapFeatures) {
         map.queue = queueView(ofEvent: index)
     }
 }
 
-// Seats may be reserved for a group of buyers, which has a number. Group 0 is everybody.
-
 extension EventState {
-    /// The group that may take the seat while it is free.
-    func group(of seat: SeatIndex) -> UInt8 {
-        if allotments.haveSeats { return allotments.number(of: seat) }
-        return 0
-    }
-
-    /// The groups of all seats. Empty if no seat is reserved.
-    var groups: [UInt8] {
-        if allotments.haveSeats { return allotments.numbers }
-        return []
-    }
 
     /// The seat has changed its state. Inlined, because each hold changes several.
     @inline(__always)
@@ -368,65 +349,39 @@ extension EventState {
         if stock != nil { repriceStock(after: before) }
     }
 
-    /// The seat is now reserved for another group.
-    mutating func noteGroup(of seat: SeatIndex) {
-        noteVacancy(of: seat)
-    }
 }
 
 extension EventShard {
-    /// The group of the hold's buyer.
-    func group(ofHold number: UInt64) -> UInt8 {
-        holdTerms[forRules: number]?.allotment ?? 0
-    }
+    /// The number of the hold's allotment, or 0 for none.
+    func allotment(ofHold number: UInt64) -> UInt8 { holdTerms[forRules: number]?.allotment ?? 0 }
 
-    /// When the group may hold these seats. Nil for any time.
+    /// When the allotment's buyers may hold these seats. Nil for any time.
     func opening(
-        of seats: [SeatIndex], for group: UInt8, ofEvent index: Int, at now: WallTime
+        of seats: [SeatIndex], for allotment: UInt8, ofEvent index: EventIndex, at now: WallTime
     ) throws(Refusal) -> WallTime? {
-        if let time = try opening(ofAllotment: group, seats, index, at: now) { return time }
+        if let time = try opening(ofAllotment: allotment, seats, index, at: now) { return time }
         return events[index].row.content.onSaleAt
-    }
-
-    /// The group for which the command reserves seats.
-    func group(of command: SetBlocked, ofEvent index: Int) throws(Refusal) -> UInt8 {
-        if let name = command.allotment { return try allotment(named: name, ofEvent: index) }
-        return 0
-    }
-
-    /// The name by which buyers know the group. Nil for the public.
-    func name(ofGroup group: UInt8, ofEvent index: Int) -> String? {
-        if group > 0 { return allotmentName(group, ofEvent: index) }
-        return nil
-    }
-
-    /// The group may be new.
-    mutating func makeGroup(_ group: UInt8, for command: SetBlocked, ofEvent index: Int) {
-        makeAllotment(group, for: command, ofEvent: index)
-    }
-
-    mutating func keep(_ seat: SeatIndex, ofEvent index: Int, for group: UInt8) {
-        allot(seat, ofEvent: index, to: group)
     }
 
     /// Whether the hold may have these seats without a turn in the waiting room, because it returns
     /// as many or they belong to a presale.
     /// - Parameter count: how many seats the hold will have.
     func arePromised(
-        _ seats: [SeatIndex], count: Int, to group: UInt8, exchanged: Int, ofEvent index: Int
+        _ seats: [SeatIndex], count: Int, to allotment: UInt8, exchanged: Int,
+        ofEvent index: EventIndex
     ) -> Bool {
         if exchanged > 0, count <= exchanged { return true }
-        if isPresale(seats, of: group, ofEvent: index) { return true }
+        if isPresale(seats, of: allotment, ofEvent: index) { return true }
         return false
     }
 
     /// The same for seats of an existing hold.
     func arePromised(
-        _ seats: [SeatIndex], toHold number: UInt64, having count: Int, ofEvent index: Int
+        _ seats: [SeatIndex], toHold number: UInt64, having count: Int, ofEvent index: EventIndex
     ) -> Bool {
         guard !holdTerms.isEmpty, let terms = holdTerms[number] else { return false }
         return arePromised(
-            seats, count: count, to: group(ofHold: number),
+            seats, count: count, to: allotment(ofHold: number),
             exchanged: terms.exchangedSeats.count, ofEvent: index)
     }
 }

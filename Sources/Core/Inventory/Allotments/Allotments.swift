@@ -8,16 +8,13 @@ struct Allotments: Sendable {
         var free = 0
     }
 
-    /// Indexed by allotment number - 1.
-    var rows: [AllotmentRow] = []
+    var rows = ArrayTable<AllotmentIndex, AllotmentRow>()
     /// Each seat's allotment number, or 0 for none. Empty if no seat has ever been allotted.
     private(set) var numbers: [UInt8] = []
     /// Indexed by allotment number. Empty if no seat has ever been allotted.
     private var counts: [Counts] = []
     /// The sum of the hashes of the allotments' rows and of their seats' rows.
     var hash: UInt64 = 0
-
-    var haveSeats: Bool { !numbers.isEmpty }
 
     /// The number of the seat's allotment, or 0 for none.
     func number(of seat: SeatIndex) -> UInt8 {

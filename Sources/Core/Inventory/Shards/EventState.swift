@@ -8,8 +8,6 @@ struct EventState: Sendable {
     /// Nil until the layout is known. After a restart, this shard may be ahead of the system shard.
     /// No command reaches the event until a replay has published its venue.
     private(set) var content: EventContent?
-    /// The number of seat changes in each section.
-    private(set) var sectionRevisions: [Revision] = []
     private(set) var counts: SeatCounts
     private(set) var states: [SeatState]
     private(set) var versions: [UInt32]
@@ -17,8 +15,8 @@ struct EventState: Sendable {
     private var claims: [UInt32]
     /// By `KeyHash` of the user. Only kept if `keepsClaims` is true.
     var claimsByUser: [UInt128: UserClaims] = [:]
-    /// Numbers of its orders, rising. Orders that are only in the file may be left out.
-    var orders: [UInt64] = []
+    /// The oldest first. Orders that are only in the file may be left out.
+    var orders: [OrderIndex] = []
     var addresses: [OrderAddress] = []
     /// How many are left out.
     var unlistedOrderCount = 0
@@ -71,15 +69,6 @@ struct EventState: Sendable {
             "INV-40: event \(row.number) has \(row.seatCount) seats, its layout "
                 + "\(layout.seatCount)")
         describe(with: layout)
-        guard !isArchived else { return }
-        // The seats of a new event have not changed yet.
-        sectionRevisions =
-            row.revision == .zero
-            ? Array(repeating: .zero, count: layout.sections.count)
-            : layout.sections.indices.map { section in
-                let seats = layout.seats(ofSection: section)
-                return Revision(versions[seats].reduce(0) { $0 + UInt64($1) })
-            }
     }
 
     /// Updates the part of the row that clients see.
@@ -112,7 +101,6 @@ struct EventState: Sendable {
     mutating func archive(at now: WallTime) {
         row.archivedAt = now
         seatsHash = 0
-        sectionRevisions = []
         counts = SeatCounts(available: 0, held: 0, booked: 0, blocked: 0)
         states = []
         versions = []
@@ -122,41 +110,39 @@ struct EventState: Sendable {
 
     /// Whether a user of this allotment may have the seat. Seats that are kept for an allotment are
     /// blocked for everybody else.
-    func isFree(_ seat: SeatIndex, for group: UInt8) -> Bool {
-        state(of: seat) == (group == 0 ? .available : .blocked) && self.group(of: seat) == group
+    func isFree(_ seat: SeatIndex, for allotment: UInt8) -> Bool {
+        state(of: seat) == (allotment == 0 ? .available : .blocked)
+            && allotments.number(of: seat) == allotment
     }
 
     func state(of seat: SeatIndex) -> SeatState { states[Int(seat.rawValue)] }
     func version(of seat: SeatIndex) -> UInt32 { versions[Int(seat.rawValue)] }
 
     /// The slot of the hold that claims the seat.
-    func claim(of seat: SeatIndex) -> Int? {
+    func claim(of seat: SeatIndex) -> HoldSlot? {
         let claim = claims[Int(seat.rawValue)]
-        return claim == Self.noClaim ? nil : Int(claim)
+        return claim == Self.noClaim ? nil : HoldSlot(packed: claim)
     }
 
     /// Changes the seat and increments its version.
-    mutating func step(_ seat: SeatIndex, to state: SeatState, claim: Int?) {
+    mutating func step(_ seat: SeatIndex, to state: SeatState, claim: HoldSlot?) {
         versions[Int(seat.rawValue)] += 1
         put(seat, state: state, claim: claim)
-        guard let content else { return }
-        let section = content.layout.section(of: seat)
-        sectionRevisions[section] = sectionRevisions[section].next
     }
 
     /// Sets the seat to its state in the file.
-    mutating func load(_ seat: SeatIndex, _ image: SeatImage, claim: Int?) {
+    mutating func load(_ seat: SeatIndex, _ image: SeatImage, claim: HoldSlot?) {
         versions[Int(seat.rawValue)] = image.version
         put(seat, state: image.state, claim: claim)
     }
 
-    private mutating func put(_ seat: SeatIndex, state: SeatState, claim: Int?) {
+    private mutating func put(_ seat: SeatIndex, state: SeatState, claim: HoldSlot?) {
         let index = Int(seat.rawValue)
         counts[states[index]] -= 1
         counts[state] += 1
         let former = states[index]
         states[index] = state
-        claims[index] = claim.map(UInt32.init) ?? Self.noClaim
+        claims[index] = claim.map { UInt32($0.position) } ?? Self.noClaim
         noteChange(of: seat, from: former, to: state)
     }
 }

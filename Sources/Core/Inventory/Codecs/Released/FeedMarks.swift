@@ -3,7 +3,7 @@ import Primitives
 /// How a change in the feed names the exchange that caused it.
 enum ExchangeMark {
     /// The number of the new order, in the same event.
-    case exchanged(UInt64)
+    case exchanged(OrderIndex)
     /// The position among the order's moves.
     case moved(Int)
 
@@ -15,12 +15,14 @@ enum ExchangeMark {
     /// Nil for a change that has another cause.
     init?(subject: UInt64) {
         guard subject > 0, subject != Self.ticketsChanged else { return nil }
-        self = subject < Self.movedBit ? .exchanged(subject) : .moved(Int(subject - Self.movedBit))
+        self =
+            subject < Self.movedBit
+            ? .exchanged(OrderIndex(number: subject)) : .moved(Int(subject - Self.movedBit))
     }
 
     var subject: UInt64 {
         switch self {
-        case .exchanged(let number): number
+        case .exchanged(let order): order.number
         case .moved(let place): Self.movedBit + UInt64(place)
         }
     }
