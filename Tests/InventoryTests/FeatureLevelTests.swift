@@ -4,7 +4,7 @@ import Testing
 
 // Rules that apply only from a certain feature level on.
 
-private let levels = [FeatureLevel.replayWindow, .strictSales]
+private let levels = [FeatureLevel.third, .fourth]
 
 /// The limit is two seats per user. The first payment seems to have failed, the user takes two
 /// other seats, and then the payment succeeds after all.
@@ -16,7 +16,7 @@ func aLatePaymentCountsAgainstTheUsersLimit(level: FeatureLevel) throws {
     _ = world.observe(payment, .cancelled)
     let second = try world.held(event, [3, 4])
     #expect(world.observe(payment, .succeeded).tag == "payment succeeded")
-    let isGivenBack = level >= .strictSales
+    let isGivenBack = level >= .fourth
     #expect(world.state(event, 1) == (isGivenBack ? .available : .booked))
     #expect(world.inventory.dueRefunds().count == (isGivenBack ? 1 : 0))
     #expect(world.status(second.id) == .held)
@@ -41,7 +41,7 @@ func anExtensionThatAddsNoTimeIsNotUsedUp(level: FeatureLevel) throws {
     #expect(world.amend(hold.id, extend: 60).hold?.expiresAt == hold.expiresAt)
     #expect(
         world.amend(hold.id, extend: 60).tag
-            == (level >= .strictSales ? "hold held" : "refused limit extensions"))
+            == (level >= .fourth ? "hold held" : "refused limit extensions"))
 }
 
 @Test(arguments: [ObservePayment.Status.succeeded, .declined, .cancelled])
@@ -57,7 +57,7 @@ func aSettledPaymentHasNoToken(status: ObservePayment.Status) throws {
 /// Members that still ran the previous version kept the tokens.
 @Test func tokensOfEarlierPaymentsAreErasedInSteps() throws {
     var (world, event) = World.withEvent()
-    world.level = .replayWindow
+    world.level = .third
     for seat in 1...3 as ClosedRange<UInt32> {
         let payment = try world.begun(try world.held(event, [seat]).id, key: "\(seat)")
         _ = world.observe(payment, .succeeded)
@@ -65,7 +65,7 @@ func aSettledPaymentHasNoToken(status: ObservePayment.Status) throws {
     let open = try world.begun(try world.held(event, [4]).id, key: "open")
     world.pass(.zero)
     #expect(tokens(world, event) == ["tok_visa", "tok_visa", "tok_visa", "tok_visa"])
-    world.level = .strictSales
+    world.level = .fourth
     #expect(world.nextDue(event) == .zero)
     world.pass(.zero, limit: 2)
     #expect(tokens(world, event) == ["", "", "tok_visa", "tok_visa"])
@@ -82,21 +82,21 @@ private func tokens(_ world: World, _ event: EventID) -> [String] {
 /// row for the agreed level.
 @Test func levelIsStoredOnlyAboveThoseOfReleasedVersions() throws {
     var world = World()
-    world.level = .chosenSeats
+    world.level = .eighth
     world.makeVenue()
     let before = world.inventory.position(of: .system)
     world.pass(.seconds(1))
     #expect(world.inventory.position(of: .system).digest == before.digest)
     #expect(world.tables[.system].level == nil)
-    #expect(world.inventory.appliedLevel == .chosenSeats)
-    world.level = .wholeLives
+    #expect(world.inventory.appliedLevel == .eighth)
+    world.level = .ninth
     world.pass(.seconds(1))
     #expect(world.inventory.position(of: .system).digest != before.digest)
-    #expect(world.tables[.system].level == .wholeLives)
+    #expect(world.tables[.system].level == .ninth)
     // An entry of a lower level undoes nothing. A leader writes one before it has heard from all.
-    world.level = .released
+    world.level = .third
     world.pass(.seconds(1))
     let restored = try world.restored()
-    #expect(restored.appliedLevel == .wholeLives)
+    #expect(restored.appliedLevel == .ninth)
     #expect(restored.digest == world.inventory.digest)
 }

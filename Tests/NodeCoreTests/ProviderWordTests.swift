@@ -46,7 +46,7 @@ import Testing
 
     /// A member that can't read the reason would have to stop.
     @Test func declineReasonIsOmittedWhileAMemberIsOlder() {
-        var checkout = Self.checkout(oldest: .chosenSeats)
+        var checkout = Self.checkout(oldest: .eighth)
         #expect(Self.cause(checkout.commit(token: "tok_declined")) == .declined)
     }
 
@@ -80,7 +80,7 @@ import Testing
 
     /// A provider gives up on a webhook that is refused for a day.
     @Test func disputeIsKeptAsUnmatchedWhileAMemberIsOlder() {
-        var checkout = Self.checkout(oldest: .chosenSeats)
+        var checkout = Self.checkout(oldest: .eighth)
         checkout.commit()
         let answer = checkout.cluster.answer(to: Self.dispute(checkout, .open))
         #expect(answer.word == "done")

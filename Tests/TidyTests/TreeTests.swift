@@ -47,6 +47,13 @@ private let impureWords = [
         expectNone(files.flatMap { $0.findings(of: ["CommandKind", "kindInLog"], "use a field") })
     }
 
+    @Test func rulesAskTheFeatureLevelByName() {
+        let lines = Tree.swift.filter { $0.isPart(of: pureTargets) }.flatMap(\.lines)
+        expectNone(
+            lines.filter { $0.hasBytes(of: "evel ") && $0.contains(/evel [<>]=? \.(?!current)/) }
+                .map { "give this rule a name in FeatureLevel: \($0)" })
+    }
+
     @Test func crashesGoThroughInvariant() {
         let files = Tree.swift.filter {
             $0.path.hasPrefix("Sources/") && !$0.path.hasSuffix("/Invariant.swift")

@@ -136,7 +136,7 @@ extension Attempt {
         ("cancelled", .cancelled, 0), ("succeeded for too much", .succeeded, 7),
     ].map { name, status, surplus in
         Attempt(name) { show, sale in
-            let isTold = status == .declined && sale.level >= .wholeLives
+            let isTold = status == .declined && sale.level >= .ninth
             return show.payments.map { payment in
                 .observePayment(
                     ObservePayment(

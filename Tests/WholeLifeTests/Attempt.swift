@@ -113,7 +113,7 @@ extension Attempt {
         Attempt(name) { show, sale in
             var command = AmendEvent(event: show.event)
             change(&command, sale)
-            return command.kind.level <= sale.level ? [.amendEvent(command)] : []
+            return command.featureLevel <= sale.level ? [.amendEvent(command)] : []
         }
     }
 
@@ -142,7 +142,7 @@ extension Attempt {
         change("to cancelled") { change, _ in change.status = .cancelled },
         change("to cancelled later") { change, sale in change.cancelAt = sale.now + .seconds(60) },
         Attempt("to cancelled later, and back") { show, sale in
-            guard sale.level >= .recoveries else { return [] }
+            guard sale.level >= .tenth else { return [] }
             return [sale.now + .seconds(60), nil].map { time in
                 var command = AmendEvent(event: show.event)
                 command.cancelAt = .some(time)

@@ -110,8 +110,8 @@ enum CommandName: String, CaseIterable {
 
     /// Whether a leader proposes the command at this feature level.
     func isKnown(at level: FeatureLevel) -> Bool {
-        if [.correctOrder, .resendTickets, .setShop].contains(self) { return level >= .recoveries }
-        return level >= .wholeLives
+        if [.correctOrder, .resendTickets, .setShop].contains(self) { return level >= .tenth }
+        return level >= .ninth
             || ![
                 .observeDispute, .amendVenue, .moveStep, .erasePersonalData, .issueKey, .revokeKey,
                 .signed, .drawingPart, .admitGuests, .letOut, .setWishes, .makeWish, .withdrawWish,

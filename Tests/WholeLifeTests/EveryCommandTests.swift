@@ -6,7 +6,7 @@ import Testing
 /// in every role.
 @Suite struct EveryCommandTests {
     /// Runs at the current level, and at the last one before most rules changed.
-    @Test(arguments: [FeatureLevel.chosenSeats, .current])
+    @Test(arguments: [FeatureLevel.eighth, .current])
     func everyCommandKeepsEveryPromiseInEveryState(level: FeatureLevel) throws {
         let stage = try Stage(level: level)
         var violations = stage.repertoire.sale.violations

@@ -39,7 +39,7 @@ private struct RandomLife {
 
     init(seed: UInt64) throws {
         random = PRNG(seed: seed)
-        level = seed.isMultiple(of: 3) ? .chosenSeats : .current
+        level = seed.isMultiple(of: 3) ? .eighth : .current
         let repertoire = Repertoire(level: level, phases: [.onSale, .coming])
         (sale, shows) = (repertoire.sale, repertoire.shows)
         files = try Files()

@@ -181,7 +181,7 @@ struct Stage {
             let copy = try Files(snapshotOf: files)
             try copy.write(sale.deltas)
             if try copy.started().digest != sale.inventory.digest { return "another state" }
-            if sale.level == .chosenSeats, copy.format > Files.releasedFormat {
+            if sale.level == .eighth, copy.format > Files.releasedFormat {
                 return "format \(copy.format), which the last release can't read"
             }
             return flaw == nil ? try copy.flaw() : nil

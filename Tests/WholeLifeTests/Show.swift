@@ -46,9 +46,9 @@ enum Setting: String, CaseIterable {
         switch self {
         case .plain, .strict: true
         case .late: phase == .onSale
-        case .wished: level >= .wholeLives && ![.ended, .archiving, .purging].contains(phase)
+        case .wished: level >= .ninth && ![.ended, .archiving, .purging].contains(phase)
         case .ballot:
-            level >= .wholeLives && [.coming, .onSale, .paused, .cancelled].contains(phase)
+            level >= .ninth && [.coming, .onSale, .paused, .cancelled].contains(phase)
         }
     }
 }
@@ -142,7 +142,7 @@ extension Sale {
         case .purging:
             retire(show, to: .archived)
             // Later levels purge an event in one step, and its rows once nothing refers to them.
-            guard level < .wholeLives else { break }
+            guard level < .ninth else { break }
             apply(.purgeEvent(RetireEvent(event: show.event, ageMinSeconds: 0, limit: 3)))
         case .purged: retire(show, to: nil)
         }

@@ -6,101 +6,127 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package var rawValue: UInt16
     package init(rawValue: UInt16) { self.rawValue = rawValue }
 
-    /// Every program supports this.
     package static let first = FeatureLevel(rawValue: 1)
-    /// Events are archived and purged.
-    package static let retirement = FeatureLevel(rawValue: 2)
-    /// The command that ends due holds says how long ended holds are remembered.
-    package static let replayWindow = FeatureLevel(rawValue: 3)
-    /// The three rules below.
-    package static let strictSales = FeatureLevel(rawValue: 4)
-    /// Sellers collect money themselves, parts of orders can be cancelled, and changes have a feed.
-    package static let checkouts = FeatureLevel(rawValue: 5)
-    /// Events have waiting rooms.
-    package static let waitingRooms = FeatureLevel(rawValue: 6)
-    /// Events can be changed after they were created.
-    package static let eventChanges = FeatureLevel(rawValue: 7)
-    /// The cluster can choose seats, and keep them for allotments. Seats can be exchanged, and
-    /// orders handed over.
-    package static let chosenSeats = FeatureLevel(rawValue: 8)
-    /// Rules apply for an event's whole life.
-    package static let wholeLives = FeatureLevel(rawValue: 9)
-    /// A cancellation can be scheduled and taken back, past orders leave memory, and orders can be
-    /// corrected.
-    package static let recoveries = FeatureLevel(rawValue: 10)
-    /// Events remember when they were moved, and whether they were paused before their start.
-    package static let eleven = FeatureLevel(rawValue: 11)
-    /// The level of the first released version.
-    package static let released = replayWindow
-    /// The level of this program.
-    package static let current = eleven
+    package static let second = FeatureLevel(rawValue: 2)
+    package static let third = FeatureLevel(rawValue: 3)
+    package static let fourth = FeatureLevel(rawValue: 4)
+    package static let fifth = FeatureLevel(rawValue: 5)
+    package static let sixth = FeatureLevel(rawValue: 6)
+    package static let seventh = FeatureLevel(rawValue: 7)
+    package static let eighth = FeatureLevel(rawValue: 8)
+    package static let ninth = FeatureLevel(rawValue: 9)
+    package static let tenth = FeatureLevel(rawValue: 10)
+    package static let eleventh = FeatureLevel(rawValue: 11)
+    /// The level of this program. Releases have levels 3, 8, 9 and 10, whose rules never change.
+    package static let current = eleventh
 
     package static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.rawValue < b.rawValue }
 }
 
+// Rules that have changed.
 extension FeatureLevel {
     /// Whether a payment that succeeds after its hold has ended counts against the event's
     /// `maxSeatsPerUser`.
-    var limitsLatePayments: Bool { self >= .strictSales }
+    var limitsLatePayments: Bool { self >= .fourth }
     /// Whether a hold can still use its one extension after an attempt that added no time.
-    var keepsIdleExtensions: Bool { self >= .strictSales }
+    var keepsIdleExtensions: Bool { self >= .fourth }
     /// Whether a payment's token is forgotten once the provider has answered.
-    var forgetsTokens: Bool { self >= .strictSales }
+    var forgetsTokens: Bool { self >= .fourth }
     /// Whether orders that cost nothing are booked without a provider.
-    var booksFreeOrders: Bool { self >= .checkouts }
+    var booksFreeOrders: Bool { self >= .fifth }
     /// Whether changes of orders are kept for readers of the feed.
-    var keepsFeed: Bool { self >= .checkouts }
+    package var keepsFeed: Bool { self >= .fifth }
+    /// Whether a row may have a price of its own.
+    var pricesRows: Bool { self >= .seventh }
     /// Whether a refund's id is derived from what is refunded, whatever its command says.
-    var derivesRefundIDs: Bool { self >= .wholeLives }
+    var derivesRefundIDs: Bool { self >= .ninth }
     /// Whether an order remembers when it lost seats, and who had it before.
-    var retainsOrderHistory: Bool { self >= .wholeLives }
+    var retainsOrderHistory: Bool { self >= .ninth }
     /// Whether everything that the feed mentions stays as long as the feed does.
-    var retainsFeedReferences: Bool { self >= .wholeLives }
+    var retainsFeedReferences: Bool { self >= .ninth }
     /// Whether turns only run while seats can be taken, and all seats that need a turn are refused
     /// without one.
-    var keepsTurns: Bool { self >= .wholeLives }
+    var keepsTurns: Bool { self >= .ninth }
     /// Whether a new waiting room gives users who missed their turn another place.
-    var offersRejoin: Bool { self >= .wholeLives }
+    var offersRejoin: Bool { self >= .ninth }
     /// Whether a new draw also depends on the list of participants.
-    var drawsEntries: Bool { self >= .wholeLives }
-    /// Whether a row may have a price of its own.
-    var pricesRows: Bool { self >= .eventChanges }
+    var drawsEntries: Bool { self >= .ninth }
     /// Whether the limit of a step that ends holds counts seats instead of holds.
-    var countsEndedSeats: Bool { self >= .wholeLives }
+    var countsEndedSeats: Bool { self >= .ninth }
     /// Whether a seller's money is due back if the seats that it was meant to exchange are gone.
-    var owesSellersMoney: Bool { self >= .wholeLives }
+    var owesSellersMoney: Bool { self >= .ninth }
     /// Whether the files record that entries of this level were applied.
-    package var isStored: Bool { self >= .wholeLives }
+    package var isStored: Bool { self >= .ninth }
     /// Whether holds and orders remember all the seats that they had, and holds remember many
     /// changes.
-    var remembersSeats: Bool { self >= .wholeLives }
+    var remembersSeats: Bool { self >= .ninth }
     /// Whether seats that are given back make room for the seats that replace them.
-    var countsExchanges: Bool { self >= .wholeLives }
+    var countsExchanges: Bool { self >= .ninth }
     /// Whether only an organizer can exchange one user's seats for another user's.
-    var keepsHolders: Bool { self >= .wholeLives }
+    package var keepsHolders: Bool { self >= .ninth }
+    /// Whether a text can replace another one that looks the same.
+    var storesLookalikes: Bool { self >= .ninth }
+    /// Whether a code matches in any spelling.
+    var matchesTypedCodes: Bool { self >= .ninth }
+    /// Whether picks leave the seats beside free accessible seats for last.
+    var sparesCompanionSeats: Bool { self >= .ninth }
+    /// Whether `offSaleAt` only ends the sale to the public, and may be after the show's start.
+    var keepsTillsOpen: Bool { self >= .ninth }
     /// Whether orders of archived events may leave memory. Every member can then read such files.
-    var shelvesOrders: Bool { self >= .recoveries }
+    var shelvesOrders: Bool { self >= .tenth }
     /// Whether a step of expiry that leaves the feed alone also leaves forgotten events alone.
-    var purgesOnlyWithFeed: Bool { self >= .recoveries }
+    var purgesOnlyWithFeed: Bool { self >= .tenth }
     /// Whether an exchange may keep a seat, by naming it on both sides.
-    var keepsSeatsInExchanges: Bool { self >= .recoveries }
+    var keepsSeatsInExchanges: Bool { self >= .tenth }
     /// Whether an order remembers which payments hold its fees, and which refunds it has made for
     /// other events.
-    var tracesMoney: Bool { self >= .recoveries }
+    var tracesMoney: Bool { self >= .tenth }
     /// Whether a hold's prices for ticket types stay when the event's change.
-    var keepsTypePrices: Bool { self >= .recoveries }
+    var keepsTypePrices: Bool { self >= .tenth }
     /// Whether a lobby closes at the sale's opening time, however late the log learns of it, and a
     /// ballot's hall is fixed then. An empty waiting room and a draft keep their lobbies open.
-    var fixesDraws: Bool { self >= .recoveries }
+    var fixesDraws: Bool { self >= .tenth }
     /// Whether an offer ends with its show, and a wish ends with its sale, needs seats that exist,
     /// and can't overtake the buyers of a waiting room.
-    var boundsWishes: Bool { self >= .recoveries }
+    var boundsWishes: Bool { self >= .tenth }
     /// Whether no later change alters an issued certificate, or an offer's way in.
-    var sealsCertificates: Bool { self >= .recoveries }
+    var sealsCertificates: Bool { self >= .tenth }
     /// Whether the door remembers every conflict, and an exit whose entry isn't reported yet.
-    var keepsDoorRecords: Bool { self >= .recoveries }
+    var keepsDoorRecords: Bool { self >= .tenth }
+    /// Whether a payment that succeeds after its hold has ended can still finish a move.
+    var pledgesForLatePayments: Bool { self >= .tenth }
+    /// Whether the feed says from when a show has moved.
+    var reportsFormerStarts: Bool { self >= .tenth }
+    /// Whether an event's log says who settled a seller's payment.
+    var logsSettlements: Bool { self >= .tenth }
+    /// Whether the feed says that a holder needs the tickets anew.
+    var marksChangedTickets: Bool { self >= .tenth }
+    /// Whether the new seats of an exchange get the ticket types of the old ones.
+    package var inheritsTicketTypes: Bool { self >= .tenth }
     /// Whether a change of an event stores its `DateHistory`.
-    var storesDateHistory: Bool { self >= .eleven }
-    /// Whether a text can replace another one that looks the same.
-    var storesLookalikes: Bool { self >= .wholeLives }
+    var storesDateHistory: Bool { self >= .eleventh }
+}
+
+// Features that a leader leaves out until every member has them.
+extension FeatureLevel {
+    package var hasArchiving: Bool { self >= .second }
+    package var hasFailedRefunds: Bool { self >= .fifth }
+    package var hasTrackedPayments: Bool { self >= .fifth }
+    package var hasWaitingRooms: Bool { self >= .sixth }
+    package var hasCertificates: Bool { self >= .ninth }
+    package var hasAnnotations: Bool { self >= .ninth }
+    package var hasDrawings: Bool { self >= .ninth }
+    package var hasSignedCommands: Bool { self >= .ninth }
+    package var hasMoves: Bool { self >= .ninth }
+    package var hasSellerExemptions: Bool { self >= .ninth }
+    package var hasDeclineCauses: Bool { self >= .ninth }
+    package var hasFares: Bool { self >= .ninth }
+    package var hasHistoriesInTags: Bool { self >= .ninth }
+    package var hasDisputes: Bool { self >= .ninth }
+    package var hasShowEnds: Bool { self >= .ninth }
+    package var hasAllotmentEnds: Bool { self >= .tenth }
+    package var hasLanguages: Bool { self >= .tenth }
+    package var hasNamedWishes: Bool { self >= .tenth }
+    package var hasScheduledCancellations: Bool { self >= .tenth }
+    package var hasDescriptions: Bool { self >= .tenth }
 }

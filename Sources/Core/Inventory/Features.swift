@@ -157,28 +157,24 @@ package struct SeatMapFeatures: Sendable {
 }
 
 extension EventShard {
-    mutating func judge(
-        _ command: FeatureCommand, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome? {
+    mutating func judge(_ command: FeatureCommand, at now: WallTime) -> Outcome? {
         switch command {
-        case .allotments(let command): decideAllotment(command, level).answer
-        case .waitingRoom(let command): judge(command, at: now, level)
-        case .door(let command): judge(command, at: now, level)
-        case .wishes(let command): judge(command, at: now, level)
+        case .allotments(let command): decideAllotment(command).answer
+        case .waitingRoom(let command): judge(command, at: now)
+        case .door(let command): judge(command, at: now)
+        case .wishes(let command): judge(command, at: now)
         case .certificate(let command): decideCertificate(command, at: now).answer
         case .resend(let command): decideResending(command).answer
         }
     }
 
-    mutating func apply(
-        _ command: FeatureCommand, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome {
+    mutating func apply(_ command: FeatureCommand, at now: WallTime) -> Outcome {
         switch command {
         case .allotments(let command):
-            perform(decideAllotment(command, level)) { $0.performAllotment($1, at: now) }
-        case .waitingRoom(let command): apply(command, at: now, level)
-        case .door(let command): apply(command, at: now, level)
-        case .wishes(let command): apply(command, at: now, level)
+            perform(decideAllotment(command)) { $0.performAllotment($1, at: now) }
+        case .waitingRoom(let command): apply(command, at: now)
+        case .door(let command): apply(command, at: now)
+        case .wishes(let command): apply(command, at: now)
         case .certificate(let command):
             perform(decideCertificate(command, at: now)) {
                 $0.performCertificate($1.certificate, ofEvent: $1.eventIndex)
@@ -213,15 +209,14 @@ extension EventShard {
 
     /// The lowest feature level at which the features' rows can have been written.
     var levelOfFeatures: FeatureLevel {
-        if hasAllotments { return .chosenSeats }
-        if !waitingRooms.rooms.isEmpty { return .waitingRooms }
+        if hasAllotments { return .eighth }
+        if !waitingRooms.rooms.isEmpty { return .sixth }
         return .first
     }
 
     /// The organizer is about to change the event.
-    mutating func prepareChange(ofEvent index: EventIndex, at now: WallTime, _ level: FeatureLevel)
-    {
-        advanceTurnClock(ofEvent: index, at: now, level)
+    mutating func prepareChange(ofEvent index: EventIndex, at now: WallTime) {
+        advanceTurnClock(ofEvent: index, at: now)
         prepareBlocking(ofEvent: index, at: now)
         reviewWishes(ofEvent: index)
     }
@@ -248,7 +243,7 @@ extension EventShard {
     }
 
     /// When the hold ends at the latest, once seats are added. Nil if that makes no difference.
-    func end(ofGrowing hold: HoldRow, at now: WallTime, _ level: FeatureLevel) -> WallTime? {
+    func end(ofGrowing hold: HoldRow, at now: WallTime) -> WallTime? {
         // An offer may last for days, but only for the seats that were wished for.
         guard level.boundsWishes, wish(offered: hold) != nil else { return nil }
         let ttl = events[hold.eventIndex].row.content.ttl

@@ -301,8 +301,9 @@ package struct Inventory: Sendable {
     package mutating func nextDue(
         _ shard: ShardID, for step: ExpireDue, by level: FeatureLevel
     ) -> WallTime? {
-        shard.isSystem
-            ? system.nextDue() : eventShards[shardIndex(shard)].nextDue(for: step, by: level)
+        if shard.isSystem { return system.nextDue() }
+        eventShards[shardIndex(shard)].level = level
+        return eventShards[shardIndex(shard)].nextDue(for: step)
     }
 
     /// The shard's position in `eventShards`. The id must belong to an event shard of this cluster.

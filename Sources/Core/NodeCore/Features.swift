@@ -89,7 +89,7 @@ struct FeatureSchedules: Sendable {
 extension NodeCore {
     /// Sellers bypass features' checks, unless a member's version can't read who sent the hold.
     func isExempt(seller isBySeller: Bool) -> Bool {
-        isBySeller && members.featureLevel >= .wholeLives
+        isBySeller && members.featureLevel.hasSellerExemptions
     }
 
     /// Whether commands that crowds send have to wait, which leaves most of the queue and of the

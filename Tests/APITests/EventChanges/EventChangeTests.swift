@@ -82,8 +82,8 @@ func invalidEventPatchIsRefused(_ body: String, _ status: Int, _ field: String) 
     for none in ["null", "[]"] {
         let removal = try change(#"{"ends_at":null,"ticket_types":\#(none)}"#)
         #expect(removal?.endsAt == .some(nil) && removal?.ticketTypes == [])
-        #expect(removal?.withoutIdleRemovals(at: .chosenSeats) == AmendEvent(event: Sample.event))
-        #expect(removal?.withoutIdleRemovals(at: .wholeLives) == removal)
+        #expect(removal?.withoutIdleRemovals(at: .eighth) == AmendEvent(event: Sample.event))
+        #expect(removal?.withoutIdleRemovals(at: .ninth) == removal)
     }
 }
 

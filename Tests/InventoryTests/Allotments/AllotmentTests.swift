@@ -70,7 +70,7 @@ import Testing
         #expect(
             world.hold(event, seats: [0], allotment: AllotmentKey(name: "fans", code: composed)).tag
                 == "hold held")
-        world.level = .chosenSeats
+        world.level = .eighth
         _ = set { $0.code = .some(apart) }
         #expect(world.inventory.allotments(of: event)?.first?.code?.utf8.count == 5)
     }

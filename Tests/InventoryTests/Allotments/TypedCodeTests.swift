@@ -41,7 +41,7 @@ import Testing
 
     @Test mutating func codeMustBeExactWhileMembersAreOlder() {
         world = World()
-        world.level = .chosenSeats
+        world.level = .eighth
         world.makeVenue()
         _ = world.apply(world.newEvent("e"))
         let results = [opens("SNOW", with: "snow"), opens("SNOW", with: "SNOW")]

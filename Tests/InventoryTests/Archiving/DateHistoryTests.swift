@@ -7,12 +7,12 @@ import Testing
     private var world = World()
     private let event: EventID
 
-    private static let levels = [FeatureLevel.recoveries, .current]
+    private static let levels = [FeatureLevel.tenth, .current]
     private static func days(_ count: Int64) -> Milliseconds { .seconds(count * 86_400) }
     private static func day(_ number: Int64) -> WallTime { World.start + days(number) }
 
     init() throws {
-        (world.level, world.signer) = (.recoveries, "owner")
+        (world.level, world.signer) = (.tenth, "owner")
         world.makeVenue()
         let show = world.newEvent("e", startsAt: Self.day(50))
         event = show.event
@@ -66,7 +66,7 @@ import Testing
         world.level = level
         move(on: 35, to: -315)
         _ = world.archive(event, after: Self.days(30))
-        #expect(world.inventory.stage(of: event) == (level == .recoveries ? .archived : .live))
+        #expect(world.inventory.stage(of: event) == (level == .tenth ? .archived : .live))
     }
 
     @Test(arguments: levels, levels)
@@ -104,7 +104,7 @@ import Testing
     }
 
     @Test mutating func olderPauseThatTheEventsLogLacksKeepsTheShow() throws {
-        (world.level, world.signer) = (.recoveries, nil)
+        (world.level, world.signer) = (.tenth, nil)
         change(on: 49) { $0.status = .paused }
         try expectLife(archivedOn: 450, forgottenOn: 480)
     }

@@ -248,7 +248,7 @@ import Testing
 
     @Test mutating func certificateIsRefusedForAnEventOfAnEarlierVersion() {
         world = World()
-        world.level = .chosenSeats
+        world.level = .eighth
         world.makeVenue()
         _ = world.apply(world.newEvent("e"))
         world.level = .current

@@ -74,7 +74,7 @@ import Testing
     }
 
     @Test mutating func companionSeatsAreNotSparedWhileMembersAreOlder() {
-        world.level = .chosenSeats
+        world.level = .eighth
         #expect(pick(1) == "A-4")
     }
 }

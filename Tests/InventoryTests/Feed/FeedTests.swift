@@ -96,7 +96,7 @@ struct FeedTests {
     /// Nodes of two versions apply one log.
     @Test func feedIsEmptyWhileMembersAreOlder() throws {
         var (world, event) = World.withEvent()
-        world.level = .strictSales
+        world.level = .fourth
         let payment = try world.begun(try world.held(event, [1]).id)
         _ = world.observe(payment, .succeeded)
         #expect(world.inventory.feedCount == 0)

@@ -171,7 +171,7 @@ extension World {
 
     /// Buyers were told that the secret decides, and how.
     @Test mutating func drawAnnouncedByAnEarlierVersionKeepsItsRules() throws {
-        world.level = .chosenSeats
+        world.level = .eighth
         _ = world.setQueue(event, rate: 10_000, draw: true)
         var tickets = try world.joined(event, count: 100)
         world.level = .current
@@ -240,7 +240,7 @@ extension DrawTests {
 
     /// An older level draws an empty lobby, which publishes the secret. Then the sale is postponed.
     @Test mutating func repeatedDrawUsesANewSecret() throws {
-        world.level = .wholeLives
+        world.level = .ninth
         _ = world.setQueue(event, .paused, draw: true)
         open()
         #expect(world.draw(event)?.secret == World.secret)

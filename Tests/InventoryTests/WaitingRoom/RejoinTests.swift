@@ -122,7 +122,7 @@ import Testing
 
     @Test mutating func rejoiningIsOffInARoomOfAnEarlierVersion() throws {
         world = World()
-        world.level = .chosenSeats
+        world.level = .eighth
         world.makeVenue()
         _ = world.apply(world.newEvent("e"))
         let ticket = try world.admittedAndWaiting(event)[0]

@@ -146,7 +146,7 @@ import Testing
     }
 
     @Test mutating func priceChangeInterruptsABallotOfAnOlderLevel() throws {
-        world.level = .wholeLives
+        world.level = .ninth
         _ = try firstWinner()
         _ = world.change(event) { $0.prices = [SectionPrice(section: "*", amount: 501)] }
         try world.catchUp(event)

@@ -177,7 +177,7 @@ import Testing
         #expect(try world.words(wishes, event) == ["offer_ended", "sale_over"])
     }
 
-    @Test(arguments: [(FeatureLevel.recoveries, "sale_over"), (.current, "offered [0, 1]")])
+    @Test(arguments: [(FeatureLevel.tenth, "sale_over"), (.current, "offered [0, 1]")])
     mutating func waitingListOutlastsAMistypedDate(level: FeatureLevel, word: String) throws {
         world.level = level
         let wishes = try line(two)

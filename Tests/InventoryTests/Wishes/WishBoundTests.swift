@@ -4,7 +4,7 @@ import Testing
 
 /// The limits of wishes and offers. Entries of the level before keep their old results.
 struct WishBoundTests {
-    private static let levels = [FeatureLevel.wholeLives, .current]
+    private static let levels = [FeatureLevel.ninth, .current]
 
     private func list(_ level: FeatureLevel) -> (World, EventID) {
         var (world, event) = World.withEvent()

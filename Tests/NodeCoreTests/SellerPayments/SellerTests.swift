@@ -75,7 +75,7 @@ import Testing
 
     /// A member that is not updated yet could not read these commands.
     @Test func sellerCommandsWaitForOlderMembers() {
-        var checkout = Checkout { $0.featureLevel = .strictSales }
+        var checkout = Checkout { $0.featureLevel = .fourth }
         #expect(checkout.cluster.answer(to: purchase(checkout, cash)).word == "membersAreOlder")
         let part = WriteOperation.cancelOrder(
             checkout.sale.orderID(2), seats: [NodeSale.seat(0)], refundBits: 1)

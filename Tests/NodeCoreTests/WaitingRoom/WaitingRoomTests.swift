@@ -92,7 +92,7 @@ import Testing
 
     /// A member that is not updated yet could not read these commands.
     @Test func waitingRoomCommandsWaitForOlderMembers() {
-        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .checkouts }
+        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .fifth }
         let sale = cluster.openSale()
         #expect(cluster.answer(to: Self.open(sale, rate: 4)).word == "membersAreOlder")
         #expect(cluster.answer(to: Self.join(sale, 1)).word == "membersAreOlder")

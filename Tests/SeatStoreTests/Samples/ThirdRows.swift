@@ -45,7 +45,7 @@ extension RowSample {
         )
 
     private static let system = [
-        RowSample("15d7e71 level", shard: .system) { $0.level = .wholeLives },
+        RowSample("15d7e71 level", shard: .system) { $0.level = .ninth },
         RowSample("15d7e71 former history", shard: .system) {
             $0.formerHistories = [FormerHistory(HistoryID(.max), lastIndex: LogIndex(7))]
         },

@@ -9,7 +9,7 @@ extension Attempt {
         Attempt(name) { show, sale in
             var command = SetAllotment(event: show.event, name: Show.allotment)
             change(&command)
-            return command.kind.level <= sale.level ? [.setAllotment(command)] : []
+            return command.featureLevel <= sale.level ? [.setAllotment(command)] : []
         }
     }
 

@@ -9,7 +9,6 @@ struct VenueBody {
     let name: String
     /// Every id and label has only one spelling, so two different ones never look the same.
     let sections: [LayoutSection]
-    let timeZone, address: String?
     /// `sections`, encoded for storage.
     let layout: [UInt8]
     /// The same for two requests whose names and sections are spelled the same.
@@ -26,7 +25,6 @@ struct VenueBody {
         let sections = try VenueBody.sections(sent.sections)
         self.sections = sections.map(\.normalized)
         name = sent.name.visible
-        (timeZone, address) = (sent.timeZone, sent.address)
         try VenueBody.requireRowsNamed(self.sections, sent.sections)
         do { try Layout.validate(self.sections) } catch { throw Problem(error) }
         try VenueBody.requireRowsDiffer(self.sections)
@@ -216,7 +214,8 @@ extension NamedSchema {
 extension Request {
     mutating func newVenue() throws(Problem) -> WriteOperation {
         let key = try exchange.requiredIdempotencyKey()
-        let venue = try VenueBody(try body(VenueFields()))
+        let sent = try body(VenueFields())
+        let venue = try VenueBody(sent)
         let layoutHash = LayoutCodec.hash(ofEncoded: venue.layout)
         return try key.operation { key in
             var new = NewVenue(
@@ -224,7 +223,7 @@ extension Request {
                 owner: exchange.owner,
                 name: venue.name, layout: venue.layout, layoutHash: layoutHash,
                 bodyHash: venue.hash)
-            (new.timeZone, new.address) = (venue.timeZone, venue.address)
+            (new.content.timeZone, new.content.address) = (sent.timeZone, sent.address)
             return .createVenue(new)
         }
     }

@@ -3,18 +3,14 @@ import Primitives
 /// Rules for holding an allotment's seats.
 extension EventShard {
     /// If the hold names an allotment, checks its name and code, and adds it to the plan.
-    func checkAllotment(of command: HoldSeats, _ plan: inout HoldPlan, _ level: FeatureLevel)
-        throws(Refusal)
-    {
+    func checkAllotment(of command: HoldSeats, _ plan: inout HoldPlan) throws(Refusal) {
         guard let key = command.options?.allotment else { return }
-        let number = try allotment(key, ofEvent: plan.eventIndex, level).number
+        let number = try allotment(key, ofEvent: plan.eventIndex).number
         plan.terms?.allotment = number
         plan.allotment = number
     }
 
-    func allotment(
-        _ key: AllotmentKey, ofEvent index: EventIndex, _ level: FeatureLevel
-    ) throws(Refusal) -> AllotmentRow {
+    func allotment(_ key: AllotmentKey, ofEvent index: EventIndex) throws(Refusal) -> AllotmentRow {
         let rows = events[index].allotments.rows
         guard let row = rows.first(where: { $0.name.hasSameUTF8(as: key.name) }) else {
             throw .optionRefused(.unknownAllotment)
@@ -26,7 +22,7 @@ extension EventShard {
 
     /// If several allotments have the code, those that are open and have seats come first.
     func allotment(
-        withCode code: String?, ofEvent index: EventIndex, _ level: FeatureLevel
+        withCode code: String?, ofEvent index: EventIndex
     ) throws(Refusal) -> AllotmentRow {
         let allotments = events[index].allotments
         let rows = allotments.rows.filter { $0.code != nil && $0.accepts(code: code, level) }

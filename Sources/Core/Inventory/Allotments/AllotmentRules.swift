@@ -11,9 +11,7 @@ extension EventShard {
         case change(AllotmentRow)
     }
 
-    func decideAllotment(
-        _ command: SetAllotment, _ level: FeatureLevel
-    ) -> Decision<AllotmentPlan> {
+    func decideAllotment(_ command: SetAllotment) -> Decision<AllotmentPlan> {
         guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
         let former = events[index].allotments.rows.first { $0.name.hasSameUTF8(as: command.name) }

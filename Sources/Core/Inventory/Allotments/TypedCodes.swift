@@ -2,11 +2,6 @@ import Primitives
 
 // People copy a code from a letter or type it on a phone, so it rarely arrives byte for byte.
 
-extension FeatureLevel {
-    /// Whether a code matches in any spelling.
-    var matchesTypedCodes: Bool { self >= .wholeLives }
-}
-
 extension AllotmentRow {
     func accepts(code typed: String?, _ level: FeatureLevel) -> Bool {
         guard let code, !code.hasSameUTF8(as: typed ?? "") else { return true }

@@ -42,6 +42,6 @@ extension EventShard {
         }
         let asked = command.options?.annotations
         return first == asked?.fieldsDigest
-            || first == asked?.readable(at: .wholeLives).fieldsDigest
+            || first == asked?.readable(at: .ninth).fieldsDigest
     }
 }

@@ -54,7 +54,7 @@ package struct Annotations: Hashable, Sendable {
     /// Below level 10, members would take the language for a part of the address.
     package func readable(at level: FeatureLevel) -> Annotations {
         var readable = self
-        if level < .recoveries { readable.holder?.language = nil }
+        if !level.hasLanguages { readable.holder?.language = nil }
         return readable
     }
 

@@ -92,9 +92,7 @@ extension EventShard {
 
     /// If the feed still mentions the event, its rows stay until the feed has forgotten it, but it
     /// can no longer be found otherwise.
-    mutating func performPurge(
-        _ step: RetireEvent, _ index: EventIndex, _ level: FeatureLevel
-    ) -> Outcome {
+    mutating func performPurge(_ step: RetireEvent, _ index: EventIndex) -> Outcome {
         if level.retainsFeedReferences, events[index].feedReferenceCount > 0 {
             forget(event: index)
         } else {

@@ -64,7 +64,7 @@ extension Inventory {
         else { return nil }
         let command = Command.shard(
             event.shard, isArchived ? .purgeEvent(step) : .archiveEvent(step))
-        return judge(command, at: now, by: .retirement) == nil ? command : nil
+        return judge(command, at: now, by: .second) == nil ? command : nil
     }
 }
 

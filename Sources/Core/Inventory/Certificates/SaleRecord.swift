@@ -69,11 +69,11 @@ struct OrderOrigin: Hashable, Sendable {
     mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added("entrance", &entrance, since: .wholeLives)
-        try visitor.added("received", &received, since: .wholeLives)
-        try visitor.added("certified", &certified, since: .wholeLives)
-        try visitor.added("bought_under_limit", &limit, since: .recoveries)
-        try visitor.added("resent_at", &resentAt, since: .recoveries)
+        try visitor.added("entrance", &entrance, since: .ninth)
+        try visitor.added("received", &received, since: .ninth)
+        try visitor.added("certified", &certified, since: .ninth)
+        try visitor.added("bought_under_limit", &limit, since: .tenth)
+        try visitor.added("resent_at", &resentAt, since: .tenth)
     }
 }
 

@@ -5,7 +5,7 @@ import Primitives
 extension SaleRecord {
     /// Nil below the level at which all members keep records.
     init?(ofNew event: CreateEvent, at now: WallTime, _ level: FeatureLevel) {
-        guard level >= .wholeLives else { return nil }
+        guard level.hasCertificates else { return nil }
         limits = [LimitPeriod(since: now, seatsMax: event.maxSeatsPerUser ?? .max)]
     }
 }
@@ -56,7 +56,7 @@ extension EventShard {
         else { return }
         let certified = events[index].row.record?.certificates.last?.limitCount ?? 0
         if limits.count < LimitPeriod.countMax
-            || rules.sealsCertificates && certified == limits.count
+            || level.sealsCertificates && certified == limits.count
         {
             limits.append(LimitPeriod(since: now, lastHold: holds.lastNumber, seatsMax: seatsMax))
         } else {
@@ -89,8 +89,7 @@ extension EventShard {
     /// The entrance of a hold after these seats were added. It stays unless the new seats need a
     /// turn, and a hold that has passed the line with a seller's help always says so.
     func entrance(
-        of hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool,
-        _ level: FeatureLevel
+        of hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool
     ) -> Entrance? {
         let (index, former) = (hold.eventIndex, Entrance(of: hold))
         guard events[index].row.record != nil, former?.way != .seller,

@@ -69,11 +69,6 @@ extension EventState {
     }
 }
 
-extension FeatureLevel {
-    /// Whether picks leave the seats beside free accessible seats for last.
-    var sparesCompanionSeats: Bool { self >= .wholeLives }
-}
-
 /// A companion's seat is an ordinary seat right beside a free accessible one, with no aisle between
 /// them. A second index of vacancies leaves these seats out.
 extension EventState {

@@ -6,10 +6,10 @@ extension EventShard {
     /// Chooses a hold's seats if the buyer leaves the choice to the cluster.
     /// - Returns: false if the hold names its seats.
     mutating func chooseSeats(
-        for command: HoldSeats, _ plan: inout HoldPlan, _ level: FeatureLevel
+        for command: HoldSeats, _ plan: inout HoldPlan
     ) throws(Refusal) -> Bool {
         guard let pick = command.options?.pick else { return false }
-        switch choose(pick, for: plan.allotment, ofEvent: plan.eventIndex, level) {
+        switch choose(pick, for: plan.allotment, ofEvent: plan.eventIndex) {
         case .seats(let seats):
             plan.details = HoldDetails(user: command.user, key: command.key, seats: seats)
         case .tooFew(let available): throw .tooFewSeats(available: available)
@@ -25,7 +25,7 @@ extension EventShard {
 
     /// - Parameter allotment: the allotment to choose from, or 0 for seats that anybody may hold.
     private mutating func choose(
-        _ pick: SeatPick, for allotment: UInt8, ofEvent index: EventIndex, _ level: FeatureLevel
+        _ pick: SeatPick, for allotment: UInt8, ofEvent index: EventIndex
     ) -> Choice {
         guard let content = events[index].content else { return .tooFew(available: 0) }
         let rows = content.rows(for: pick)

@@ -73,9 +73,9 @@ package enum CommandKind: UInt8, Sendable {
     /// `amendEvent` that also changes when the show ends, or its ticket types.
     case amendShow = 59
     /// A hold of any kind with annotations, ticket types, or seats from another event.
-    case detailedHold = 60
+    case createHoldWithDetails = 60
     /// `growHold` that changes annotations or fares. It needn't add seats.
-    case detailHold = 61
+    case amendHoldDetails = 61
     /// `beginCheckout` and `bookPaid` with annotations.
     case annotatedPayment = 62
     case annotatedBooking = 63
@@ -103,7 +103,7 @@ package enum CommandKind: UInt8, Sendable {
     case scheduleCancellation = 100
     case reissueOrder = 101
     case refundOrder = 102
-    /// `detailedHold` with the ticket types of the seats that it replaces.
+    /// `createHoldWithDetails` with the ticket types of the seats that it replaces.
     case typedExchange = 103
     /// `pledgeSeats` for a payment that has succeeded after its hold ended.
     case pledgeForPayment = 104
@@ -129,26 +129,27 @@ package enum CommandKind: UInt8, Sendable {
             .setBlocked, .hold, .amendHold, .releaseHold, .beginPayment, .observePayment,
             .cancelOrder, .observeRefund, .expireShard:
             .first
-        case .archiveEvent, .purgeEvent: .retirement
-        case .expireHolds: .replayWindow
+        case .archiveEvent, .purgeEvent: .second
+        case .expireHolds: .third
         case .pricedHold, .beginCheckout, .bookPaid, .trackPayment, .settlePayment, .cancelSeats,
             .settleRefund, .expireAll:
-            .checkouts
-        case .setQueue, .joinQueue, .admitNext, .admittedHold: .waitingRooms
-        case .amendEvent: .eventChanges
-        case .holdWithOptions, .growHold, .allotSeats, .setAllotment, .giveOrder: .chosenSeats
+            .fifth
+        case .setQueue, .joinQueue, .admitNext, .admittedHold: .sixth
+        case .amendEvent: .seventh
+        case .holdWithOptions, .growHold, .allotSeats, .setAllotment, .giveOrder: .eighth
         case .issueKey, .revokeKey, .amendVenue, .publishZonedVenue, .drawingPart, .handoverHold,
             .bySeller, .setDraw, .declinePayment, .observeDispute, .createEventWithTerms,
-            .amendShow, .detailedHold, .detailHold, .annotatedPayment, .annotatedBooking,
+            .amendShow, .createHoldWithDetails, .amendHoldDetails, .annotatedPayment,
+            .annotatedBooking,
             .annotateOrder, .erasePersonalData, .cancelOrderFor, .cancelSeatsFor, .signed,
             .pledgeSeats, .releasePledge, .finishMove, .refundMove, .admitGuests, .letOut,
             .setWishes, .makeWish, .withdrawWish, .setRejoin, .issueCertificate:
-            .wholeLives
-        case .issueEventKey: .recoveries
+            .ninth
+        case .issueEventKey: .tenth
         case .scheduleCancellation, .reissueOrder, .refundOrder, .typedExchange, .pledgeForPayment,
             .bookPledged, .passGoodwill, .namedWish, .resendTickets, .publishAddressedVenue,
             .addressVenue, .setShop, .createDescribedEvent, .describeEvent, .setAllotmentEnd:
-            .recoveries
+            .tenth
         }
     }
 }

@@ -105,10 +105,11 @@ extension CommandReader {
         case .setWishes: .shard(shard, .feature(.wishes(.set(try read(kind)))))
         case .makeWish, .namedWish: .shard(shard, .feature(.wishes(.make(try read(kind)))))
         case .withdrawWish: .shard(shard, .feature(.wishes(.withdraw(try read(kind)))))
-        case .hold, .pricedHold, .admittedHold, .holdWithOptions, .handoverHold, .detailedHold,
+        case .hold, .pricedHold, .admittedHold, .holdWithOptions, .handoverHold,
+            .createHoldWithDetails,
             .typedExchange:
             .shard(shard, .hold(try read(kind)))
-        case .amendHold, .growHold, .detailHold: .shard(shard, .amendHold(try read(kind)))
+        case .amendHold, .growHold, .amendHoldDetails: .shard(shard, .amendHold(try read(kind)))
         case .releaseHold: .shard(shard, .releaseHold(try read(kind)))
         case .beginPayment, .beginCheckout, .annotatedPayment:
             .shard(shard, .beginPayment(try read(kind)))

@@ -169,7 +169,7 @@ extension Command {
         if case .system(.importVenuePart(let part)) = self, part.part == 0,
             LayoutCodec.hasMarks(part.bytes)
         {
-            return .chosenSeats
+            return .eighth
         }
         return measure.level
     }

@@ -12,37 +12,36 @@ extension EventShard {
     private static var bareExitsMax: Int { 3 }
 
     /// The command's answer if it changes nothing.
-    func judge(_ command: DoorCommand, at now: WallTime, _ level: FeatureLevel) -> Outcome? {
+    func judge(_ command: DoorCommand, at now: WallTime) -> Outcome? {
         let decision = decideDoor(of: command.traits.event)
         guard case .perform(let event) = decision else { return decision.answer }
         switch command {
         case .admit(let admission):
             var verdicts: [ScanVerdict] = []
             for scan in admission.scans {
-                let step = step(of: scan, in: admission, event, at: now, level)
+                let step = step(of: scan, in: admission, event, at: now)
                 guard step.row == nil else { return nil }
                 verdicts.append(step.verdict)
             }
             return admission.outcome(verdicts)
-        case .letOut(let exit): return decideExit(exit, event, at: now, level).answer
+        case .letOut(let exit): return decideExit(exit, event, at: now).answer
         }
     }
 
-    mutating func apply(_ command: DoorCommand, at now: WallTime, _ level: FeatureLevel) -> Outcome
-    {
+    mutating func apply(_ command: DoorCommand, at now: WallTime) -> Outcome {
         let decision = decideDoor(of: command.traits.event)
         return perform(decision) { shard, event in
             switch command {
             case .admit(let admission):
                 var verdicts: [ScanVerdict] = []
                 for scan in admission.scans {
-                    let step = shard.step(of: scan, in: admission, event, at: now, level)
+                    let step = shard.step(of: scan, in: admission, event, at: now)
                     if let row = step.row { shard.record(row) }
                     verdicts.append(step.verdict)
                 }
                 return admission.outcome(verdicts)
             case .letOut(let exit):
-                return shard.perform(shard.decideExit(exit, event, at: now, level)) { shard, row in
+                return shard.perform(shard.decideExit(exit, event, at: now)) { shard, row in
                     shard.record(row)
                     return .done
                 }
@@ -76,8 +75,7 @@ extension EventShard {
         case unknown
     }
 
-    private func ticket(_ text: String, ofEvent index: EventIndex, _ level: FeatureLevel) -> Ticket
-    {
+    private func ticket(_ text: String, ofEvent index: EventIndex) -> Ticket {
         guard let code = TicketCode(text), code.seat.rawValue < events[index].row.seatCount,
             let order = order(with: code, ofEvent: index)
         else { return .unknown }
@@ -94,10 +92,9 @@ extension EventShard {
     }
 
     private func step(
-        of scan: Scan, in command: AdmitGuests, _ event: EventIndex, at now: WallTime,
-        _ level: FeatureLevel
+        of scan: Scan, in command: AdmitGuests, _ event: EventIndex, at now: WallTime
     ) -> Step {
-        switch ticket(scan.code, ofEvent: event, level) {
+        switch ticket(scan.code, ofEvent: event) {
         case .unknown: return (.unknown, nil)
         case .cancelled(let seat):
             let verdict = ScanVerdict.cancelled(seat: name(of: seat, ofEvent: event))
@@ -107,15 +104,13 @@ extension EventShard {
             else { return (verdict, nil) }
             row.appendVoid(CheckIn(at: time, gate: scan.gate, scanID: scan.id))
             return (verdict, row)
-        case .valid(let row): return step(of: scan, row, isReport: command.isBatch, at: now, level)
+        case .valid(let row): return step(of: scan, row, isReport: command.isBatch, at: now)
         }
     }
 
     /// Scanners' clocks aren't trusted. The log's order decides who is inside, except that a late
     /// report may be the entry that an exit lacks.
-    private func step(
-        of scan: Scan, _ row: CheckInRow, isReport: Bool, at now: WallTime, _ level: FeatureLevel
-    ) -> Step {
+    private func step(of scan: Scan, _ row: CheckInRow, isReport: Bool, at now: WallTime) -> Step {
         let known = row.checkIns.first { $0.isFrom(scan) }
         // A single scan without an id could be another guest, even with the same time and gate.
         let repeated = isReport || scan.id != nil ? known : nil
@@ -150,9 +145,9 @@ extension EventShard {
     }
 
     private func decideExit(
-        _ exit: LetOut, _ event: EventIndex, at now: WallTime, _ level: FeatureLevel
+        _ exit: LetOut, _ event: EventIndex, at now: WallTime
     ) -> Decision<CheckInRow> {
-        switch ticket(exit.code, ofEvent: event, level) {
+        switch ticket(exit.code, ofEvent: event) {
         case .unknown: return .answer(.feature(.door(.verdict(.unknown))))
         case .cancelled(let seat):
             let verdict = ScanVerdict.cancelled(seat: name(of: seat, ofEvent: event))

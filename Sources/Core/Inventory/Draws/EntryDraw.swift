@@ -81,7 +81,7 @@ extension EventShard {
         let hasLobby =
             waitingRooms.place(ofEvent: index).map { !waitingRooms.rooms[$0].isDrawn } ?? false
             || wishes.place(ofEvent: index).map { !wishes.lists[$0].isDrawn } ?? false
-        guard rules.fixesDraws, hasLobby, opensAt != before.content.onSaleAt, opensAt ?? now < now
+        guard level.fixesDraws, hasLobby, opensAt != before.content.onSaleAt, opensAt ?? now < now
         else { return }
         updateEvent(index) { $0.openedEarlyAt = now }
     }

@@ -68,13 +68,11 @@ package struct AmendEvent: Hashable, Sendable {
     /// sends back the whole event asks to remove them, and older members couldn't read that.
     package func withoutIdleRemovals(at level: FeatureLevel) -> AmendEvent {
         var change = self
-        guard level < .recoveries else { return change }
-        if cancelAt == .some(nil) { change.cancelAt = nil }
-        if description == .some(nil) { change.description = nil }
-        if imageURL == .some(nil) { change.imageURL = nil }
-        guard level < .wholeLives else { return change }
-        if endsAt == .some(nil) { change.endsAt = nil }
-        if ticketTypes == [] { change.ticketTypes = nil }
+        if !level.hasScheduledCancellations, cancelAt == .some(nil) { change.cancelAt = nil }
+        if !level.hasDescriptions, description == .some(nil) { change.description = nil }
+        if !level.hasDescriptions, imageURL == .some(nil) { change.imageURL = nil }
+        if !level.hasShowEnds, endsAt == .some(nil) { change.endsAt = nil }
+        if !level.hasFares, ticketTypes == [] { change.ticketTypes = nil }
         return change
     }
 }

@@ -7,9 +7,7 @@ extension EventShard {
         var row: EventRow
     }
 
-    func decideEventChange(
-        _ command: AmendEvent, at now: WallTime, _ level: FeatureLevel
-    ) -> Decision<EventPlan> {
+    func decideEventChange(_ command: AmendEvent, at now: WallTime) -> Decision<EventPlan> {
         guard let index = eventIndex(command.event), let view = view(ofEvent: index) else {
             return .refuse(.notFound(.event))
         }
@@ -45,18 +43,16 @@ extension EventShard {
             return .refuse(.eventInvalid(fault))
         }
         if command.prices != nil,
-            let fault = row.content.prices.fault(in: view.content.layout, by: .eventChanges)
+            let fault = row.content.prices.fault(in: view.content.layout, by: .seventh)
         {
             return .refuse(.pricesInvalid(fault))
         }
         return .perform(EventPlan(index: index, row: row))
     }
 
-    mutating func performEventChange(
-        _ plan: EventPlan, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome {
+    mutating func performEventChange(_ plan: EventPlan, at now: WallTime) -> Outcome {
         let index = plan.index
-        prepareChange(ofEvent: index, at: now, level)
+        prepareChange(ofEvent: index, at: now)
         let before = events[index].row
         var row = plan.row
         // Preparing may have closed a lobby.
@@ -82,7 +78,7 @@ extension EventShard {
         }
         noteSchedule(ofEvent: index)
         if events[index].isCancelled { noteCancellation(ofEvent: index) }
-        let hasMoved = rules >= .recoveries && row.content.startsAt != before.content.startsAt
+        let hasMoved = level.reportsFormerStarts && row.content.startsAt != before.content.startsAt
         noteChange(
             ofEvent: index, numbers: (0, hasMoved ? before.content.startsAt.rawValue : 0), at: now)
         return view(ofEvent: index).map { .event($0, .first) } ?? .refused(.notFound(.event))
@@ -165,11 +161,6 @@ extension CreateEvent {
         if let end, end > startsAt, !level.keepsTillsOpen { return .offSaleAfterStart }
         return nil
     }
-}
-
-extension FeatureLevel {
-    /// Whether `offSaleAt` only ends the sale to the public, and may be after the show's start.
-    var keepsTillsOpen: Bool { self >= .wholeLives }
 }
 
 extension EventContent {

@@ -12,7 +12,7 @@ extension Inventory {
     /// Use this only on shards that are saved and reloaded before they answer any request.
     package mutating func pauseSales() -> [(id: EventID, name: String)] {
         var paused: [(id: EventID, name: String)] = []
-        let level = max(appliedLevel, .eventChanges)
+        let level = max(appliedLevel, .seventh)
         for index in eventShards.indices {
             let scope = EntryScope(
                 index: eventShards[index].appliedIndex, level: level, venues: system.venues)

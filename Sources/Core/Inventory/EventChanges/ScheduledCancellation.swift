@@ -93,7 +93,7 @@ extension EventShard {
         var row = events[index].row
         row.scheduledCancellation = nil
         if let status { row.terms?.status = status }
-        _ = performEventChange(EventPlan(index: index, row: row), at: now, rules)
+        _ = performEventChange(EventPlan(index: index, row: row), at: now)
     }
 }
 

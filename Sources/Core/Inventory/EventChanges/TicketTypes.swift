@@ -30,7 +30,7 @@ extension [TicketType] {
     /// The first price that applies to no seat, or is invalid otherwise.
     func fault(in layout: Layout) -> EventFault? {
         for (place, type) in enumerated() {
-            if let fault = type.prices.fault(in: layout, by: .wholeLives, mayBePartial: true) {
+            if let fault = type.prices.fault(in: layout, by: .ninth, mayBePartial: true) {
                 return .pricesOfType(UInt8(clamping: place), fault)
             }
         }

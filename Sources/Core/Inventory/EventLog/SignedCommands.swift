@@ -115,7 +115,7 @@ extension EventShard {
             log(.orderRefunded, of: correction.order, subject: "\(amount)", at: now)
         case .settlePayment(let word):
             // Only for payments of other keys, because a checkout has failures by the thousand.
-            guard rules >= .recoveries, let index = paymentIndex(word.payment),
+            guard level.logsSettlements, let index = paymentIndex(word.payment),
                 payments[index].row.seller?.hasSameUTF8(as: signer ?? "") != true
             else { return }
             log(

@@ -4,9 +4,7 @@ import Primitives
 /// their price pays for the new ones.
 extension EventShard {
     /// A hold may replace seats of an order that its user has.
-    func checkExchange(
-        of command: HoldSeats, _ plan: inout HoldPlan, _ level: FeatureLevel
-    ) throws(Refusal) {
+    func checkExchange(of command: HoldSeats, _ plan: inout HoldPlan) throws(Refusal) {
         guard let exchange = command.options?.exchange, var terms = plan.terms else { return }
         guard let order = orderIndex(exchange.order),
             orders[order].row.eventIndex == plan.eventIndex, orders[order].row.status == .confirmed
@@ -181,6 +179,6 @@ extension EventShard {
         let isOver = orders[index].row.status == .cancelled
         note(
             isOver ? .orderCancelled : .orderChanged, ofOrder: index,
-            subject: rules.retainsOrderHistory ? mark.subject : 0, at: now)
+            subject: level.retainsOrderHistory ? mark.subject : 0, at: now)
     }
 }

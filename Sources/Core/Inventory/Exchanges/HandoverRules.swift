@@ -62,7 +62,7 @@ extension EventShard {
     private mutating func handOver(_ index: OrderIndex, to holder: String, at now: WallTime) {
         ordersByUser.remove(index, for: KeyHash.of(.user, orders[index].row.holder))
         let moment = PastMoment(.handedOver(orders[index].row.holder), at: now)
-        let past = rules.retainsOrderHistory ? [moment] : []
+        let past = level.retainsOrderHistory ? [moment] : []
         updateOrder(index) { row in
             let isBuyer = row.user.hasSameUTF8(as: holder)
             row.changeTerms { terms in

@@ -94,7 +94,7 @@ extension EventShard {
         updateOrder(index) { $0.changeTerms { $0.refundedElsewhere -= amount } }
         let before = refunds.endIndex
         for fund in funds { giveBack(fund, ofOrder: index, for: returned, at: now) }
-        guard rules.tracesMoney else { return }
+        guard level.tracesMoney else { return }
         let passed = PassedRefund(
             hold: move.hold, number: number, refunds: (before..<refunds.endIndex).map(\.number))
         updateOrder(index) { $0.changeTerms { $0.passedRefunds.append(passed) } }

@@ -69,11 +69,13 @@ extension Inventory {
 
     /// The step that must come before a payment can book a hold that has ended. Nil if the hold
     /// isn't a move, or if the payment couldn't have the seats anyway.
-    package func pledge(forLate id: PaymentID, reference: String, by level: FeatureLevel)
+    package mutating func pledge(forLate id: PaymentID, reference: String, by level: FeatureLevel)
         -> MoveStep?
     {
-        read(id.shard) { shard in
-            guard level >= .recoveries, let index = shard.paymentIndex(id),
+        guard level.pledgesForLatePayments, let place = place(id.shard) else { return nil }
+        eventShards[place].level = level
+        return read(id.shard) { shard in
+            guard let index = shard.paymentIndex(id),
                 let slot = shard.orders[shard.orderIndex(ofPayment: index)].holdSlot,
                 !shard.holds[slot].row.status.isLive,
                 var step = shard.pledge(for: shard.holds[slot].row)
@@ -81,7 +83,7 @@ extension Inventory {
             let late = LatePayment(
                 hold: RemoteID(step.hold), payment: RemoteID(id), reference: reference)
             guard let report = shard.report(of: late),
-                case .book? = shard.plan(ofSuccess: report, index, at: shard.clock, level)
+                case .book? = shard.plan(ofSuccess: report, index, at: shard.clock)
             else { return nil }
             step.latePayment = late
             return step

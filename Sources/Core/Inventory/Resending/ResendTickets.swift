@@ -74,7 +74,7 @@ extension EventShard {
 
     /// The order has lost seats, or has another address.
     mutating func noteNewTickets(ofOrder index: OrderIndex, at now: WallTime) {
-        let mark = rules >= .recoveries ? ExchangeMark.ticketsChanged : 0
+        let mark = level.marksChangedTickets ? ExchangeMark.ticketsChanged : 0
         note(.orderChanged, ofOrder: index, subject: mark, at: now)
     }
 

@@ -30,7 +30,7 @@ package enum DeclineCause: String, CaseIterable, Sendable {
     case authenticationFailed = "authentication_failed"
     /// The same card may work in a moment.
     case tryAgain = "try_again"
-    /// Any other reason, and all payments from before `FeatureLevel.wholeLives`.
+    /// Any other reason, and all payments from before `FeatureLevel.ninth`.
     case declined
     /// The provider rejected our request, so the card was never tried.
     case requestRefused = "request_refused"
@@ -152,15 +152,15 @@ extension OrderRow {
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         if var added = terms {
-            try visitor.added("past", &added.past, since: .wholeLives)
-            try visitor.added("retained", nonzero: &added.retained, since: .wholeLives)
-            try visitor.added("fees", &added.fees, since: .wholeLives)
-            try visitor.added("moves", &added.moves, since: .wholeLives)
-            try visitor.added("kept_fees", &added.keptFees, since: .recoveries)
-            try visitor.added("fees_returned", nonzero: &added.feesReturned, since: .recoveries)
-            try visitor.added("corrections", &added.corrections, since: .recoveries)
-            try visitor.added("late_payments", &added.latePayments, since: .recoveries)
-            try visitor.added("passed_refunds", &added.passedRefunds, since: .recoveries)
+            try visitor.added("past", &added.past, since: .ninth)
+            try visitor.added("retained", nonzero: &added.retained, since: .ninth)
+            try visitor.added("fees", &added.fees, since: .ninth)
+            try visitor.added("moves", &added.moves, since: .ninth)
+            try visitor.added("kept_fees", &added.keptFees, since: .tenth)
+            try visitor.added("fees_returned", nonzero: &added.feesReturned, since: .tenth)
+            try visitor.added("corrections", &added.corrections, since: .tenth)
+            try visitor.added("late_payments", &added.latePayments, since: .tenth)
+            try visitor.added("passed_refunds", &added.passedRefunds, since: .tenth)
             terms = added
         }
         try origin.visitAddedFields(&visitor)
@@ -226,10 +226,10 @@ extension PaymentRow {
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
         var reason = cause == .declined ? nil : cause
-        try visitor.added("reason", &reason, since: .wholeLives)
+        try visitor.added("reason", &reason, since: .ninth)
         cause = reason ?? .declined
-        try visitor.added("disputes", &disputes, since: .wholeLives)
-        try visitor.added("seller", &seller, since: .wholeLives)
+        try visitor.added("disputes", &disputes, since: .ninth)
+        try visitor.added("seller", &seller, since: .ninth)
     }
 }
 

@@ -97,17 +97,17 @@ extension EventRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added("ends_at", &content.endsAt, since: .wholeLives)
-        try visitor.added("ticket_types", &content.ticketTypes, since: .wholeLives)
-        try visitor.added("record", &record, since: .wholeLives)
-        try visitor.added("scheduled_cancellation", &scheduledCancellation, since: .recoveries)
-        try visitor.added("former_ticket_types", &formerTypes, since: .recoveries)
-        try visitor.added("opened_early_at", &openedEarlyAt, since: .recoveries)
-        try visitor.added("closed_late_at", &closedLateAt, since: .recoveries)
-        try visitor.added("ended_wishes", &endedWishCount, since: .recoveries)
-        try visitor.added("description", &content.description, since: .recoveries)
-        try visitor.added("image_url", &content.imageURL, since: .recoveries)
-        try visitor.added("date_history", &dateHistory, since: .eleven)
+        try visitor.added("ends_at", &content.endsAt, since: .ninth)
+        try visitor.added("ticket_types", &content.ticketTypes, since: .ninth)
+        try visitor.added("record", &record, since: .ninth)
+        try visitor.added("scheduled_cancellation", &scheduledCancellation, since: .tenth)
+        try visitor.added("former_ticket_types", &formerTypes, since: .tenth)
+        try visitor.added("opened_early_at", &openedEarlyAt, since: .tenth)
+        try visitor.added("closed_late_at", &closedLateAt, since: .tenth)
+        try visitor.added("ended_wishes", &endedWishCount, since: .tenth)
+        try visitor.added("description", &content.description, since: .tenth)
+        try visitor.added("image_url", &content.imageURL, since: .tenth)
+        try visitor.added("date_history", &dateHistory, since: .eleventh)
         try content.visitAddedFields(&visitor)
     }
 }

@@ -38,16 +38,16 @@ extension HoldTermsRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added("reference", &annotations.reference, since: .wholeLives)
-        try visitor.added("metadata", &annotations.metadata, since: .wholeLives)
-        try visitor.added("holder", &annotations.holder, since: .wholeLives)
-        try visitor.added("request_digest", &firstAnnotations, since: .wholeLives)
-        try visitor.added("subjects", &subjects, since: .wholeLives)
-        try visitor.added("fares", &fares, since: .wholeLives)
-        try visitor.added("moved_from", &moveSource, since: .wholeLives)
-        try visitor.added("exchanged_types", &exchangedTypes, since: .recoveries)
-        try visitor.added("first_issue", &firstIssue, since: .recoveries)
-        try visitor.added("rebates", &rebates, since: .recoveries)
+        try visitor.added("reference", &annotations.reference, since: .ninth)
+        try visitor.added("metadata", &annotations.metadata, since: .ninth)
+        try visitor.added("holder", &annotations.holder, since: .ninth)
+        try visitor.added("request_digest", &firstAnnotations, since: .ninth)
+        try visitor.added("subjects", &subjects, since: .ninth)
+        try visitor.added("fares", &fares, since: .ninth)
+        try visitor.added("moved_from", &moveSource, since: .ninth)
+        try visitor.added("exchanged_types", &exchangedTypes, since: .tenth)
+        try visitor.added("first_issue", &firstIssue, since: .tenth)
+        try visitor.added("rebates", &rebates, since: .tenth)
     }
 }
 

@@ -12,10 +12,10 @@ extension EventShard {
             return .answer(.event(view, .replayed))
         }
         guard let venue = scope.venue(command.venue) else { return .refuse(.notFound(.venue)) }
-        if let fault = command.prices.fault(in: venue.layout, by: scope.level) {
+        if let fault = command.prices.fault(in: venue.layout, by: level) {
             return .refuse(.pricesInvalid(fault))
         }
-        if let fault = command.termsFault(in: venue.layout, scope.level) {
+        if let fault = command.termsFault(in: venue.layout, level) {
             return .refuse(.eventInvalid(fault))
         }
         return .perform(venue.layout)
@@ -29,7 +29,7 @@ extension EventShard {
             seatCount: UInt32(layout.seatCount), createdAt: now, revision: .zero)
         if command.prices.haveRows(of: layout) { row.terms = EventTerms(revision: .zero) }
         row.takeInitialTerms()
-        row.record = SaleRecord(ofNew: command, at: now, rules)
+        row.record = SaleRecord(ofNew: command, at: now, level)
         let index = events.endIndex
         eventsByID.insert(command.event.bits, at: index)
         let event = EventState(row: row, layout: layout)

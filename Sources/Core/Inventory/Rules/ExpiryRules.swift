@@ -75,7 +75,7 @@ extension EventShard {
     private static let droppedTimersMax = 4_096
 
     /// When something next ends or has to be forgotten.
-    mutating func nextDue(for step: ExpireDue, by level: FeatureLevel) -> WallTime? {
+    mutating func nextDue(for step: ExpireDue) -> WallTime? {
         if level.forgetsTokens, !spentTokens.numbers.isEmpty { return .zero }
         if step.purges(at: level), unreferencedEvent != nil { return .zero }
         let forgetting = holds.oldestEnd.map { $0 + step.replayWindow }
@@ -83,9 +83,7 @@ extension EventShard {
             .min()
     }
 
-    mutating func expireDue(
-        _ step: ExpireDue, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome {
+    mutating func expireDue(_ step: ExpireDue, at now: WallTime) -> Outcome {
         var budget = StepBudget(step, by: level)
         while !budget.isSpent,
             let due = dueTimer(at: Mutant.expiryNotChecked.isPlanted ? WallTime(.max) : now)

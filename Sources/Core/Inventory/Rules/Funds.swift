@@ -81,7 +81,7 @@ extension EventShard {
     ) {
         let amount = Mutant.feeTakesAll.isPlanted ? amount.map { _ in 0 } : amount
         // Older levels recorded fees even for an order that nobody had paid for.
-        if let amount, orders[index].row.confirmedAt != nil || !rules.tracesMoney {
+        if let amount, orders[index].row.confirmedAt != nil || !level.tracesMoney {
             noteFees(for: seats.seats, refunding: amount, ofOrder: index)
         }
         var rest = amount ?? .max
@@ -93,7 +93,7 @@ extension EventShard {
             let fee = OrderCredit(
                 paymentNumber: fund.payment.number, amount: fund.amount - part.amount)
             retain(fee.amount, of: fund.payment, forOrder: index)
-            if rules.tracesMoney {
+            if level.tracesMoney {
                 updateOrder(index) { $0.changeTerms { $0.keptFees.append(fee) } }
             }
         }

@@ -49,9 +49,7 @@ extension EventShard {
         var entrance: Entrance?
     }
 
-    func decideHoldChange(
-        _ command: AmendHold, at now: WallTime, _ level: FeatureLevel
-    ) -> Decision<AmendPlan> {
+    func decideHoldChange(_ command: AmendHold, at now: WallTime) -> Decision<AmendPlan> {
         guard let place = holdPlace(command.hold) else {
             return .refuse(refusal(ofMissing: command.hold))
         }
@@ -93,16 +91,15 @@ extension EventShard {
         let added = command.addSeats.filter { !plan.seats.contains($0) }
         plan.seats += added
         do throws(Refusal) {
-            if !added.isEmpty { try check(adding: added, plan, command, at: now, level) }
+            if !added.isEmpty { try check(adding: added, plan, command, at: now) }
             plan.fares = try fares(of: row, having: plan.seats, command.fares)
         } catch {
             return .refuse(error)
         }
         if !added.isEmpty {
             plan.entrance = entrance(
-                of: row, adding: added, having: plan.seats.count, isBySeller: command.isBySeller,
-                level)
-            if let end = end(ofGrowing: row, at: now, level) {
+                of: row, adding: added, having: plan.seats.count, isBySeller: command.isBySeller)
+            if let end = end(ofGrowing: row, at: now) {
                 plan.expiresAt = min(plan.expiresAt, end)
             }
         }
@@ -121,8 +118,7 @@ extension EventShard {
 
     /// Adding seats to a hold has the same requirements as creating another hold.
     private func check(
-        adding seats: [SeatIndex], _ plan: AmendPlan, _ command: AmendHold, at now: WallTime,
-        _ level: FeatureLevel
+        adding seats: [SeatIndex], _ plan: AmendPlan, _ command: AmendHold, at now: WallTime
     ) throws(Refusal) {
         let row = holds.row(at: plan.slot)
         let index = row.eventIndex
@@ -131,8 +127,7 @@ extension EventShard {
             throw .saleClosed(content.status)
         }
         try checkTurn(
-            toAdd: seats, to: row, having: plan.seats, isBySeller: command.isBySeller, at: now,
-            level)
+            toAdd: seats, to: row, having: plan.seats, isBySeller: command.isBySeller, at: now)
         let allotment = allotment(ofHold: row.number)
         let kept = level.keepsSeatsInExchanges ? keptSeats(of: row) : []
         try checkWishes(
@@ -147,10 +142,10 @@ extension EventShard {
             throw .limitExceeded(.seatsPerHold(max: command.seatsMax))
         }
         let difference =
-            addedSeats(by: row, having: plan.seats.count, level)
-            - addedSeats(by: row, having: row.seats.count, level)
+            addedSeats(by: row, having: plan.seats.count)
+            - addedSeats(by: row, having: row.seats.count)
         if difference > 0, let max = content.event.maxSeatsPerUser,
-            !isWithinSeatLimit(difference, of: row.user, max, eventIndex: index, at: now, level)
+            !isWithinSeatLimit(difference, of: row.user, max, eventIndex: index, at: now)
         {
             throw .limitExceeded(.seatsPerUser(max: max))
         }

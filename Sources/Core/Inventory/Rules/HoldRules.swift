@@ -18,16 +18,14 @@ extension EventShard {
         var keptSeats: [SeatIndex] { terms?.exchangedSeats ?? [] }
     }
 
-    mutating func decideHold(
-        _ command: HoldSeats, at now: WallTime, _ level: FeatureLevel
-    ) -> Decision<HoldPlan> {
+    mutating func decideHold(_ command: HoldSeats, at now: WallTime) -> Decision<HoldPlan> {
         guard let index = eventIndex(command.event), let content = events[index].content else {
             return .refuse(.notFound(.event))
         }
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
         let keyHash = KeyHash.of(command.details, eventNumber: index.number)
         if let hold = holds.place(ofKey: keyHash), !Mutant.retryAppliedTwice.isPlanted {
-            return .answer(replay(command, ofHold: hold, at: now, level))
+            return .answer(replay(command, ofHold: hold, at: now))
         }
         // Ids are random, so only a damaged or forged command has an id that already exists.
         guard holds.place(ofID: command.hold) == nil else { return .refuse(.idempotencyKeyReused) }
@@ -36,7 +34,7 @@ extension EventShard {
             eventIndex: index, keyHash: keyHash, ttl: .seconds(Int64(seconds)),
             details: command.details, terms: command.options.map(OptionTerms.init))
         do throws(Refusal) {
-            try check(command, &plan, content, at: now, level)
+            try check(command, &plan, content, at: now)
         } catch {
             return .refuse(error)
         }
@@ -47,17 +45,16 @@ extension EventShard {
     /// the plan would be copied otherwise.
     @inline(__always)
     private mutating func check(
-        _ command: HoldSeats, _ plan: inout HoldPlan, _ content: EventContent, at now: WallTime,
-        _ level: FeatureLevel
+        _ command: HoldSeats, _ plan: inout HoldPlan, _ content: EventContent, at now: WallTime
     ) throws(Refusal) {
         try command.checkTTL(within: content.event.ttl)
         try command.checkAmounts()
         try command.options?.pick?.checkQuantity()
-        if plan.terms != nil { try checkAllotment(of: command, &plan, level) }
+        if plan.terms != nil { try checkAllotment(of: command, &plan) }
         // The opening depends on the seats only in an allotment.
         let allotted = plan.allotment > 0 ? command.seats : []
         try checkOpening(of: allotted, for: plan.allotment, ofEvent: plan.eventIndex, at: now)
-        if plan.terms != nil { try checkExchange(of: command, &plan, level) }
+        if plan.terms != nil { try checkExchange(of: command, &plan) }
         if content.isClosed(at: now), !content.isOpenAtTill(isBySeller: command.isBySeller, level),
             !Mutant.closedEventSold.isPlanted
         {
@@ -67,11 +64,11 @@ extension EventShard {
             try checkWishes(
                 before: command.seats, for: plan.allotment, ofEvent: plan.eventIndex, at: now)
         }
-        try checkTurn(of: command, plan, at: now, level)
-        if try !chooseSeats(for: command, &plan, level) {
-            try checkSeats(of: plan, in: content.layout, at: now, level)
+        try checkTurn(of: command, plan, at: now)
+        if try !chooseSeats(for: command, &plan) {
+            try checkSeats(of: plan, in: content.layout, at: now)
         }
-        try checkSeatLimit(of: plan, content, at: now, level)
+        try checkSeatLimit(of: plan, content, at: now)
         if plan.terms != nil || !content.ticketTypes.isEmpty {
             try content.addFares(of: command, to: &plan)
         }
@@ -79,7 +76,7 @@ extension EventShard {
 
     @inline(__always)
     private mutating func checkSeats(
-        of plan: HoldPlan, in layout: Layout, at now: WallTime, _ level: FeatureLevel
+        of plan: HoldPlan, in layout: Layout, at now: WallTime
     ) throws(Refusal) {
         guard !areFree(plan.details.seatList, ofEvent: plan.eventIndex),
             let refusal = refusal(
@@ -90,12 +87,12 @@ extension EventShard {
     }
 
     private func checkSeatLimit(
-        of plan: HoldPlan, _ content: EventContent, at now: WallTime, _ level: FeatureLevel
+        of plan: HoldPlan, _ content: EventContent, at now: WallTime
     ) throws(Refusal) {
         guard let max = content.event.maxSeatsPerUser else { return }
         let seats = plan.details.seatList.count - (plan.terms?.seatsGivenBack ?? 0)
         let isWithinLimit = isWithinSeatLimit(
-            seats, of: plan.details.user, max, eventIndex: plan.eventIndex, at: now, level)
+            seats, of: plan.details.user, max, eventIndex: plan.eventIndex, at: now)
         if !isWithinLimit { throw .limitExceeded(.seatsPerUser(max: max)) }
     }
 
@@ -134,15 +131,13 @@ extension EventShard {
     }
 
     /// The answer if the key was used before.
-    private func replay(
-        _ command: HoldSeats, ofHold place: HoldSlot, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome {
+    private func replay(_ command: HoldSeats, ofHold place: HoldSlot, at now: WallTime) -> Outcome {
         let row = holds.row(at: place)
         // If the cluster chose the seats, they were not part of the request.
         guard command.options?.pick != nil || row.firstSeats == command.seats,
             row.requestedTTLSeconds == command.ttlSeconds,
             row.optionsDigest == command.options?.digest || hasIgnoredFares(row, of: command),
-            isPriced(row, as: command, level), isAnnotated(row, as: command)
+            isPriced(row, as: command), isAnnotated(row, as: command)
         else { return .refused(.idempotencyKeyReused) }
         switch row.status(at: now) {
         case .held, .paymentPending, .booked: return .hold(view(ofHold: place, at: now), .replayed)
@@ -153,9 +148,7 @@ extension EventShard {
 
     /// Whether the hold's first seats have the prices in the request. A request without prices
     /// means the event's prices at that time.
-    private func isPriced(
-        _ hold: HoldRow, as command: HoldSeats, _ level: FeatureLevel
-    ) -> Bool {
+    private func isPriced(_ hold: HoldRow, as command: HoldSeats) -> Bool {
         let own = holdPrices.isEmpty ? nil : holdPrices[hold.number]?.amounts
         guard level.remembersSeats, own != nil || command.amounts != nil else {
             return own == command.amounts

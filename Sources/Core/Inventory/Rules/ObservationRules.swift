@@ -15,7 +15,7 @@ extension EventShard {
     }
 
     func decidePaymentReport(
-        _ command: ObservePayment, at now: WallTime, _ level: FeatureLevel
+        _ command: ObservePayment, at now: WallTime
     ) -> Decision<ObservationPlan> {
         guard let index = paymentIndex(command.payment) else {
             return .refuse(.notFound(.payment))
@@ -25,7 +25,7 @@ extension EventShard {
             switch command.status {
             case .declined: isOpen ? .close(index, .declined) : nil
             case .cancelled: isOpen ? .close(index, .cancelled) : nil
-            case .succeeded: plan(ofSuccess: command, index, at: now, level)
+            case .succeeded: plan(ofSuccess: command, index, at: now)
             }
         guard let plan else { return .answer(.payment(view(ofPayment: index), .replayed)) }
         if case .giveBack = plan, refundIndex(command.refund) != nil {
@@ -36,8 +36,7 @@ extension EventShard {
 
     /// Nil if the success is already known.
     func plan(
-        ofSuccess command: ObservePayment, _ index: PaymentIndex, at now: WallTime,
-        _ level: FeatureLevel
+        ofSuccess command: ObservePayment, _ index: PaymentIndex, at now: WallTime
     ) -> ObservationPlan? {
         let payment = payments[index].row
         guard payment.status != .succeeded || Mutant.successAppliedTwice.isPlanted,
@@ -76,8 +75,8 @@ extension EventShard {
         if level.limitsLatePayments, !hold.status(at: now).isLive,
             let max = events[event].row.content.maxSeatsPerUser,
             !isWithinSeatLimit(
-                addedSeats(by: hold, having: hold.seats.count, level), of: hold.user, max,
-                eventIndex: event, at: now, level)
+                addedSeats(by: hold, having: hold.seats.count), of: hold.user, max,
+                eventIndex: event, at: now)
         {
             return .giveBack(index, .seatsTaken)
         }
@@ -86,28 +85,27 @@ extension EventShard {
     }
 
     mutating func performPaymentReport(
-        _ command: ObservePayment, _ plan: ObservationPlan, at now: WallTime,
-        _ level: FeatureLevel
+        _ command: ObservePayment, _ plan: ObservationPlan, at now: WallTime
     ) -> Outcome {
         let index: PaymentIndex
         switch plan {
         case .book(let payment):
             index = payment
-            settle(index, as: .succeeded, command, at: now, level)
+            settle(index, as: .succeeded, command, at: now)
             book(orderIndex(ofPayment: index), at: now)
         case .close(let payment, let status):
             index = payment
-            settle(index, as: status, command, at: now, level)
+            settle(index, as: status, command, at: now)
             failOrder(ofPayment: index, at: now)
         case .giveBack(let payment, .amountMismatch) where payments[payment].row.status.isOpen:
             index = payment
-            settle(index, as: .declined, command, at: now, level)
+            settle(index, as: .declined, command, at: now)
             failOrder(ofPayment: index, at: now)
             oweRefund(command.refund, of: index, command.amount, .amountMismatch, at: now)
         case .giveBack(let payment, let reason):
             index = payment
             let wasOpen = payments[index].row.status.isOpen
-            settle(index, as: .succeeded, command, at: now, level)
+            settle(index, as: .succeeded, command, at: now)
             // The seats that should have been exchanged are gone, so there is nothing to wait for.
             if wasOpen { failOrder(ofPayment: index, at: now) }
             if Mutant.lateSuccessNotOwed.isPlanted { break }
@@ -119,7 +117,7 @@ extension EventShard {
 
     private mutating func settle(
         _ index: PaymentIndex, as status: PaymentStatus, _ command: ObservePayment,
-        at now: WallTime, _ level: FeatureLevel
+        at now: WallTime
     ) {
         settle(
             index, as: status, command.reference, at: now, forgetsToken: level.forgetsTokens,

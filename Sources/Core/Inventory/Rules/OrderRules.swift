@@ -19,7 +19,7 @@ extension RefundRow {
 
 /// Cancellations by the organizer, and the record of refunds.
 extension EventShard {
-    func decideCancellation(_ command: CancelOrder, _ level: FeatureLevel) -> Decision<OrderIndex> {
+    func decideCancellation(_ command: CancelOrder) -> Decision<OrderIndex> {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
         switch orders[index].row.status {
         case .pending: return .refuse(.paymentPending)
@@ -135,8 +135,7 @@ extension EventShard {
         var seats: [SeatIndex]
     }
 
-    func decideSeatCancellation(_ command: CancelSeats, _ level: FeatureLevel) -> Decision<PartPlan>
-    {
+    func decideSeatCancellation(_ command: CancelSeats) -> Decision<PartPlan> {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
         let row = orders[index].row
         for seat in command.seats
@@ -181,7 +180,7 @@ extension EventShard {
         }
         let funds = Mutant.partNotOwed.isPlanted ? [] : takeFunds(share, ofOrder: index)
         let moment = PastMoment(.seatsCancelled(plan.seats), at: now)
-        let keepsPast = rules.retainsOrderHistory
+        let keepsPast = level.retainsOrderHistory
         updateOrder(index) { row in
             row.seats.removeAll { plan.seats.contains($0) }
             row.cancelledSeats += plan.seats

@@ -99,7 +99,7 @@ extension EventShard {
     }
 
     mutating func performPayment(
-        _ command: BeginPayment, _ plan: PaymentPlan, at now: WallTime, _ level: FeatureLevel
+        _ command: BeginPayment, _ plan: PaymentPlan, at now: WallTime
     ) -> Outcome {
         if command.annotations != nil { annotate(holds[plan.slot].row, with: command.annotations) }
         let order = openOrder(command.order, ofHold: plan.slot, at: now)

@@ -20,7 +20,7 @@ extension EventShard {
     /// - Parameter id: the id in the command, which an earlier rule uses.
     func refundID(of fund: Fund, for returned: ReturnedSeats, as id: RefundID?) -> RefundID {
         let payment = payments[fund.payment].row
-        guard rules.derivesRefundIDs else {
+        guard level.derivesRefundIDs else {
             // The payment's own id is reserved for a command that cancels its whole order.
             return id
                 ?? freeRefundID(of: RefundID(beside: payment.id, bits: payment.id.bits &+ 1))

@@ -5,8 +5,7 @@ extension EventShard {
     /// Whether the user may have this many more seats. Lapsed holds don't count, but are only
     /// looked for when it matters, because a box office has thousands of holds.
     func isWithinSeatLimit(
-        _ seats: Int, of user: String, _ max: UInt32, eventIndex: EventIndex, at now: WallTime,
-        _ level: FeatureLevel
+        _ seats: Int, of user: String, _ max: UInt32, eventIndex: EventIndex, at now: WallTime
     ) -> Bool {
         // The limit may have been lowered since the user got the seats that they exchange.
         if seats <= 0, level.countsExchanges { return true }
@@ -17,14 +16,14 @@ extension EventShard {
         let live = claims.holds.reduce(0) { count, slot in
             let hold = holds[HoldSlot(packed: slot)].row
             return hold.status(at: now).isLive
-                ? count + addedSeats(by: hold, having: hold.seats.count, level) : count
+                ? count + addedSeats(by: hold, having: hold.seats.count) : count
         }
         return live + seats <= max
     }
 
     /// How many more seats the user has when a hold with `count` seats is paid for. Seats that they
     /// give back in exchange make no room for other holds, because this one may never be paid for.
-    func addedSeats(by hold: HoldRow, having count: Int, _ level: FeatureLevel) -> Int {
+    func addedSeats(by hold: HoldRow, having count: Int) -> Int {
         guard level.countsExchanges, !holdTerms.isEmpty, hold.status != .booked,
             let terms = holdTerms[hold.number], terms.exchangedOrder > 0
         else { return count }

@@ -64,9 +64,7 @@ extension EventShard {
     /// counts if the seats are still free. Otherwise nothing changes, and the seller, who has the
     /// money, gets a refusal. If the seats should have replaced others that are now gone, the money
     /// is due back, as for a card payment.
-    func decideSettlement(
-        _ command: SettlePayment, at now: WallTime, _ level: FeatureLevel
-    ) -> Decision<SettlementPlan> {
+    func decideSettlement(_ command: SettlePayment, at now: WallTime) -> Decision<SettlementPlan> {
         guard let index = paymentIndex(command.payment),
             payments[index].row.provider == PaymentRow.external
         else { return .refuse(.notFound(.payment)) }
@@ -85,7 +83,7 @@ extension EventShard {
             payment: payment.id, status: .succeeded, amount: payment.amount,
             currency: currency(ofPayment: index), reference: command.reference,
             refund: RefundID(beside: payment.id, bits: 0))
-        switch plan(ofSuccess: success, index, at: now, level) {
+        switch plan(ofSuccess: success, index, at: now) {
         case nil: return replay
         case .book?: return .perform(.book(index))
         case .giveBack(_, let reason)? where payment.status.isOpen && level.owesSellersMoney:

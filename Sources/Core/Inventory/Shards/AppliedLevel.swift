@@ -10,7 +10,7 @@ extension Inventory {
 extension SystemShard {
     /// A level that some entry must have had, according to the rows.
     var levelOfRows: FeatureLevel {
-        layouts.values.contains(where: \.hasMarks) ? .chosenSeats : .first
+        layouts.values.contains(where: \.hasMarks) ? .eighth : .first
     }
 }
 
@@ -21,8 +21,8 @@ extension EventShard {
     private var levelOfSale: FeatureLevel {
         let hasTerms =
             !holdTerms.isEmpty || orders.places.contains { orders[$0].row.terms != nil }
-        if hasTerms { return .chosenSeats }
-        if events.places.contains(where: { events[$0].row.terms != nil }) { return .eventChanges }
-        return feed.count > 0 || retired.feed != .zero ? .checkouts : .first
+        if hasTerms { return .eighth }
+        if events.places.contains(where: { events[$0].row.terms != nil }) { return .seventh }
+        return feed.count > 0 || retired.feed != .zero ? .fifth : .first
     }
 }

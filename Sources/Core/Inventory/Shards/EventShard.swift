@@ -72,8 +72,8 @@ struct EventShard: Sendable {
     var spentTokens = SortedNumbers<PaymentIndex>()
     var timers = BinaryHeap<ShardTimer>()
 
-    /// The feature level whose rules apply to the current command.
-    var rules = FeatureLevel.first
+    /// The level of the command that is being judged or applied. Rules have no other source of it.
+    var level = FeatureLevel.first
     /// The key that asked for the current command, if the command is signed.
     var signer: String?
     var journal = Journal()
@@ -87,63 +87,56 @@ struct EventShard: Sendable {
     mutating func judge(
         _ command: ShardCommand, at now: WallTime, _ scope: EntryScope
     ) -> Outcome? {
-        switch command {
+        level = scope.level
+        return switch command {
         case .createEvent(let command): decideCreation(command, scope).answer
-        case .amendEvent(let command): decideEventChange(command, at: now, scope.level).answer
+        case .amendEvent(let command): decideEventChange(command, at: now).answer
         case .setBlocked(let command): decideBlocking(command, at: now).answer
-        case .feature(let command): judge(command, at: now, scope.level)
-        case .hold(let command): judge(command, at: now, scope.level)
-        case .amendHold(let command): decideHoldChange(command, at: now, scope.level).answer
+        case .feature(let command): judge(command, at: now)
+        case .hold(let command): judge(command, at: now)
+        case .amendHold(let command): decideHoldChange(command, at: now).answer
         case .releaseHold(let hold): decideRelease(of: hold, at: now).answer
         case .beginPayment(let command): decidePayment(command, at: now).answer
         case .bookPaid(let command): decidePaidBooking(command, at: now).answer
         case .trackPayment(let command): decideTracking(command).answer
-        case .observePayment(let command): decidePaymentReport(command, at: now, scope.level).answer
+        case .observePayment(let command): decidePaymentReport(command, at: now).answer
         case .observeDispute(let command): decideDispute(command).answer
-        case .settlePayment(let command): decideSettlement(command, at: now, scope.level).answer
-        case .cancelOrder(let command): decideCancellation(command, scope.level).answer
-        case .cancelSeats(let command): decideSeatCancellation(command, scope.level).answer
+        case .settlePayment(let command): decideSettlement(command, at: now).answer
+        case .cancelOrder(let command): decideCancellation(command).answer
+        case .cancelSeats(let command): decideSeatCancellation(command).answer
         case .giveOrder(let command): decideHandover(command).answer
         case .correctOrder(let command): decideCorrection(command).answer
         case .moveStep(let step): decideMoveStep(step).answer
         case .erasePersonalData(let step): decideErasure(step).answer
         case .observeRefund(let command): decideRefundReport(command).answer
         case .expireDue(let step):
-            nextDue(for: step, by: scope.level).map { $0 <= now } == true ? nil : .done
+            nextDue(for: step).map { $0 <= now } == true ? nil : .done
         case .archiveEvent(let step): decideArchive(step, at: now).answer
         case .purgeEvent(let step): decidePurge(step, at: now).answer
         }
     }
 
-    private mutating func judge(
-        _ command: HoldSeats, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome? {
-        let answer = decideHold(command, at: now, level).answer
+    private mutating func judge(_ command: HoldSeats, at now: WallTime) -> Outcome? {
+        let answer = decideHold(command, at: now).answer
         return mayFindSeats(after: answer, at: now) ? nil : answer
     }
 
-    mutating func apply(
-        _ command: ShardCommand, at now: WallTime, _ scope: EntryScope
-    ) -> Outcome {
+    mutating func apply(_ command: ShardCommand, at now: WallTime, _ scope: EntryScope) -> Outcome {
         begin(scope)
         return switch command {
         case .createEvent(let command):
             perform(decideCreation(command, scope)) { $0.performCreation(command, $1, at: now) }
         case .amendEvent(let command):
-            perform(decideEventChange(command, at: now, scope.level)) {
-                $0.performEventChange($1, at: now, scope.level)
-            }
+            perform(decideEventChange(command, at: now)) { $0.performEventChange($1, at: now) }
         case .setBlocked(let command):
             perform(decideBlocking(command, at: now)) { $0.performBlocking(command, $1, at: now) }
-        case .feature(let command): apply(command, at: now, scope.level)
-        case .hold(let command): hold(command, at: now, scope.level)
-        case .amendHold(let command): amendHold(command, at: now, scope.level)
+        case .feature(let command): apply(command, at: now)
+        case .hold(let command): hold(command, at: now)
+        case .amendHold(let command): amendHold(command, at: now)
         case .releaseHold(let hold):
             perform(decideRelease(of: hold, at: now)) { $0.performRelease($1, at: now) }
         case .beginPayment(let command):
-            perform(decidePayment(command, at: now)) {
-                $0.performPayment(command, $1, at: now, scope.level)
-            }
+            perform(decidePayment(command, at: now)) { $0.performPayment(command, $1, at: now) }
         case .bookPaid(let command):
             perform(decidePaidBooking(command, at: now)) {
                 $0.performPaidBooking(command, $1, at: now)
@@ -151,21 +144,19 @@ struct EventShard: Sendable {
         case .trackPayment(let command):
             perform(decideTracking(command)) { $0.performTracking(command, $1, at: now) }
         case .observePayment(let command):
-            perform(decidePaymentReport(command, at: now, scope.level)) {
-                $0.performPaymentReport(command, $1, at: now, scope.level)
+            perform(decidePaymentReport(command, at: now)) {
+                $0.performPaymentReport(command, $1, at: now)
             }
         case .observeDispute(let command):
             perform(decideDispute(command)) { $0.performDispute(command, $1, at: now) }
         case .settlePayment(let command):
-            perform(decideSettlement(command, at: now, scope.level)) {
+            perform(decideSettlement(command, at: now)) {
                 $0.performSettlement(command, $1, at: now)
             }
         case .cancelOrder(let command):
-            perform(decideCancellation(command, scope.level)) {
-                $0.performCancellation(command, $1, at: now)
-            }
+            perform(decideCancellation(command)) { $0.performCancellation(command, $1, at: now) }
         case .cancelSeats(let command):
-            perform(decideSeatCancellation(command, scope.level)) {
+            perform(decideSeatCancellation(command)) {
                 $0.performSeatCancellation(command, $1, at: now)
             }
         case .giveOrder(let command):
@@ -178,37 +169,33 @@ struct EventShard: Sendable {
             perform(decideErasure(step)) { $0.performErasure(step, $1) }
         case .observeRefund(let command):
             perform(decideRefundReport(command)) { $0.performRefundReport(command, $1, at: now) }
-        case .expireDue(let step): expireDue(step, at: now, scope.level)
+        case .expireDue(let step): expireDue(step, at: now)
         case .archiveEvent(let step):
             perform(decideArchive(step, at: now)) { $0.performArchive(step, $1, at: now) }
         case .purgeEvent(let step):
-            perform(decidePurge(step, at: now)) { $0.performPurge(step, $1, scope.level) }
+            perform(decidePurge(step, at: now)) { $0.performPurge(step, $1) }
         }
     }
 
     mutating func begin(_ scope: EntryScope) {
-        rules = scope.level
-        feed.openEntry = scope.level.keepsFeed ? scope.index : nil
+        level = scope.level
+        feed.openEntry = level.keepsFeed ? scope.index : nil
     }
 
-    private mutating func hold(
-        _ command: HoldSeats, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome {
+    private mutating func hold(_ command: HoldSeats, at now: WallTime) -> Outcome {
         endLapsedHolds(for: command, at: now)
         prepareTaking(command.seats, ofEvent: { $0.eventIndex(command.event) }, at: now)
-        return perform(decideHold(command, at: now, level)) {
+        return perform(decideHold(command, at: now)) {
             $0.performHold(command, $1, at: now, isRequested: true)
         }
     }
 
-    private mutating func amendHold(
-        _ command: AmendHold, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome {
+    private mutating func amendHold(_ command: AmendHold, at now: WallTime) -> Outcome {
         if !command.addSeats.isEmpty, let place = holdPlace(command.hold) {
             let index = holds.row(at: place).eventIndex
             prepareTaking(command.addSeats, ofEvent: { _ in index }, at: now)
         }
-        return perform(decideHoldChange(command, at: now, level)) {
+        return perform(decideHoldChange(command, at: now)) {
             $0.performHoldChange($1, at: now)
         }
     }

@@ -47,8 +47,8 @@ extension QueueRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Fault) {
-        try visitor.added("terms", &terms, since: .wholeLives)
-        try visitor.added("rejoin", &allowsRejoin, since: .wholeLives)
+        try visitor.added("terms", &terms, since: .ninth)
+        try visitor.added("rejoin", &allowsRejoin, since: .ninth)
     }
 }
 

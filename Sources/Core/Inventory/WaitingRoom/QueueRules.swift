@@ -15,7 +15,7 @@ extension EventShard {
     private mutating func take(_ step: EntryDraw.Step, inLobby queue: QueueIndex, at now: WallTime)
     {
         let index = waitingRooms.rooms[queue].eventIndex
-        let event = DrawnEvent(events[index], at: now, rules)
+        let event = DrawnEvent(events[index], at: now, level)
         changeQueue(queue) { $0.take(step, of: event, at: now, &$1) }
         if step == .close { noteClosing(of: event, index, at: now) }
     }
@@ -27,9 +27,7 @@ extension EventShard {
         var row: QueueRow
     }
 
-    func decideQueue(
-        _ command: SetQueue, at now: WallTime, _ level: FeatureLevel
-    ) -> Decision<QueuePlan> {
+    func decideQueue(_ command: SetQueue, at now: WallTime) -> Decision<QueuePlan> {
         guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
         guard command.isInRange else { return .refuse(.queueInvalid(.outOfRange)) }
@@ -62,9 +60,7 @@ extension EventShard {
         return .perform(QueuePlan(eventIndex: index, row: row))
     }
 
-    mutating func performQueue(
-        _ plan: QueuePlan, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome {
+    mutating func performQueue(_ plan: QueuePlan, at now: WallTime) -> Outcome {
         let index = plan.eventIndex
         let queue: QueueIndex
         if let place = waitingRooms.place(ofEvent: index) {
@@ -77,7 +73,7 @@ extension EventShard {
             digest &+= waitingRooms.rooms[queue].digest
         }
         var row = plan.row
-        if let turns = turns(ofEvent: index, queue, at: now, level) {
+        if let turns = turns(ofEvent: index, queue, at: now) {
             row.terms = QueueTerms(turns: turns, draw: row.terms?.draw)
         }
         changeQueue(queue) { $0.set(row, &$1) }
@@ -88,11 +84,9 @@ extension EventShard {
     }
 
     /// Winds up the turn clock. Call this before any change that affects whether the clock runs.
-    mutating func advanceTurnClock(
-        ofEvent index: EventIndex, at now: WallTime, _ level: FeatureLevel
-    ) {
+    mutating func advanceTurnClock(ofEvent index: EventIndex, at now: WallTime) {
         guard let queue = waitingRooms.place(ofEvent: index),
-            let turns = turns(ofEvent: index, queue, at: now, level)
+            let turns = turns(ofEvent: index, queue, at: now)
         else { return }
         changeQueue(queue) { $0.wind(turns, &$1) }
     }
@@ -105,7 +99,7 @@ extension EventShard {
         var user: UInt128
     }
 
-    func decideJoining(_ command: JoinQueue, at now: WallTime, _ level: FeatureLevel) -> Decision<
+    func decideJoining(_ command: JoinQueue, at now: WallTime) -> Decision<
         JoinPlan
     > {
         guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
@@ -117,7 +111,7 @@ extension EventShard {
         }
         let user = QueuePlaceRow.digest(ofUser: command.user)
         if let place = waitingRooms.rooms[queue].place(ofUser: user),
-            !mayRejoin(command.user, after: place, ofEvent: index, queue, at: now, level),
+            !mayRejoin(command.user, after: place, ofEvent: index, queue, at: now),
             !Mutant.secondPlaceGiven.isPlanted
         {
             return .answer(
@@ -134,7 +128,7 @@ extension EventShard {
     mutating func performJoining(_ command: JoinQueue, _ plan: JoinPlan, at now: WallTime)
         -> Outcome
     {
-        let event = DrawnEvent(events[plan.eventIndex], at: now, rules)
+        let event = DrawnEvent(events[plan.eventIndex], at: now, level)
         if let step = waitingRooms.rooms[plan.queue].lobbyStep(at: now, of: event) {
             take(step, inLobby: plan.queue, at: now)
         }
@@ -155,9 +149,7 @@ extension EventShard {
         var credit: UInt32
     }
 
-    func decideAdmission(
-        _ command: AdmitNext, at now: WallTime, _ level: FeatureLevel
-    ) -> Decision<AdmissionPlan> {
+    func decideAdmission(_ command: AdmitNext, at now: WallTime) -> Decision<AdmissionPlan> {
         guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
         guard let queue = waitingRooms.place(ofEvent: index) else {
             return .refuse(.notFound(.queue))
@@ -170,7 +162,7 @@ extension EventShard {
         var plan = AdmissionPlan(
             queue: queue,
             lobbyStep: mayClose ? waitingRooms.rooms[queue].lobbyStep(at: now, of: event) : nil,
-            turns: turns(ofEvent: index, queue, at: now, level), count: 0, credit: credit)
+            turns: turns(ofEvent: index, queue, at: now), count: 0, credit: credit)
         let turnTime = plan.turns?.time ?? now
         let isSelling =
             plan.turns == nil ? event.isOpening : SaleHours(events[index].row).areOpen(at: now)

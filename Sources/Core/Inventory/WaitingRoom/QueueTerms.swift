@@ -1,6 +1,6 @@
 package import Primitives
 
-/// The fields that `FeatureLevel.wholeLives` added to a waiting room.
+/// The fields that `FeatureLevel.ninth` added to a waiting room.
 package struct QueueTerms: Hashable, Sendable {
     /// The clock that ends turns. The times in admissions refer to this clock.
     package var turns: TurnClock

@@ -9,16 +9,15 @@ extension EventShard {
     /// - Parameter place: the user's latest place.
     func mayRejoin(
         _ user: String, after place: UInt32, ofEvent index: EventIndex, _ queue: QueueIndex,
-        at now: WallTime, _ level: FeatureLevel
+        at now: WallTime
     ) -> Bool {
         waitingRooms.rooms[queue].row.allowsRejoin == true
             && turnFault(ofPlace: place, ofEvent: index, queue, at: now) == .over
-            && (!hasBought(user, atEvent: index, level) || Mutant.buyerRejoins.isPlanted)
+            && (!hasBought(user, atEvent: index) || Mutant.buyerRejoins.isPlanted)
     }
 
     /// Whether the user is paying for an order of this event or has ever completed one.
-    private func hasBought(_ user: String, atEvent index: EventIndex, _ level: FeatureLevel) -> Bool
-    {
+    private func hasBought(_ user: String, atEvent index: EventIndex) -> Bool {
         let key = KeyHash.of(.user, user)
         if events[index].givers.contains(key) { return true }
         guard let first = events[index].orders.first else { return false }

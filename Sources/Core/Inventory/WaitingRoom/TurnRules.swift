@@ -13,9 +13,7 @@ extension EventShard {
     }
 
     /// The turn clock, wound up to `now`. Nil while turns still end by the log's clock.
-    func turns(
-        ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime, _ level: FeatureLevel
-    ) -> TurnClock? {
+    func turns(ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime) -> TurnClock? {
         guard let turns = waitingRooms.rooms[queue].row.terms?.turns else {
             return level.keepsTurns ? TurnClock(time: now, at: now) : nil
         }
@@ -47,10 +45,8 @@ extension EventShard {
     // MARK: who needs a turn
 
     /// If an event has a waiting room, users may hold seats only during their turn.
-    func checkTurn(
-        of command: HoldSeats, _ plan: HoldPlan, at now: WallTime, _ level: FeatureLevel
-    ) throws(Refusal) {
-        guard waitingRooms.areNeeded(atEvent: plan.eventIndex), needsTurn(command, plan, level),
+    func checkTurn(of command: HoldSeats, _ plan: HoldPlan, at now: WallTime) throws(Refusal) {
+        guard waitingRooms.areNeeded(atEvent: plan.eventIndex), needsTurn(command, plan),
             let fault = admissionFault(
                 ofUser: command.user, command.ticketBits, ofEvent: plan.eventIndex, at: now)
         else { return }
@@ -59,9 +55,7 @@ extension EventShard {
 
     /// Sellers don't have to wait. But if a seller sends a buyer's ticket, it must be that buyer's
     /// turn.
-    private func needsTurn(
-        _ command: HoldSeats, _ plan: HoldPlan, _ level: FeatureLevel
-    ) -> Bool {
+    private func needsTurn(_ command: HoldSeats, _ plan: HoldPlan) -> Bool {
         if command.isBySeller, command.ticketBits == nil { return false }
         guard level.keepsTurns, let terms = plan.terms else { return true }
         return !arePromised(
@@ -91,7 +85,7 @@ extension EventShard {
     ///     sellers may do.
     func checkTurn(
         toAdd seats: [SeatIndex], to hold: HoldRow, having all: [SeatIndex], isBySeller: Bool,
-        at now: WallTime, _ level: FeatureLevel
+        at now: WallTime
     ) throws(Refusal) {
         let index = hold.eventIndex
         guard level.keepsTurns, waitingRooms.areNeeded(atEvent: index),

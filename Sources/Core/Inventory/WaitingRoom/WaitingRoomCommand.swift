@@ -66,28 +66,22 @@ extension Refusal {
 }
 
 extension EventShard {
-    func judge(
-        _ command: WaitingRoomCommand, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome? {
+    func judge(_ command: WaitingRoomCommand, at now: WallTime) -> Outcome? {
         switch command {
-        case .set(let command): decideQueue(command, at: now, level).answer
-        case .join(let command): decideJoining(command, at: now, level).answer
-        case .admit(let command): decideAdmission(command, at: now, level).answer
+        case .set(let command): decideQueue(command, at: now).answer
+        case .join(let command): decideJoining(command, at: now).answer
+        case .admit(let command): decideAdmission(command, at: now).answer
         }
     }
 
-    mutating func apply(
-        _ command: WaitingRoomCommand, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome {
+    mutating func apply(_ command: WaitingRoomCommand, at now: WallTime) -> Outcome {
         switch command {
         case .set(let command):
-            perform(decideQueue(command, at: now, level)) { $0.performQueue($1, at: now, level) }
+            perform(decideQueue(command, at: now)) { $0.performQueue($1, at: now) }
         case .join(let command):
-            perform(decideJoining(command, at: now, level)) {
-                $0.performJoining(command, $1, at: now)
-            }
+            perform(decideJoining(command, at: now)) { $0.performJoining(command, $1, at: now) }
         case .admit(let command):
-            perform(decideAdmission(command, at: now, level)) { $0.performAdmission($1, at: now) }
+            perform(decideAdmission(command, at: now)) { $0.performAdmission($1, at: now) }
         }
     }
 }

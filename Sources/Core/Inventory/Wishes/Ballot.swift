@@ -36,10 +36,10 @@ extension EventShard {
     mutating func advanceLot(_ list: WishListIndex, at now: WallTime, wasOff: Bool = false) {
         let index = wishes.lists[list].eventIndex
         guard !wishes.lists[list].isDrawn, let before = wishes.lists[list].row.lot else { return }
-        var event = DrawnEvent(events[index], at: now, rules)
+        var event = DrawnEvent(events[index], at: now, level)
         if wasOff { event.closingTime = now }
         changeWishes(list) { $0.draw(at: now, of: event, &$1) }
-        guard rules.fixesDraws, before.draw.closedAt == nil, before.entries > 0,
+        guard level.fixesDraws, before.draw.closedAt == nil, before.entries > 0,
             wishes.lists[list].row.lot?.draw.closedAt != nil, let content = events[index].content
         else { return }
         if !wishes.lists[list].isDrawn { noteClosing(of: event, index, at: now) }
@@ -49,7 +49,7 @@ extension EventShard {
     /// The organizer may be faster than the step that closes the lobby, most of all after an
     /// outage.
     mutating func closeDueLot(ofEvent index: EventIndex, at now: WallTime) {
-        guard rules.fixesDraws, let list = wishes.place(ofEvent: index),
+        guard level.fixesDraws, let list = wishes.place(ofEvent: index),
             wishes.lists[list].row.state != .off, wishes.lists[list].wishes.count > 0,
             wishes.lists[list].row.lot?.draw.closedAt == nil
         else { return }
@@ -64,7 +64,7 @@ extension EventShard {
         else { return }
         guard lot.entries > 0 else { return changeWishes(list) { $0.endBallot(at: now, &$1) } }
         var ballot = wishes.lists[list].ballot.take() ?? resumeBallot(list, content)
-        var matcher = WishMatcher(sections: [], rules)
+        var matcher = WishMatcher(sections: [], level)
         var (rank, isInterrupted) = (Int(lot.decidedCount), false)
         while rank < lot.entries, !budget.isSpent {
             let place = WishIndex(packed: wishes.lists[list].line[rank].place)
@@ -74,7 +74,7 @@ extension EventShard {
                 // The organizer may have blocked seats since the hall was recorded.
                 isInterrupted = seats.contains { seat in
                     events[index].state(of: seat) != .available
-                        || !rules.fixesDraws
+                        || !level.fixesDraws
                             && content.price(of: seat, asType: 0)
                                 != ballot.hall.content?.price(of: seat, asType: 0)
                 }

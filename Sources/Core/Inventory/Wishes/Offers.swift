@@ -20,7 +20,7 @@ extension EventShard {
 
     /// Called when the event has changed.
     mutating func adjustWishes(ofEvent index: EventIndex, from before: EventRow, at now: WallTime) {
-        guard let list = wishes.place(ofEvent: index), rules.boundsWishes else { return }
+        guard let list = wishes.place(ofEvent: index), level.boundsWishes else { return }
         let count = UInt32(wishes.lists[list].wishes.count)
         let haveEnded = before.endOfWishes(at: now) != nil
         // A mistyped date must not cost buyers their places.
@@ -194,7 +194,7 @@ extension EventShard {
         renewOffers(list, &budget, at: now)
         guard wishes.lists[list].interrupted.isEmpty else { return }
         let (index, end) = (wishes.lists[list].eventIndex, wishes.lists[list].line.count)
-        var matcher = WishMatcher(sections: search.sections, rules)
+        var matcher = WishMatcher(sections: search.sections, level)
         var (rank, waste) = (Int(search.rank), Int(search.waste) + budget.units)
         while rank < end, !budget.isSpent, events[index].counts.available > 0 {
             rank = matcher.firstCandidate(in: wishes.lists[list].line, from: rank, &budget)
@@ -227,7 +227,7 @@ extension EventShard {
         let index = wishes.lists[list].eventIndex
         let isWithinLimit = events[index].row.content.maxSeatsPerUser.map { max in
             isWithinSeatLimit(
-                Int(wish.pick.quantity), of: wish.user, max, eventIndex: index, at: now, rules)
+                Int(wish.pick.quantity), of: wish.user, max, eventIndex: index, at: now)
         }
         wish.offerCount += 1
         let key = KeyHash.of(.hold, eventNumber: wish.eventNumber, wish.user, wish.holdKey)
@@ -289,7 +289,7 @@ extension EventShard {
         }
         let show = events[index].row.content
         let end = now < show.startsAt ? show.startsAt : show.lastsUntil
-        if rules.boundsWishes { plan.ttl = min(plan.ttl, end - now) }
+        if level.boundsWishes { plan.ttl = min(plan.ttl, end - now) }
         _ = performHold(command, plan, at: now)
         noteOffer(ofEvent: index, toWish: place, seats: seats, until: now + plan.ttl, at: now)
         budget.pay(.offer)

@@ -2,26 +2,20 @@ import Primitives
 
 /// The rules for organizers' and buyers' commands on wishes.
 extension EventShard {
-    mutating func judge(
-        _ command: WishCommand, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome? {
+    mutating func judge(_ command: WishCommand, at now: WallTime) -> Outcome? {
         switch command {
-        case .set(let command): decideWishSettings(command, at: now, level).answer
-        case .make(let command): decideWish(command, at: now, level).answer
+        case .set(let command): decideWishSettings(command, at: now).answer
+        case .make(let command): decideWish(command, at: now).answer
         case .withdraw(let command): decideWithdrawal(command, at: now).answer
         }
     }
 
-    mutating func apply(
-        _ command: WishCommand, at now: WallTime, _ level: FeatureLevel
-    ) -> Outcome {
+    mutating func apply(_ command: WishCommand, at now: WallTime) -> Outcome {
         switch command {
         case .set(let command):
-            perform(decideWishSettings(command, at: now, level)) {
-                $0.performWishSettings($1, at: now)
-            }
+            perform(decideWishSettings(command, at: now)) { $0.performWishSettings($1, at: now) }
         case .make(let command):
-            perform(decideWish(command, at: now, level)) { $0.performWish(command, $1, at: now) }
+            perform(decideWish(command, at: now)) { $0.performWish(command, $1, at: now) }
         case .withdraw(let command):
             perform(decideWithdrawal(command, at: now)) { $0.performWithdrawal($1, at: now) }
         }
@@ -38,7 +32,7 @@ extension EventShard {
     // MARK: settings
 
     private func decideWishSettings(
-        _ command: SetWishes, at now: WallTime, _ level: FeatureLevel
+        _ command: SetWishes, at now: WallTime
     ) -> Decision<WishListRow> {
         guard let index = eventIndex(command.event) else { return .refuse(.notFound(.event)) }
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
@@ -89,7 +83,7 @@ extension EventShard {
     // MARK: wishing
 
     private mutating func decideWish(
-        _ command: MakeWish, at now: WallTime, _ level: FeatureLevel
+        _ command: MakeWish, at now: WallTime
     ) -> Decision<WishListIndex> {
         do throws(Refusal) {
             let list = try wishList(of: command.event)
@@ -108,15 +102,14 @@ extension EventShard {
             try checkNew(command, in: list, at: now)
             if let max = events[index].row.content.maxSeatsPerUser,
                 !isWithinSeatLimit(
-                    Int(command.pick.quantity), of: command.user, max, eventIndex: index, at: now,
-                    level)
+                    Int(command.pick.quantity), of: command.user, max, eventIndex: index, at: now)
             {
                 throw .limitExceeded(.seatsPerUser(max: max))
             }
             if level.boundsWishes, events[index].content?.layout.couldSeat(command.pick) == false {
                 throw .wishes(.neverFits)
             }
-            if jumpsLine(command, list, at: now, level) { throw .wishes(.needsTurn) }
+            if jumpsLine(command, list, at: now) { throw .wishes(.needsTurn) }
             return .perform(list)
         } catch {
             return .refuse(error)
@@ -149,7 +142,7 @@ extension EventShard {
     /// Whether the wish would get seats that people in a waiting room are queueing for. A lot takes
     /// precedence over the waiting room on purpose.
     private mutating func jumpsLine(
-        _ wish: MakeWish, _ list: WishListIndex, at now: WallTime, _ level: FeatureLevel
+        _ wish: MakeWish, _ list: WishListIndex, at now: WallTime
     ) -> Bool {
         let (index, lot) = (wishes.lists[list].eventIndex, wishes.lists[list].row.lot)
         let entersLot =

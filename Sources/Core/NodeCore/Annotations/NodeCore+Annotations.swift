@@ -4,7 +4,7 @@ extension NodeCore {
     /// Older members would halt at annotations. Their versions have always ignored them in
     /// requests, so they are left out until all members are upgraded.
     func readable(_ annotations: Annotations?) -> Annotations? {
-        members.featureLevel >= .wholeLives ? annotations?.readable(at: members.featureLevel) : nil
+        members.featureLevel.hasAnnotations ? annotations?.readable(at: members.featureLevel) : nil
     }
 
     /// The command of an exchange between events has a copy of the old order's name. An erasure

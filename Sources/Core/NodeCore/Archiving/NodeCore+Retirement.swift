@@ -8,7 +8,7 @@ extension NodeCore {
     mutating func proposeRetirement(_ effects: inout Effects) {
         let isIdle = requestsUnderWay == 0
         guard let time = clocks.retirementTime(at: now.monotonic), raft.hasCommittedInTerm,
-            members.featureLevel >= .retirement,
+            members.featureLevel.hasArchiving,
             writeBehind.backlogRows <= configuration.writeBehindRowsMax / 4,
             let command = retirement.step(
                 in: &inventory, configuration.retirement, by: time, now: now.monotonic,

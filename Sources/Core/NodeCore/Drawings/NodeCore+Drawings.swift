@@ -104,7 +104,7 @@ extension NodeCore {
         }
         let commands = drawing.parts.map { Command.system(.drawingPart($0)) }
         if let outcome = commands.first.flatMap({ judge($0) }) { return .answer(.outcome(outcome)) }
-        guard members.featureLevel >= .wholeLives else {
+        guard members.featureLevel.hasDrawings else {
             return .answer(.unavailable(.membersAreOlder))
         }
         return .importVenue(commands)

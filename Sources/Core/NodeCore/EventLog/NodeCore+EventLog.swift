@@ -13,7 +13,7 @@ extension NodeCore {
         if requester.maySell, case .step(.shard(let shard, let command)) = plan, command.isSigned {
             return .step(.signed(by: requester.owner, shard, command))
         }
-        guard members.featureLevel >= .wholeLives,
+        guard members.featureLevel.hasSignedCommands,
             case .propose(.shard(let shard, let command)) = plan, command.isSigned
         else { return plan }
         // A buyer's key sells nothing.

@@ -58,7 +58,7 @@ extension NodeCore {
 
     /// Proposes the steps that no request waits for, such as those that a former leader has left.
     mutating func proposeMoveSteps(_ effects: inout Effects) {
-        guard members.featureLevel >= .wholeLives,
+        guard members.featureLevel.hasMoves,
             features.moves.isDue(at: now.monotonic, every: configuration.expiryInterval), canMove
         else { return }
         let steps = inventory.moveSteps(&features.moves.search, lookingAt: MoveSchedule.looksMax)

@@ -8,7 +8,7 @@ extension NodeCore {
         guard let clock = clocks.log, raft.hasCommittedInTerm, space.ofCluster != .exhausted
         else { return }
         var step = configuration.expiryStep
-        if members.featureLevel >= .checkouts {
+        if members.featureLevel.keepsFeed {
             let age = configuration.feedAge + clocks.feedDelay(at: now.monotonic)
             step.feedSeconds = UInt32(clamping: age.rawValue / 1_000)
         }

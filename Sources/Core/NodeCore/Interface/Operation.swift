@@ -70,29 +70,21 @@ package indirect enum WriteOperation: Sendable {
 
 /// A venue whose layout has already been validated and encoded.
 package struct NewVenue: Sendable {
-    package var venue: VenueID
-    package var owner: String
-    package var name: String
+    package var content: PublishVenue
     /// Already split into the pieces that its parts will have, because the node's thread has no
     /// time to split a large layout.
     package let layout: [[UInt8]]
-    /// Whether the layout can only be read at feature level `chosenSeats` or above.
+    /// Whether the layout can only be read at feature level 8 or above.
     package let hasMarks: Bool
-    package var layoutHash: UInt128
-    package var bodyHash: UInt128
-    package var timeZone: String?
-    package var address: String?
     package init(
         venue: VenueID, owner: String, name: String, layout: [UInt8], layoutHash: UInt128,
         bodyHash: UInt128
     ) {
-        self.venue = venue
-        self.owner = owner
-        self.name = name
         self.layout = ImportVenuePart.pieces(of: layout)
         hasMarks = LayoutCodec.hasMarks(layout)
-        self.layoutHash = layoutHash
-        self.bodyHash = bodyHash
+        content = PublishVenue(
+            venue: venue, owner: owner, name: name, partCount: UInt32(self.layout.count),
+            layoutHash: layoutHash, bodyHash: bodyHash)
     }
 }
 

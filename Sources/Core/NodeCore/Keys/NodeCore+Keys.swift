@@ -52,14 +52,12 @@ extension NodeCore {
         if case .revoke(let revocation) = command, inventory.keyring[revocation.key] == nil {
             return .refuse(.feature(.keys(.notFound)))
         }
-        var level = FeatureLevel.wholeLives
         if case .issue(let key) = command, let event = key.event {
             guard isOurs(event), inventory.stage(of: event) != nil,
                 Owner.isVisible(inventory.owner(of: event), to: key.organization)
             else { return .refuse(.notFound(.event)) }
-            level = key.kind.level
         }
-        guard members.featureLevel >= level else {
+        guard members.featureLevel >= Command.system(.keys(command)).featureLevel else {
             return .answer(.unavailable(.membersAreOlder))
         }
         return .propose(.system(.keys(command)))

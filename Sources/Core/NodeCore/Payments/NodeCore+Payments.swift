@@ -193,7 +193,7 @@ extension NodeCore {
             enqueue(.shard(word.payment.shard, .observePayment(word)), &effects)
         case .refunded(let observation):
             // Older members don't know that refunds can fail, so the provider is asked again later.
-            guard observation.word == .succeeded || members.featureLevel >= .checkouts else {
+            guard observation.word == .succeeded || members.featureLevel.hasFailedRefunds else {
                 payments.postpone(observation.refund)
                 break
             }
@@ -214,8 +214,8 @@ extension NodeCore {
                 TrackPayment(
                     payment: id, reference: reference,
                     actionTimeout: configuration.paymentActionTimeout)))
-        if members.featureLevel >= .checkouts,
-            inventory.judge(track, at: .zero, by: .checkouts) == nil
+        if members.featureLevel.hasTrackedPayments,
+            inventory.judge(track, at: .zero, by: .fifth) == nil
         {
             return enqueue(track, &effects)
         }

@@ -126,7 +126,7 @@ extension ObservePayment {
 
     /// The same command in a form that members of this level can read.
     func readable(at level: FeatureLevel) -> ObservePayment {
-        guard level < .wholeLives else { return self }
+        guard !level.hasDeclineCauses else { return self }
         var observation = self
         observation.cause = .declined
         return observation

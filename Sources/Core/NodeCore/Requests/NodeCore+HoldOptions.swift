@@ -27,7 +27,7 @@ extension NodeCore {
         // ticket types.
         let hasTypes =
             hold.amounts != nil && inventory.event(hold.event)?.content.ticketTypes.isEmpty == false
-        if members.featureLevel >= .wholeLives {
+        if members.featureLevel.hasFares {
             resolved.fares = try fares(
                 options.tickets, hasTypes ? hold.amounts ?? [:] : [:], in: layout)
         }
@@ -49,8 +49,8 @@ extension NodeCore {
             let wanted = SeatExchange(
                 order: exchange.order, seats: seats,
                 changesHands: options.mayChangeHands
-                    && (isMove || members.featureLevel >= .wholeLives))
-            if members.featureLevel >= .recoveries, !Mutant.typeNotInherited.isPlanted {
+                    && (isMove || members.featureLevel.keepsHolders))
+            if members.featureLevel.inheritsTicketTypes, !Mutant.typeNotInherited.isPlanted {
                 resolved.exchangedTypes = inventory.ticketTypes(of: wanted)
             }
             guard isMove else {

@@ -27,8 +27,9 @@ extension NodeCore {
         case .amendVenue(let change) where inventory.venue(change.venue) == nil:
             .refuse(.notFound(.venue))
         case .amendVenue(let change):
-            requiringLevel(.propose(.system(.amendVenue(change))), change.kind.level)
-        case .setShop(let shop): requiringLevel(.propose(.system(.setShop(shop))), shop.kind.level)
+            requiringLevel(.propose(.system(.amendVenue(change))), change.featureLevel)
+        case .setShop(let shop):
+            requiringLevel(.propose(.system(.setShop(shop))), shop.featureLevel)
         case .setDrawing(let drawing): plan(drawing)
         case .createEvent(let event):
             proposal(
@@ -107,10 +108,11 @@ extension NodeCore {
                 details, ttlSeconds: hold.ttlSeconds, amounts: amounts(of: details, in: hold),
                 options: options)
             addClaims(of: hold, to: &command)
-            // The command's own level is not checked here, because its ticket proves that members
-            // can read tickets.
-            let level = options?.kind.level ?? (hold.amounts != nil ? .checkouts : .first)
-            return requiringLevel(.propose(.shard(hold.event.shard, .hold(command))), level)
+            let plan = Plan.propose(.shard(hold.event.shard, .hold(command)))
+            if members.featureLevel == .current { return plan }
+            // A ticket proves that the members can read tickets.
+            command.ticketBits = nil
+            return requiringLevel(plan, command.featureLevel)
         case .failure(let unknown): return .answer(.unknownSeats(unknown.positions))
         }
     }
@@ -138,7 +140,7 @@ extension NodeCore {
         case .unnamed:
             // During an upgrade, other members still create such tags.
             !inventory.continuesBackup
-                && (configuration.beganEmpty || members.featureLevel < .wholeLives)
+                && (configuration.beganEmpty || !members.featureLevel.hasHistoriesInTags)
         }
     }
 
@@ -288,18 +290,13 @@ extension NodeCore {
     private static let paymentsMax = 50
 
     private mutating func plan(_ venue: NewVenue) -> Plan {
-        var content = PublishVenue(
-            venue: venue.venue, owner: venue.owner, name: venue.name,
-            partCount: UInt32(venue.layout.count), layoutHash: venue.layoutHash,
-            bodyHash: venue.bodyHash)
-        content.timeZone = venue.timeZone
-        content.address = venue.address
+        let content = venue.content
         let publish = SystemCommand.publishVenue(content)
         if let outcome = judge(.system(publish)) { return .answer(.outcome(outcome)) }
         guard
-            members.featureLevel >= max(content.kind.level, venue.hasMarks ? .chosenSeats : .first)
+            members.featureLevel >= max(content.featureLevel, venue.hasMarks ? .eighth : .first)
         else { return .answer(.unavailable(.membersAreOlder)) }
-        let commands = ImportVenuePart.parts(venue.layout, of: venue.venue).map {
+        let commands = ImportVenuePart.parts(venue.layout, of: content.venue).map {
             SystemCommand.importVenuePart($0)
         }
         // There are too many imports at once, so the first part would be refused.
@@ -350,7 +347,7 @@ extension NodeCore {
             return proposal(.observeRefund(observation), of: refund, .refund)
         case .dispute(let id, let found):
             // Providers disable an endpoint that doesn't accept their webhooks for a day.
-            guard members.featureLevel >= .wholeLives, isOurs(id),
+            guard members.featureLevel.hasDisputes, isOurs(id),
                 let payment = inventory.payment(id)
             else { return keep(notice) }
             let command = ObserveDispute(payment: id, dispute: Dispute(found, of: payment))
@@ -394,7 +391,7 @@ extension NodeCore {
 // Further requests from sellers.
 extension NodeCore {
     /// The plan, if every member can read its command.
-    private func requiringLevel(_ plan: Plan, _ level: FeatureLevel = .checkouts) -> Plan {
+    private func requiringLevel(_ plan: Plan, _ level: FeatureLevel = .fifth) -> Plan {
         guard case .propose = plan, members.featureLevel < level else { return plan }
         return .answer(.unavailable(.membersAreOlder))
     }

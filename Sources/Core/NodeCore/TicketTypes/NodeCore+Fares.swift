@@ -27,7 +27,7 @@ extension NodeCore {
         let changesMore =
             command.extendSeconds != nil || !command.releaseSeats.isEmpty
             || !command.addSeats.isEmpty
-        guard members.featureLevel >= .wholeLives || !changesMore else { return }
+        guard members.featureLevel.hasFares || !changesMore else { return }
         command.fares = try fares(amendment.tickets, amendment.amounts, in: layout)
         command.annotations = amendment.annotations?.readable(at: members.featureLevel)
     }

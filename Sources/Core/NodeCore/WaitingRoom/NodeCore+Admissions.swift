@@ -8,7 +8,7 @@ extension NodeCore {
     /// step is applied.
     mutating func proposeAdmissions(_ effects: inout Effects) {
         guard isLeading, features.admission.isDue(at: now.monotonic), let clock = clocks.log,
-            raft.hasCommittedInTerm, members.featureLevel >= .waitingRooms,
+            raft.hasCommittedInTerm, members.featureLevel.hasWaitingRooms,
             space.ofCluster != .exhausted
         else { return }
         let due = inventory.dueAdmissions(

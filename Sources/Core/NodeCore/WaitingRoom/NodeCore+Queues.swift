@@ -66,7 +66,7 @@ extension NodeCore {
 extension NodeCore {
     /// Whether the log may have a waiting room that isn't in the applied state yet.
     func mayLackQueue(of hold: NewHold) -> Bool {
-        hold.ticket != nil && members.featureLevel < .waitingRooms && !knowsAllCommitted
+        hold.ticket != nil && !members.featureLevel.hasWaitingRooms && !knowsAllCommitted
     }
 
     /// A new leader may not know the other members' feature levels yet, so this also looks for the
@@ -75,7 +75,7 @@ extension NodeCore {
     func ticketBits(of hold: NewHold) -> UInt128? {
         guard let ticket = hold.ticket else { return nil }
         let isKnown =
-            members.featureLevel >= .waitingRooms || inventory.queue(of: hold.event) != nil
+            members.featureLevel.hasWaitingRooms || inventory.queue(of: hold.event) != nil
         return isKnown ? ticket.bits : nil
     }
 }

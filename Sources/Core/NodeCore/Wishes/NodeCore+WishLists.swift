@@ -44,7 +44,7 @@ extension NodeCore {
         }
         (command.pick.sections, command.sectionNames) = (sections.sorted(), [])
         // Older versions ignore a holder, too.
-        if members.featureLevel < .recoveries { command.holder = nil }
+        if !members.featureLevel.hasNamedWishes { command.holder = nil }
         return proposal(.feature(.wishes(.make(command))), of: wish.event, .event)
     }
 }

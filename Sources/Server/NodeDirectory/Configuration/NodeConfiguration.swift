@@ -61,7 +61,7 @@ package struct NodeConfiguration: Equatable, Sendable {
 
     /// The peer protocol versions of the release that this node acts as.
     package var peerVersions: ProtocolVersionRange {
-        core.featureLevel == .released ? .released : .supported
+        core.featureLevel == .third ? .released : .supported
     }
 
     /// The initial members, for the identity file and the handshakes with peers.

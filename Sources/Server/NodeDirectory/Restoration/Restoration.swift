@@ -229,10 +229,10 @@ extension DataDirectory {
 
     private func checkLevelForPausing() throws(StartError) {
         let level = configuration.core.featureLevel
-        guard level >= .eventChanges else {
+        guard level >= .seventh else {
             throw configuration.unusable(
                 "feature_level_max", "\(level.rawValue)",
-                "must be at least \(FeatureLevel.eventChanges.rawValue) to pause events. Raise it, "
+                "must be at least \(FeatureLevel.seventh.rawValue) to pause events. Raise it, "
                     + "or restore with --open")
         }
     }

@@ -57,13 +57,13 @@ struct EntryFacts {
 extension EntryFacts {
     init(_ commands: [Command], _ inventory: Inventory, by level: FeatureLevel) {
         wishing = WishFacts(commands, inventory)
-        hasFeed = level >= .checkouts
-        retainsFeedReferences = level >= .wholeLives
-        keepsHolders = level >= .wholeLives
-        keepsTurns = level >= .wholeLives
-        boundsWishes = level >= .recoveries
-        inheritsTypes = level >= .recoveries
-        storesDateHistory = level >= .eleven
+        hasFeed = level >= .fifth
+        retainsFeedReferences = level >= .ninth
+        keepsHolders = level >= .ninth
+        keepsTurns = level >= .ninth
+        boundsWishes = level >= .tenth
+        inheritsTypes = level >= .tenth
+        storesDateHistory = level >= .eleventh
         for command in commands {
             switch command.unsigned {
             case .shard(_, .observePayment(let word)): observed.append(word)

@@ -27,35 +27,35 @@ package struct KnownFault: Sendable {
 
     package static let all: [KnownFault] = [
         KnownFault(
-            .feedStays, "Changes go with their orders.", at: ["purgeEvent"], fixedAt: .wholeLives),
+            .feedStays, "Changes go with their orders.", at: ["purgeEvent"], fixedAt: .ninth),
         KnownFault(
             .pricedSeats,
             "The log takes chosen seats without prices. Leaders propose none."),
         KnownFault(
             .keysRemembered, "A seller's hold is another one once it has other seats.",
-            at: ["amendHold"], fixedAt: .wholeLives),
+            at: ["amendHold"], fixedAt: .ninth),
         KnownFault(
             .onceIsEnough, "A seat that was added can't be given back twice.", at: ["amendHold"],
-            fixedAt: .wholeLives),
+            fixedAt: .ninth),
         KnownFault(
             .closedToAll, "A waiting room admits people to a sale that is closed.",
-            fixedAt: .wholeLives),
+            fixedAt: .ninth),
         KnownFault(
             .trueRefusal, "Presales and exchanges need a turn.", at: ["hold"],
-            ending: "needs no turn", fixedAt: .wholeLives),
+            ending: "needs no turn", fixedAt: .ninth),
         KnownFault(
             .trueRefusal, "Seats that go back count against the limit of a new hold.", at: ["hold"],
-            ending: "seats", fixedAt: .wholeLives),
+            ending: "seats", fixedAt: .ninth),
         KnownFault(
             .trueRefusal, "Seats that go back count against the limit of late money.",
-            at: ["observePayment"], fixedAt: .wholeLives),
+            at: ["observePayment"], fixedAt: .ninth),
         KnownFault(
             .trueRefusal, "Seats that go back count against the limit of a hold that grows.",
-            at: ["amendHold"], fixedAt: .wholeLives),
+            at: ["amendHold"], fixedAt: .ninth),
         KnownFault(
-            .asAsked, "What differs in its bytes alone is not stored.", fixedAt: .wholeLives),
+            .asAsked, "What differs in its bytes alone is not stored.", fixedAt: .ninth),
         KnownFault(
-            .lastWordEnds, "An exchange paid by invoice stays pending.", fixedAt: .wholeLives),
+            .lastWordEnds, "An exchange paid by invoice stays pending.", fixedAt: .ninth),
     ]
 
     /// Whether entries of this level break the promise.

@@ -243,7 +243,7 @@ extension Inventory {
         switch command {
         case .shard(let shard, .hold(var hold)):
             guard let exchange = hold.options?.exchange else { break }
-            hold.options?.exchangedTypes = level >= .recoveries ? ticketTypes(of: exchange) : []
+            hold.options?.exchangedTypes = level >= .tenth ? ticketTypes(of: exchange) : []
             if event(hold.event) != nil,
                 order(exchange.order)?.event.content.event.event != hold.event
             {

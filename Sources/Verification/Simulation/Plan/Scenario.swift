@@ -58,7 +58,7 @@ package struct Scenario: Sendable {
             plan.addAbsences(nodes: nodes, within: span, &random)
         }
         if random.next(below: 3) == 0 {
-            limits.featureLevelAtFirst = .replayWindow
+            limits.featureLevelAtFirst = .third
             // At this level, nodes keep retrying a failed refund until all are upgraded.
             clientLoad.hasFailingRefunds = false
         }

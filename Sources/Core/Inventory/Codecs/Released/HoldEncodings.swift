@@ -28,7 +28,7 @@ extension HoldSeats: CommandRecord {
 
 extension AmendHold: CommandRecord {
     package var kindInLog: CommandKind {
-        if !fares.isEmpty || annotations != nil { return .detailHold }
+        if !fares.isEmpty || annotations != nil { return .amendHoldDetails }
         return addSeats.isEmpty ? .amendHold : .growHold
     }
     package static var blank: Self {
@@ -44,7 +44,7 @@ extension AmendHold: CommandRecord {
         guard kind != .amendHold else { return }
         try visitor.seats("add_seat_ids", &addSeats)
         try visitor.field("", &seatsMax)
-        guard kind == .detailHold else { return }
+        guard kind == .amendHoldDetails else { return }
         try visitor.field("fares", &fares)
         try visitor.field("", &annotations)
     }
@@ -63,15 +63,13 @@ extension HoldOptions {
     package var kindInLog: CommandKind {
         if !exchangedTypes.isEmpty { return .typedExchange }
         if annotations != nil || move != nil || !fares.isEmpty || pick?.accessibleCount != nil {
-            return .detailedHold
+            return .createHoldWithDetails
         }
         return exchange?.changesHands == true ? .handoverHold : .holdWithOptions
     }
 
-    package var featureLevel: FeatureLevel { kindInLog.level }
-
     fileprivate static func areIn(_ kind: CommandKind) -> Bool {
-        kind == .holdWithOptions || kind == .handoverHold || kind == .detailedHold
+        kind == .holdWithOptions || kind == .handoverHold || kind == .createHoldWithDetails
             || kind == .typedExchange
     }
 }
@@ -122,7 +120,7 @@ extension HoldSeats {
         if parts.contains(.exchange) { try visitor.present("", &options.exchange) }
         var changesHands = options.exchange?.changesHands ?? false
         if kind == .typedExchange { try visitor.field("", &options.exchangedTypes) }
-        if kind == .detailedHold || kind == .typedExchange {
+        if kind == .createHoldWithDetails || kind == .typedExchange {
             try visitor.field("", &changesHands)
             try visitor.field("", &options.move)
             try visitor.field("", &options.inherited)
