@@ -5,33 +5,9 @@ extension EventShard {
     /// If the hold names an allotment, checks its name and code, and adds it to the plan.
     func checkAllotment(of command: HoldSeats, _ plan: inout HoldPlan) throws(Refusal) {
         guard let key = command.options?.allotment else { return }
-        let number = try allotment(key, ofEvent: plan.eventIndex).number
+        let number = try events[plan.eventIndex].allotments.row(for: key, level).number
         plan.terms?.allotment = number
         plan.allotment = number
-    }
-
-    func allotment(_ key: AllotmentKey, ofEvent index: EventIndex) throws(Refusal) -> AllotmentRow {
-        let rows = events[index].allotments.rows
-        guard let row = rows.first(where: { $0.name.hasSameUTF8(as: key.name) }) else {
-            throw .optionRefused(.unknownAllotment)
-        }
-        guard row.accepts(code: key.code, level) || Mutant.codeNotCompared.isPlanted
-        else { throw .optionRefused(.wrongCode) }
-        return row
-    }
-
-    /// If several allotments have the code, those that are open and have seats come first.
-    func allotment(
-        withCode code: String?, ofEvent index: EventIndex
-    ) throws(Refusal) -> AllotmentRow {
-        let allotments = events[index].allotments
-        let rows = allotments.rows.filter { $0.code != nil && $0.accepts(code: code, level) }
-        let open = rows.first { row in
-            row.opensAt ?? clock <= clock && row.closesAt.map { clock < $0 } ?? true
-                && allotments.counts(of: row.number).free > 0
-        }
-        guard let row = open ?? rows.last else { throw .optionRefused(.wrongCode) }
-        return row
     }
 
     /// The allotment's own opening time, if it has one. That time may be before the event's sale
@@ -68,5 +44,29 @@ extension EventShard {
     func allotmentName(_ number: UInt8, ofEvent index: EventIndex) -> String? {
         let rows = events[index].allotments.rows
         return number == 0 || rows.isEmpty ? nil : rows[AllotmentIndex(number: number)].name
+    }
+}
+
+extension Allotments {
+    func row(for key: AllotmentKey, _ level: FeatureLevel) throws(Refusal) -> AllotmentRow {
+        guard let row = rows.first(where: { $0.name.hasSameUTF8(as: key.name) }) else {
+            throw .optionRefused(.unknownAllotment)
+        }
+        guard row.accepts(code: key.code, level) || Mutant.codeNotCompared.isPlanted
+        else { throw .optionRefused(.wrongCode) }
+        return row
+    }
+
+    /// If several allotments have the code, those that are open and have seats come first.
+    func row(
+        withCode code: String?, at clock: WallTime, _ level: FeatureLevel
+    ) throws(Refusal) -> AllotmentRow {
+        let rows = rows.filter { $0.code != nil && $0.accepts(code: code, level) }
+        let open = rows.first { row in
+            row.opensAt ?? clock <= clock && row.closesAt.map { clock < $0 } ?? true
+                && counts(of: row.number).free > 0
+        }
+        guard let row = open ?? rows.last else { throw .optionRefused(.wrongCode) }
+        return row
     }
 }

@@ -42,12 +42,13 @@ extension Inventory {
     /// - Parameter key: if its name is empty, its code must be an allotment's.
     package func seatMap(_ id: EventID, for key: AllotmentKey) throws(Refusal) -> SeatMapView? {
         guard var map = seatMap(id), let (place, index) = locate(id) else { return nil }
+        let allotments = eventShards[place].events[index].allotments
         let row =
             key.name.isEmpty
-            ? try eventShards[place].allotment(withCode: key.code, ofEvent: index, appliedLevel)
-            : try eventShards[place].allotment(key, ofEvent: index, appliedLevel)
+            ? try allotments.row(withCode: key.code, at: eventShards[place].clock, appliedLevel)
+            : try allotments.row(for: key, appliedLevel)
         map.number = row.number
-        map.allotmentNumbers = eventShards[place].events[index].allotments.numbers
+        map.allotmentNumbers = allotments.numbers
         // All spellings of the code share one cached map.
         map.allotment = AllotmentKey(name: row.name, code: row.code)
         return map
