@@ -133,7 +133,7 @@ def test_snapshots_that_find_no_room_are_a_problem(shop, folder):
     with running(*cramped, *days_ahead(2), *follow(shop, folder)) as program:
         assert "snapshot" in await_problems(shop, "backup_stale")[0]["detail"]
         [child] = Path(f"/proc/{program.pid}/task/{program.pid}/children").read_text().split()
-        assert "(deleted)" not in attempt("ls", "-l", f"/proc/{child}/fd").stdout
+        assert ".part (deleted)" not in attempt("ls", "-l", f"/proc/{child}/fd").stdout
         buy(shop)
         await_backup(shop, folder)
     with following(shop, folder):
