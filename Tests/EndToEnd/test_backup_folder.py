@@ -32,7 +32,7 @@ from test_restore import (
 )
 
 MANUAL = (ROOT / "Sources/Documentation/Operations/Runbook/Backups.md").read_text()
-CARRY_OFF, BRING_BACK = re.findall(r"```sh\n(rclone.*?)```", MANUAL, re.DOTALL)
+CARRY_OFF, BRING_BACK = re.findall(r"```sh\n((?:ls|rclone) .*?)```", MANUAL, re.DOTALL)
 
 
 @pytest.fixture
@@ -295,3 +295,9 @@ def test_a_copy_that_is_killed_50_times_never_restores_less_than_before(shop, fo
         buy(shop)
         goal = state(shop)[0]
         wait_until(lambda: attempt("sh", "-c", carry_off, **settings) and copy_reach() >= goal)
+
+    # After a restore, the folder may have no snapshot for a while.
+    shutil.rmtree(folder)
+    folder.mkdir()
+    attempt("sh", "-c", carry_off, **settings)
+    assert copy_reach() >= goal

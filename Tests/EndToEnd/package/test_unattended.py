@@ -24,7 +24,9 @@ from test_one_machine import (
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
 
 RUNBOOK = ROOT / "Sources/Documentation/Operations/Runbook"
-CARRY_OFF, BRING_BACK = re.findall(r"(?s)sh\n(rclone.*?)```", (RUNBOOK / "Backups.md").read_text())
+CARRY_OFF, BRING_BACK = re.findall(
+    r"(?s)sh\n((?:ls|rclone) .*?)```", (RUNBOOK / "Backups.md").read_text()
+)
 RESTORE_NODE = re.findall(r"(?s)```sh\n(.*?)```", (RUNBOOK / "Restore.md").read_text())[0]
 RESTORE, UNDO_MISTAKE = (block.strip() for block in BLOCKS[1:3])
 REMOTE = "rclone config create offsite crypt remote=/root/offsite password=secret"

@@ -52,6 +52,15 @@ private func second(_ count: Int64) -> MonotonicTime { .zero + .seconds(count) }
         #expect(blames == [false, false, false, false, true] && !later)
     }
 
+    @Test func oneBuyerWhoCannotBeRelayedToDoesNotPauseTheOthersAgain() {
+        var account = MailAccount(perMinuteMax: nil)
+        let denial = MailFailure(exitCode: 65, output: "server message: 554 Relay access denied")
+        let first = account.takesBlame(for: denial, of: "ann", firstFailedAt: second(1))
+        account.noteSent(after: .zero, at: second(2))
+        let later = account.takesBlame(for: denial, of: "ann", firstFailedAt: second(1))
+        #expect(first && !later)
+    }
+
     @Test func aSlowMailServerGetsMoreTime() {
         var account = MailAccount(perMinuteMax: nil)
         _ = account.takesBlame(
@@ -66,10 +75,10 @@ private func second(_ count: Int64) -> MonotonicTime { .zero + .seconds(count) }
             MailFailure.Cause.address
         ),
         ("recipient address a@b not accepted\nserver message: 450 try later", .deferred),
-        ("recipient address a@b not accepted\nserver message: 554 Relaying denied", .account),
-        ("recipient address a@b not accepted\nserver message: 550 SMTP AUTH is required", .account),
+        ("recipient address a@b not accepted\nserver message: 554 Relaying denied", .sender),
+        ("recipient address a@b not accepted\nserver message: 550 SMTP AUTH is required", .sender),
         ("recipient address a@b not accepted\nserver message: 554 5.7.1 no", .refused),
-        ("envelope from address a@b not accepted\nserver message: 550 no", .account),
+        ("envelope from address a@b not accepted\nserver message: 550 no", .sender),
     ])
     func onlyAFinalRefusalOfTheRecipientBlamesTheAddress(
         _ output: String, _ cause: MailFailure.Cause

@@ -60,7 +60,7 @@ struct MailAccount {
         if failure.cause == .timeout { timeout = min(timeout + timeout, Self.timeoutMax) }
         switch failure.cause {
         case .account: return true
-        case .timeout, .unclear: return !hasSent(since: firstFailedAt)
+        case .sender, .timeout, .unclear: return !hasSent(since: firstFailedAt)
         case .refused, .deferred:
             if hasSent(since: firstFailedAt) { return false }
             if refusals.count < Self.refusalsMax { refusals.insert(subject) }
@@ -81,7 +81,8 @@ struct MailAccount {
     }
 
     func problem(at now: MonotonicTime) -> String? {
-        guard let outage, outage.failure.cause == .account || now > outage.since + Self.patience
+        guard let outage,
+            [.account, .sender].contains(outage.failure.cause) || now > outage.since + Self.patience
         else { return nil }
         return "Buyers get no mail. Check the mail server, and the account's password and "
             + "settings. Waiting messages then go out by themselves. \(outage.failure.reason)"

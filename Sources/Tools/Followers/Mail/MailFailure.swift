@@ -3,6 +3,8 @@ struct MailFailure: Error {
     enum Cause {
         /// Every message would fail, as with a wrong password.
         case account
+        /// The server's words blame the account. Some servers say the same about one recipient.
+        case sender
         /// The server says that there is no such address.
         case address
         /// The server has refused this message for good, or for now, in other words. If it does
@@ -33,7 +35,7 @@ extension MailFailure {
             } else if says("envelope from", "sender address", "smtp auth", "authenticat", "5.4.5")
                 || says("relaying", "relay access", "relay not", "to relay")
             {
-                isFinal ? .account : .unclear
+                isFinal ? .sender : .unclear
             } else if exitCode == 67 || isFinal && says(" 5.1.1", "no such user", "user unknown") {
                 .address
             } else if exitCode == 65 || says("recipient address", "not accept the mail") {

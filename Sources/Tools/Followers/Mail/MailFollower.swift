@@ -146,9 +146,7 @@ struct MailFollower {
             let pause = account.note(failure, at: now)
             return report("\(story); all mail waits for \(pause.rawValue / 1_000) s", as: .error)
         }
-        let isConfirmed = failure.cause == .refused && account.hasSent(since: firstFailedAt)
-        let pause = try outbox.postpone(
-            notice, for: isConfirmed ? .address : failure.cause, at: now, SystemClock.wallNow())
+        let pause = try outbox.postpone(notice, for: failure.cause, at: now, SystemClock.wallNow())
         let next = pause.map { "retrying in \($0.rawValue / 1_000) s" } ?? "giving up"
         report("\(story); \(next)", as: .warning)
     }

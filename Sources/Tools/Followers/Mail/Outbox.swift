@@ -73,9 +73,9 @@ struct Outbox {
         var seconds: Int64? = min(8 << min(Int64(count), 10), Self.pauseSecondsMax)
         // After a long outage of this program, even an old notice gets several attempts.
         if seconds == Self.pauseSecondsMax, wall >= notice.at + Self.patience { seconds = nil }
-        if cause == .address || cause == .refused {
-            // Until another message has gone out, the refusal may be the account's.
-            let mayWait = cause == .refused && wall < notice.at + Self.patience
+        if [.address, .refused, .sender].contains(cause) {
+            // The refusal may be the account's, even if a quota lets other messages through.
+            let mayWait = cause != .address && wall < notice.at + Self.patience
             seconds = Self.refusalPauseSeconds.dropFirst(count).first ?? (mayWait ? 43_200 : nil)
         }
         guard let seconds else {
