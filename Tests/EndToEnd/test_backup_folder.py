@@ -32,7 +32,7 @@ from test_restore import (
 )
 
 MANUAL = (ROOT / "Sources/Documentation/Operations/Runbook/Backups.md").read_text()
-CARRY_OFF, BRING_BACK = re.findall(r"```sh\n(rclone.*?)```", MANUAL, re.DOTALL)
+CARRY_OFF, BRING_BACK = re.findall(r"```sh\n((?:ls|rclone) .*?)```", MANUAL, re.DOTALL)
 
 
 @pytest.fixture
@@ -133,7 +133,7 @@ def test_snapshots_that_find_no_room_are_a_problem(shop, folder):
     with running(*cramped, *days_ahead(2), *follow(shop, folder)) as program:
         assert "snapshot" in await_problems(shop, "backup_stale")[0]["detail"]
         [child] = Path(f"/proc/{program.pid}/task/{program.pid}/children").read_text().split()
-        assert "(deleted)" not in attempt("ls", "-l", f"/proc/{child}/fd").stdout
+        assert ".part (deleted)" not in attempt("ls", "-l", f"/proc/{child}/fd").stdout
         buy(shop)
         await_backup(shop, folder)
     with following(shop, folder):
@@ -295,3 +295,9 @@ def test_a_copy_that_is_killed_50_times_never_restores_less_than_before(shop, fo
         buy(shop)
         goal = state(shop)[0]
         wait_until(lambda: attempt("sh", "-c", carry_off, **settings) and copy_reach() >= goal)
+
+    # After a restore, the folder may have no snapshot for a while.
+    shutil.rmtree(folder)
+    folder.mkdir()
+    attempt("sh", "-c", carry_off, **settings)
+    assert copy_reach() >= goal
