@@ -200,7 +200,10 @@ private func venue(_ sections: String, name: String = #""Hall""#) -> String {
     guard
         case .createVenue(let other) = try client.write(
             "POST", "/venues", headers: keyed, text.replacing("Hall", with: "Hull"))
-    else { return }
+    else {
+        Issue.record("a request creates no venue")
+        return
+    }
     #expect(other.venue == new.venue)
     #expect(other.layoutHash == new.layoutHash)
     #expect(other.bodyHash != new.bodyHash)

@@ -82,15 +82,15 @@ func everyExampleIsAccepted(_ endpoint: Endpoint) throws {
 @Test(arguments: requests, DescribedBodies.Edge.allCases)
 func everyBodyThatFitsItsSchemaIsAccepted(_ endpoint: Endpoint, _ edge: DescribedBodies.Edge) throws
 {
-    // The names of a section, a row and a seat must fit into one id together.
+    // Safe to skip: the names of a section, a row and a seat must fit into one id together.
     if endpoint == .createVenue, edge == .high { return }
-    // A schema can't say which texts are seating plans.
+    // Safe to skip: a schema can't say which texts are seating plans.
     if endpoint == .readSeatingPlan { return }
     let bodies = DescribedBodies(description: try #require(Description.ordinary))
     let schema = try #require(endpoint.route.request.flatMap(bodies.description.schema))
     for body in bodies.sound(schema, edge) {
-        // Only a door key may have an event.
         if endpoint == .issueKey, body["event_id"]?.text != nil, body["role"]?.text != "door" {
+            // Safe to skip: only a door key may have an event, which no schema can say.
             continue
         }
         let refusal = try refusal(body, endpoint, bodies)

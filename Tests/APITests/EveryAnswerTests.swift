@@ -197,6 +197,7 @@ func everyAnswerHasItsRequestID(_ endpoint: Endpoint) throws {
 func everyProblemHasItsRequestID(_ endpoint: Endpoint) throws {
     var client = Client()
     let method = "\(endpoint.method)".uppercased()
+    var refusals = 0
     for (key, target, type) in [
         ("nobody's", sampleTarget(of: endpoint), "application/json"),
         (Client.admin, sampleTarget(of: endpoint), "text/plain"),
@@ -206,10 +207,13 @@ func everyProblemHasItsRequestID(_ endpoint: Endpoint) throws {
         client.key = key
         let headers = [("X-Request-Id", "r-7"), ("Content-Type", type)]
         guard let refused = try client.refusal(method, target, headers: headers, "{") else {
+            // Safe to skip: some calls need no key or body. Refusals are counted below.
             continue
         }
         #expect(refused["request-id"] == "r-7", "\(target)")
+        refusals += 1
     }
+    #expect(refusals > 0)
     let unasked = try client.refusal(
         "TRACE", sampleTarget(of: endpoint), headers: [("X-Request-Id", "r-7")])
     #expect(unasked?.status == 405)

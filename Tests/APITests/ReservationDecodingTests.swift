@@ -88,7 +88,10 @@ func invalidHoldNamesTheField(
     guard
         case .hold(let new) = try client.write(
             "POST", holds, body(seats: "[\(seats)]", key: "\"\(longest)\"", user: #""ü \"ö\"""#))
-    else { return }
+    else {
+        Issue.record("the request is no hold")
+        return
+    }
     #expect(new.seats.count == 10)
     #expect(new.key == longest)
     #expect(new.user == "ü \"ö\"")

@@ -89,6 +89,7 @@ import Testing
                     let store = try #require(recovered.store.take())
                     var operations = medium.disk.operations
                     medium.watch = { [unowned medium] in
+                        // Safe to skip: `moments` is checked below.
                         guard medium.disk.operations != operations else { return }
                         operations = medium.disk.operations
                         moments.append(medium.disk)

@@ -90,6 +90,7 @@ import Testing
             var moments: [SimulatedDisk] = []
             var operations = 0
             medium.watch = { [unowned medium] in
+                // Safe to skip: `moments` is checked below.
                 guard medium.disk.operations != operations else { return }
                 operations = medium.disk.operations
                 moments.append(medium.disk)
@@ -105,6 +106,7 @@ import Testing
                 medium.disk.crash(random: &random)
                 let hasNode = medium.disk.contents(of: "\(medium.name)/identity") != nil
                 #expect(hasNode || number < last, "an initialisation was reported and is lost")
+                // Safe to skip: the last moment must have a node.
                 guard hasNode else { continue }
                 nodes += 1
                 #expect(throws: Never.self, "seed \(seed), operation \(number) of \(last)") {

@@ -25,6 +25,7 @@ struct LoadTests {
                     response.body == Array("/\(number):\(number)".utf8)
                 else {
                     wrong += 1
+                    // Safe to skip: `wrong` is checked below.
                     return
                 }
             }
@@ -54,6 +55,7 @@ struct LoadTests {
         var equal = 0
         for _ in 0..<3 {
             client.send(request, timeout: .seconds(600)) { outcome in
+                // Safe to skip: `equal` is checked below.
                 guard case .success(let response) = outcome else { return }
                 if response.body == Array("/large".utf8) + body { equal += 1 }
             }

@@ -94,6 +94,7 @@ struct FuzzTests {
                 }
             }
             for dialect in [JSONDialect.strict, .configuration] {
+                // Safe to skip: `accepted` is checked below.
                 guard let tree = try? JSONValue(parsing: bytes, dialect: dialect) else { continue }
                 accepted += 1
                 var again: [UInt8] = []
@@ -118,11 +119,13 @@ struct FuzzTests {
             }
             let path = PathSegments(bytes[...])
             for index in 0..<path.count {
+                // Safe to skip: noise may be refused, and a trap fails the test.
                 if let text = try? path.text(index) {
                     #expect(
                         (try? PathSegments(utf8("/" + percentEncoded(text))[...]).text(0)) == text)
                 }
             }
+            // Safe to skip: the same holds for a query.
             if let query = try? QueryParameters(bytes[...]) {
                 #expect(query.parameters.count <= bytes.count)
             }

@@ -29,6 +29,7 @@ struct MisuseTests {
 
     @Test func aRequestWithoutAMethodTraps() async {
         await #expect(processExitsWith: .failure) {
+            // Safe to skip: the test fails unless the process traps.
             guard let target = RequestTarget("/"), let host = HTTPHost("a") else { return }
             _ = HTTPRequest(.unknown, target, host: host)
         }

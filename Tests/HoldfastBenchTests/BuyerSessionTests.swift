@@ -275,6 +275,7 @@ struct WrongAnswerTests {
         for _ in 0..<100 {
             _ = test.session.resume()
             let step = test.receive(test.hold([3, 4]))
+            // Safe to skip: the test fails if the loop runs out.
             if case .pause = step { continue }
             return expectWrong(step)
         }

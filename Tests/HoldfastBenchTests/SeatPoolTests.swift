@@ -83,6 +83,7 @@ struct SessionPlanTests {
         }
         var blind = 0
         for number in 1...2_000 {
+            // Safe to skip: `blind` is checked below.
             guard
                 let plan = SessionPlan.draw(
                     number: number, pool, stadium, thinkMax: Milliseconds(5), &random)

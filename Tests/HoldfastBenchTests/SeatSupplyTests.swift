@@ -31,11 +31,11 @@ struct SeatSupplyTests {
         #expect(supply.taken == 3 * offer.holdsPerEvent)
     }
 
-    @Test func aPairIsTwoNeighboursOfOneRow() {
+    @Test func aPairIsTwoNeighboursOfOneRow() throws {
         let offer = Offer()
         var supply = SeatSupply(offer, eventCount: 1)
         for _ in 0..<1_000 {
-            guard let seat = supply.next()?.seat.rawValue else { break }
+            let seat = try #require(supply.next()?.seat.rawValue)
             let row = offer.stadium.seatsPerRow
             #expect(seat / row == (seat + 1) / row)
         }

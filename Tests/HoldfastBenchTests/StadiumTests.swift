@@ -40,7 +40,10 @@ struct StadiumTests {
         }
         var number = 0
         for section in sections {
-            guard case .array(let rows) = section["rows"] else { continue }
+            guard case .array(let rows) = section["rows"] else {
+                Issue.record("a section has no rows")
+                return
+            }
             for row in rows {
                 let seats = try #require(row["seats"])
                 let first = try #require(seats["from"]?.integer)

@@ -108,7 +108,10 @@ private struct Story {
                         hold: hold, key: "pay \(payment.bits)", token: "tok", provider: "simulated",
                         payment: payment, order: OrderID(beside: event, bits: bits()),
                         deadline: .seconds(60)))))
-        guard let begun = inventory.payment(payment) else { return }
+        guard let begun = inventory.payment(payment) else {
+            Issue.record("the payment did not begin")
+            return
+        }
         apply(
             .shard(
                 event.shard,

@@ -92,7 +92,7 @@ extension ClusterTests {
                     let bare = try connection.next(answering: .head)
                     #expect(bare.statusLine == whole.statusLine, "\(path)")
                     #expect(bare.fields.map(\.name) == whole.fields.map(\.name), "\(path)")
-                    // The metrics change between the two requests.
+                    // Safe to skip: the metrics change between the two requests.
                     guard path != "/metrics" else { continue }
                     #expect(bare["Content-Length"] == "\(whole.body.utf8.count)", "\(path)")
                 }

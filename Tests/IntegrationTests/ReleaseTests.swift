@@ -87,6 +87,7 @@ extension ClusterTests {
         @Test(.enabled(if: released != nil, "scripts/parts/keep-release asks for it"))
         func keepReleaseFiles() throws {
             let release = KeptRelease(name: try #require(Self.released))
+            // Safe to skip: this only writes a release's files, which must never change.
             guard !release.exists else { return }
             let program = try #require(Self.environment["HOLDFAST_RELEASED_PROGRAM"])
             let files = try ClusterFiles(

@@ -122,6 +122,7 @@ import Testing
     while true {
         let page = world.inventory.orders(ofUser: "u", after: after, limit: limit)
         #expect(page.count <= limit)
+        // Safe to skip: the pages are checked below.
         guard let last = page.last else { break }
         paged += page.map(\.id)
         after = OrderPosition(createdAt: last.createdAt, order: last.id)

@@ -60,6 +60,7 @@ private func layout(_ rows: [(id: String, labels: [String])], section: String = 
             let hall = layout(rows, section: text())
             let names = (0..<UInt32(hall.seatCount)).map { hall.seatName(SeatIndex($0)) }
             // No venue has two seats with one name.
+            // Safe to skip: `found` is checked below.
             guard Set(names.map { Array($0.utf8) }).count == names.count else { continue }
             for _ in 0..<20 {
                 let known = SeatIndex(UInt32(random.next(below: UInt64(hall.seatCount))))

@@ -38,7 +38,7 @@ import Testing
 
     /// A node that has never led has timed no heartbeats. The round trip is longer than the allowed
     /// clock difference and must not count as one, but a skew of two seconds is still detected.
-    @Test func distantMembersCanCompareTheirClocks() {
+    @Test func distantMembersCanCompareTheirClocks() throws {
         var cluster = NodeCluster(nodes: 3) { configuration in
             configuration.raft.heartbeatTicks = 70
             configuration.raft.electionTicksMin = 600
@@ -51,7 +51,7 @@ import Testing
         for _ in 0..<2 {
             let isLed = cluster.run(atMost: .seconds(60)) { $0.leader != nil }
             #expect(isLed)
-            guard let leader = cluster.leader else { return }
+            let leader = try #require(cluster.leader)
             leaders.insert(leader)
             cluster.crash(leader)
             cluster.run(for: .seconds(1))
@@ -64,11 +64,11 @@ import Testing
             })
     }
 
-    @Test func aLeaderWhoseClockJumpsStepsDownAndComesBack() {
+    @Test func aLeaderWhoseClockJumpsStepsDownAndComesBack() throws {
         for jump in [Milliseconds.seconds(3_600), Milliseconds(-3_600_000)] {
             var cluster = NodeCluster(nodes: 3)
             let sale = cluster.openSale()
-            guard let old = cluster.leader else { return }
+            let old = try #require(cluster.leader)
             cluster[old].skew = jump
             cluster.run(for: .seconds(3))
             cluster.elect()
@@ -86,11 +86,11 @@ import Testing
     }
 
     /// A clock that jumps just before its node is elected must not move the log's clock with it.
-    @Test func nobodyIsElectedWithAClockThatHasJustJumped() {
+    @Test func nobodyIsElectedWithAClockThatHasJustJumped() throws {
         for delay in stride(from: 200, through: 500, by: 20) as StrideThrough<Int64> {
             var cluster = NodeCluster(nodes: 3)
             _ = cluster.openSale()
-            guard let old = cluster.leader else { return }
+            let old = try #require(cluster.leader)
             cluster.crash(old)
             cluster.run(for: Milliseconds(delay))
             for id in cluster.ids where id != old && cluster.leader == nil {
@@ -106,18 +106,18 @@ import Testing
     }
 
     /// The clock jumps between two ticks, before the new leader's first request.
-    @Test func logClockStartsFromTheClocksAtTheElection() {
+    @Test func logClockStartsFromTheClocksAtTheElection() throws {
         for seed in 1...10 as ClosedRange<UInt64> {
             var cluster = NodeCluster(nodes: 3, seed: seed)
             let sale = cluster.openSale()
-            guard let old = cluster.leader else { return }
+            let old = try #require(cluster.leader)
             cluster.crash(old)
             let others = cluster.ids.filter { $0 != old }
             let stands = { (cluster: NodeCluster, id: NodeID) in
                 cluster.core(id).raft.role == .candidate
             }
             cluster.run(atMost: .seconds(5)) { cluster in others.contains { stands(cluster, $0) } }
-            guard let candidate = others.first(where: { stands(cluster, $0) }) else { continue }
+            let candidate = try #require(others.first { stands(cluster, $0) })
             cluster[candidate].skew = .seconds(3_600)
             cluster.run(atMost: .seconds(1)) { !stands($0, candidate) }
             cluster.submit(sale.hold([0], key: "k", number: 1), to: candidate)
@@ -152,7 +152,7 @@ import Testing
 
     /// A stamp counts as soon as it is in the log, even unapplied. Here all clocks have gone back,
     /// and the next leader's log ends with an entry that it doesn't know to be committed.
-    @Test func aLeadershipBeginsNoEarlierThanTheLastStampInItsLog() {
+    @Test func aLeadershipBeginsNoEarlierThanTheLastStampInItsLog() throws {
         // Elections are so quick that their duration doesn't make up for the step back.
         var cluster = NodeCluster(nodes: 3) {
             $0.raft.heartbeatTicks = 3
@@ -161,7 +161,7 @@ import Testing
         }
         let sale = cluster.openSale()
         cluster.run(for: .seconds(1))
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         for id in cluster.ids { cluster[id].skew = Milliseconds(-450) }
         cluster.run(for: .seconds(1))
         for id in cluster.ids where id != old { cluster.cut(from: id, to: old) }
@@ -181,7 +181,7 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func clocksWithinTheBoundDoNotMatter() {
+    @Test func clocksWithinTheBoundDoNotMatter() throws {
         var cluster = NodeCluster(nodes: 3)
         cluster[NodeID(1)].skew = Milliseconds(-200)
         cluster[NodeID(3)].skew = Milliseconds(200)
@@ -190,7 +190,7 @@ import Testing
             #expect(
                 cluster.answer(to: sale.hold([number], key: "\(number)", number: number)).word
                     == "held")
-            guard let leader = cluster.leader else { return }
+            let leader = try #require(cluster.leader)
             cluster.crash(leader)
             cluster.run(for: .seconds(2))
             cluster.start(leader)
@@ -200,10 +200,10 @@ import Testing
     }
 
     /// The others see a paused leader only as silence, and no node's stamps jump.
-    @Test func aPausedLeaderComesBackAsAFollower() {
+    @Test func aPausedLeaderComesBackAsAFollower() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         cluster.pause(old)
         cluster.run(for: .seconds(20))
         let answer = cluster.answer(to: sale.hold([0], key: "k", number: 1))
@@ -265,11 +265,12 @@ import Testing
     }
 
     /// A change of leader neither resets a hold's time (etcd #17132) nor shortens it.
-    @Test func holdKeepsItsExpiryAcrossALeaderChange() {
+    @Test func holdKeepsItsExpiryAcrossALeaderChange() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        let hold = cluster.answer(to: sale.hold([0], key: "a", ttlSeconds: 5, number: 1))?.hold
-        guard let old = cluster.leader, let hold else { return }
+        let hold = try #require(
+            cluster.answer(to: sale.hold([0], key: "a", ttlSeconds: 5, number: 1))?.hold)
+        let old = try #require(cluster.leader)
         cluster.crash(old)
         cluster.run(for: .seconds(3))
         cluster.elect()

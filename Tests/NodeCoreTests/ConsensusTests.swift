@@ -12,12 +12,11 @@ import Testing
     }
 
     /// An isolated node campaigns in vain, and raises no node's term.
-    @Test func aNodeThatComesBackDeposesNobody() {
+    @Test func aNodeThatComesBackDeposesNobody() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let leader = cluster.leader,
-            let follower = cluster.ids.first(where: { $0 != leader })
-        else { return }
+        let leader = try #require(cluster.leader)
+        let follower = try #require(cluster.ids.first { $0 != leader })
         let term = cluster.core(leader).raft.term
         cluster.isolate(follower)
         cluster.run(for: .seconds(5))
@@ -29,10 +28,10 @@ import Testing
     }
 
     /// A leader that can send but not receive must step down (Cloudflare's switch failure, 2020).
-    @Test func aLeaderThatHearsNobodyIsReplaced() {
+    @Test func aLeaderThatHearsNobodyIsReplaced() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         for id in cluster.ids where id != old { cluster.cut(from: id, to: old) }
         cluster.run(for: .seconds(3))
         #expect(!cluster.core(old).isLeading)
@@ -45,11 +44,11 @@ import Testing
     }
 
     /// openraft #2080: two nodes that see each other only through the third.
-    @Test func clusterSurvivesWhenTwoNodesMeetOnlyThroughTheThird() {
+    @Test func clusterSurvivesWhenTwoNodesMeetOnlyThroughTheThird() throws {
         for seed in 1...5 as ClosedRange<UInt64> {
             var cluster = NodeCluster(nodes: 3, seed: seed)
             let sale = cluster.openSale()
-            guard let leader = cluster.leader else { return }
+            let leader = try #require(cluster.leader)
             let others = cluster.ids.filter { $0 != leader }
             cluster.cut(from: leader, to: others[0])
             cluster.cut(from: others[0], to: leader)
@@ -62,15 +61,14 @@ import Testing
     }
 
     /// Under load, everything in flight to one follower is lost.
-    @Test func aFollowerThatLostAFullWindowCatchesUp() {
+    @Test func aFollowerThatLostAFullWindowCatchesUp() throws {
         var cluster = NodeCluster(nodes: 3) {
             $0.raft.inflightMessagesMax = 4
             $0.raft.appendBytesMax = 1_000
         }
         _ = cluster.openSale()
-        guard let leader = cluster.leader,
-            let follower = cluster.ids.first(where: { $0 != leader })
-        else { return }
+        let leader = try #require(cluster.leader)
+        let follower = try #require(cluster.ids.first { $0 != leader })
         cluster.cut(from: leader, to: follower)
         for number in 0..<100 {
             cluster.submitEvent(number, to: leader)
@@ -82,29 +80,29 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func fiveNodesSurviveTheLossOfTwo() {
+    @Test func fiveNodesSurviveTheLossOfTwo() throws {
         var cluster = NodeCluster(nodes: 5)
         let sale = cluster.openSale()
         for number in 1...2 {
-            guard let leader = cluster.leader else { return }
+            let leader = try #require(cluster.leader)
             cluster.crash(leader)
             cluster.run(for: .seconds(2))
             cluster.elect()
             let answer = cluster.answer(to: sale.hold([number], key: "k\(number)", number: number))
             #expect(answer.word == "held")
         }
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         cluster.crash(leader)
         cluster.run(for: .seconds(3))
         #expect(cluster.leader == nil)
     }
 
-    @Test func duplicatedFramesDoNoHarm() {
+    @Test func duplicatedFramesDoNoHarm() throws {
         var cluster = NodeCluster(nodes: 3)
         cluster.timings.repeatedPermille = 200
         let sale = cluster.openSale()
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         cluster.crash(leader)
         cluster.run(for: .seconds(2))
         cluster.start(leader)
@@ -115,13 +113,12 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func statusReportsTheLeaderAndEachMembersState() {
+    @Test func statusReportsTheLeaderAndEachMembersState() throws {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
         cluster.run(for: .seconds(1))
-        guard let leader = cluster.leader,
-            let lost = cluster.ids.first(where: { $0 != leader })
-        else { return }
+        let leader = try #require(cluster.leader)
+        let lost = try #require(cluster.ids.first { $0 != leader })
         cluster.crash(lost)
         cluster.run(for: .seconds(3))
         for id in cluster.ids where id != lost {

@@ -19,14 +19,20 @@ import Testing
     @Test func venueImportIsIdempotent() {
         var (cluster, _) = Self.sale()
         #expect(cluster.answer(to: NodeSale.newVenue).word == "venue")
-        guard case .createVenue(var other) = NodeSale.newVenue else { return }
+        guard case .createVenue(var other) = NodeSale.newVenue else {
+            Issue.record("the sample creates no venue")
+            return
+        }
         other.bodyHash = 99
         #expect(cluster.answer(to: .createVenue(other)).word == "key reused")
     }
 
     @Test func layoutWithTheWrongHashIsRefused() {
         var (cluster, _) = Self.sale()
-        guard case .createVenue(var venue) = NodeSale.newVenue else { return }
+        guard case .createVenue(var venue) = NodeSale.newVenue else {
+            Issue.record("the sample creates no venue")
+            return
+        }
         venue.venue = VenueID.derived(owner: "organizer", key: "other", in: .first)
         venue.layoutHash = 5
         #expect(cluster.answer(to: .createVenue(venue)).word == "layout incomplete")
@@ -34,7 +40,10 @@ import Testing
 
     @Test func tooManyUnfinishedImportsAreRefusedBeforeTheyBegin() {
         var (cluster, _) = Self.sale()
-        guard case .createVenue(var venue) = NodeSale.newVenue else { return }
+        guard case .createVenue(var venue) = NodeSale.newVenue else {
+            Issue.record("the sample creates no venue")
+            return
+        }
         venue.layoutHash = 5
         for number in 0..<32 {
             venue.venue = VenueID.derived(owner: "organizer", key: "bad \(number)", in: .first)
@@ -47,7 +56,10 @@ import Testing
     @Test func anEventOfAnUnknownVenueIsRefused() {
         var (cluster, _) = Self.sale()
         let id = NodeSale(shardCount: 2, key: "elsewhere").event
-        guard case .createEvent(var event) = NodeSale.newEvent(id, ttlSeconds: 60) else { return }
+        guard case .createEvent(var event) = NodeSale.newEvent(id, ttlSeconds: 60) else {
+            Issue.record("the sample creates no event")
+            return
+        }
         event.venue = VenueID.derived(owner: "organizer", key: "nowhere", in: .first)
         #expect(cluster.answer(to: .createEvent(event)).word == "no venue")
     }

@@ -19,11 +19,11 @@ import Wire
         }
     }
 
-    @Test func aNodeThatDiffersFromTheMajorityStops() {
+    @Test func aNodeThatDiffersFromTheMajorityStops() throws {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
         cluster.run(for: .seconds(1))
-        guard let odd = cluster.ids.first(where: { $0 != cluster.leader }) else { return }
+        let odd = try #require(cluster.ids.first { $0 != cluster.leader })
         cluster.isolate(odd)
         cluster.run(for: .seconds(1))
         let index = cluster.core(odd).appliedIndex
@@ -36,13 +36,12 @@ import Wire
         #expect(cluster.leader != nil)
     }
 
-    @Test func singleDifferingDigestDoesNotStopTheLeader() {
+    @Test func singleDifferingDigestDoesNotStopTheLeader() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         cluster.run(for: .seconds(1))
-        guard let leader = cluster.leader,
-            let odd = cluster.ids.first(where: { $0 != leader })
-        else { return }
+        let leader = try #require(cluster.leader)
+        let odd = try #require(cluster.ids.first { $0 != leader })
         cluster.crash(odd)
         cluster.run(for: Milliseconds(200))
         Self.lie(&cluster, to: leader, from: [odd])
@@ -52,13 +51,12 @@ import Wire
     }
 
     /// With one against one, nobody can tell which is right, so neither sells.
-    @Test func withoutAMajorityOfEqualStatesNobodyLeads() {
+    @Test func withoutAMajorityOfEqualStatesNobodyLeads() throws {
         var cluster = NodeCluster(nodes: 2)
         _ = cluster.openSale()
         cluster.run(for: .seconds(1))
-        guard let leader = cluster.leader,
-            let other = cluster.ids.first(where: { $0 != leader })
-        else { return }
+        let leader = try #require(cluster.leader)
+        let other = try #require(cluster.ids.first { $0 != leader })
         cluster.isolate(other)
         cluster.run(for: Milliseconds(100))
         Self.lie(&cluster, to: leader, from: [other])

@@ -13,11 +13,12 @@ import Wire
         return cluster.core(leader).inventory.hold(hold, at: .zero)?.status
     }
 
-    @Test func aLapsedHoldsExpiryIsWrittenWithinASecond() {
+    @Test func aLapsedHoldsExpiryIsWrittenWithinASecond() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        let hold = cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 3, number: 1))?.hold
-        guard let hold, let leader = cluster.leader else { return }
+        let hold = try #require(
+            cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 3, number: 1))?.hold)
+        let leader = try #require(cluster.leader)
         cluster.run(for: hold.expiresAt - cluster.wall(leader) - Milliseconds(20))
         #expect(Self.status(cluster, hold.id) == .held)
         cluster.run(for: .seconds(1))
@@ -25,7 +26,7 @@ import Wire
         #expect(cluster.core(leader).inventory.counts(of: sale.event)?.held == 0)
     }
 
-    @Test func manyHoldsThatLapseTogetherAreWrittenWithinASecond() {
+    @Test func manyHoldsThatLapseTogetherAreWrittenWithinASecond() throws {
         var cluster = NodeCluster(nodes: 3) { $0.expiryStep.limit = 1 }
         let sale = cluster.openSale()
         for seat in 0..<NodeSale.seatCount {
@@ -34,7 +35,7 @@ import Wire
                 to: cluster.leader ?? NodeID(1))
         }
         cluster.run(for: Milliseconds(2_900))
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         #expect(cluster.core(leader).inventory.activeHolds == NodeSale.seatCount)
         cluster.run(for: Milliseconds(1_200))
         #expect(cluster.core(leader).inventory.activeHolds == 0)
@@ -61,11 +62,12 @@ import Wire
     }
 
     /// A former leader's step must not keep the next leader from proposing its own.
-    @Test func expiryContinuesUnderTheNextLeader() {
+    @Test func expiryContinuesUnderTheNextLeader() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        let hold = cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold
-        guard let old = cluster.leader, let hold else { return }
+        let hold = try #require(
+            cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold)
+        let old = try #require(cluster.leader)
         cluster.run(for: Milliseconds(1_900))
         cluster.isolate(old)
         cluster.run(for: .seconds(3))
@@ -77,11 +79,11 @@ import Wire
     }
 
     /// Without a leader nothing expires, whatever the clocks say (etcd #15247).
-    @Test func noHoldExpiresWithoutALeader() {
+    @Test func noHoldExpiresWithoutALeader() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        let hold = cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold
-        guard let hold else { return }
+        let hold = try #require(
+            cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold)
         cluster.run(for: .seconds(1))
         for id in cluster.ids { cluster.isolate(id) }
         cluster.run(for: .seconds(10))
@@ -92,15 +94,16 @@ import Wire
 
     /// The stamp decides whether a hold has lapsed, even before its expiry is written. A commit
     /// that comes first in the log wins.
-    @Test func theLogsOrderDecidesBetweenExpiryAndCommit() {
+    @Test func theLogsOrderDecidesBetweenExpiryAndCommit() throws {
         for (wait, commit) in [
             (Milliseconds(-30), "order confirmed"), (Milliseconds(30), "hold expired"),
         ] {
             var cluster = NodeCluster(nodes: 3) { $0.expiryInterval = .seconds(60) }
             let sale = cluster.openSale()
-            let hold = cluster.answer(
-                to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold
-            guard let hold, let leader = cluster.leader else { return }
+            let hold = try #require(
+                cluster.answer(
+                    to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold)
+            let leader = try #require(cluster.leader)
             cluster.run(for: hold.expiresAt - cluster.wall(leader) + wait)
             #expect(Self.status(cluster, hold.id) == .held)
             let answer = cluster.answer(to: sale.purchase(hold.id, key: "c", number: 2))
@@ -109,13 +112,13 @@ import Wire
     }
 
     /// A retry doesn't show the hold as live, and a refusal doesn't list its seats as conflicts.
-    @Test func aLapsedHoldIsShownAsSuchBeforeItsExpiryIsWritten() {
+    @Test func aLapsedHoldIsShownAsSuchBeforeItsExpiryIsWritten() throws {
         var cluster = NodeCluster(nodes: 3) { $0.expiryInterval = .seconds(60) }
         let sale = cluster.openSale()
         let again = sale.hold([0], key: "k", ttlSeconds: 2, number: 1)
-        let hold = cluster.answer(to: again)?.hold
+        let hold = try #require(cluster.answer(to: again)?.hold)
         #expect(cluster.answer(to: sale.hold([1], key: "m", number: 3)).word == "held")
-        guard let hold, let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         cluster.run(for: hold.expiresAt - cluster.wall(leader) + Milliseconds(30))
         let refused = cluster.answer(to: sale.hold([0, 1], key: "l", number: 2))
         guard case .outcome(.refused(.seatsUnavailable(let conflicts, in: _)))? = refused else {
@@ -126,11 +129,12 @@ import Wire
         #expect(cluster.answer(to: again).word == "hold expired")
     }
 
-    @Test func aLapsedSeatIsSoldBeforeItsExpiryIsWritten() {
+    @Test func aLapsedSeatIsSoldBeforeItsExpiryIsWritten() throws {
         var cluster = NodeCluster(nodes: 3) { $0.expiryInterval = .seconds(60) }
         let sale = cluster.openSale()
-        let hold = cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold
-        guard let hold, let leader = cluster.leader else { return }
+        let hold = try #require(
+            cluster.answer(to: sale.hold([0], key: "k", ttlSeconds: 2, number: 1))?.hold)
+        let leader = try #require(cluster.leader)
         cluster.run(for: hold.expiresAt - cluster.wall(leader) + Milliseconds(30))
         #expect(cluster.answer(to: sale.hold([0], key: "l", number: 2)).word == "held")
         #expect(Self.status(cluster, hold.id) == .expired)

@@ -46,10 +46,10 @@ import Testing
         #expect(Set(Self.indexes(cluster, follower)).count == 1)
     }
 
-    @Test func aFlushWaitsForTheNodesOwnLog() {
+    @Test func aFlushWaitsForTheNodesOwnLog() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         cluster[leader].logSyncing = .manual
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
         let flush = cluster.submit(.administer(.flush), to: leader)
@@ -61,10 +61,10 @@ import Testing
     }
 
     /// Under load a slow disk is always a little behind what its node has applied.
-    @Test func rowsAreWrittenEvenIfTheNodesOwnLogAlwaysLags() {
+    @Test func rowsAreWrittenEvenIfTheNodesOwnLogAlwaysLags() throws {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         cluster[leader].logSyncing = .manual
         let before = Self.indexes(cluster, leader)
         for number in 0..<60 {

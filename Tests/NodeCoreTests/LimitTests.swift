@@ -7,10 +7,10 @@ import Testing
 
 /// Excess load is shed at once, and no step takes long.
 @Suite struct LimitTests {
-    @Test func aFullQueueAnswersOverloadedAtOnce() {
+    @Test func aFullQueueAnswersOverloadedAtOnce() throws {
         var cluster = NodeCluster(nodes: 3) { $0.queueDepthMax = 4 }
         let sale = cluster.openSale()
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         cluster.run(for: .seconds(1))
         cluster.isolate(leader)
         let requests = (0..<6).map { number in
@@ -27,10 +27,10 @@ import Testing
     }
 
     /// Payments have the highest priority, and the back office the lowest.
-    @Test func aFullQueueTurnsTheBackOfficeAwayFirstAndPaymentsLast() {
+    @Test func aFullQueueTurnsTheBackOfficeAwayFirstAndPaymentsLast() throws {
         var cluster = NodeCluster(nodes: 3) { $0.queueDepthMax = 8 }
         let sale = cluster.openSale()
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         #expect(cluster.answer(to: sale.hold([0], key: "paid", number: 1)).word == "held")
         cluster.run(for: .seconds(1))
         cluster.isolate(leader)
@@ -85,11 +85,11 @@ import Testing
     }
 
     /// A majority whose disks hang goes on answering heartbeats.
-    @Test func writeToAHungMajorityHasAnUnknownOutcome() {
+    @Test func writeToAHungMajorityHasAnUnknownOutcome() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         cluster.run(for: .seconds(1))
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         let others = cluster.ids.filter { $0 != leader }
         for id in others { cluster[id].logSyncing = .manual }
         let hold = sale.hold([0], key: "k", number: 1)
@@ -99,10 +99,10 @@ import Testing
         #expect(cluster.answer(to: hold).word == "held again")
     }
 
-    @Test func aLeaderWhoseFilesAreBehindShedsWrites() {
+    @Test func aLeaderWhoseFilesAreBehindShedsWrites() throws {
         var cluster = NodeCluster(nodes: 3) { $0.writeSoon(rowsMax: 3) }
         let sale = cluster.openSale()
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         cluster.run(for: .seconds(1))
         cluster[leader].isStoreStalled = true
         for number in 1...3 {
@@ -121,11 +121,11 @@ import Testing
         #expect(cluster.answer(to: sale.hold([9], key: "9", number: 9)).word == "held")
     }
 
-    @Test func followerWithLaggingFilesStopsApplyingButAcknowledges() {
+    @Test func followerWithLaggingFilesStopsApplyingButAcknowledges() throws {
         var cluster = NodeCluster(nodes: 3) { $0.writeSoon(rowsMax: 3) }
         let sale = cluster.openSale()
         cluster.run(for: .seconds(1))
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         let followers = cluster.ids.filter { $0 != leader }
         for id in followers { cluster[id].isStoreStalled = true }
         for number in 0..<12 {
@@ -147,16 +147,15 @@ import Testing
     }
 
     /// Nothing bounds how far a file may fall behind, but memory does end.
-    @Test func followerThatCannotApplyLimitsWhatItAccepts() {
+    @Test func followerThatCannotApplyLimitsWhatItAccepts() throws {
         var cluster = NodeCluster(nodes: 3) {
             $0.writeSoon(rowsMax: 3)
             $0.raft.tailBytesMax = 64
         }
         _ = cluster.openSale()
         cluster.run(for: .seconds(1))
-        guard let leader = cluster.leader,
-            let slow = cluster.ids.first(where: { $0 != leader })
-        else { return }
+        let leader = try #require(cluster.leader)
+        let slow = try #require(cluster.ids.first { $0 != leader })
         cluster[slow].isStoreStalled = true
         for number in 0..<40 {
             cluster.submitEvent(number, to: leader)
@@ -173,10 +172,10 @@ import Testing
     }
 
     /// Commands that gathered while entries were under way go out as full entries.
-    @Test func manyCommandsMakeFewEntriesAndEachIsAnswered() {
+    @Test func manyCommandsMakeFewEntriesAndEachIsAnswered() throws {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         let before = cluster.core(leader).raft.lastPosition.index
         let requests = (0..<1_500).map { cluster.submitEvent($0, to: leader) }
         cluster.run(for: .seconds(1))
@@ -190,6 +189,7 @@ import Testing
         var cluster = NodeCluster(nodes: 1)
         let sale = cluster.openSale()
         guard case .createEvent(var event) = NodeSale.newEvent(sale.event, ttlSeconds: 60) else {
+            Issue.record("the sample creates no event")
             return
         }
         event.event = NodeSale(shardCount: 2, key: "huge").event
@@ -198,12 +198,11 @@ import Testing
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
     }
 
-    @Test func aLongCatchUpIsTakenInSteps() {
+    @Test func aLongCatchUpIsTakenInSteps() throws {
         var cluster = NodeCluster(nodes: 3)
         _ = cluster.openSale()
-        guard let leader = cluster.leader,
-            let follower = cluster.ids.first(where: { $0 != leader })
-        else { return }
+        let leader = try #require(cluster.leader)
+        let follower = try #require(cluster.ids.first { $0 != leader })
         cluster.crash(follower)
         for number in 0..<300 {
             cluster.submitEvent(number, to: leader)
@@ -253,10 +252,10 @@ import Testing
     }
 
     /// Heartbeats go on while the disk hangs; leadership must not (hashicorp/raft #503).
-    @Test func aLeaderWhoseDiskHangsStepsDown() {
+    @Test func aLeaderWhoseDiskHangsStepsDown() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         cluster[old].logSyncing = .manual
         #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).word == "held")
         cluster.run(for: .seconds(3))
@@ -270,10 +269,10 @@ import Testing
         #expect(cluster.core(old).raft.eligibility == .full)
     }
 
-    @Test func aTransferGoesToTheBestMemberOrSaysWhyNot() {
+    @Test func aTransferGoesToTheBestMemberOrSaysWhyNot() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         let transfer = Operation.administer(.transferLeadership(to: nil))
         #expect(cluster.answer(to: transfer, at: old).word == "done")
         cluster.run(for: Milliseconds(300))

@@ -7,10 +7,10 @@ import Testing
 
 /// Which answer each client gets, and when.
 @Suite struct OutcomeTests {
-    @Test func nothingIsAcknowledgedBeforeAMajorityHasItOnDisk() {
+    @Test func nothingIsAcknowledgedBeforeAMajorityHasItOnDisk() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         for id in cluster.ids { cluster[id].logSyncing = .manual }
         let request = cluster.submit(sale.hold([0], key: "k", number: 1), to: leader)
         cluster.run(for: Milliseconds(100))
@@ -18,16 +18,16 @@ import Testing
         cluster.sync(leader)
         cluster.run(for: Milliseconds(100))
         #expect(cluster.replies[request] == nil)
-        guard let follower = cluster.ids.first(where: { $0 != leader }) else { return }
+        let follower = try #require(cluster.ids.first { $0 != leader })
         cluster.sync(follower)
         cluster.run(for: Milliseconds(100))
         #expect(cluster.replies[request]?.answer.word == "held")
     }
 
-    @Test func theLeadersOwnDiskIsNotNeededForACommit() {
+    @Test func theLeadersOwnDiskIsNotNeededForACommit() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         cluster[leader].logSyncing = .manual
         let request = cluster.submit(sale.hold([0], key: "k", number: 1), to: leader)
         cluster.run(for: Milliseconds(100))
@@ -36,15 +36,16 @@ import Testing
 
     /// The entry is only in the old leader's log. When another entry replaces it, the client may be
     /// told that nothing was done, but never gets the other entry's outcome.
-    @Test func clientNeverGetsTheOutcomeOfAReplacingEntry() {
+    @Test func clientNeverGetsTheOutcomeOfAReplacingEntry() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         cluster.isolate(old)
         let lost = cluster.submit(sale.hold([0], key: "a", number: 1), to: old)
         cluster.run(atMost: .seconds(3)) { $0.leader != old && $0.leader != nil }
         cluster.elect()
-        guard let new = cluster.leader, new != old else { return }
+        let new = try #require(cluster.leader)
+        try #require(new != old)
         cluster.run(atMost: .seconds(2)) { $0.core(new).raft.hasCommittedInTerm }
         let won = cluster.answer(to: sale.hold([0], key: "b", number: 2))
         #expect(won?.hold?.id == sale.holdID(2))
@@ -57,10 +58,10 @@ import Testing
     }
 
     /// The entry reached the followers. The next leader commits it, and the old one learns that.
-    @Test func aProposalThatTheNextLeaderCommitsIsAnsweredByTheOldOne() {
+    @Test func aProposalThatTheNextLeaderCommitsIsAnsweredByTheOldOne() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         for id in cluster.ids where id != old { cluster.cut(from: id, to: old) }
         let request = cluster.submit(sale.hold([0], key: "k", number: 1), to: old)
         cluster.run(atMost: .seconds(3)) { $0.leader != old && $0.leader != nil }
@@ -71,10 +72,10 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func unresolvedProposalIsAnsweredAsUnknown() {
+    @Test func unresolvedProposalIsAnsweredAsUnknown() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         cluster.isolate(old)
         let request = cluster.submit(sale.hold([0], key: "k", number: 1), to: old)
         cluster.run(for: .seconds(5))
@@ -82,10 +83,10 @@ import Testing
     }
 
     /// Nothing is proposed during a transfer. Clients with queued commands go to the next leader.
-    @Test func commandThatWasNeverAppendedIsSafeToRetryElsewhere() {
+    @Test func commandThatWasNeverAppendedIsSafeToRetryElsewhere() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         let transfer = cluster.submit(.administer(.transferLeadership(to: nil)), to: old)
         let request = cluster.submit(sale.hold([0], key: "k", number: 1), to: old)
         cluster.run(for: .seconds(1))
@@ -98,12 +99,11 @@ import Testing
                 == sale.holdID(2))
     }
 
-    @Test func aWriteAtAFollowerNamesTheLeaderAndItsTerm() {
+    @Test func aWriteAtAFollowerNamesTheLeaderAndItsTerm() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let leader = cluster.leader,
-            let follower = cluster.ids.first(where: { $0 != leader })
-        else { return }
+        let leader = try #require(cluster.leader)
+        let follower = try #require(cluster.ids.first { $0 != leader })
         let answer = cluster.answer(
             to: .write(sale.hold([0], key: "k", number: 1)), at: follower)
         guard case .notLeader(let hint)? = answer else {
@@ -113,10 +113,10 @@ import Testing
         #expect(hint == LeaderHint(leader: leader, term: cluster.core(leader).raft.term))
     }
 
-    @Test func nodeNeverRedirectsToItself() {
+    @Test func nodeNeverRedirectsToItself() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         cluster.isolate(old)
         cluster.run(for: .seconds(2))
         let answer = cluster.answer(to: .write(sale.hold([0], key: "k", number: 1)), at: old)
@@ -124,13 +124,12 @@ import Testing
     }
 
     /// The entry was replaced, and the node leads again by the time it learns that.
-    @Test func reelectedLeaderDoesNotRedirectToItself() {
+    @Test func reelectedLeaderDoesNotRedirectToItself() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         cluster.run(for: .seconds(1))
-        guard let old = cluster.leader,
-            let third = cluster.ids.last(where: { $0 != old })
-        else { return }
+        let old = try #require(cluster.leader)
+        let third = try #require(cluster.ids.last { $0 != old })
         // This node votes, but with such a clock it never leads.
         cluster[third].skew = .seconds(10)
         cluster.isolate(old)
@@ -155,10 +154,10 @@ import Testing
         #expect(cluster.safety.violations == [])
     }
 
-    @Test func aRetryThroughALeaderChangeReturnsTheSameHold() {
+    @Test func aRetryThroughALeaderChangeReturnsTheSameHold() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         let first = cluster.answer(to: sale.hold([0, 1], key: "k", number: 1))
         cluster.crash(old)
         cluster.run(atMost: .seconds(3)) { $0.leader != nil }

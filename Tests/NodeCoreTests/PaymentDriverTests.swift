@@ -32,6 +32,11 @@ import Testing
             return driver.request(of: id, in: inventory)
         }
 
+        mutating func requireCall() throws -> ProviderCall {
+            let due = call()
+            return try #require(due)
+        }
+
         /// The call that is due within 2 s.
         mutating func nextCall() throws -> ProviderCall {
             let call = call(after: .seconds(2))
@@ -69,9 +74,9 @@ import Testing
             ]) == ["create", "confirm", "fetch", "fetch"])
     }
 
-    @Test func theCallsCarryTheProvidersReference() {
+    @Test func theCallsCarryTheProvidersReference() throws {
         var drive = Drive()
-        guard let create = drive.call() else { return }
+        let create = try drive.requireCall()
         _ = drive.driver.resolve(
             create.id, Self.shown(.requiresConfirmation), in: drive.inventory, at: drive.now)
         guard case .confirm(let payment)? = drive.call()?.request else {
@@ -156,9 +161,9 @@ import Testing
     }
 
     /// The deadline passes between the plan and the call.
-    @Test func providerCallIsChosenByThePaymentsLatestState() {
+    @Test func providerCallIsChosenByThePaymentsLatestState() throws {
         var drive = Drive()
-        guard let create = drive.call() else { return }
+        let create = try drive.requireCall()
         _ = drive.driver.resolve(
             create.id, Self.shown(.requiresConfirmation), in: drive.inventory, at: drive.now)
         let confirm = drive.driver.dueCalls(at: drive.now)
@@ -170,13 +175,13 @@ import Testing
             } == "cancel")
     }
 
-    @Test func finalStatusIsReportedOnceAndEndsTheCalls() {
+    @Test func finalStatusIsReportedOnceAndEndsTheCalls() throws {
         for (status, isFinal) in [
             (ProviderPayment.Status.succeeded, true), (.declined, true), (.cancelled, true),
             (.processing, false), (.requiresConfirmation, false),
         ] {
             var drive = Drive()
-            guard let create = drive.call() else { return }
+            let create = try drive.requireCall()
             let verdict = drive.driver.resolve(
                 create.id, Self.shown(status), in: drive.inventory, at: drive.now)
             if case .observed(let observation) = verdict {
@@ -256,17 +261,17 @@ import Testing
         #expect(drive.call(after: .seconds(60)) == nil)
     }
 
-    @Test func withdrawnProviderCallIsRetried() {
+    @Test func withdrawnProviderCallIsRetried() throws {
         var drive = Drive()
-        guard let create = drive.driver.dueCalls(at: drive.now).first else { return }
+        let create = try #require(drive.driver.dueCalls(at: drive.now).first)
         drive.driver.withdraw(create, at: drive.now)
         #expect(drive.call(after: Milliseconds(249)) == nil)
         #expect(drive.call(after: Milliseconds(1))?.word == "create")
     }
 
-    @Test func answersToAnEarlierLeadershipAreIgnored() {
+    @Test func answersToAnEarlierLeadershipAreIgnored() throws {
         var drive = Drive()
-        guard let create = drive.call() else { return }
+        let create = try drive.requireCall()
         drive.driver.reset()
         drive.driver.drive(.payment(drive.id), at: drive.now)
         let verdict = drive.driver.resolve(
@@ -293,6 +298,7 @@ import Testing
         var told = 0
         var calls = 0
         for _ in 0..<6_000 {
+            // Safe to skip: `calls` is checked below.
             guard let call = drive.call(after: Milliseconds(10)) else { continue }
             calls += 1
             if case .unreachable = drive.driver.resolve(

@@ -300,7 +300,10 @@ import Testing
         let request = checkout.beginPurchase(token: "tok_slow_500")
         checkout.cluster.run(atMost: .seconds(5)) { $0.provider.log.last?.word == "fetch" }
         var refusal = checkout.webhook()
-        guard case .payment(let id, var payment) = refusal.subject else { return }
+        guard case .payment(let id, var payment) = refusal.subject else {
+            Issue.record("the refusal names no payment")
+            return
+        }
         #expect(payment.status == .succeeded)
         payment.status = .declined
         refusal.subject = .payment(id, payment)

@@ -15,6 +15,11 @@ import Wire
 
     private static func read(_ number: UInt64) -> ConfirmedWork { .read(RequestID(number), hold) }
 
+    private static func nextBatch(of queue: inout ReadBatches, at now: UInt64) throws -> ReadID {
+        let id = queue.next(at: time(now), every: interval)
+        return try #require(id)
+    }
+
     private static func numbers(_ work: [ConfirmedWork]?) -> [UInt64]? {
         work?.map { piece in
             guard case .read(let request, _) = piece else { return 0 }
@@ -22,11 +27,11 @@ import Wire
         }
     }
 
-    @Test func readsOfOneTurnShareAnIndexAndWaitUntilItIsApplied() {
+    @Test func readsOfOneTurnShareAnIndexAndWaitUntilItIsApplied() throws {
         var queue = ReadBatches()
         queue.append(Self.read(1))
         queue.append(Self.read(2))
-        guard let id = queue.next(at: Self.time(1), every: Self.interval) else { return }
+        let id = try Self.nextBatch(of: &queue, at: 1)
         #expect(queue.next(at: Self.time(1), every: Self.interval) == nil)
         #expect(queue.popReady(appliedThrough: LogIndex(99)) == nil)
         #expect(queue.resolve(ReadOutcome(id: id, index: LogIndex(5))).isEmpty)
@@ -36,10 +41,10 @@ import Wire
         #expect(queue.count == 0)
     }
 
-    @Test func unconfirmedReadIndexReturnsItsReads() {
+    @Test func unconfirmedReadIndexReturnsItsReads() throws {
         var queue = ReadBatches()
         queue.append(Self.read(1))
-        guard let id = queue.next(at: Self.time(1), every: Self.interval) else { return }
+        let id = try Self.nextBatch(of: &queue, at: 1)
         #expect(Self.numbers(queue.resolve(ReadOutcome(id: id, index: nil))) == [1])
         #expect(queue.resolve(ReadOutcome(id: id, index: LogIndex(1))).isEmpty)
         #expect(queue.popReady(appliedThrough: LogIndex(9)) == nil)
@@ -47,14 +52,14 @@ import Wire
     }
 
     /// The first request's own answer may come late, or never.
-    @Test func readConfirmationCoversEarlierRequests() {
+    @Test func readConfirmationCoversEarlierRequests() throws {
         var queue = ReadBatches()
         queue.append(Self.read(1))
-        guard let first = queue.next(at: Self.time(1), every: Self.interval) else { return }
+        let first = try Self.nextBatch(of: &queue, at: 1)
         queue.append(Self.read(2))
-        guard let second = queue.next(at: Self.time(2), every: Self.interval) else { return }
+        let second = try Self.nextBatch(of: &queue, at: 2)
         queue.append(Self.read(3))
-        guard let third = queue.next(at: Self.time(3), every: Self.interval) else { return }
+        let third = try Self.nextBatch(of: &queue, at: 3)
         _ = queue.resolve(ReadOutcome(id: second, index: LogIndex(8)))
         #expect(queue.unanswered == [third])
         #expect(queue.resolve(ReadOutcome(id: first, index: nil)).isEmpty)
@@ -66,9 +71,9 @@ import Wire
     }
 
     /// The answer may have been delayed on its way, so its time can't be used.
-    @Test func freshnessDatesFromTheRequestNotTheAnswer() {
+    @Test func freshnessDatesFromTheRequestNotTheAnswer() throws {
         var queue = ReadBatches()
-        guard let id = queue.next(at: Self.time(10), every: Self.interval) else { return }
+        let id = try Self.nextBatch(of: &queue, at: 10)
         _ = queue.resolve(ReadOutcome(id: id, index: LogIndex(1)))
         #expect(queue.freshAsOf == nil)
         #expect(queue.popReady(appliedThrough: LogIndex(1))?.isEmpty == true)
@@ -96,11 +101,11 @@ import Wire
         #expect(queue.next(at: Self.time(491), every: Self.interval) != nil)
     }
 
-    @Test func readsTimeOutWhetherConfirmedOrNot() {
+    @Test func readsTimeOutWhetherConfirmedOrNot() throws {
         var queue = ReadBatches()
         for number in 1...3 as ClosedRange<UInt64> {
             queue.append(Self.read(number))
-            guard let id = queue.next(at: Self.time(number), every: Self.interval) else { return }
+            let id = try Self.nextBatch(of: &queue, at: number)
             if number == 1 { _ = queue.resolve(ReadOutcome(id: id, index: LogIndex(9))) }
         }
         #expect(queue.unanswered.count == 2)

@@ -41,11 +41,11 @@ import Testing
     }
 
     /// A new leader doesn't know what is committed before its own entry is.
-    @Test func aNewLeaderAnswersNoReadBeforeItsFirstEntryIsCommitted() {
+    @Test func aNewLeaderAnswersNoReadBeforeItsFirstEntryIsCommitted() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         cluster.crash(old)
         cluster.run(atMost: .seconds(3)) { cluster in cluster.leader != nil }
         guard let new = cluster.leader else {
@@ -63,10 +63,10 @@ import Testing
     }
 
     /// It may have been deposed long ago, so its memory can't be trusted.
-    @Test func aLeaderThatIsCutOffAnswersNoLinearizableRead() {
+    @Test func aLeaderThatIsCutOffAnswersNoLinearizableRead() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         cluster.isolate(old)
         let read = cluster.submit(Self.hold(sale), to: old)
         cluster.run(for: .seconds(3))
@@ -74,11 +74,11 @@ import Testing
     }
 
     /// SIGSTOP between the leader's last message and the read (etcd #20418).
-    @Test func aLeaderThatWasPausedDoesNotReadFromMemory() {
+    @Test func aLeaderThatWasPausedDoesNotReadFromMemory() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         cluster.run(for: .seconds(1))
         cluster.pause(old)
         cluster.run(for: .seconds(3))
@@ -106,12 +106,12 @@ import Testing
                     ?? cluster.replies[linearizable]?.answer.word))
     }
 
-    @Test func localReadReportsItsStalenessAndIsRefusedAboveTheBound() {
+    @Test func localReadReportsItsStalenessAndIsRefusedAboveTheBound() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
         cluster.run(for: .seconds(1))
-        guard let follower = cluster.ids.first(where: { $0 != cluster.leader }) else { return }
+        let follower = try #require(cluster.ids.first { $0 != cluster.leader })
         let local = Operation.read(.hold(sale.holdID(1)), .local)
         let fresh = cluster.submit(local, to: follower)
         #expect(
@@ -127,11 +127,11 @@ import Testing
         #expect(cluster.answer(to: local, at: follower).word == "stale")
     }
 
-    @Test func aNodeThatHasJustStartedReadsNothingUntilItHasCaughtUp() {
+    @Test func aNodeThatHasJustStartedReadsNothingUntilItHasCaughtUp() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        guard let follower = cluster.ids.first(where: { $0 != cluster.leader }) else { return }
+        let follower = try #require(cluster.ids.first { $0 != cluster.leader })
         cluster.crash(follower)
         cluster.run(for: .seconds(1))
         cluster.start(follower)
@@ -141,23 +141,22 @@ import Testing
         #expect(cluster.answer(to: local, at: follower).word == "held")
     }
 
-    @Test func readIsRetriedWithTheNextLeader() {
+    @Test func readIsRetriedWithTheNextLeader() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).word == "held")
-        guard let leader = cluster.leader,
-            let follower = cluster.ids.first(where: { $0 != leader })
-        else { return }
+        let leader = try #require(cluster.leader)
+        let follower = try #require(cluster.ids.first { $0 != leader })
         cluster.crash(leader)
         let read = cluster.submit(Self.hold(sale), to: follower)
         cluster.run(for: Milliseconds(1_900))
         #expect(cluster.replies[read]?.answer.word == "held")
     }
 
-    @Test func aReadTimesOutIfItsIndexIsNeverApplied() {
+    @Test func aReadTimesOutIfItsIndexIsNeverApplied() throws {
         var cluster = NodeCluster(nodes: 3) { $0.writeSoon(rowsMax: 0) }
         let sale = cluster.openSale()
-        guard let follower = cluster.ids.first(where: { $0 != cluster.leader }) else { return }
+        let follower = try #require(cluster.ids.first { $0 != cluster.leader })
         cluster.run(for: .seconds(1))
         cluster[follower].isStoreStalled = true
         #expect(cluster.answer(to: sale.hold([1], key: "j", number: 2)).word == "held")

@@ -44,6 +44,7 @@ import Testing
             event: event, user: "u", key: "e", seats: seats, ttlSeconds: nil, holdBits: 9)
         #expect(cluster.answer(to: .hold(newHold)).word == "no event")
         guard case .createEvent(var created) = NodeSale.newEvent(event, ttlSeconds: 9) else {
+            Issue.record("the sample creates no event")
             return
         }
         created.event = EventID(group: group, shard: shard, bits: 5)
@@ -80,10 +81,10 @@ import Testing
         #expect(cluster.core(leader).inventory.clock >= hold.expiresAt)
     }
 
-    @Test func aDeposedLeaderDoesNotRefuseFromMemory() {
+    @Test func aDeposedLeaderDoesNotRefuseFromMemory() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         let first = cluster.answer(to: sale.hold([0], key: "a", number: 1))
         #expect(first.word == "held")
         cluster.isolate(old)
@@ -95,10 +96,10 @@ import Testing
     }
 
     /// A request that is concurrent with a release may be ordered before it.
-    @Test func refusalReflectsWhatWasCommittedWhenTheRequestArrived() {
+    @Test func refusalReflectsWhatWasCommittedWhenTheRequestArrived() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         let hold = cluster.answer(to: sale.hold([0], key: "a", number: 1))
         #expect(hold.word == "held")
         cluster.timings.linkMicroseconds = 5_000...5_000
@@ -113,19 +114,19 @@ import Testing
     }
 
     /// A new leader has yet to learn what the last one committed.
-    @Test func newLeadersRefusalIsRechecked() {
+    @Test func newLeadersRefusalIsRechecked() throws {
         var cluster = NodeCluster(nodes: 3)
         let sale = cluster.openSale()
         let hold = cluster.answer(to: sale.hold([0], key: "a", number: 1))
         #expect(hold.word == "held")
-        guard let old = cluster.leader else { return }
+        let old = try #require(cluster.leader)
         // The release is answered before any other node knows that it is committed.
         cluster.timings.linkMicroseconds = 5_000...5_000
         let release = cluster.submit(.releaseHold(sale.holdID(1)), to: old)
         cluster.run(atMost: .seconds(1)) { $0.replies[release] != nil }
         cluster.crash(old)
         cluster.run(atMost: .seconds(5)) { $0.leader != nil && $0.leader != old }
-        guard let next = cluster.leader else { return }
+        let next = try #require(cluster.leader)
         let second = cluster.submit(sale.hold([0], key: "b", number: 2), to: next)
         cluster.run(for: .seconds(1))
         #expect(cluster.replies[release]?.answer.word == "released")

@@ -22,10 +22,10 @@ import Testing
         cluster.run(for: Milliseconds(500))
     }
 
-    @Test func aLeaderWithoutRoomHandsOverToAMemberWithRoom() {
+    @Test func aLeaderWithoutRoomHandsOverToAMemberWithRoom() throws {
         for odd in 1...3 as ClosedRange<UInt16> {
             var (cluster, sale) = Self.cluster()
-            guard let leader = cluster.leader else { return }
+            let leader = try #require(cluster.leader)
             let short = [leader, NodeID(odd)]
             Self.leave(5_000, to: short, &cluster)
             cluster.run(for: .seconds(1))
@@ -37,9 +37,9 @@ import Testing
     }
 
     /// Each has heard that the others have room.
-    @Test func disksThatFillUpTogetherDoNotRotateLeadership() {
+    @Test func disksThatFillUpTogetherDoNotRotateLeadership() throws {
         var (cluster, _) = Self.cluster()
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         let leaderships = Self.leaderships(cluster)
         for id in [leader] + cluster.ids.filter({ $0 != leader }) {
             cluster.handle(.freeSpace(bytes: 5_000), at: id)
@@ -79,9 +79,9 @@ import Testing
         #expect(cluster.answer(to: sale.hold([2], key: "m", number: 3)).word == "held")
     }
 
-    @Test func membersWithFullDisksAcceptNoEntriesAndRecover() {
+    @Test func membersWithFullDisksAcceptNoEntriesAndRecover() throws {
         var (cluster, sale) = Self.cluster()
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         let others = cluster.ids.filter { $0 != leader }
         Self.leave(500, to: [others[0]], &cluster)
         let before = cluster.core(others[0]).raft.lastPosition
@@ -131,7 +131,7 @@ import Testing
     }
 
     /// A node that refuses some requests must not report itself as healthy.
-    @Test func everyNodeReportsItsImpairments() {
+    @Test func everyNodeReportsItsImpairments() throws {
         var (cluster, _) = Self.cluster()
         #expect(cluster.ids.map { Self.impairments(of: $0, &cluster) } == [[], [], []])
         Self.leave(5_000, to: Array(cluster.ids.prefix(2)), &cluster)
@@ -140,7 +140,7 @@ import Testing
             #expect(Self.impairments(of: id, &cluster) == [.storageFull] + own)
         }
         Self.leave(500, to: cluster.ids, &cluster)
-        guard let leader = cluster.leader else { return }
+        let leader = try #require(cluster.leader)
         #expect(
             Self.impairments(of: leader, &cluster) == [.storageFull, .writesStalled, .diskFull])
         Self.leave(.max, to: cluster.ids, &cluster)

@@ -21,6 +21,7 @@ import Testing
                 let isTickDue =
                     now.monotonic.milliseconds(since: core.lastTickAt)
                     >= NodeCoreConfiguration.tick
+                // Safe to skip: `asked` is checked below.
                 guard !isTickDue, !core.needsTurn(at: now.monotonic) else { continue }
                 asked += 1
                 var effects = Effects()

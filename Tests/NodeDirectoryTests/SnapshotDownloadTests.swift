@@ -107,6 +107,7 @@ struct SnapshotDownloadTests {
         var download = try open(SimulatedDisk())
         for _ in 0..<2 { _ = try download.take(first.piece(try #require(download.wanted))) }
         for _ in 0..<20 {
+            // Safe to skip: the download must be whole below.
             guard let part = download.wanted else { break }
             _ = try download.take(second.piece(part))
         }
@@ -139,6 +140,7 @@ struct SnapshotDownloadTests {
                 disk.faults.losesPowerAt = operation
                 if var download = try? open(disk) {
                     while let part = download.wanted {
+                        // Safe to skip: the power is cut, and the download resumes below.
                         guard (try? download.take(source.piece(part))) != nil else { break }
                     }
                     disk = download.disk

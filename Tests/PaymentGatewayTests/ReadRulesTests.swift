@@ -67,6 +67,7 @@ struct ReadRulesTests {
         for _ in 0..<360 {
             now = now + .seconds(240)
             for refund in [terms("ref_1"), terms("ref_2"), terms("ref_3")] {
+                // Safe to skip: `tries` is checked below.
                 guard pauses.problem(of: refund, at: now) == nil else { continue }
                 tries += 1
                 pauses.note(.problem(problem), of: refund, at: now)
@@ -115,6 +116,7 @@ struct ReadRulesTests {
         var reads = 0
         for step in 0..<360 {
             let now = MonotonicTime.zero + .seconds(240 * Int64(step))
+            // Safe to skip: `reads` is checked below.
             guard pauses.finding(of: terms("ref_1"), at: now) == nil else { continue }
             reads += 1
             pauses.note(.refund(waiting), of: terms("ref_1"), at: now)
@@ -153,6 +155,7 @@ struct ReadRulesTests {
         var looks = 0
         for _ in 0..<3 * 86_400 {
             now = now + .seconds(1)
+            // Safe to skip: `looks` is checked below.
             guard recent.resting("pi_1", at: now) == nil else { continue }
             looks += 1
             recent.note(payment, at: now)

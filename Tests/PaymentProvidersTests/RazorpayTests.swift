@@ -119,7 +119,10 @@ struct RazorpayTests {
         driver.now = driver.now + .seconds(10)
         let told = driver.standIn.takeWebhooks(at: driver.now).compactMap { driver.read($0) }
         #expect(told.count == 1)
-        guard case .payment(let payment)? = told.first else { return }
+        guard case .payment(let payment)? = told.first else {
+            Issue.record("the first event is no payment")
+            return
+        }
         #expect(payment.id == "pay_1")
         #expect(payment.status == .requiresConfirmation)
     }

@@ -127,8 +127,8 @@ struct StripePaymentTests {
         #expect(driver.ask(.fetch(id: "pay_1", reference: reference)).status == .succeeded)
     }
 
-    @Test mutating func cancelAndSuccessHaveOneWinner() {
-        guard let made = driver.ask(.create(terms)).payment else { return }
+    @Test mutating func cancelAndSuccessHaveOneWinner() throws {
+        let made = try #require(driver.ask(.create(terms)).payment)
         let cancel = PaymentRequest.cancel(id: "pay_1", reference: made.reference)
         #expect(driver.ask(cancel).status == .cancelled)
         #expect(driver.ask(cancel).status == .cancelled)

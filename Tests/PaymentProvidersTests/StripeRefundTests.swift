@@ -124,6 +124,7 @@ struct StripeRefundTests {
                 "content-type": "application/x-www-form-urlencoded",
             ]
             #expect(driver.standIn.respond(to: byHand, at: driver.now).status == 200)
+            // Safe to skip: the amounts are the test's own.
             guard amount == 1_500 else { continue }
             let asked = driver.ask(terms("ref_1", reference, 4_500))
             #expect(asked.problem == .unprocessableContent)

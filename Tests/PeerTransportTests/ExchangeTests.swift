@@ -107,7 +107,7 @@ struct ExchangeTests {
     /// The peer may be a member that this node's log doesn't name yet.
     @Test func aNonMemberIsAnswered() throws {
         let nodes = try nodesWithoutPeers()
-        guard let address = nodes[0].mesh?.address else { return }
+        let address = try #require(nodes[0].mesh?.address)
         nodes[1].mesh?.setPeers([PeerEndpoint(node: one, addresses: [address])])
         turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
         #expect(nodes[0].mesh?.instance(of: two) == NodeInstance(two, Incarnation(9)))
@@ -123,7 +123,7 @@ struct ExchangeTests {
         let left = try listener().address
         nodes[0].mesh?.setPeers([PeerEndpoint(node: two, addresses: [left])])
         turn(nodes) { nodes[0].counters.dialsFailed > 0 }
-        guard let address = nodes[0].mesh?.address else { return }
+        let address = try #require(nodes[0].mesh?.address)
         nodes[1].mesh?.setPeers([PeerEndpoint(node: one, addresses: [address])])
         turn(nodes) { nodes[0].mesh?.isConnected(to: two) == true }
         #expect(nodes[0].send(heartbeat(1), to: two) == .queued)

@@ -126,6 +126,7 @@ struct HandshakeTests {
             }
             toSend = []
             switch handshake.advanceHandshake(try raw.receive(1, turning: node)) {
+            // Safe to skip: the connection is awaited below.
             case .proceed: continue
             case .established(_, let proof): toSend = proof
             case .failed(let error, _): throw error

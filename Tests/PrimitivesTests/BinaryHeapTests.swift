@@ -16,6 +16,7 @@ import Testing
             var heap = BinaryHeap<Int>()
             for element in chosen { heap.insert(element) }
             #expect(chosen.indices.map { _ in heap.removeMin() } == chosen.sorted())
+            // Safe to skip: this ends the recursion.
             return
         }
         for index in rest.indices {

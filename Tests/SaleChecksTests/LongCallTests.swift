@@ -92,6 +92,7 @@ import Testing
         var random = PRNG(seed: seed)
         for index in history.operations.indices where random.next(below: 10) == 0 {
             let operation = history.operations[index]
+            // Safe to skip: this loop only prepares the history.
             guard let returned = operation.action.returned else { continue }
             let (earlier, later) = (random.next(below: 100), random.next(below: 100))
             history.operations[index].call.nanoseconds -= Int64(earlier) * 1_000_000

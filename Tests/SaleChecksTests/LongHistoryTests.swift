@@ -42,7 +42,10 @@ import Testing
         guard
             case .readHold(let hold, let consistency, .ok(var view, let returned)) =
                 history.operations[place].action
-        else { return }
+        else {
+            Issue.record("the operation reads no hold")
+            return
+        }
         view.status = .expired
         history.operations[place].action = .readHold(
             hold: hold, consistency, .ok(view, at: returned))

@@ -70,7 +70,10 @@ import Testing
         let isDone = DispatchSemaphore(value: 0)
         Thread.detachNewThread {
             defer { isDone.signal() }
-            guard let other = try? SQLShell(path) else { return }
+            guard let other = try? SQLShell(path) else {
+                Issue.record("the file can't be opened")
+                return
+            }
             other.run("PRAGMA busy_timeout = 60000")
             // "1" means that it ran into the store's checkpoint and did nothing.
             while (try? other.rows("PRAGMA wal_checkpoint(FULL)").first?.first) == "1" {}

@@ -40,6 +40,7 @@ import Testing
             let event = try #require(object["event"] as? String)
             events[event, default: 0] += 1
             #expect(object["time_us"] is Int)
+            // Safe to skip: a fault has no other fields, and `events` is checked below.
             guard event != "fault" else { continue }
             for field in ["node", "term", "commit", "applied"] { #expect(object[field] is Int) }
             #expect(object["role"] is String)

@@ -29,6 +29,7 @@ struct BytePipeTests {
         let sent = Atomic(0)
         let sender = try Thread.start(name: "sender") {
             for number in 0..<200 {
+                // Safe to skip: `taken` is checked below.
                 guard pipe.send([UInt8](repeating: UInt8(number), count: 30)) else { return }
                 sent.add(30, ordering: .sequentiallyConsistent)
             }
@@ -46,6 +47,7 @@ struct BytePipeTests {
             case .end:
                 sender.join()
                 #expect(taken == 6_000)
+                // Safe to skip: this is the only way out of the loop.
                 return
             case .failed: Issue.record("the sender did not fail")
             }

@@ -91,7 +91,10 @@ import Testing
         var called: [Int32] = []
         var staleCalls = 0
         func replace(_ number: Int32) {
-            guard let old = registrations[number] else { return }
+            guard let old = registrations[number] else {
+                Issue.record("the descriptor is not registered")
+                return
+            }
             loop.deregister(old)
             #expect(dup2(quiet.near.rawValue, number) == number)
             let reused = Descriptor(owning: number)

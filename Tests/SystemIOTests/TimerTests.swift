@@ -121,6 +121,7 @@ import Testing
                 }
                 model.append((deadline, sequence, id))
             case 2:
+                // Safe to skip: the model is the test's own.
                 guard !model.isEmpty else { continue }
                 let victim = model.remove(at: Int(random.next(below: UInt64(model.count))))
                 heap.remove(victim.id)

@@ -8,6 +8,7 @@ import Testing
         var isCode = false
         for (number, line) in page.lines.enumerated() {
             if line.hasPrefix("```") { isCode.toggle() }
+            // Safe to skip: a code block has no links.
             guard !isCode else { continue }
             for link in line.matches(of: /\]\(([^)\s]+)\)/).map(\.1) where !link.contains("://") {
                 if !exists(link, from: page) { dead.append("\(page.path):\(number + 1): \(link)") }

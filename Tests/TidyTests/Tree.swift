@@ -10,29 +10,30 @@ enum Tree {
     static let scripts = files(in: ["scripts", "chaos", ".ci"]) { path in
         !(path.split(separator: "/").last ?? "").contains(".") || path.hasSuffix(".py")
     }
-    static let pages = files(in: ["."]) { $0.hasSuffix(".md") }
+    static let pages = paths.filter { $0.hasSuffix(".md") }.compactMap(SourceFile.init)
+    static let pythonTests = files(in: ["Tests"]) { $0.hasSuffix(".py") }
     /// Paths of the pages that nodes serve.
-    static let webPages = paths(in: [":(glob)Sources/Web/*/*", ":!Sources/Web/CPages"])
-
-    private static func files(in folders: [String], _ isWanted: (String) -> Bool) -> [SourceFile] {
-        paths(in: folders).filter(isWanted).compactMap(SourceFile.init)
+    static let webPages = paths.filter {
+        $0.hasPrefix("Sources/Web/") && !$0.hasPrefix("Sources/Web/CPages/")
+            && $0.split(separator: "/").count == 4
     }
 
-    /// Files that Git tracks or doesn't ignore.
-    private static func paths(in folders: [String]) -> [String] {
-        let git = Process()
-        git.executableURL = URL(filePath: "/usr/bin/env")
-        git.arguments =
-            [
-                "git", "-C", root.path, "ls-files", "-z", "--cached", "--others",
-                "--exclude-standard",
-            ] + folders
-        let output = Pipe()
-        git.standardOutput = output
-        guard (try? git.run()) != nil else { return [] }
-        let names = output.fileHandleForReading.readDataToEndOfFile()
-        git.waitUntilExit()
-        return names.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
+    private static let paths = paths(below: "") + paths(below: ".ci/")
+
+    private static func files(in folders: [String], _ isWanted: (String) -> Bool) -> [SourceFile] {
+        paths.filter { path in folders.contains { path.hasPrefix($0 + "/") } && isWanted(path) }
+            .compactMap(SourceFile.init)
+    }
+
+    /// Leaves out hidden and generated files. Git can't list them in an unpacked archive.
+    private static func paths(below folder: String) -> [String] {
+        let names = try? FileManager.default.contentsOfDirectory(atPath: root.path + "/" + folder)
+        return (names ?? []).sorted()
+            .filter { !$0.hasPrefix(".") && !["__pycache__", "dist"].contains($0) }
+            .flatMap { name in
+                let file = root.appending(path: folder + name, directoryHint: .checkFileSystem)
+                return file.hasDirectoryPath ? paths(below: folder + name + "/") : [folder + name]
+            }
     }
 }
 

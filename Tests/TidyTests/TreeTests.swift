@@ -126,7 +126,7 @@ private let impureWords = [
     }
 }
 
-private func expectNone(
+func expectNone(
     _ findings: [String], sourceLocation: SourceLocation = #_sourceLocation
 ) {
     guard !findings.isEmpty else { return }

@@ -116,6 +116,7 @@ private func error(_ bytes: [UInt8]) -> CommandCodecError? {
             damaged[bit / 8] ^= 1 << UInt8(bit % 8)
             guard let decoded = try? CommandBatch(decoding: damaged) else {
                 rejected += 1
+                // Safe to skip: damage may be rejected, and `rejected` is checked below.
                 continue
             }
             if decoded == batch([command]) { Issue.record("bit \(bit) of \(command)") }
@@ -131,6 +132,7 @@ private func error(_ bytes: [UInt8]) -> CommandCodecError? {
         for _ in 0..<random.next(in: 0...80) {
             bytes.append(UInt8(truncatingIfNeeded: random.next() >> random.next(below: 60)))
         }
+        // Safe to skip: noise may be refused, and a trap fails the test.
         if let decoded = try? CommandBatch(decoding: bytes) {
             #expect((try? CommandBatch(decoding: decoded.encoded())) == decoded)
         }

@@ -260,6 +260,7 @@ extension World {
             #expect(world.hold(event, [0]).tag == "refused no event")
             let listed = world.inventory.events(from: nil, to: nil, words: [], after: nil, limit: 9)
             #expect(listed.count == round)
+            // Safe to skip: the rest prepares the second round.
             guard round == 0 else { break }
             world.inventory = try world.tables.restarted()
             world.pass(.zero)

@@ -60,6 +60,7 @@ import Testing
         _ = test.world.cancel(test.former)
         #expect(test.world.hold(test.event, [2, 3]).tag == "hold held")
         #expect(test.world.hold(test.event, [4]).tag == Self.refused)
+        // Safe to skip: the test's argument decides whether there is a payment.
         guard let payment else { return }
         _ = test.world.observe(payment, .succeeded)
         #expect(test.world.state(test.event, 10) == .available)

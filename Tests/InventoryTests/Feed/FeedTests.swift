@@ -29,6 +29,7 @@ struct FeedTests {
         while true {
             let page = try #require(world.inventory.changes(after: place, limit: 5))
             seen += page.changes.compactMap(\.order?.id)
+            // Safe to skip: the pages are checked below.
             guard let last = page.last else { break }
             place = last
         }

@@ -157,9 +157,9 @@ import Wire
             _ = cluster.answer(to: NodeSale.newEvent(sale.event, ttlSeconds: 1))
             for place in 0..<3 {
                 let number = 10 * round + place
-                let hold = cluster.answer(
-                    to: sale.hold([place], key: "\(number)", number: number))?.hold
-                guard let hold else { continue }
+                let hold = try #require(
+                    cluster.answer(
+                        to: sale.hold([place], key: "\(number)", number: number))?.hold)
                 _ = cluster.answer(
                     to: sale.purchase(hold.id, key: "\(number)", number: number))
             }

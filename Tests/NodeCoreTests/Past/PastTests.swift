@@ -51,7 +51,10 @@ import Testing
         var (found, query) = ([OrderID](), OrderQuery(user: "ann", after: nil, limit: 2))
         repeat {
             let answer = cluster.answer(to: .read(.orders(query), .local), at: leader)
-            guard case .orders(let page)? = answer else { break }
+            guard case .orders(let page)? = answer else {
+                Issue.record("the answer is no page of orders")
+                return
+            }
             found += page.orders.map(\.id)
             query.after = page.next
         } while query.after != nil

@@ -113,6 +113,7 @@ struct ResourceTests {
         try turn {
             let areAnswersDue = provider.service.areAnswersDue
             try provider.service.turn()
+            // Safe to skip: `turnsWithAnswersDue` is checked below.
             guard areAnswersDue else { return }
             turnsWithAnswersDue += 1
             #expect(provider.clock.lastWait == .zero)
