@@ -160,7 +160,7 @@ func invalidHoldOptionsAreRefused(_ more: String, _ status: Int, _ field: String
     #expect(layout.index(ofSeat: "PIT-400") == SeatIndex(399))
     #expect(layout.index(ofSeat: "S-A-2") == SeatIndex(401))
     var bytes: [UInt8] = []
-    Sections(layout: layout).appendJSON(to: &bytes)
+    try JSONValue(parsing: .json(.layout, layout))["sections"].appendJSON(to: &bytes)
     #expect(
         String(decoding: bytes, as: UTF8.self)
             == sections.replacing(#"{"id":"3"}"#, with: #""3""#))

@@ -58,7 +58,7 @@ package struct ProviderPayment: Hashable, Sendable {
         object.field("amount", amount)
         object.field("currency", currency)
         object.field("amount_refunded", amountRefunded)
-        if let action { object.object("action", action.writeAction) }
+        if let action { object.field("action", JSONValue.object(action.members)) }
         if let reason { object.field("reason", reason.rawValue) }
     }
 
@@ -97,7 +97,7 @@ package enum DeclineReason: String, CaseIterable, Sendable {
 /// The buyer's next step at the provider. The buyer's page understands the members, and nodes
 /// don't.
 package struct PaymentAction: Hashable, Sendable {
-    private let members: [JSONValue.Member]
+    package let members: [JSONValue.Member]
 
     package static func object(_ members: [JSONValue.Member]) -> PaymentAction {
         PaymentAction(members: members)
@@ -111,10 +111,6 @@ package struct PaymentAction: Hashable, Sendable {
     package init?(_ value: JSONValue) {
         guard case .object(let members) = value else { return nil }
         self.members = members
-    }
-
-    package func writeAction(to object: inout JSONObjectWriter) {
-        for member in members { object.field(key: member.key, member.value) }
     }
 }
 

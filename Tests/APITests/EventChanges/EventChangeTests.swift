@@ -133,8 +133,7 @@ func cancelAtThatDoesNotFitIsIgnoredUnlessHandlingIsStrict(fields: String) throw
         #""ends_at":"\#(Sample.nowText)","ticket_types":[{"id":"a","name":"A"},"#
         + #"{"id":"c","name":"C","prices":{"P":2}}],"cancel_at":null,"#
         + #""description":null,"image_url":null,"venue_address":null,"group":0}"#
-    var bytes: [UInt8] = []
-    bytes.appendJSONObject { Sample.eventView(content).writeEvent(to: &$0) }
+    let bytes = [UInt8].json(.event, Sample.eventView(content))
     #expect(String(decoding: bytes, as: UTF8.self).hasSuffix(tail))
 }
 

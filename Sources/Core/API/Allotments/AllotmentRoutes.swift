@@ -34,11 +34,9 @@ extension RouteGroup {
         response: { answer, rendering in
             switch answer {
             case .outcome(.feature(.allotments(let allotment))):
-                rendering.exchange.json(.ok, headers: { _ in }) {
-                    allotment.writeAllotment(to: &$0)
-                }
+                rendering.exchange.json(.ok, .allotment, allotment)
             case .feature(.allotments(let allotments)):
-                rendering.list(allotments) { $0.writeAllotment(to: &$1) }
+                rendering.uncached(.allotmentList, allotments)
             default: nil
             }
         })
@@ -82,26 +80,15 @@ extension NamedSchema {
         examples: [("presale", #"{"code": "F4N", "opens_at": "2026-11-20T10:00:00Z"}"#)]
     ) { _ in SetAllotment(event: .blank, name: "").schema }
 
-    fileprivate static let allotment = NamedSchema(
-        "Allotment",
-        [
-            .always("allotment", .word), .always("code", .word.orNull),
-            .always("opens_at", .time.orNull), .always("closes_at", .time.orNull),
-            .always("seats", .count), .always("available", .count),
-            .always("then", .word.orNull),
-        ])
-
-    fileprivate static let allotmentList = NamedSchema("AllotmentList", listOf: .allotment)
-}
-
-extension AllotmentView {
-    fileprivate func writeAllotment(to allotment: inout JSONObjectWriter) {
-        allotment.field("allotment", name)
-        allotment.field("code", code)
-        allotment.field("opens_at", opensAt.map(Timestamp.init))
-        allotment.field("closes_at", closesAt.map(Timestamp.init))
-        allotment.field("seats", seatCount)
-        allotment.field("available", freeCount)
-        allotment.field("then", then.map { "\($0)" })
+    fileprivate static let allotment = ResponseBody<AllotmentView>("Allotment") { view, fields in
+        fields.always("allotment", view?.name)
+        fields.nullable("code", view?.code)
+        fields.nullable("opens_at", view?.opensAt)
+        fields.nullable("closes_at", view?.closesAt)
+        fields.always("seats", view?.seatCount)
+        fields.always("available", view?.freeCount)
+        fields.nullable("then", view?.then.map { "\($0)" })
     }
+
+    fileprivate static let allotmentList = allotment.list("AllotmentList")
 }

@@ -180,39 +180,27 @@ private struct HolderBody: RequestBody {
 extension NamedSchema {
     static let holder = NamedSchema("Holder") { _ in HolderBody().schema }
 
-    /// The fields that holds and orders have.
-    static let annotationFields: [Schema.Field] = [
-        .maybe("reference", .word), .maybe("metadata", .map(to: .word)),
-        .maybe("holder", .named(.holder)),
-    ]
+    static let shownHolder = ResponseBody<TicketHolder>(holder.name) { holder, fields in
+        fields.maybe("name", holder?.name)
+        fields.maybe("email", holder?.email)
+        fields.maybe("language", holder?.language)
+    }
+}
+
+struct Metadata: EncodedValue {
+    static var schema: Schema { .map(to: .word) }
+    let entries: [MetadataEntry]
+
+    func appendJSON(to bytes: inout [UInt8]) {
+        bytes.appendJSONObject { for entry in entries { $0.field(key: entry.key, entry.value) } }
+    }
 }
 
 extension Annotations {
-    func writeAnnotations(to document: inout JSONObjectWriter, isForSeller: Bool) {
-        if let reference { document.field("reference", reference) }
-        if isForSeller, metadata != nil { document.object("metadata", writeMetadata) }
-        holder?.writeHolder(to: &document)
-    }
-
     /// As JSON, for a table's cell.
     var metadataText: String {
-        guard metadata != nil else { return "" }
         var bytes: [UInt8] = []
-        bytes.appendJSONObject(writeMetadata)
+        metadata.map(Metadata.init)?.appendJSON(to: &bytes)
         return String(decoding: bytes, as: UTF8.self)
-    }
-
-    private func writeMetadata(to object: inout JSONObjectWriter) {
-        for entry in metadata ?? [] { object.field(key: entry.key, entry.value) }
-    }
-}
-
-extension TicketHolder {
-    func writeHolder(to document: inout JSONObjectWriter) {
-        document.object("holder") { object in
-            if let name { object.field("name", name) }
-            if let email { object.field("email", email) }
-            if let language { object.field("language", language) }
-        }
     }
 }

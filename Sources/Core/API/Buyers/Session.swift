@@ -37,19 +37,14 @@ extension RouteGroup {
                 guard request.configuration.openSales else {
                     throw Problem(.forbidden, "Sessions require the setting open_sales.")
                 }
-                let token = Session.token(draw)
-                return .respond(
-                    request.exchange.json(.created) {
-                        $0.add("Cache-Control", "no-store")
-                    } _: {
-                        $0.field("token", token)
-                        $0.field("user_id", Session.user(of: Array(token.utf8)[...]))
-                    })
+                return .respond(request.exchange.report(.session, Session.token(draw), .created))
             }
         ], documents: [.session])
 }
 
 extension NamedSchema {
-    fileprivate static let session = NamedSchema(
-        "Session", [.always("token", .word), .always("user_id", .word)])
+    fileprivate static let session = ResponseBody<String>("Session") { token, fields in
+        fields.always("token", token)
+        fields.always("user_id", token.map { Session.user(of: Array($0.utf8)[...]) })
+    }
 }

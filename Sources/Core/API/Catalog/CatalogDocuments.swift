@@ -3,138 +3,114 @@ import Inventory
 import NodeCore
 import Primitives
 
-// Venues and events as clients get them: the schema of each document, and the code that writes it.
-
 extension NamedSchema {
-    static let venue = NamedSchema(
-        "Venue",
-        [
-            .always("venue_id", .id(VenueID.self)), .always("name", .word),
-            .always("time_zone", .word.orNull), .always("layout_hash", .word),
-            .always("sections", .list(of: .named(.section))), .always("address", .word.orNull),
-            .always("group", .count),
-        ])
+    static let venue = ResponseBody<VenueView>("Venue") { venue, fields in
+        fields.venue(venue) { $0.list("sections", venue?.layout.sections, .section) }
+    }
 
-    static let section = NamedSchema(
-        "Section",
-        [
-            .always("id", .word), .always("name", .word), .maybe("color", .word),
-            .maybe("rows", .list(of: .named(.row))),
-            .maybe("standing", .count.saying("Number of standing places, instead of `rows`.")),
-        ])
+    static let listedVenue = ResponseBody<VenueView>("ListedVenue") { venue, fields in
+        fields.venue(venue) { $0.always("seat_count", venue?.layout.seatCount) }
+    }
 
-    static let row = NamedSchema(
-        "Row",
-        [
-            .always("id", .word),
-            .always("seats", .list(of: .any.saying(Schema.seatOrAisleWords))),
-        ])
+    static let section = ResponseBody<LayoutSection>("Section") { section, fields in
+        let standing = section?.rows.first.flatMap { $0.isStanding ? $0.seats.count : nil }
+        fields.always("id", section?.id)
+        fields.always("name", section?.name.visible)
+        fields.maybe("color", section?.color)
+        fields.when(standing == nil) { $0.list("rows", section?.rows, .row) }
+        fields.maybe(
+            "standing", standing, as: .count.saying("Number of standing places, instead of `rows`.")
+        )
+    }
 
-    static let layout = NamedSchema(
-        "Layout", [.always("hash", .word), .always("sections", .list(of: .named(.section)))])
+    static let row = ResponseBody<LayoutRow>("Row") { row, fields in
+        fields.always("id", row?.id)
+        fields.always("seats", row.map(SeatLabels.init))
+    }
 
-    static let event = NamedSchema(
-        "Event",
-        [
-            .always("event_id", .id(EventID.self)), .always("name", .word),
-            .always("venue_id", .id(VenueID.self)), .always("time_zone", .word.orNull),
-            .always("starts_at", .time),
-            .always("on_sale_at", .time.orNull), .always("currency", .currency),
-            .always("prices", .map(to: .price)),
-            .always("hold_ttl_seconds", .named(.holdSeconds)),
-            .always("max_seats_per_user", .count.orNull), .always("off_sale_at", .time.orNull),
-            .always("status", .oneOf(EventStatus.allCases.map(\.word))),
-            .always("listed", .flag), .maybe("refunds", .named(.refundCounts)),
-            .always("revision", .count), .always("waiting_room", .flag),
-            .always("ends_at", .time.orNull),
-            .always("ticket_types", .list(of: .named(.ticketType))),
-            .always("cancel_at", .time.orNull), .always("description", .word.orNull),
-            .always("image_url", .word.orNull), .always("venue_address", .word.orNull),
-            .always("group", .count),
-        ])
+    static let layout = ResponseBody<Layout>("Layout") { layout, fields in
+        fields.always("hash", layout?.hashText)
+        fields.list("sections", layout?.sections, .section)
+    }
 
-    static let refundCounts = NamedSchema(
-        "RefundCounts", [.always("due", .count), .always("done", .count)])
+    static let event = ResponseBody<EventView>("Event") { view, fields in
+        let (content, place) = (view?.content, view?.place)
+        fields.always("event_id", content?.event.event)
+        fields.always("name", content?.event.name.visible)
+        fields.always("venue_id", content?.event.venue)
+        fields.nullable("time_zone", place?.timeZone)
+        fields.always("starts_at", content?.event.startsAt)
+        fields.nullable("on_sale_at", content?.event.onSaleAt)
+        fields.always("currency", content?.event.currency, as: .currency)
+        fields.always("prices", Prices(list: content?.event.prices))
+        fields.always("hold_ttl_seconds", content?.event.ttl, .holdSeconds)
+        fields.nullable("max_seats_per_user", content?.event.maxSeatsPerUser)
+        fields.nullable("off_sale_at", content?.offSaleAt)
+        fields.always("status", content?.status.word, as: .oneOf(EventStatus.allCases.map(\.word)))
+        fields.always("listed", content?.isListed)
+        fields.maybe("refunds", content?.status == .cancelled ? view?.refunds : nil, .refundCounts)
+        fields.always("revision", view?.revision.rawValue)
+        fields.always("waiting_room", view?.needsTicket)
+        fields.nullable("ends_at", content?.event.endsAt)
+        fields.list("ticket_types", content?.event.ticketTypes, .shownType)
+        fields.nullable("cancel_at", content?.cancelAt)
+        fields.nullable("description", content?.event.description)
+        fields.nullable("image_url", content?.event.imageURL)
+        fields.nullable("venue_address", place?.address)
+        fields.always("group", content?.event.event.group.rawValue)
+    }
 
-    static let holdSeconds = NamedSchema(
-        "HoldSeconds", [.always("min", .count), .always("default", .count), .always("max", .count)])
+    static let refundCounts = ResponseBody<RefundCounts>("RefundCounts") { counts, fields in
+        fields.always("due", counts?.due)
+        fields.always("done", counts?.done)
+    }
 
-    static let eventPage = NamedSchema("EventPage", pageOf: .event)
+    static let holdSeconds = ResponseBody<HoldTTL>("HoldSeconds") { ttl, fields in
+        fields.always("min", ttl?.minSeconds)
+        fields.always("default", ttl?.defaultSeconds)
+        fields.always("max", ttl?.maxSeconds)
+    }
+
+    private static let shownType = ResponseBody<TicketType>(ticketType.name) { type, fields in
+        fields.always("id", type?.id)
+        fields.always("name", type?.name)
+        fields.maybe("prices", type?.prices.isEmpty == false ? Prices(list: type?.prices) : nil)
+    }
+
+    static let eventPage = event.page("EventPage")
+}
+
+extension BodyWriter {
+    fileprivate mutating func venue(_ venue: VenueView?, seats: (inout BodyWriter) -> Void) {
+        always("venue_id", venue?.content.venue)
+        // An earlier version stored names without normalising them.
+        always("name", venue?.content.name.visible)
+        nullable("time_zone", venue?.content.timeZone)
+        always("layout_hash", venue?.layout.hashText)
+        seats(&self)
+        nullable("address", venue?.content.address)
+        always("group", venue?.content.venue.group.rawValue)
+    }
+}
+
+/// Amounts by section.
+struct Prices: EncodedValue {
+    static var schema: Schema { .map(to: .price) }
+    let list: [SectionPrice]?
+
+    func appendJSON(to bytes: inout [UInt8]) {
+        bytes.appendJSONObject {
+            for price in list ?? [] { $0.field(key: price.section, price.amount) }
+        }
+    }
 }
 
 extension Schema {
-    fileprivate static let seatOrAisleWords =
-        "A label, a seat with more properties, or null for an aisle."
+    static let seatOrAisleWords = "A label, a seat with more properties, or null for an aisle."
 
     /// An element of a row's list.
     static func seatOrAisle(_ label: Schema) -> Schema {
         .either([label, .named(.namedSeat), Schema("null")]).saying(seatOrAisleWords)
-    }
-}
-
-extension VenueView {
-    func writeVenue(to venue: inout JSONObjectWriter) {
-        venue.field("venue_id", content.venue)
-        // An earlier version stored names without normalising them.
-        venue.field("name", content.name.visible)
-        venue.field("time_zone", content.timeZone)
-        venue.field("layout_hash", layout.hashText)
-        venue.field("sections", Sections(layout: layout))
-        venue.field("address", content.address)
-        venue.field("group", Int(content.venue.group.rawValue))
-    }
-}
-
-extension EventView {
-    func writeEvent(to object: inout JSONObjectWriter) {
-        let event = content.event
-        object.field("event_id", event.event)
-        object.field("name", event.name.visible)
-        object.field("venue_id", event.venue)
-        object.field("time_zone", place?.timeZone)
-        object.field("starts_at", Timestamp(event.startsAt))
-        object.field("on_sale_at", event.onSaleAt.map(Timestamp.init))
-        object.field("currency", event.currency)
-        object.object("prices") { prices in
-            for price in event.prices { prices.field(key: price.section, price.amount) }
-        }
-        object.object("hold_ttl_seconds") { ttl in
-            ttl.field("min", Int(event.ttl.minSeconds))
-            ttl.field("default", Int(event.ttl.defaultSeconds))
-            ttl.field("max", Int(event.ttl.maxSeconds))
-        }
-        object.field("max_seats_per_user", event.maxSeatsPerUser.map { Int($0) })
-        object.field("off_sale_at", content.offSaleAt.map(Timestamp.init))
-        object.field("status", content.status.word)
-        object.field("listed", content.isListed)
-        if content.status == .cancelled {
-            object.object("refunds") { counts in
-                counts.field("due", refunds.due)
-                counts.field("done", refunds.done)
-            }
-        }
-        object.field("revision", revision.rawValue)
-        object.field("waiting_room", needsTicket)
-        object.field("ends_at", event.endsAt.map(Timestamp.init))
-        object.array("ticket_types") { types in
-            for type in event.ticketTypes { types.object { type.writeType(to: &$0) } }
-        }
-        object.field("cancel_at", content.cancelAt.map(Timestamp.init))
-        object.field("description", event.description)
-        object.field("image_url", event.imageURL)
-        object.field("venue_address", place?.address)
-        object.field("group", Int(event.event.group.rawValue))
-    }
-}
-
-extension TicketType {
-    fileprivate func writeType(to object: inout JSONObjectWriter) {
-        object.field("id", id)
-        object.field("name", name)
-        guard !prices.isEmpty else { return }
-        object.object("prices") { object in
-            for price in prices { object.field(key: price.section, price.amount) }
-        }
     }
 }
 

@@ -32,23 +32,21 @@ extension Rendering {
     func event(_ event: EventView, _ replay: Replay) -> HTTPResponse {
         if exchange.endpoint == .createEvent {
             return created(
-                "/events/" + event.content.event.event.text, replay, event.document)
+                "/events/" + event.content.event.event.text, replay, .json(.event, event))
         }
         var hash = StableHash()
         event.combine(into: &hash)
         let tag = event.version.tag(Hex.encode(hash.value))
         if exchange.endpoint == .amendEvent {
-            return exchange.json(.ok) { headers in
+            return exchange.json(.ok, .event, event) { headers in
                 if let tag { headers.add("ETag", tag.headerValue) }
                 headers.add("Cache-Control", "no-store")
-            } _: { body in
-                event.writeEvent(to: &body)
             }
         }
         return conditional(
             tag, revision: event.revision,
             cacheControl: configuration.cacheControl("no-cache")
-        ) { event.document }
+        ) { .json(.event, event) }
     }
 
     /// - Parameters:
@@ -119,32 +117,6 @@ extension Rendering {
     }
 }
 
-extension VenueView {
-    var document: [UInt8] { .jsonObject { writeVenue(to: &$0) } }
-}
-
-extension EventView {
-    fileprivate var document: [UInt8] { .jsonObject { writeEvent(to: &$0) } }
-}
-
-extension Layout {
-    /// Also used in the full seat map.
-    var document: [UInt8] {
-        .jsonObject { body in
-            body.field("hash", hashText)
-            body.field("sections", Sections(layout: self))
-        }
-    }
-}
-
-extension [UInt8] {
-    static func jsonObject(_ write: (inout JSONObjectWriter) -> Void) -> [UInt8] {
-        var document: [UInt8] = []
-        document.appendJSONObject(write)
-        return document
-    }
-}
-
 extension APIConfiguration {
     /// Shared caches may keep only answers that need no key.
     func cacheControl(_ age: String) -> HTTPHeaderValue {
@@ -153,13 +125,7 @@ extension APIConfiguration {
 }
 
 extension EventPage {
-    var document: [UInt8] {
-        .jsonObject { list in
-            list.data(events) { $0.writeEvent(to: &$1) }
-            list.field("next_cursor", next.map(EventCursor.text))
-            list.field("has_more", next != nil)
-        }
-    }
+    var document: [UInt8] { .json(.eventPage, (events, next.map(EventCursor.text))) }
 
     /// Covers everything that decides the page's content.
     var hash: UInt128 { UInt128(hash(seed: 1)) << 64 | UInt128(hash(seed: 2)) }

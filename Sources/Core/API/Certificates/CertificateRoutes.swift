@@ -34,17 +34,17 @@ extension RouteGroup {
             guard case .outcome(.feature(.certificate(let id, let time, _))) = answer else {
                 return nil
             }
-            return rendering.exchange.json(.ok, headers: { _ in }) { object in
-                object.field("certificate_id", id.text)
-                object.field("issued_at", Timestamp(time))
-            }
+            return rendering.exchange.json(.ok, .certificate, (id, time))
         })
 }
 
 extension NamedSchema {
-    fileprivate static let certificate = NamedSchema(
-        "Certificate",
-        [.always("certificate_id", .id(CertificateID.self)), .always("issued_at", .time)])
+    fileprivate static let certificate = ResponseBody<(id: CertificateID, at: WallTime)>(
+        "Certificate"
+    ) { issued, fields in
+        fields.always("certificate_id", issued?.id)
+        fields.always("issued_at", issued?.at)
+    }
 }
 
 extension CertificateFault {

@@ -105,6 +105,7 @@ extension NamedSchema {
         "Transfer", examples: [("best", "{}"), ("named", #"{"to": "3"}"#)]
     ) { _ in TransferBody().schema }
 
-    fileprivate static let progress = NamedSchema(
-        "Progress", [.always("status", .oneOf(["transferring", "copying"]))])
+    static let progress = ResponseBody<String>("Progress") { status, fields in
+        fields.always("status", status, as: .oneOf(["transferring", "copying"]))
+    }
 }

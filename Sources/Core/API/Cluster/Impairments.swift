@@ -1,10 +1,10 @@
-import HTTPProtocol
 package import NodeCore
 
 extension NamedSchema {
-    static let impairment = NamedSchema(
-        "Impairment",
-        [.always("code", .oneOf(Impairment.allCases.map(\.code))), .always("detail", .word)])
+    static let impairment = ResponseBody<Impairment>("Impairment") { impairment, fields in
+        fields.always("code", impairment?.code, as: .oneOf(Impairment.allCases.map(\.code)))
+        fields.always("detail", impairment?.detail)
+    }
 }
 
 extension Impairment {
@@ -41,19 +41,6 @@ extension Impairment {
         case .clockDiffers: "This node can't lead because its clock differs from the other nodes'."
         case .filesDamaged:
             "A file on this node is damaged. Read the runbook before you restart the node."
-        }
-    }
-}
-
-extension JSONObjectWriter {
-    mutating func field(_ impairments: [Impairment]) {
-        array("impairments") { array in
-            for impairment in impairments {
-                array.object { object in
-                    object.field("code", impairment.code)
-                    object.field("detail", impairment.detail)
-                }
-            }
         }
     }
 }

@@ -10,7 +10,7 @@ extension RouteGroup {
                 .health, .get, "/healthz", for: .open, "Check whether the node is running",
                 answers: [.json(.ok, .probe)]
             ) { request, _ in
-                .respond(request.exchange.report { $0.field("status", "alive") })
+                .respond(request.exchange.report(.probe, ("alive", [])))
             },
             Route(
                 .readiness, .get, "/readyz", for: .open,
@@ -39,9 +39,11 @@ extension RouteGroup {
 }
 
 extension NamedSchema {
-    fileprivate static let lastDay = NamedSchema(
-        "LastDay", [.always("minutes", .list(of: .named(.minute)))])
+    fileprivate static let lastDay = ResponseBody<JSONFragment>("LastDay") { minutes, fields in
+        fields.always("minutes", minutes, as: .list(of: .named(.minute)))
+    }
 
+    /// The node passes these in as JSON.
     fileprivate static let minute = NamedSchema(
         "Minute",
         [
@@ -51,9 +53,13 @@ extension NamedSchema {
             .always("hold_p99_ms", .count.orNull),
         ])
 
-    fileprivate static let probe = NamedSchema(
-        "Probe",
-        [.always("status", .word), .maybe("impairments", .list(of: .named(.impairment)))])
+    /// A node that can do part of its work is ready. Otherwise full disks would also stop payments,
+    /// releases and reads. The body says what doesn't work.
+    fileprivate static let probe = ResponseBody<(status: String, faults: [Impairment])>("Probe") {
+        probe, fields in
+        fields.always("status", probe?.status)
+        fields.when(probe?.faults != []) { $0.list("impairments", probe?.faults, .impairment) }
+    }
 }
 
 extension Rendering {
@@ -62,7 +68,7 @@ extension Rendering {
         if exchange.endpoint == .leadership {
             // A leader that was suspended may not know yet that another node leads.
             return status.role == .leader && isReady(status)
-                ? probe("leader", status.impairments)
+                ? exchange.report(.probe, ("leader", status.impairments))
                 : exchange.problemResponse(Problem(.notLeader, "This node is not the leader."))
         }
         if exchange.endpoint == .readiness {
@@ -71,19 +77,10 @@ extension Rendering {
                 ? "This node was removed from the cluster." : "This node is still catching up."
             let reasons = [reason] + status.impairments.map(\.detail)
             return isReady(status)
-                ? probe("ready", status.impairments)
+                ? exchange.report(.probe, ("ready", status.impairments))
                 : exchange.problemResponse(Problem(.notReady, reasons.joined(separator: " ")))
         }
-        return exchange.report { status.writeStatus(to: &$0, configuration) }
-    }
-
-    /// A node that can do part of its work is ready. Otherwise full disks would also stop payments,
-    /// releases and reads. The body says what doesn't work.
-    private func probe(_ word: String, _ impairments: [Impairment]) -> HTTPResponse {
-        exchange.report {
-            $0.field("status", word)
-            if !impairments.isEmpty { $0.field(impairments) }
-        }
+        return exchange.report(.clusterStatus, (status, configuration))
     }
 
     /// Whether the node has caught up and is connected to a leader.
@@ -108,16 +105,12 @@ extension Exchange {
     }
 
     /// `GET /metrics/day`
-    package func lastDay(_ json: [UInt8]) -> HTTPResponse {
-        report { $0.field("minutes", JSONFragment(json)) }
-    }
+    package func lastDay(_ json: [UInt8]) -> HTTPResponse { report(.lastDay, JSONFragment(json)) }
 
     /// An answer that no cache may keep.
-    func report(_ write: (inout JSONObjectWriter) -> Void) -> HTTPResponse {
-        json(.ok) {
-            $0.add("Cache-Control", "no-store")
-        } _: {
-            write(&$0)
-        }
+    func report<Subject>(
+        _ body: ResponseBody<Subject>, _ subject: Subject, _ status: HTTPStatus = .ok
+    ) -> HTTPResponse {
+        json(status, body, subject) { $0.add("Cache-Control", "no-store") }
     }
 }

@@ -1,7 +1,8 @@
 import HTTPProtocol
 
 /// A document of the contract. The description and clients generated from it use its name.
-final class NamedSchema: Sendable {
+/// It is immutable, but Swift checks `Sendable` only for classes without subclasses.
+class NamedSchema: @unchecked Sendable {
     let name: String
     /// An answer's schema. Nil for request bodies, because they depend on the configuration.
     let answer: Schema?
@@ -27,20 +28,8 @@ final class NamedSchema: Sendable {
         request = { _ in schema }
     }
 
-    /// A page of a list that continues at `next_cursor`.
-    convenience init(_ name: String, pageOf element: NamedSchema) {
-        self.init(
-            name,
-            [
-                .always("data", .list(of: .named(element))), .always("next_cursor", .word.orNull),
-                .always("has_more", .flag),
-            ])
-    }
-
-    /// A complete list.
-    convenience init(_ name: String, listOf element: NamedSchema) {
-        self.init(name, [.always("data", .list(of: .named(element)))])
-    }
+    /// The schema of a field that contains this document.
+    final var reference: Schema { name.isEmpty ? answer ?? .any : .named(self) }
 
     /// The document's schema in a cluster with this configuration.
     func schema(_ configuration: APIConfiguration) -> Schema { request(configuration) }

@@ -70,6 +70,10 @@ extension Schema {
         Schema("string").with("enum", .array(words.map { .string($0) }))
     }
 
+    static func oneOf<Word: CaseIterable & RawRepresentable<String>>(_: Word.Type) -> Schema {
+        oneOf(Word.allCases.map { $0.rawValue })
+    }
+
     static func integer(_ range: ClosedRange<Int64>? = nil) -> Schema {
         let schema = Schema("integer").with("format", .string("int64"))
         guard let range else { return schema }

@@ -8,111 +8,116 @@ extension Schema {
 }
 
 extension NamedSchema {
-    static let seatTicket = NamedSchema(
-        "SeatTicket", [.always("seat_id", .word), .always("code", .ticketCode)])
-
-    /// One scan gets the first five fields, and a list of scans gets the other two.
-    static let admission = NamedSchema(
-        "Admission",
-        [
-            .maybe("seat_id", .word), .maybe("ticket_type", .word.orNull),
-            .maybe("holder", .object([.maybe("name", .word)]).orNull),
-            .maybe("admitted_at", .time), .maybe("gate", .word.orNull), .maybe("admitted", .count),
-            .maybe("conflicts", .list(of: .named(.scanConflict))),
-        ])
-
-    static let scanConflict = NamedSchema(
-        "AdmissionConflict",
-        [
-            .always("code", .word),
-            .always("problem", .oneOf(["already_admitted", "ticket_cancelled", "not_found"])),
-            .always("seat_id", .word.orNull),
-        ] + timeAndGate)
-
-    static let attendance = NamedSchema(
-        "Attendance",
-        [
-            .always("tickets", .count), .always("admitted", .count),
-            .always("checked_out", .count),
-            .always("sections", .list(of: .named(.sectionAttendance))),
-            .always("duplicates", .list(of: .named(.duplicateAdmission))),
-            .always("cancelled", .list(of: .named(.duplicateAdmission))),
-        ])
-
-    static let sectionAttendance = NamedSchema(
-        "SectionAttendance",
-        [
-            .always("id", .word), .always("tickets", .count), .always("admitted", .count),
-            .always("checked_out", .count),
-        ])
-
-    static let duplicateAdmission = NamedSchema(
-        "DuplicateAdmission",
-        [
-            .always("seat_id", .word),
-            .always(
-                "admissions", .list(of: .object(timeAndGate + [.always("scan_id", .word.orNull)]))),
-        ])
-
-    static let ticketDigest = NamedSchema(
-        "TicketDigest",
-        [
-            .always("digest", .word.saying("The first 16 hex digits of the code's SHA-256."))
-        ] + listedTicket)
-
-    static let ticketDigestPage = NamedSchema("TicketDigestPage", pageOf: .ticketDigest)
-
-    static let foundTicket = NamedSchema(
-        "FoundTicket",
-        [.always("code", .ticketCode), .always("holder", .object([.maybe("name", .word)]).orNull)]
-            + listedTicket)
-
-    static let foundTicketPage = NamedSchema("FoundTicketPage", pageOf: .foundTicket)
-
-    static let ticketEvent = NamedSchema(
-        "TicketEvent",
-        [
-            .always("event_id", .id(EventID.self)), .always("name", .word),
-            .always("starts_at", .time), .always("time_zone", .word.orNull),
-        ])
-
-    private static let listedTicket: [Schema.Field] =
-        [
-            .always("seat_id", .word), .always("ticket_type", .word.orNull),
-            .always("last_admitted_at", .time.orNull),
-        ] + timeAndGate
-
-    private static let timeAndGate: [Schema.Field] = [
-        .always("admitted_at", .time.orNull), .always("gate", .word.orNull),
-    ]
-}
-
-extension OrderView {
-    func writeTickets(to order: inout JSONObjectWriter) {
-        order.array("tickets") { list in
-            for (seat, code) in tickets {
-                list.object { ticket in
-                    ticket.field("seat_id", SeatName(seat: seat, layout: event.content.layout))
-                    ticket.field("code", code.text)
-                }
-            }
-        }
+    static let seatTicket = ResponseBody<(seat: SeatName, code: TicketCode)>("SeatTicket") {
+        ticket, fields in
+        fields.always("seat_id", ticket?.seat)
+        fields.always("code", ticket?.code.text, as: .ticketCode)
     }
-}
 
-extension JSONObjectWriter {
-    fileprivate mutating func timeAndGate(of admission: CheckIn?) {
-        field("admitted_at", admission.map { Timestamp($0.at) })
-        field("gate", admission?.gate)
+    static let admission = ResponseBody<DoorOutcome>("Admission") { outcome, fields in
+        var guest: (seat: String, checkIn: CheckIn, type: String?, name: String?)?
+        var scans: [(code: String, verdict: ScanVerdict)]?
+        if case .verdict(.admitted(let seat, let checkIn, let type, let annotations)) = outcome {
+            guest = (seat, checkIn, type, annotations.holder?.name)
+        }
+        if case .verdicts(let verdicts) = outcome { scans = verdicts }
+        fields.when(guest != nil) {
+            $0.always("seat_id", guest?.seat)
+            $0.nullable("ticket_type", guest?.type)
+            $0.nullable("holder", guest?.name, .guest)
+            $0.always("admitted_at", guest?.checkIn.at)
+            $0.nullable("gate", guest?.checkIn.gate)
+        }
+        let conflicts = scans?.filter { $0.verdict.refusal != nil } ?? []
+        fields.maybe("admitted", scans.map { $0.count - conflicts.count })
+        fields.when(scans != nil) { $0.list("conflicts", conflicts, .scanConflict) }
     }
 
     /// The door needs no email address.
-    fileprivate mutating func holder(named name: String?) {
-        if let name {
-            object("holder") { $0.field("name", name) }
-        } else {
-            field("holder", String?.none)
-        }
+    private static let guest = ResponseBody<String> { name, fields in fields.maybe("name", name) }
+
+    static let scanConflict = ResponseBody<(code: String, verdict: ScanVerdict)>(
+        "AdmissionConflict"
+    ) { scan, fields in
+        let refusal = scan?.verdict.refusal
+        fields.always("code", scan?.code)
+        fields.always(
+            "problem", refusal?.problem.code.rawValue,
+            as: .oneOf(["already_admitted", "ticket_cancelled", "not_found"]))
+        fields.nullable("seat_id", refusal?.seat)
+        fields.timeAndGate(of: refusal?.first)
+    }
+
+    static let attendance = ResponseBody<Attendance>("Attendance") { all, fields in
+        let name = { (row: CheckInRow) in all.map { SeatName(seat: row.seat, layout: $0.layout) } }
+        let sections = all.map { Array(zip($0.layout.sections.map(\.id), $0.sections)) }
+        fields.always("tickets", all?.sections.reduce(0) { $0 + $1.tickets })
+        fields.always("admitted", all?.sections.reduce(0) { $0 + $1.admitted })
+        fields.always("checked_out", all?.sections.reduce(0) { $0 + $1.checkedOut })
+        fields.list("sections", sections, .sectionAttendance)
+        fields.list(
+            "duplicates", all?.duplicates.map { (name($0), $0.conflicting) }, .duplicateAdmission)
+        fields.list("cancelled", all?.voids.map { (name($0), $0.voids) }, .duplicateAdmission)
+    }
+
+    static let sectionAttendance = ResponseBody<(String, Attendance.Counts)>("SectionAttendance") {
+        subject, fields in
+        let (section, counts) = (subject?.0, subject?.1)
+        fields.always("id", section)
+        fields.always("tickets", counts?.tickets)
+        fields.always("admitted", counts?.admitted)
+        fields.always("checked_out", counts?.checkedOut)
+    }
+
+    static let duplicateAdmission = ResponseBody<(seat: SeatName?, checkIns: [CheckIn])>(
+        "DuplicateAdmission"
+    ) { duplicate, fields in
+        fields.always("seat_id", duplicate?.seat)
+        fields.list("admissions", duplicate?.checkIns, .checkIn)
+    }
+
+    private static let checkIn = ResponseBody<CheckIn> { checkIn, fields in
+        fields.timeAndGate(of: checkIn)
+        fields.nullable("scan_id", checkIn?.scanID)
+    }
+
+    static let ticketDigest = ResponseBody<ListedTicket>("TicketDigest") { listed, fields in
+        fields.always(
+            "digest", listed?.ticket.code.digest,
+            as: .word.saying("The first 16 hex digits of the code's SHA-256."))
+        fields.include(listed, .listedTicket)
+    }
+
+    static let foundTicket = ResponseBody<ListedTicket>("FoundTicket") { listed, fields in
+        fields.always("code", listed?.ticket.code.text, as: .ticketCode)
+        fields.nullable("holder", listed?.ticket.name, .guest)
+        fields.include(listed, .listedTicket)
+    }
+
+    private static let listedTicket = ResponseBody<ListedTicket> { listed, fields in
+        fields.always("seat_id", listed?.seat)
+        fields.nullable("ticket_type", listed?.ticket.type)
+        fields.timeAndGate(of: listed?.ticket.inside)
+        fields.nullable("last_admitted_at", listed?.ticket.lastVisit?.at)
+    }
+
+    static let ticketDigestPage = ticketDigest.page("TicketDigestPage")
+    static let foundTicketPage = foundTicket.page("FoundTicketPage")
+
+    static let ticketEvent = ResponseBody<EventView>("TicketEvent") { view, fields in
+        fields.always("event_id", view?.content.event.event)
+        fields.always("name", view?.content.event.name.visible)
+        fields.always("starts_at", view?.content.event.startsAt)
+        fields.nullable("time_zone", view?.place?.timeZone)
+    }
+}
+
+typealias ListedTicket = (ticket: TicketPage.Ticket, seat: SeatName)
+
+extension BodyWriter {
+    fileprivate mutating func timeAndGate(of checkIn: CheckIn?) {
+        nullable("admitted_at", checkIn?.at)
+        nullable("gate", checkIn?.gate)
     }
 }
 
@@ -131,113 +136,29 @@ extension ScanVerdict {
 }
 
 extension Rendering {
-    func door(_ outcome: DoorOutcome) -> HTTPResponse? {
-        switch outcome {
-        case .verdict(.admitted(let seat, let admission, let type, let annotations)):
-            return uncached { body in
-                body.field("seat_id", seat)
-                body.field("ticket_type", type)
-                body.holder(named: annotations.holder?.name)
-                body.timeAndGate(of: admission)
-            }
-        case .verdict(let verdict):
-            return verdict.refusal.map { problem, seat, first in
-                var problem = problem
-                if let seat { problem.members = [JSONValue.Member("seat_id", .string(seat))] }
-                if let first {
-                    problem.members += [
-                        JSONValue.Member("admitted_at", .string(Timestamp(first.at).text)),
-                        JSONValue.Member("gate", first.gate.map { .string($0) } ?? .null),
-                    ]
-                }
-                return exchange.problemResponse(problem)
-            }
-        case .verdicts(let verdicts): return report(verdicts)
+    func door(_ outcome: DoorOutcome) -> HTTPResponse {
+        guard case .verdict(let verdict) = outcome, let refusal = verdict.refusal else {
+            return uncached(.admission, outcome)
         }
+        var problem = refusal.problem
+        if let seat = refusal.seat {
+            problem.members = [JSONValue.Member("seat_id", .string(seat))]
+        }
+        if let first = refusal.first {
+            problem.members += [
+                JSONValue.Member("admitted_at", .string(first.at.text)),
+                JSONValue.Member("gate", first.gate.map { .string($0) } ?? .null),
+            ]
+        }
+        return exchange.problemResponse(problem)
     }
 
-    private func report(_ verdicts: [(code: String, verdict: ScanVerdict)]) -> HTTPResponse {
-        let conflicts = verdicts.compactMap { code, verdict in verdict.refusal.map { (code, $0) } }
-        return uncached { body in
-            body.field("admitted", verdicts.count - conflicts.count)
-            body.array("conflicts") { list in
-                for (code, refusal) in conflicts {
-                    list.object { conflict in
-                        conflict.field("code", code)
-                        conflict.field("problem", refusal.problem.code.rawValue)
-                        conflict.field("seat_id", refusal.seat)
-                        conflict.timeAndGate(of: refusal.first)
-                    }
-                }
-            }
+    func tickets(_ page: TicketPage) -> HTTPResponse {
+        let tickets: [ListedTicket] = page.tickets.map {
+            ($0, SeatName(seat: $0.seat, layout: page.layout))
         }
-    }
-
-    func attendance(_ attendance: Attendance) -> HTTPResponse {
-        uncached { body in
-            body.field("tickets", attendance.sections.reduce(0) { $0 + $1.tickets })
-            body.field("admitted", attendance.sections.reduce(0) { $0 + $1.admitted })
-            body.field("checked_out", attendance.sections.reduce(0) { $0 + $1.checkedOut })
-            body.array("sections") { list in
-                for (section, counts) in zip(attendance.layout.sections, attendance.sections) {
-                    list.object { object in
-                        object.field("id", section.id)
-                        object.field("tickets", counts.tickets)
-                        object.field("admitted", counts.admitted)
-                        object.field("checked_out", counts.checkedOut)
-                    }
-                }
-            }
-            body.array("duplicates") { list in
-                for row in attendance.duplicates {
-                    list.object { row.write(row.conflicting, to: &$0, attendance.layout) }
-                }
-            }
-            body.array("cancelled") { list in
-                for row in attendance.voids {
-                    list.object { row.write(row.voids, to: &$0, attendance.layout) }
-                }
-            }
-        }
-    }
-
-    func tickets(_ tickets: TicketPage) -> HTTPResponse {
-        page(tickets.tickets, next: tickets.next.map(EventOrderCursor.text)) { ticket, object in
-            if exchange.endpoint == .searchTickets {
-                object.field("code", ticket.code.text)
-                object.holder(named: ticket.name)
-            } else {
-                object.field("digest", ticket.code.digest)
-            }
-            object.field("seat_id", SeatName(seat: ticket.seat, layout: tickets.layout))
-            object.field("ticket_type", ticket.type)
-            object.timeAndGate(of: ticket.inside)
-            object.field("last_admitted_at", ticket.lastVisit.map { Timestamp($0.at) })
-        }
-    }
-
-    func ticketEvent(_ view: EventView) -> HTTPResponse {
-        uncached { body in
-            body.field("event_id", view.content.event.event)
-            body.field("name", view.content.event.name.visible)
-            body.field("starts_at", Timestamp(view.content.event.startsAt))
-            body.field("time_zone", view.place?.timeZone)
-        }
-    }
-}
-
-extension CheckInRow {
-    fileprivate func write(
-        _ admissions: [CheckIn], to conflict: inout JSONObjectWriter, _ layout: Layout
-    ) {
-        conflict.field("seat_id", SeatName(seat: seat, layout: layout))
-        conflict.array("admissions") { list in
-            for admission in admissions {
-                list.object { object in
-                    object.timeAndGate(of: admission)
-                    object.field("scan_id", admission.scanID)
-                }
-            }
-        }
+        return uncached(
+            exchange.endpoint == .searchTickets ? .foundTicketPage : .ticketDigestPage,
+            (tickets, page.next.map(EventOrderCursor.text)))
     }
 }

@@ -91,9 +91,9 @@ extension RouteGroup {
         response: { answer, rendering in
             switch answer {
             case .outcome(.feature(.door(let outcome))): rendering.door(outcome)
-            case .feature(.attendance(let attendance)): rendering.attendance(attendance)
+            case .feature(.attendance(let attendance)): rendering.uncached(.attendance, attendance)
             case .feature(.tickets(let page)): rendering.tickets(page)
-            case .feature(.eventOfTicket(let event)): rendering.ticketEvent(event)
+            case .feature(.eventOfTicket(let event)): rendering.uncached(.ticketEvent, event)
             default: nil
             }
         })

@@ -17,21 +17,24 @@ extension RouteGroup {
 }
 
 extension NamedSchema {
-    static let draw = NamedSchema(
-        "Draw",
-        [
-            .always("commitment", .word), .maybe("secret", .word),
-            .maybe("beacon", .named(.beacon)), .maybe("entries", .count),
-            .maybe("entries_digest", .word), .maybe("closed_at", .time),
-            .maybe("rests_on", .oneOf(["beacon", "secret"])),
-        ])
+    static let draw = ResponseBody<DrawView>("Draw") { draw, fields in
+        fields.always("commitment", draw?.commitment)
+        fields.maybe("secret", draw?.secret)
+        fields.maybe("beacon", draw?.beacon, .beacon)
+        fields.maybe("entries", draw?.entries?.count)
+        fields.maybe("entries_digest", draw?.entries?.digest)
+        fields.maybe("closed_at", draw?.entries?.closedAt)
+        fields.when(draw?.entries != nil && draw?.secret != nil) {
+            let source = draw?.beacon?.value == nil ? "secret" : "beacon"
+            $0.always("rests_on", source, as: .oneOf(["beacon", "secret"]))
+        }
+    }
 
-    static let beacon = NamedSchema(
-        "Beacon",
-        [
-            .always("chain", .text()), .always("round", .integer(1...Int64.max)),
-            .maybe("value", .word),
-        ])
+    static let beacon = ResponseBody<DrawBeacon>("Beacon") { beacon, fields in
+        fields.always("chain", beacon?.chain, as: .text())
+        fields.always("round", beacon?.round, as: .integer(1...Int64.max))
+        fields.maybe("value", beacon?.value)
+    }
 }
 
 extension Exchange {
@@ -40,32 +43,6 @@ extension Exchange {
         response(.ok) { headers in
             headers.add("Content-Type", "text/plain; charset=utf-8")
             headers.add("Cache-Control", "public, max-age=86400, immutable")
-        }
-    }
-}
-
-extension DrawView {
-    func writeDraw(to parent: inout JSONObjectWriter) {
-        parent.object("draw") { object in
-            object.field("commitment", Hex.encode(commitment.bytes))
-            if let secret { object.field("secret", Hex.encode(secret.bytes)) }
-            beacon?.writeBeacon(to: &object)
-            guard let entries else { return }
-            object.field("entries", Int(entries.count))
-            object.field("entries_digest", Hex.encode(entries.digest.bytes))
-            object.field("closed_at", Timestamp(entries.closedAt))
-            guard secret != nil else { return }
-            object.field("rests_on", beacon?.value == nil ? "secret" : "beacon")
-        }
-    }
-}
-
-extension DrawBeacon {
-    fileprivate func writeBeacon(to draw: inout JSONObjectWriter) {
-        draw.object("beacon") { object in
-            object.field("chain", chain)
-            object.field("round", Int(round))
-            if let value { object.field("value", Hex.encode(value.bytes)) }
         }
     }
 }

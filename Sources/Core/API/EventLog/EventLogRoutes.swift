@@ -25,7 +25,7 @@ extension RouteGroup {
             guard case .feature(.eventLog(let page)) = answer else { return nil }
             let last = page.hasMore ? page.rows.last : nil
             let next = last.map { row in CursorForm.log.text { $0.u64(row.number) } }
-            return rendering.page(page.rows, next: next) { $0.writeEntry(to: &$1, page.layout) }
+            return rendering.uncached(.logPage, (page.rows.map { ($0, page.layout) }, next))
         })
 }
 
@@ -38,44 +38,38 @@ extension CursorForm {
 }
 
 extension NamedSchema {
-    fileprivate static let logEntry = NamedSchema(
-        "LogEntry",
-        [
-            .always("number", .count), .always("at", .time),
-            .always("type", .oneOf(LoggedAction.allCases.map(\.rawValue))),
-            .always("key_name", .word.orNull), .always("organization", .word.orNull),
-            .maybe("changes", .map(to: .any).saying("The fields that the request has set.")),
-            .maybe("order_id", .id(OrderID.self)), .maybe("seat_ids", .list(of: .word)),
-            .maybe("user_id", .word), .maybe("moved_to", .id(OrderID.self)),
-            .maybe("refund_id", .id(RefundID.self)), .maybe("payment_id", .id(PaymentID.self)),
-            .maybe("amount", .count),
-        ])
-    fileprivate static let logPage = NamedSchema("LogPage", pageOf: .logEntry)
-}
-
-extension EventLogRow {
-    fileprivate func writeEntry(to entry: inout JSONObjectWriter, _ layout: Layout) {
-        let key = owner.map { Owner($0) }
-        entry.field("number", number)
-        entry.field("at", Timestamp(at))
-        entry.field("type", action.rawValue)
-        entry.field("key_name", key?.name)
-        entry.field("organization", key?.organization)
-        if let command = decodedCommand {
-            entry.field("changes", JSONValue.object(LoggedFields(of: command, layout).members))
-        }
-        if let order { entry.field("order_id", order) }
-        if !seats.isEmpty { entry.field("seat_ids", SeatNames(seats: seats, layout: layout)) }
-        guard let subject else { return }
-        switch action {
-        case .orderHandedOver: entry.field("user_id", subject)
-        case .orderExchanged, .orderReissued: entry.field("moved_to", subject)
-        case .orderRefunded: entry.field("amount", Int64(subject) ?? 0)
-        case .refundPaidOut: entry.field("refund_id", subject)
-        case .paymentSucceeded, .paymentFailed: entry.field("payment_id", subject)
+    fileprivate static let logEntry = ResponseBody<(EventLogRow, Layout)>("LogEntry") {
+        entry, fields in
+        let (row, layout) = (entry?.0, entry?.1)
+        let key = row?.owner.map { Owner($0) }
+        let changes = both(row?.decodedCommand, layout).map { LoggedFields(of: $0, $1).members }
+        var user, successor, refund, payment, amount: String?
+        switch row?.action {
+        case .orderHandedOver: user = row?.subject
+        case .orderExchanged, .orderReissued: successor = row?.subject
+        case .orderRefunded: amount = row?.subject
+        case .refundPaidOut: refund = row?.subject
+        case .paymentSucceeded, .paymentFailed: payment = row?.subject
         case .eventCreated, .eventChanged, .seatsBlocked, .allotmentChanged, .queueChanged,
-            .wishesChanged, .orderCancelled, .orderAnnotated, .exchangeOffered:
+            .wishesChanged, .orderCancelled, .orderAnnotated, .exchangeOffered, nil:
             break
         }
+        fields.always("number", row?.number)
+        fields.always("at", row?.at)
+        fields.always("type", row?.action.rawValue, as: .oneOf(LoggedAction.self))
+        fields.nullable("key_name", key?.name)
+        fields.nullable("organization", key?.organization)
+        fields.maybe(
+            "changes", changes.map(JSONValue.object),
+            as: .map(to: .any).saying("The fields that the request has set."))
+        fields.maybe("order_id", row?.order)
+        fields.maybe("seat_ids", row?.seats == [] ? nil : SeatNames(row?.seats, layout))
+        fields.maybe("user_id", user)
+        fields.maybe("moved_to", successor, as: .id(OrderID.self))
+        fields.maybe("refund_id", refund, as: .id(RefundID.self))
+        fields.maybe("payment_id", payment, as: .id(PaymentID.self))
+        fields.maybe("amount", amount.map { Int64($0) ?? 0 })
     }
+
+    fileprivate static let logPage = logEntry.page("LogPage")
 }

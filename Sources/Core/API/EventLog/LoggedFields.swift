@@ -58,7 +58,7 @@ struct LoggedFields: CommandVisitor {
     }
 
     mutating func time(_ name: StaticString, _ value: inout WallTime) {
-        add(name, .string(Timestamp(value).text))
+        add(name, .string(value.text))
     }
 
     mutating func digest(_ name: StaticString, _ value: inout Digest256) {

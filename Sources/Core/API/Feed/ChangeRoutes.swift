@@ -60,35 +60,43 @@ extension QueryParameters {
 }
 
 extension NamedSchema {
-    fileprivate static let change = NamedSchema(
-        "Change",
-        [
-            .always("cursor", .word), .always("at", .time),
-            // Both outcomes of a dispute have the same word, and so have both kinds of blocks.
-            .always(
-                "type",
-                .oneOf(
-                    FeedKind.allCases.filter { $0 != .disputeLost && $0 != .seatsUnblocked }.map(
-                        \.word))),
-            .maybe("order", .named(.order)), .maybe("event", .named(.event)),
-            .maybe("payment_id", .id(PaymentID.self)), .maybe("outcome", .oneOf(["won", "lost"])),
-            .maybe("refund", .named(.refund)), .maybe("reason", .oneOf(["exchanged"])),
-            .maybe("moved_to", .id(OrderID.self)),
-            .maybe("seat_ids", .list(of: .word)), .maybe("blocked", .flag),
-            .maybe("allotment", .word), .maybe("wish", .named(.wishOffer)),
-            .maybe("former_starts_at", .time), .maybe("tickets_changed", .flag),
-        ])
+    fileprivate static let change = ResponseBody<(FeedChange, String)>("Change") {
+        subject, fields in
+        let (change, cursor) = subject ?? (.blank, "")
+        let layout = change.event?.content.layout
+        let seats = change.seats == [] ? nil : SeatNames(change.seats, layout)
+        fields.always("cursor", cursor)
+        fields.always("at", change.at)
+        fields.always("type", change.kind.word, as: .oneOf(FeedKind.words))
+        fields.maybe("order", change.order, .order)
+        fields.maybe(
+            "reason", change.movedTo == nil ? nil : "exchanged", as: .oneOf(["exchanged"]))
+        fields.maybe("moved_to", change.movedTo)
+        fields.maybe("event", change.event, .event)
+        fields.maybe("seat_ids", seats)
+        fields.maybe("blocked", seats == nil ? nil : change.kind == .seatsBlocked)
+        fields.ifTrue("tickets_changed", change.changesTickets)
+        fields.maybe("former_starts_at", change.formerStart)
+        fields.maybe("allotment", change.allotment)
+        fields.maybe("wish", both(change.offer, layout), .wishOffer)
+        fields.maybe("payment_id", change.payment)
+        fields.maybe("outcome", change.kind.outcome, as: .oneOf(["won", "lost"]))
+        fields.maybe("refund", change.refundAtChange, .refund)
+    }
 
-    fileprivate static let changePage = NamedSchema(
-        "ChangePage", [.always("data", .list(of: .named(.change))), .always("next", .word)])
+    fileprivate static let changePage = ResponseBody<(FeedPage, GroupID)>("ChangePage") {
+        subject, fields in
+        let changes = subject.map { page, group in
+            page.changes.map { $0.withCursor(page.next.history, group) }
+        }
+        fields.list("data", changes, .change)
+        fields.always("next", subject.map { FeedCursor.text($0.next, in: $1) })
+    }
 }
 
 extension Rendering {
     func changes(_ page: FeedPage) -> HTTPResponse {
-        uncached { body in
-            body.data(page.changes) { $0.writeChange(to: &$1, page.next, configuration.group) }
-            body.field("next", FeedCursor.text(page.next, in: configuration.group))
-        }
+        uncached(.changePage, (page, configuration.group), isForSeller: true)
     }
 
     var changesGone: HTTPResponse {
@@ -102,45 +110,20 @@ extension Rendering {
 }
 
 extension FeedChange {
+    fileprivate static let blank = FeedChange(
+        position: .end(of: .zero), at: .zero, kind: .refundDue)
+
     /// The change as `GET /changes` shows it.
     package func json(in history: HistoryID, of group: GroupID) -> [UInt8] {
-        var bytes: [UInt8] = []
-        let place = FeedPlace(history: history, position: position)
-        bytes.appendJSONObject { writeChange(to: &$0, place, group) }
-        return bytes
+        .json(.change, withCursor(history, group), isForSeller: true)
     }
 
-    fileprivate func writeChange(
-        to change: inout JSONObjectWriter, _ place: FeedPlace, _ group: GroupID
-    ) {
-        change.field(
-            "cursor",
-            FeedCursor.text(FeedPlace(history: place.history, position: position), in: group))
-        change.field("at", Timestamp(at))
-        change.field("type", kind.word)
-        if let order {
-            change.object("order") { order.writeWithPayments(to: &$0, isForSeller: true) }
-        }
-        if let movedTo {
-            change.field("reason", "exchanged")
-            change.field("moved_to", movedTo)
-        }
-        if let event { change.object("event") { event.writeEvent(to: &$0) } }
-        if let layout = event?.content.layout, !seats.isEmpty {
-            change.field("seat_ids", SeatNames(seats: seats, layout: layout))
-            change.field("blocked", kind == .seatsBlocked)
-        }
-        if changesTickets { change.field("tickets_changed", true) }
-        if let formerStart { change.field("former_starts_at", Timestamp(formerStart)) }
-        if let allotment { change.field("allotment", allotment) }
-        if let event { offer?.writeOffer(to: &change, event.content.layout) }
-        if let payment { change.field("payment_id", payment) }
-        if let outcome = kind.outcome { change.field("outcome", outcome) }
-        if let refund = refundAtChange { change.object("refund") { refund.writeRefund(to: &$0) } }
+    fileprivate func withCursor(_ history: HistoryID, _ group: GroupID) -> (Self, String) {
+        (self, FeedCursor.text(FeedPlace(history: history, position: position), in: group))
     }
 
     /// The refund as it was then, without later changes.
-    private var refundAtChange: RefundView? {
+    fileprivate var refundAtChange: RefundView? {
         guard kind == .refundDue, var refund else { return refund }
         refund.status = .due
         refund.reference = ""
@@ -151,6 +134,10 @@ extension FeedChange {
 }
 
 extension FeedKind {
+    /// Both outcomes of a dispute have the same word, and so have both kinds of blocks.
+    fileprivate static let words = allCases.filter { $0 != .disputeLost && $0 != .seatsUnblocked }
+        .map(\.word)
+
     var word: String {
         switch self {
         case .orderConfirmed: "order.confirmed"

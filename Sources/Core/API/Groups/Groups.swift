@@ -12,14 +12,8 @@ extension RouteGroup {
                 "List the clusters that share this address", [.forBuyersPages, .forOperatorsPage],
                 answers: [.json(.ok, .groups)]
             ) { request, _ in
-                let configuration = request.configuration
-                let response = request.exchange.json(.ok) {
+                let response = request.exchange.json(.ok, .groups, request.configuration) {
                     $0.add("Cache-Control", "public, max-age=5")
-                } _: { body in
-                    body.array("groups") { list in
-                        for group in 0..<configuration.groupCount { list.element(group) }
-                    }
-                    body.field("group", Int(configuration.group.rawValue))
                 }
                 return .respond(response)
             }
@@ -27,8 +21,10 @@ extension RouteGroup {
 }
 
 extension NamedSchema {
-    fileprivate static let groups = NamedSchema(
-        "Groups", [.always("groups", .list(of: .count)), .always("group", .count)])
+    fileprivate static let groups = ResponseBody<APIConfiguration>("Groups") { node, fields in
+        fields.always("groups", node.map { Array(0..<$0.groupCount) })
+        fields.always("group", node?.group.rawValue)
+    }
 }
 
 extension APIConfiguration {

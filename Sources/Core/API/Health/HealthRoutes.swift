@@ -52,20 +52,20 @@ private struct ReportBody: RequestBody {
 }
 
 extension NamedSchema {
-    fileprivate static let health = NamedSchema(
-        "Health",
-        [
-            .always("status", .oneOf(["ok", "failing"])),
-            .maybe("problems", .list(of: .named(.healthProblem))),
-        ])
+    fileprivate static let health = ResponseBody<(problems: [HealthProblem], areShown: Bool)>(
+        "Health"
+    ) { health, fields in
+        let status = health?.problems.isEmpty == true ? "ok" : "failing"
+        fields.always("status", status, as: .oneOf(["ok", "failing"]))
+        fields.when(health?.areShown) { $0.list("problems", health?.problems, .healthProblem) }
+    }
 
-    fileprivate static let healthProblem = NamedSchema(
-        "HealthProblem",
-        [
-            .always("code", .oneOf(HealthCode.all)), .always("since", .time),
-            .always("detail", .word),
-        ]
-    )
+    fileprivate static let healthProblem = ResponseBody<HealthProblem>("HealthProblem") {
+        problem, fields in
+        fields.always("code", problem?.code, as: .oneOf(HealthCode.all))
+        fields.always("since", problem?.since)
+        fields.always("detail", problem?.detail)
+    }
 
     fileprivate static let healthReport = NamedSchema(
         "HealthReport", examples: [("well", #"{"program": "mail", "name": "tickets"}"#)]
@@ -78,20 +78,7 @@ extension Exchange {
     /// The answer to `GET /health`.
     package func health(_ all: [HealthProblem]) -> HTTPResponse {
         let problems = all.filter { organization == nil || $0.organization == organization }
-        return json(problems.isEmpty ? .ok : .serviceUnavailable) {
-            $0.add("Cache-Control", "no-store")
-        } _: { body in
-            body.field("status", problems.isEmpty ? "ok" : "failing")
-            guard isByOrganizer || role?.permits(.monitoring) == true else { return }
-            body.array("problems") { list in
-                for problem in problems {
-                    list.object { object in
-                        object.field("code", problem.code)
-                        object.field("since", Timestamp(problem.since))
-                        object.field("detail", problem.detail)
-                    }
-                }
-            }
-        }
+        let areShown = isByOrganizer || role?.permits(.monitoring) == true
+        return report(.health, (problems, areShown), problems.isEmpty ? .ok : .serviceUnavailable)
     }
 }

@@ -3,104 +3,74 @@ import Inventory
 import NodeCore
 import Primitives
 
-// A hold as clients get it: its schema, the code that writes it, and the answers that contain it.
-
 extension NamedSchema {
-    static let hold = NamedSchema(
-        "Hold",
-        [
-            .always("hold_id", .id(HoldID.self)), .always("event_id", .id(EventID.self)),
-            .always("user_id", .word), .always("client_reservation_id", .word),
-            .always("seat_ids", .list(of: .word)), .always("seats", .list(of: .named(.pricedSeat))),
-            .always(
-                "status",
-                .oneOf(
-                    [HoldStatus.held, .paymentPending, .booked, .released, .expired].map(\.word))),
-            .always("created_at", .time), .always("expires_at", .time),
-            .always("ttl_seconds", .count), .always("amount", .integer()),
-            .always("currency", .currency), .always("revision", .count),
-            .maybe("order_id", .id(OrderID.self)), .maybe("allotment", .word),
-            .maybe("exchange", .named(.exchangedSeats)),
-        ] + annotationFields)
+    static let hold = ResponseBody<HoldView>("Hold") { $1.hold($0) }
+    static let holdList = hold.list("HoldList")
 
-    static let holdList = NamedSchema("HoldList", listOf: .hold)
-
-    static let exchangedSeats = NamedSchema(
-        "ExchangedSeats",
-        [
-            .maybe("order_id", .id(OrderID.self)), .always("seat_ids", .list(of: .word)),
-            .maybe("reissued", .flag),
-        ])
-}
-
-extension HoldView {
-    /// - Parameter isForSeller: the same as for an order.
-    func writeHold(to hold: inout JSONObjectWriter, isForSeller: Bool) {
-        let content = event.content
-        hold.members(countMax: 128) { text in
-            text.put(#""hold_id":""#)
-            text.put(id)
-            text.put(#"","event_id":""#)
-            text.put(content.event.event)
-            text.put("\"")
-        }
-        withStrings { user, key in
-            hold.field("user_id", BorrowedText(bytes: user))
-            hold.field("client_reservation_id", BorrowedText(bytes: key))
-        }
-        let terms = terms
-        withSeats { seats in
-            hold.field(
-                "seat_ids",
-                PricedSeats(seats: seats, event: content, hold: number, own: terms?.fares ?? []))
-        }
-        hold.field("status", status.word)
-        hold.members(countMax: 160) { text in
-            text.put(#""created_at":""#)
-            text.put(createdAt)
-            text.put(#"","expires_at":""#)
-            text.put(expiresAt)
-            text.put(#"","ttl_seconds":"#)
-            text.put(decimal: (expiresAt - createdAt).rawValue / 1_000)
-            text.put(#","amount":"#)
-            text.put(decimal: amount)
-        }
-        hold.field("currency", content.event.currency)
-        hold.field("revision", event.revision.rawValue)
-        if status == .booked, let order { hold.field("order_id", order) }
-        if let allotment = terms?.allotment { hold.field("allotment", allotment) }
-        terms?.writeTerms(to: &hold, content.layout, isForSeller: isForSeller)
+    static let exchangedSeats = ResponseBody<(terms: HoldTermsView, Layout)>("ExchangedSeats") {
+        subject, fields in
+        let (exchange, move) = (subject?.terms.exchange, subject?.terms.move)
+        let seats = subject.flatMap { terms, layout in terms.exchange?.seats.map(layout.seatName) }
+        // Anyone who knows an order's id can read it, so buyers don't see somebody else's.
+        let isShown = fields.isForSeller || (exchange?.changesHands ?? move?.changesHands) == false
+        fields.maybe("order_id", isShown ? exchange?.order ?? move?.order : nil)
+        fields.always("seat_ids", seats ?? move?.seats)
+        fields.ifTrue("reissued", subject?.terms.isReissue)
     }
 }
 
-/// UTF-8 that is written without creating a `String`.
-private struct BorrowedText: JSONEncodable {
-    let bytes: UnsafeRawBufferPointer
-
-    func appendJSON(to json: inout [UInt8]) {
-        bytes.withMemoryRebound(to: UInt8.self) { json.appendJSONString($0) }
-    }
-}
-
-extension HoldTermsView {
-    /// Writes the terms that a hold and its order share. Anyone who knows an order's id can read
-    /// it, so buyers don't see the id of somebody else's order.
-    func writeTerms(to document: inout JSONObjectWriter, _ layout: Layout, isForSeller: Bool) {
-        let returned =
-            exchange.map { ($0.order, $0.seats.map { layout.seatName($0) }, $0.changesHands) }
-            ?? move.map { ($0.order, $0.seats, $0.changesHands) }
-        if let (order, seats, changesHands) = returned {
-            document.object("exchange") { object in
-                if isForSeller || !changesHands { object.field("order_id", order) }
-                object.array("seat_ids") { list in for seat in seats { list.element(seat) } }
-                if isReissue { object.field("reissued", true) }
+extension BodyWriter {
+    /// A function, so that the response to a new hold can inline it and needn't copy the hold.
+    @inline(__always) fileprivate mutating func hold(_ hold: HoldView?) {
+        let (content, terms) = (hold?.event.content, hold?.terms)
+        always("hold_id", hold?.id)
+        always("event_id", content?.event.event)
+        // A `String` for each of these would be allocated.
+        custom([.always("user_id", .word), .always("client_reservation_id", .word)]) { json in
+            hold?.withStrings { user, key in
+                user.withMemoryRebound(to: UInt8.self) { json.appendField("user_id", utf8: $0) }
+                key.withMemoryRebound(to: UInt8.self) {
+                    json.appendField("client_reservation_id", utf8: $0)
+                }
             }
         }
-        annotations.writeAnnotations(to: &document, isForSeller: isForSeller)
+        custom(PricedSeats.fields) { json in
+            guard let content, let number = hold?.number else { return }
+            hold?.withSeats {
+                PricedSeats(seats: $0, event: content, hold: number, own: terms?.fares ?? [])
+                    .appendFields(to: &json)
+            }
+        }
+        always("status", hold?.status.word, as: .oneOf(HoldStatus.all.map(\.word)))
+        always("created_at", hold?.createdAt)
+        always("expires_at", hold?.expiresAt)
+        always("ttl_seconds", hold.map { ($0.expiresAt - $0.createdAt).rawValue / 1_000 })
+        always("amount", hold?.amount, as: .integer())
+        always("currency", content?.event.currency, as: .currency)
+        always("revision", hold?.event.revision.rawValue)
+        when(hold?.status == .booked) { $0.maybe("order_id", hold?.order) }
+        when(terms != nil) {
+            $0.maybe("allotment", terms?.allotment)
+            $0.terms(terms, content?.layout)
+        }
+    }
+
+    /// The fields that a hold and its order share.
+    mutating func terms(_ terms: HoldTermsView?, _ layout: Layout?) {
+        when(terms?.exchange != nil || terms?.move != nil) {
+            $0.always("exchange", both(terms, layout), .exchangedSeats)
+        }
+        maybe("reference", terms?.annotations.reference)
+        maybe("metadata", isForSeller ? terms?.annotations.metadata.map(Metadata.init) : nil)
+        maybe("holder", terms?.annotations.holder, .shownHolder)
     }
 }
 
 extension HoldStatus {
+    fileprivate static let all: [HoldStatus] = [
+        .held, .paymentPending, .booked, .released, .expired,
+    ]
+
     var word: String {
         switch self {
         case .held: "held"
@@ -131,12 +101,8 @@ extension Rendering {
             addReplay(replay, to: &headers)
             addRevision(hold.event.revision, to: &headers)
         } _: { body in
-            hold.writeHold(to: &body, isForSeller: exchange.isBySeller)
+            body.hold(hold)
         }
-    }
-
-    func holds(_ holds: [HoldView]) -> HTTPResponse {
-        list(holds) { $0.writeHold(to: &$1, isForSeller: exchange.isBySeller) }
     }
 }
 

@@ -50,8 +50,8 @@ extension RouteGroup {
             case .outcome(.feature(.key(let key))): return rendering.issued(key)
             case .feature(.keys(let keys, let hasMore)):
                 let last = hasMore ? keys.last?.position : nil
-                return rendering.page(keys, next: last.map { CursorForm.keys.text($0.time, $0.id) })
-                { $0.writeKey(to: &$1, in: rendering.configuration.group) }
+                let next = last.map { CursorForm.keys.text($0.time, $0.id) }
+                return rendering.uncached(.keyPage, (keys.map { rendering.shown($0) }, next))
             default: return nil
             }
         })
@@ -155,44 +155,35 @@ extension NamedSchema {
         "KeyRequest",
         examples: [("till", #"{"name": "till-1", "role": "seller", "organization": "globe"}"#)]
     ) { _ in KeyBody().schema }
-    fileprivate static let key = NamedSchema(
-        "Key",
-        [
-            .always("key_id", .id(KeyID.self)), .always("name", .word),
-            .always("role", .oneOf(KeyRole.allCases.map(\.rawValue))),
-            .always("organization", .word.orNull), .always("expires_at", .time.orNull),
-            .always("event_id", .id(EventID.self).orNull), .always("created_at", .time),
-            .always("created_by", .word),
-            .maybe("key", .word.saying("Only in the response that creates the key.")),
-        ])
-    fileprivate static let keyPage = NamedSchema("KeyPage", pageOf: .key)
+
+    fileprivate static let key = ResponseBody<ShownKey>("Key") { key, fields in
+        fields.always("key_id", key?.id)
+        fields.always("name", key?.row.content.name)
+        fields.always("role", key?.row.content.role, as: .oneOf(KeyRole.self))
+        fields.nullable("organization", key?.row.content.organization)
+        fields.nullable("event_id", key?.row.content.event)
+        fields.nullable("expires_at", key?.row.content.expiresAt)
+        fields.always("created_at", key?.row.createdAt)
+        fields.always("created_by", key?.row.content.issuer)
+        fields.maybe(
+            "key", key?.secret, as: .word.saying("Only in the response that creates the key."))
+    }
+
+    fileprivate static let keyPage = key.page("KeyPage")
 }
+
+private typealias ShownKey = (id: KeyID, row: KeyRow, secret: String?)
 
 extension Rendering {
-    fileprivate func issued(_ key: KeyRow) -> HTTPResponse {
-        exchange.json(.created) { headers in
-            headers.addLocation("/keys/", key.id(in: configuration.group))
+    fileprivate func issued(_ row: KeyRow) -> HTTPResponse {
+        let key = shown(row, secret: exchange.secret)
+        return exchange.json(.created, .key, key) { headers in
+            headers.addLocation("/keys/", key.id)
             headers.add("Cache-Control", "no-store")
-        } _: { body in
-            key.writeKey(to: &body, in: configuration.group)
-            body.field("key", exchange.secret)
         }
     }
-}
 
-extension KeyRow {
-    fileprivate func id(in group: GroupID) -> KeyID {
-        KeyID(group: group, shard: .system, bits: content.id.bits)
-    }
-
-    fileprivate func writeKey(to key: inout JSONObjectWriter, in group: GroupID) {
-        key.field("key_id", id(in: group))
-        key.field("name", content.name)
-        key.field("role", content.role)
-        key.field("organization", content.organization)
-        key.field("event_id", content.event?.text)
-        key.field("expires_at", content.expiresAt.map(Timestamp.init))
-        key.field("created_at", Timestamp(createdAt))
-        key.field("created_by", content.issuer)
+    fileprivate func shown(_ row: KeyRow, secret: String? = nil) -> ShownKey {
+        (KeyID(group: configuration.group, shard: .system, bits: row.content.id.bits), row, secret)
     }
 }

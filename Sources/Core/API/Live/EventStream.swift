@@ -84,9 +84,10 @@ package struct EventStream: Sendable {
         if before.event.content.changedAt != view.event.content.changedAt
             || before.event.place != view.event.place
         {
-            var data: [UInt8] = []
-            data.appendJSONObject { view.event.writeEvent(to: &$0) }
-            news = Array("event: event\ndata: ".utf8) + data + [0x0A, 0x0A]
+            news =
+                Array("event: event\ndata: ".utf8) + [UInt8].json(.event, view.event) + [
+                    0x0A, 0x0A,
+                ]
         }
         var data: [UInt8] = []
         data.appendJSONObject { object in

@@ -6,30 +6,42 @@ import Primitives
 // An event's payments and refunds, for accountants.
 
 extension NamedSchema {
-    static let refund = NamedSchema(
-        "Refund",
-        [
-            .always("refund_id", .id(RefundID.self)), .always("payment_id", .id(PaymentID.self)),
-            .always("provider", .word), .always("status", .oneOf(["due", "succeeded", "failed"])),
-            .always("reason", .word), .always("amount", .count),
-            .always("reference", .word.orNull), .always("created_at", .time),
-            .always("settled_at", .time.orNull),
-        ])
+    static let refund = ResponseBody<RefundView>("Refund") { refund, fields in
+        fields.always("refund_id", refund?.id)
+        fields.always("payment_id", refund?.payment)
+        fields.always("provider", refund?.provider)
+        fields.always("status", refund?.word, as: .oneOf(["due", "succeeded", "failed"]))
+        fields.always("reason", refund?.reason)
+        fields.always("amount", refund?.amount)
+        fields.nullable("reference", refund?.reference.nilIfEmpty)
+        fields.always("created_at", refund?.createdAt)
+        fields.nullable("settled_at", refund?.settledAt)
+    }
 
-    static let ledgerRow = NamedSchema(
-        "LedgerRow",
-        [
-            .always("type", .oneOf(["payment", "refund"])),
-            .always("order_id", .id(OrderID.self)), .always("user_id", .word),
-            .maybe("refund_id", .id(RefundID.self)), .always("payment_id", .id(PaymentID.self)),
-            .always("provider", .word), .maybe("method", .word.orNull), .always("status", .word),
-            .maybe("reason", .word), .always("amount", .count),
-            .always("reference", .word.orNull), .always("created_at", .time),
-            .always("settled_at", .time.orNull), .maybe("disputes", .list(of: .named(.dispute))),
-            .always("currency", .currency),
-        ])
+    static let ledgerRow = ResponseBody<LedgerRow>("LedgerRow") { row, fields in
+        let refund = row?.refund
+        let payment = refund == nil ? row?.payment : nil
+        let type = refund == nil ? "payment" : "refund"
+        fields.always("type", type, as: .oneOf(["payment", "refund"]))
+        fields.always("order_id", row?.order.id)
+        fields.always("user_id", row?.order.buyer)
+        fields.maybe("refund_id", refund?.id)
+        fields.always("payment_id", row?.payment.id)
+        fields.always("provider", refund?.provider ?? payment?.provider)
+        fields.when(refund == nil) { $0.nullable("method", payment?.method.nilIfEmpty) }
+        fields.always("status", refund?.word ?? payment?.status.word)
+        fields.maybe("reason", refund?.reason)
+        fields.always("amount", refund?.amount ?? payment?.amount)
+        fields.nullable("reference", (refund?.reference ?? payment?.reference)?.nilIfEmpty)
+        fields.always("created_at", refund?.createdAt ?? payment?.createdAt)
+        fields.nullable("settled_at", refund?.settledAt ?? payment?.settledAt)
+        // This field is described above, where a refund has it.
+        if let reason = payment?.reason { fields.always("reason", reason) }
+        fields.disputes(payment?.disputes)
+        fields.always("currency", row?.order.event.content.event.currency, as: .currency)
+    }
 
-    static let ledgerPage = NamedSchema("LedgerPage", pageOf: .ledgerRow)
+    static let ledgerPage = ledgerRow.page("LedgerPage")
 }
 
 extension RefundView {
@@ -42,46 +54,12 @@ extension RefundView {
     }
 }
 
-extension RefundView {
-    func writeRefund(to refund: inout JSONObjectWriter) {
-        refund.field("refund_id", id)
-        refund.field("payment_id", payment)
-        refund.field("provider", provider)
-        refund.field("status", word)
-        refund.field("reason", reason)
-        refund.field("amount", amount)
-        refund.field("reference", reference.nilIfEmpty)
-        refund.field("created_at", Timestamp(createdAt))
-        refund.field("settled_at", settledAt.map(Timestamp.init))
-    }
-}
-
 /// A payment or a refund, as a row for accountants.
 struct LedgerRow {
     let order: OrderView
     /// Nil if the row is a payment.
     let refund: RefundView?
     let payment: PaymentView
-
-    func writeLedgerRow(to row: inout JSONObjectWriter) {
-        row.field("type", refund == nil ? "payment" : "refund")
-        row.field("order_id", order.id)
-        row.field("user_id", order.buyer)
-        if let refund {
-            refund.writeRefund(to: &row)
-        } else {
-            row.field("payment_id", payment.id)
-            row.field("provider", payment.provider)
-            row.field("method", payment.method.nilIfEmpty)
-            row.field("status", payment.status.word)
-            row.field("amount", payment.amount)
-            row.field("reference", payment.reference.nilIfEmpty)
-            row.field("created_at", Timestamp(payment.createdAt))
-            row.field("settled_at", payment.settledAt.map(Timestamp.init))
-            payment.writeEnd(to: &row, isForSeller: true)
-        }
-        row.field("currency", order.event.content.event.currency)
-    }
 
     /// In the order of `columns`.
     var cells: [String] {
@@ -92,8 +70,7 @@ struct LedgerRow {
             refund?.word ?? payment.status.word, refund?.reason ?? payment.remark,
             "\(refund?.amount ?? payment.amount)", order.event.content.event.currency,
             refund?.reference ?? payment.reference,
-            Timestamp(refund?.createdAt ?? payment.createdAt).text,
-            settledAt.map { Timestamp($0).text } ?? "",
+            (refund?.createdAt ?? payment.createdAt).text, settledAt?.text ?? "",
         ]
     }
 

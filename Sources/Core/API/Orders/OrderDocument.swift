@@ -4,146 +4,115 @@ import NodeCore
 import Primitives
 import PaymentProtocol
 
-// An order with its payments as clients get it: its schema, and the code that writes it.
-
 extension NamedSchema {
-    static let order = NamedSchema("Order", orderFields)
+    static let order = ResponseBody<OrderView>("Order") { order, fields in
+        fields.include(order, .purchasedOrder)
+        // Optional, because this schema also describes the answer to a purchase.
+        fields.when(true) { $0.list("payments", order?.shownPayments, .payment) }
+    }
 
-    static let orderFields: [Schema.Field] =
-        [
-            .always("order_id", .id(OrderID.self)), .always("hold_id", .id(HoldID.self)),
-            .always("event_id", .id(EventID.self)), .always("user_id", .word),
-            .always("seat_ids", .list(of: .word)), .always("seats", .list(of: .named(.pricedSeat))),
-            .always("tickets", .list(of: .named(.seatTicket))),
-            .always("status", .oneOf(OrderStatus.all.map(\.word))),
-            .always("amount", .count), .always("currency", .currency), .always("refunded", .count),
-            .always("confirmed_at", .time.orNull), .maybe("disputed", .flag),
-            .maybe("exchange", .named(.exchangedSeats)), .maybe("moved_to", .id(OrderID.self)),
-            .maybe("reason", .oneOf(["exchanged"])), .maybe("payment", .named(.payment).orNull),
-            .maybe("payments", .list(of: .named(.payment))),
-        ] + annotationFields
+    /// The answer to a purchase has only the deciding payment.
+    static let purchasedOrder = ResponseBody<OrderView> { order, fields in
+        let (content, successor) = (order?.event.content, order?.successor)
+        let payment = order?.decidingPayment
+        fields.always("order_id", order?.id)
+        fields.always("hold_id", order?.hold)
+        fields.always("event_id", content?.event.event)
+        fields.always("user_id", order?.user)
+        fields.custom(PricedSeats.fields) { order?.appendSeats(to: &$0) }
+        fields.list("tickets", order?.namedTickets, .seatTicket)
+        fields.always("status", order?.status.word, as: .oneOf(OrderStatus.all.map(\.word)))
+        fields.always("amount", order?.amount)
+        fields.always("currency", content?.event.currency, as: .currency)
+        fields.always("refunded", order?.refunded)
+        fields.nullable("confirmed_at", order?.confirmedAt)
+        fields.ifTrue("disputed", order?.isDisputed)
+        fields.when(order?.terms != nil) { $0.terms(order?.terms, content?.layout) }
+        let showsSuccessor = fields.isForSeller || successor?.isShownToBuyer == true
+        fields.maybe("moved_to", showsSuccessor ? successor?.order : nil)
+        fields.when(order?.isReplaced) {
+            $0.always("reason", "exchanged", as: .oneOf(["exchanged"]))
+        }
+        // Orders that cost nothing have no payment.
+        fields.when(payment != nil) {
+            $0.nullable("payment", payment?.isMoney == true ? payment : nil, .briefPayment)
+        }
+    }
 
-    static let payment = NamedSchema(
-        "Payment",
-        [
-            .always("payment_id", .id(PaymentID.self)), .always("provider", .word),
-            .always(
-                "status",
-                .oneOf(
-                    [PaymentStatus.pending, .cancelling, .succeeded, .declined, .cancelled]
-                        .map(\.word))),
-            .maybe("method", .word), .maybe("reference", .word), .maybe("amount", .count),
-            .maybe("created_at", .time),
-            .maybe("reason", .oneOf(DeclineCause.allCases.map(\.rawValue))),
-            .maybe("disputes", .list(of: .named(.dispute))),
-        ])
+    static let payment = ResponseBody<PaymentView>("Payment") { payment, fields in
+        let payment = payment ?? .blank
+        // Sellers use the reference to find the charge at the provider.
+        fields.payment(payment, showsAnyReference: fields.isForSeller)
+        fields.maybe("amount", payment.amount)
+        fields.maybe("created_at", payment.createdAt)
+        fields.maybe("reason", payment.reason, as: .oneOf(DeclineCause.self))
+        fields.disputes(payment.disputes)
+    }
 
-    static let dispute = NamedSchema(
-        "Dispute",
-        [
-            .always("reference", .word),
-            .always("status", .oneOf(Dispute.Status.allCases.map(\.rawValue))),
-            .always("amount", .count),
-        ])
+    private static let briefPayment = ResponseBody<PaymentView>(payment.name) { payment, fields in
+        fields.payment(payment ?? .blank, showsAnyReference: false)
+    }
+
+    static let dispute = ResponseBody<Dispute>("Dispute") { dispute, fields in
+        fields.always("reference", dispute?.reference)
+        fields.always("status", dispute?.status.rawValue, as: .oneOf(Dispute.Status.self))
+        fields.always("amount", dispute?.amount)
+    }
+}
+
+extension BodyWriter {
+    fileprivate mutating func payment(_ payment: PaymentView, showsAnyReference: Bool) {
+        let showsReference = showsAnyReference || payment.provider == PaymentRow.external
+        always("payment_id", payment.id)
+        always("provider", payment.provider)
+        always("status", payment.status.word, as: .oneOf(PaymentStatus.all.map(\.word)))
+        maybe("method", payment.method.nilIfEmpty)
+        maybe("reference", showsReference ? payment.reference.nilIfEmpty : nil)
+    }
+
+    mutating func disputes(_ disputes: [Dispute]?) {
+        when(isForSeller && disputes?.isEmpty == false) { $0.list("disputes", disputes, .dispute) }
+    }
 }
 
 extension OrderView {
-    /// Writes the answer to a purchase.
-    /// - Parameter isForSeller: whether the reader may know about other users' orders.
-    func writeOrder(to order: inout JSONObjectWriter, isForSeller: Bool) {
-        let content = event.content
-        order.field("order_id", id)
-        order.field("hold_id", hold)
-        order.field("event_id", content.event.event)
-        order.field("user_id", user)
-        seats.withUnsafeBufferPointer { seats in
-            order.field(
-                "seat_ids",
-                PricedSeats(
-                    seats: seats, event: content, hold: holdNumber, own: terms?.fares ?? [],
-                    rebates: terms?.rebates ?? []))
-        }
-        writeTickets(to: &order)
-        order.field("status", status.word)
-        order.field("amount", amount)
-        order.field("currency", content.event.currency)
-        order.field("refunded", refunded)
-        order.field("confirmed_at", confirmedAt.map(Timestamp.init))
-        if isDisputed { order.field("disputed", true) }
-        terms?.writeTerms(to: &order, content.layout, isForSeller: isForSeller)
-        if let successor {
-            if isForSeller || successor.isShownToBuyer { order.field("moved_to", successor.order) }
-            if status == .cancelled, seats.isEmpty { order.field("reason", "exchanged") }
-        }
-        if let payment = decidingPayment {
-            // Orders that cost nothing have no payment.
-            if payment.isMoney {
-                order.object("payment") { payment.writePayment(to: &$0) }
-            } else {
-                order.field("payment", String?.none)
-            }
+    fileprivate func appendSeats(to bytes: inout [UInt8]) {
+        seats.withUnsafeBufferPointer {
+            PricedSeats(
+                seats: $0, event: event.content, hold: holdNumber, own: terms?.fares ?? [],
+                rebates: terms?.rebates ?? []
+            ).appendFields(to: &bytes)
         }
     }
 
-    /// The same with all payments.
-    func writeWithPayments(to order: inout JSONObjectWriter, isForSeller: Bool) {
-        writeOrder(to: &order, isForSeller: isForSeller)
-        order.array("payments") { array in
-            for payment in formerPayments + payments where payment.isMoney {
-                array.object { object in
-                    payment.writePayment(to: &object)
-                    // Sellers use it to find the charge at the provider.
-                    if isForSeller, payment.provider != PaymentRow.external,
-                        !payment.reference.isEmpty
-                    {
-                        object.field("reference", payment.reference)
-                    }
-                    object.field("amount", payment.amount)
-                    object.field("created_at", Timestamp(payment.createdAt))
-                    payment.writeEnd(to: &object, isForSeller: isForSeller)
-                }
-            }
-        }
+    fileprivate var namedTickets: [(seat: SeatName, code: TicketCode)] {
+        tickets.map { (SeatName(seat: $0, layout: event.content.layout), $1) }
     }
+
+    /// Usually all payments are shown, and then they aren't copied.
+    fileprivate var shownPayments: [PaymentView] {
+        let all = formerPayments.isEmpty ? payments : formerPayments + payments
+        return all.allSatisfy(\.isMoney) ? all : all.filter(\.isMoney)
+    }
+
+    fileprivate var isReplaced: Bool { successor != nil && status == .cancelled && seats.isEmpty }
 
     /// The payment that paid for the order, or otherwise the last one.
-    private var decidingPayment: PaymentView? {
+    fileprivate var decidingPayment: PaymentView? {
         let paid = { (payment: PaymentView) in payment.status == .succeeded && !payment.isSurplus }
         return formerPayments.first(where: paid) ?? payments.first(where: paid) ?? payments.last
     }
 }
 
 extension PaymentView {
-    fileprivate func writePayment(to payment: inout JSONObjectWriter) {
-        payment.field("payment_id", id)
-        payment.field("provider", provider)
-        payment.field("status", status.word)
-        if !method.isEmpty { payment.field("method", method) }
-        if provider == PaymentRow.external, !reference.isEmpty {
-            payment.field("reference", reference)
-        }
-    }
+    fileprivate static let blank = PaymentView(
+        id: .blank, provider: "", status: .pending, amount: 0, createdAt: .zero)
 
-    /// Writes why the payment was declined, and its disputes.
-    func writeEnd(to payment: inout JSONObjectWriter, isForSeller: Bool) {
-        if status == .declined { payment.field("reason", cause.rawValue) }
-        guard isForSeller, !disputes.isEmpty else { return }
-        payment.array("disputes") { array in
-            for dispute in disputes {
-                array.object { object in
-                    object.field("reference", dispute.reference)
-                    object.field("status", dispute.status.rawValue)
-                    object.field("amount", dispute.amount)
-                }
-            }
-        }
-    }
+    /// Why the payment was declined.
+    var reason: String? { status == .declined ? cause.rawValue : nil }
 
-    /// The same as one word, for a table.
-    var remark: String {
-        if let dispute = disputes.last { return "dispute_\(dispute.status.rawValue)" }
-        return status == .declined ? cause.rawValue : ""
-    }
+    /// The last dispute or the reason as one word, for a table.
+    var remark: String { disputes.last.map { "dispute_\($0.status.rawValue)" } ?? reason ?? "" }
 
     /// Whether there was anything to pay, and no other event's payment has the money.
     var isMoney: Bool { !provider.isEmpty && provider != PaymentRow.moved }
@@ -163,6 +132,8 @@ extension OrderStatus {
 }
 
 extension PaymentStatus {
+    fileprivate static let all: [Self] = [.pending, .cancelling, .succeeded, .declined, .cancelled]
+
     var word: String {
         switch self {
         case .pending: "pending"

@@ -139,37 +139,27 @@ extension NamedSchema {
         ]
     ) { CancellationBody(seatsMax: $0.seatsPerRequestMax).schema }
 
-    fileprivate static let orderPage = NamedSchema("OrderPage", pageOf: .order)
+    fileprivate static let orderPage = order.page("OrderPage")
 }
 
 extension Rendering {
-    /// The answer to a purchase has only the deciding payment. All others have all payments.
     func order(_ order: OrderView, _ replay: Replay) -> HTTPResponse {
-        uncached(revision: order.event.revision, replay) { body in
-            if exchange.endpoint == .purchase {
-                order.writeOrder(to: &body, isForSeller: exchange.isBySeller)
-            } else {
-                order.writeWithPayments(to: &body, isForSeller: exchange.isBySeller)
-            }
-        }
+        uncached(
+            exchange.endpoint == .purchase ? .purchasedOrder : .order, order,
+            revision: order.event.revision, replay)
     }
 
     func orders(_ page: OrderPage) -> HTTPResponse {
         let only = exchange.issued?.event
         let orders = page.orders.filter { only == nil || $0.event.content.event.event == only }
-        return self.page(orders, next: page.next.map(OrderCursor.text)) {
-            $0.writeWithPayments(to: &$1, isForSeller: exchange.buyer == nil)
-        }
+        let next = page.next.map(OrderCursor.text)
+        return uncached(.orderPage, (orders, next), isForSeller: exchange.buyer == nil)
     }
 
     func eventOrders(_ page: EventOrderPage) -> HTTPResponse {
         let next = page.next.map { EventOrderCursor.text(skipped: $0) }
         return exchange.endpoint == .listEventPayments
-            ? self.page(page.orders.flatMap(\.ledgerRows), next: next) {
-                $0.writeLedgerRow(to: &$1)
-            }
-            : self.page(page.orders, next: next) {
-                $0.order.writeWithPayments(to: &$1, isForSeller: true)
-            }
+            ? uncached(.ledgerPage, (page.orders.flatMap(\.ledgerRows), next), isForSeller: true)
+            : uncached(.orderPage, (page.orders.map(\.order), next), isForSeller: true)
     }
 }

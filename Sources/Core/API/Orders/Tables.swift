@@ -72,7 +72,7 @@ extension OrderMoney {
         if seats.isEmpty {
             return [
                 [order.id.text, order.status.word, order.user, "", "", "", "", "0"] + [
-                    event.event.currency, order.confirmedAt.map { Timestamp($0).text } ?? "", "0",
+                    event.event.currency, order.confirmedAt?.text ?? "", "0",
                     annotations.reference ?? "", "",
                 ] + holder + [metadata]
             ]
@@ -83,7 +83,7 @@ extension OrderMoney {
             return [
                 order.id.text, (seat.isCancelled ? .cancelled : order.status).word, order.user,
                 event.layout.seatName(seat.index), place.section.id, place.row.id, place.label,
-                price, event.event.currency, order.confirmedAt.map { Timestamp($0).text } ?? "",
+                price, event.event.currency, order.confirmedAt?.text ?? "",
                 seat.refunded.map { "\($0)" } ?? "",
                 annotations.reference ?? "",
                 order.terms?.fares.first { $0.seat == seat.index }?.type ?? "",

@@ -137,10 +137,8 @@ package struct WebPages: Sendable {
                 Problem(.notReady, "The payment program has not reported its payment form yet.")
                     .with(.retryAfter(seconds: 1)))
         }
-        return exchange.json(.ok) { headers in
+        return exchange.json(.ok, .paymentForm, paymentForm.members) { headers in
             headers.add("Cache-Control", configuration.cacheControl("max-age=60"))
-        } _: { body in
-            for member in paymentForm.members { body.field(key: member.key, member.value) }
         }
     }
 

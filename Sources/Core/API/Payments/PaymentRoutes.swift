@@ -50,68 +50,63 @@ extension RouteGroup {
 // MARK: documents
 
 extension NamedSchema {
-    fileprivate static let pendingOrder = NamedSchema(
-        "PendingOrder",
-        orderFields + [
-            .maybe("action", .named(.paymentAction)), .maybe("payment_id", .id(PaymentID.self)),
-            .maybe("pay_by", .time.orNull),
-        ])
+    fileprivate static let pendingOrder = ResponseBody<(order: OrderView, step: PaymentStep?)>(
+        "PendingOrder"
+    ) { pending, fields in
+        var buyer: (action: PaymentAction, until: WallTime)?
+        var seller: (payment: PaymentID, until: WallTime?)?
+        switch pending?.step {
+        case .buyer(let action, let until): buyer = (action, until)
+        case .seller(let payment, let until): seller = (payment, until)
+        case nil: break
+        }
+        fields.include(pending?.order, .order)
+        fields.maybe("action", buyer, .paymentAction)
+        fields.maybe("payment_id", seller?.payment)
+        fields.when(seller != nil) { $0.nullable("pay_by", seller?.until) }
+    }
 
-    fileprivate static let paymentAction = NamedSchema(
-        "PaymentAction",
-        [
-            .always("type", .word), .maybe("url", .word), .maybe("key_id", .word),
-            .maybe("provider_order_id", .word), .maybe("amount", .count),
-            .maybe("currency", .currency), .always("expires_at", .time),
-        ])
+    fileprivate static let paymentAction = ResponseBody<(action: PaymentAction, until: WallTime)>(
+        "PaymentAction"
+    ) { step, fields in
+        fields.members(
+            step?.action.members,
+            as: [
+                .always("type", .word), .maybe("url", .word), .maybe("key_id", .word),
+                .maybe("provider_order_id", .word), .maybe("amount", .count),
+                .maybe("currency", .currency),
+            ])
+        fields.always("expires_at", step?.until)
+    }
 
-    fileprivate static let paymentForm = NamedSchema(
-        "PaymentForm",
-        [
-            .always("provider", .word), .maybe("script", .word), .maybe("publishable_key", .word),
-            .maybe("methods", .word),
-        ])
+    static let paymentForm = ResponseBody<[JSONValue.Member]>("PaymentForm") { form, fields in
+        fields.members(
+            form,
+            as: [
+                .always("provider", .word), .maybe("script", .word),
+                .maybe("publishable_key", .word), .maybe("methods", .word),
+            ])
+    }
 
-    fileprivate static let receipt = NamedSchema("Receipt", [.always("received", .flag)])
+    fileprivate static let receipt = ResponseBody<Void>("Receipt") { $1.always("received", true) }
 }
 
 extension Exchange {
-    var receipt: HTTPResponse { json(.ok, headers: { _ in }) { $0.field("received", true) } }
+    var receipt: HTTPResponse { json(.ok, .receipt, ()) }
 }
 
 extension Rendering {
-    /// A payment that waits for its buyer or seller.
-    func awaiting(_ order: OrderView, _ step: PaymentStep) -> HTTPResponse {
-        underWay(order) { body in
-            switch step {
-            case .buyer(let action, let until):
-                body.object("action") { object in
-                    action.writeAction(to: &object)
-                    object.field("expires_at", Timestamp(until))
-                }
-            case .seller(let payment, let until):
-                body.field("payment_id", payment)
-                body.field("pay_by", until.map(Timestamp.init))
-            }
-        }
-    }
-
     var tokenMissing: HTTPResponse {
         exchange.problemResponse(
             .invalid("payment_token", "is missing; the payment provider requires one"))
     }
 
-    /// - Parameter more: writes what the payment waits for.
-    func underWay(
-        _ order: OrderView, _ more: (inout JSONObjectWriter) -> Void = { _ in }
-    ) -> HTTPResponse {
-        exchange.json(.accepted) { headers in
+    /// - Parameter step: what the buyer or seller has to do, if anything.
+    func underWay(_ order: OrderView, _ step: PaymentStep? = nil) -> HTTPResponse {
+        exchange.json(.accepted, .pendingOrder, (order, step)) { headers in
             headers.add("Cache-Control", "no-store")
             headers.addLocation("/orders/", order.id)
             headers.add("Retry-After", "1")
-        } _: { body in
-            order.writeWithPayments(to: &body, isForSeller: exchange.isBySeller)
-            more(&body)
         }
     }
 }

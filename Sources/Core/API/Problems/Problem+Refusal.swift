@@ -32,7 +32,7 @@ extension Exchange {
         case .eventArchived:
             Problem(.eventArchived, "The event is archived, so you can't change it or sell seats.")
         case .notOnSale(let opensAt):
-            Problem(.notOnSale, "Sales open at \(Timestamp(opensAt).text).")
+            Problem(.notOnSale, "Sales open at \(opensAt.text).")
         case .saleClosed(.paused): Problem(.notOnSale, "The sale is paused.")
         case .saleClosed(.cancelled): Problem(.notOnSale, "The event is cancelled.")
         case .saleClosed: Problem(.notOnSale, "The sale is over.")

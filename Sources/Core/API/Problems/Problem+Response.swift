@@ -4,31 +4,52 @@ import Primitives
 
 extension NamedSchema {
     /// The parts of every refusal.
-    static let problems = [problem, fieldError, conflict]
+    static let problems: [NamedSchema] = [problem, fieldError, conflict]
 
     static let problem = NamedSchema(
-        "Problem",
-        [
-            .always("type", .word), .always("title", .word), .always("status", .count),
-            .always("detail", .word.saying("A message for people. Its wording may change.")),
-            .maybe("instance", .word),
-            .always("code", .oneOf(ProblemCode.allCases.map(\.rawValue))),
-            .always("request_id", .word), .maybe("errors", .list(of: .named(.fieldError))),
-            .maybe("conflicts", .list(of: .named(.conflict))),
-            .maybe("reason", .oneOf(DeclineCause.allCases.map(\.rawValue))),
-            .maybe("seat_id", .word), .maybe("admitted_at", .time), .maybe("gate", .word.orNull),
-            .maybe("group", .count),
-        ])
+        "Problem", BodyWriter.describe { Problem(.notFound, "").visitFields(&$0, "", nil) })
 
-    private static let fieldError = NamedSchema(
-        "FieldError", [.always("field", .word), .always("message", .word)])
+    fileprivate static let fieldError = ResponseBody<Problem.FieldError>("FieldError") {
+        error, fields in
+        fields.always("field", error?.field)
+        fields.always("message", error?.message)
+    }
 
-    private static let conflict = NamedSchema(
-        "Conflict",
-        [.always("seat_id", .word), .always("state", .oneOf(["held", "booked", "blocked"]))])
+    fileprivate static let conflict = ResponseBody<Problem.Conflict>("Conflict") {
+        conflict, fields in
+        fields.always("seat_id", conflict?.seat)
+        fields.always("state", conflict?.state.word, as: .oneOf(["held", "booked", "blocked"]))
+    }
 }
 
 extension Problem {
+    /// Not a `ResponseBody`, which would copy the problem, because a busy sale refuses most holds.
+    fileprivate func visitFields(_ fields: inout BodyWriter, _ request: String, _ instance: String?)
+    {
+        fields.always("type", ProblemType(code: code))
+        fields.always("title", code.title)
+        fields.always("status", status.rawValue)
+        fields.always(
+            "detail", detail,
+            as: .word.saying("A message for people. Its wording may change."))
+        fields.maybe("instance", instance)
+        fields.always("code", code.rawValue, as: .oneOf(ProblemCode.self))
+        fields.always("request_id", request)
+        // The description doesn't have this field.
+        if let available { fields.always("available", available) }
+        fields.maybe("reason", reason, as: .oneOf(DeclineCause.self))
+        fields.members(
+            members,
+            as: [
+                .maybe("seat_id", .word), .maybe("admitted_at", .time),
+                .maybe("gate", .word.orNull), .maybe("group", .count),
+            ])
+        fields.when(!errors.isEmpty) { $0.list("errors", errors, .fieldError) }
+        fields.when(!conflicts.isEmpty) {
+            $0.list("conflicts", conflicts, .conflict)
+        }
+    }
+
     /// The answer with the problem document.
     /// - Parameters:
     ///   - requestID: the same as in the `Request-Id` header.
@@ -53,37 +74,8 @@ extension Problem {
         }
         var body: [UInt8] = []
         body.reserveCapacity(384)
-        body.appendJSONObject { document in
-            document.field("type", ProblemType(code: code))
-            document.field("title", code.title)
-            document.field("status", Int(status.rawValue))
-            document.field("detail", detail)
-            if let instance { document.field("instance", instance) }
-            document.field("code", code.rawValue)
-            document.field("request_id", requestID.text)
-            if let available { document.field("available", available) }
-            if let reason { document.field("reason", reason) }
-            for member in members { document.field(key: member.key, member.value) }
-            if !errors.isEmpty {
-                document.array("errors") { array in
-                    for error in errors {
-                        array.object { member in
-                            member.field("field", error.field)
-                            member.field("message", error.message)
-                        }
-                    }
-                }
-            }
-            if !conflicts.isEmpty {
-                document.array("conflicts") { array in
-                    for conflict in conflicts {
-                        array.object { member in
-                            member.field("seat_id", conflict.seat)
-                            member.field("state", conflict.state.word)
-                        }
-                    }
-                }
-            }
+        BodyWriter.append(to: &body, isForSeller: false) {
+            visitFields(&$0, requestID.text, instance)
         }
         return HTTPResponse(status, headers: headers, body: body)
     }
@@ -107,7 +99,8 @@ extension CallLimit {
 }
 
 /// The URI of a problem's type. It needs no escapes.
-private struct ProblemType: JSONEncodable {
+private struct ProblemType: EncodedValue {
+    static var schema: Schema { .word }
     let code: ProblemCode
 
     func appendJSON(to bytes: inout [UInt8]) {

@@ -34,7 +34,7 @@ struct Rendering {
         switch answer {
         case .outcome(let outcome): response(outcome)
         case .paymentUnderWay(let order): underWay(order)
-        case .paymentAwaits(let order, let step): awaiting(order, step)
+        case .paymentAwaits(let order, let step): underWay(order, step)
         case .tokenMissing: tokenMissing
         case .eventOrders(let page): eventOrders(page)
         case .changes(let page): changes(page)
@@ -46,7 +46,7 @@ struct Rendering {
         case .unfinished: unexpected(answer)
         case .orders(let page): orders(page)
         case .status(let status): self.status(status)
-        case .holds(let holds): self.holds(holds)
+        case .holds(let holds): uncached(.holdList, holds)
         case .unknownSeats(let positions, let list):
             exchange.problemResponse(exchange.unknownSeats(positions, list))
         case .notLeader(let hint): redirect(hint)
@@ -69,10 +69,7 @@ struct Rendering {
         case .done, .refundsDue: return done
         case .event(let event, let replay): return self.event(event, replay)
         case .blocked(let event, let revision):
-            return exchange.json(.ok, headers: { _ in }) { body in
-                body.field("event_id", event.text)
-                body.field("revision", revision.rawValue)
-            }
+            return exchange.json(.ok, .blockResult, (event, revision))
         case .feature: return ofGroup(.outcome(outcome))
         case .hold(let hold, let replay): return self.hold(hold, replay)
         case .released: return exchange.response(.noContent) { _ in }
@@ -92,23 +89,15 @@ struct Rendering {
         switch exchange.endpoint {
         case .transferLeadership: begun("transferring", at: "/cluster/status")
         case .beginSnapshot: begun("copying", at: "/metrics")
-        case .payOutRefund: paidOut
-        case .resendTickets:
-            exchange.json(.accepted) { _ in
-            } _: {
-                $0.field("status", "accepted")
-            }
+        case .payOutRefund: exchange.json(.ok, .paidOut, exchange.parameter)
+        case .resendTickets: exchange.json(.accepted, .resending, ())
         default: exchange.response(.noContent) { _ in }
         }
     }
 
     /// - Parameter location: where to see its progress.
     private func begun(_ status: String, at location: HTTPHeaderValue) -> HTTPResponse {
-        exchange.json(.accepted) { headers in
-            headers.add("Location", location)
-        } _: { body in
-            body.field("status", status)
-        }
+        exchange.json(.accepted, .progress, status) { $0.add("Location", location) }
     }
 
     /// 307 to the leader, with the same path and query. 503 if that can't help.
@@ -135,34 +124,14 @@ struct Rendering {
     }
 
     /// An answer that no cache may keep.
-    func uncached(
-        revision: Revision? = nil, _ replay: Replay = .first,
-        _ write: (inout JSONObjectWriter) -> Void
+    func uncached<Subject>(
+        _ body: ResponseBody<Subject>, _ subject: Subject, revision: Revision? = nil,
+        _ replay: Replay = .first, isForSeller: Bool? = nil
     ) -> HTTPResponse {
-        exchange.json(.ok) { headers in
+        exchange.json(.ok, body, subject, isForSeller: isForSeller) { headers in
             headers.add("Cache-Control", "no-store")
             addReplay(replay, to: &headers)
             addRevision(revision, to: &headers)
-        } _: {
-            write(&$0)
-        }
-    }
-
-    /// A complete list.
-    func list<Element>(
-        _ elements: [Element], _ write: (Element, inout JSONObjectWriter) -> Void
-    ) -> HTTPResponse {
-        uncached { $0.data(elements, write) }
-    }
-
-    /// A page of a list that continues at `next`.
-    func page<Element>(
-        _ elements: [Element], next: String?, _ write: (Element, inout JSONObjectWriter) -> Void
-    ) -> HTTPResponse {
-        uncached { body in
-            body.data(elements, write)
-            body.field("next_cursor", next)
-            body.field("has_more", next != nil)
         }
     }
 
@@ -187,16 +156,6 @@ extension HeaderBlock {
         add("Location", countMax: path.utf8CodeUnitCount + ResourceID<Kind>.textLength) {
             $0.put(path)
             $0.put(id)
-        }
-    }
-}
-
-extension JSONObjectWriter {
-    mutating func data<Element>(
-        _ elements: [Element], _ write: (Element, inout JSONObjectWriter) -> Void
-    ) {
-        array("data") { data in
-            for element in elements { data.object { write(element, &$0) } }
         }
     }
 }

@@ -79,7 +79,7 @@ package struct ResponseRenderer: Sendable {
         case .layout(let layout):
             return rendering.staleResponse
                 ?? rendering.layout(layout) {
-                    documents.bytes(of: .layout(layout.hash)) { layout.document }
+                    documents.bytes(of: .layout(layout.hash)) { .json(.layout, layout) }
                 }
         case .events(let page):
             let hash = page.hash
@@ -89,7 +89,7 @@ package struct ResponseRenderer: Sendable {
                 }
         case .outcome(.venue(let venue, let replay)):
             func document() -> [UInt8] {
-                documents.bytes(of: venue.documentKey) { venue.document }
+                documents.bytes(of: venue.documentKey) { .json(.venue, venue) }
             }
             return rendering.exchange.endpoint == .readVenue
                 ? rendering.staleResponse ?? rendering.venue(venue, document)
@@ -116,7 +116,7 @@ package struct ResponseRenderer: Sendable {
             contentType: form == .binary ? "application/octet-stream" : "application/json"
         ) {
             seatMaps.body(index, form) {
-                documents.bytes(of: .layout(layout.hash)) { layout.document }
+                documents.bytes(of: .layout(layout.hash)) { .json(.layout, layout) }
             }
         }
     }
@@ -153,9 +153,7 @@ extension ResponseRenderer {
         case .seatMap(let view): largeDocument(of: view, exchange)
         case .outcome(.venue(let venue, _)):
             missing(
-                LargeDocument(venue.documentKey, of: venue.layout) {
-                    venue.document
-                })
+                LargeDocument(venue.documentKey, of: venue.layout) { .json(.venue, venue) })
         default: nil
         }
     }
@@ -166,7 +164,7 @@ extension ResponseRenderer {
     }
 
     private func missing(_ layout: Layout) -> LargeDocument? {
-        missing(LargeDocument(.layout(layout.hash), of: layout) { layout.document })
+        missing(LargeDocument(.layout(layout.hash), of: layout) { .json(.layout, layout) })
     }
 
     private func missing(_ document: LargeDocument?) -> LargeDocument? {

@@ -31,6 +31,7 @@ extension NamedSchema {
         "Resend", examples: [("lost", #"{"email": "buyer@example.com"}"#)]
     ) { _ in ResendBody().schema }
 
-    fileprivate static let resending = NamedSchema(
-        "Resending", [.always("status", .oneOf(["accepted"]))])
+    static let resending = ResponseBody<Void>("Resending") { _, fields in
+        fields.always("status", "accepted", as: .oneOf(["accepted"]))
+    }
 }

@@ -117,24 +117,26 @@ package struct Exchange: Sendable {
     }
 
     /// The same with a JSON body.
-    func json(
-        _ status: HTTPStatus, headers add: (inout HeaderBlock) -> Void,
-        _ write: (inout JSONObjectWriter) -> Void
+    func json<Subject>(
+        _ status: HTTPStatus, _ body: ResponseBody<Subject>, _ subject: Subject,
+        isForSeller: Bool? = nil, headers add: (inout HeaderBlock) -> Void = { _ in }
     ) -> HTTPResponse {
         var response = HTTPResponse(status)
-        json(status, over: &response, headers: add, write)
+        json(status, over: &response, isForSeller: isForSeller, headers: add) {
+            body.visitFields(subject, &$0)
+        }
         return response
     }
 
     /// The same in the storage of an earlier response.
     func json(
-        _ status: HTTPStatus, over response: inout HTTPResponse,
-        headers add: (inout HeaderBlock) -> Void, _ write: (inout JSONObjectWriter) -> Void
+        _ status: HTTPStatus, over response: inout HTTPResponse, isForSeller: Bool? = nil,
+        headers add: (inout HeaderBlock) -> Void, _ visit: (inout BodyWriter) -> Void
     ) {
         response.status = status
         response.body.clear()
         response.body.reserveCapacity(960)
-        response.body.appendJSONObject(write)
+        BodyWriter.append(to: &response.body, isForSeller: isForSeller ?? isBySeller, visit)
         response.headers.clear()
         addFirstHeaders(to: &response.headers)
         response.headers.add("Content-Type", fixed: "application/json")

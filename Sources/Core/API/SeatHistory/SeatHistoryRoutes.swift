@@ -19,41 +19,24 @@ extension RouteGroup {
         documents: [.seatHistory],
         response: { answer, rendering in
             guard case .feature(.seatHistory(let history)) = answer else { return nil }
-            return rendering.history(history)
+            return rendering.uncached(.seatHistory, history, revision: history.event.revision)
         })
 }
 
 extension NamedSchema {
-    fileprivate static let seatHistory = NamedSchema(
-        "SeatHistory",
-        [
-            .always("seat_id", .word),
-            .always("state", .oneOf(SeatClass.allCases.map(\.word))),
-            .always(
-                "data",
-                .list(
-                    of: .object([
-                        .always("at", .time.orNull),
-                        .always("type", .oneOf(SeatHistoryView.Change.allCases.map(\.rawValue))),
-                        .always("hold_id", .id(HoldID.self)), .always("user_id", .word),
-                        .maybe("order_id", .id(OrderID.self)),
-                    ]))),
-        ])
-}
+    fileprivate static let seatHistory = ResponseBody<SeatHistoryView>("SeatHistory") {
+        history, fields in
+        let state = history.map { SeatClass($0.state) }
+        fields.always("seat_id", history.map { $0.event.content.layout.seatName($0.seat) })
+        fields.always("state", state?.word, as: .oneOf(SeatClass.allCases.map(\.word)))
+        fields.list("data", history?.moments, .moment)
+    }
 
-extension Rendering {
-    fileprivate func history(_ history: SeatHistoryView) -> HTTPResponse {
-        uncached(revision: history.event.revision) { body in
-            let layout = history.event.content.layout
-            body.field("seat_id", SeatName(seat: history.seat, layout: layout))
-            body.field("state", SeatClass(history.state).word)
-            body.data(history.moments) { moment, object in
-                object.field("at", moment.at.map(Timestamp.init))
-                object.field("type", moment.change.rawValue)
-                object.field("hold_id", moment.hold)
-                object.field("user_id", moment.user)
-                if let order = moment.order { object.field("order_id", order) }
-            }
-        }
+    private static let moment = ResponseBody<SeatHistoryView.Moment> { moment, fields in
+        fields.nullable("at", moment?.at)
+        fields.always("type", moment?.change.rawValue, as: .oneOf(SeatHistoryView.Change.self))
+        fields.always("hold_id", moment?.hold)
+        fields.always("user_id", moment?.user)
+        fields.maybe("order_id", moment?.order)
     }
 }

@@ -44,16 +44,8 @@ struct SeatMapBodies: Sendable {
     }
 
     private func json(_ layout: JSONFragment?) -> [UInt8] {
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity((layout?.bytes.count ?? 0) + view.states.count * 2 + 4_096)
-        bytes.appendJSONObject { map in
-            map.field("event_id", view.event.content.event.event.text)
-            map.field("revision", view.event.revision.rawValue)
-            if let layout { map.field("layout", layout) }
-            map.field("availability", Availability(view))
-            if let key = view.allotment { map.field("allotment", key.name) }
-        }
-        return bytes
+        let capacity = (layout?.bytes.count ?? 0) + view.states.count * 2 + 4_096
+        return .json(.seatMap, (view, layout), capacity: capacity)
     }
 
     /// Revision (u64) and seat count (u32), little-endian, then two bits per seat in layout order,
@@ -115,16 +107,44 @@ enum SeatClass: UInt8, CaseIterable {
     }
 }
 
-/// `{"as_of", "counts": {…}, "sections": {"<id>": {"<row>": "AAHHB…"}}}`.
-private struct Availability: JSONEncodable {
-    let view: SeatMapView
+extension NamedSchema {
+    static let seatMap = ResponseBody<(view: SeatMapView, layout: JSONFragment?)>("SeatMap") {
+        map, fields in
+        fields.always("event_id", map?.view.event.content.event.event)
+        fields.always("revision", map?.view.event.revision.rawValue)
+        fields.maybe("layout", map?.layout, as: .named(.layout))
+        fields.always("availability", map?.view, .availability)
+        fields.maybe("allotment", map?.view.allotment?.name)
+    }
+
+    static let availability = ResponseBody<SeatMapView>("Availability") { view, fields in
+        let seats = view.map(Availability.init)
+        fields.always("as_of", view?.asOf)
+        fields.always("counts", seats, .seatCounts)
+        fields.always("sections", seats)
+    }
+
+    private static let seatCounts = ResponseBody<Availability> { seats, fields in
+        fields.always("available", seats?.count(.available))
+        fields.always("held", seats?.count(.held))
+        fields.always("booked", seats?.count(.booked))
+        fields.always("blocked", seats?.count(.blocked))
+    }
+}
+
+/// `{"<section>": {"<row>": "AAHHB…"}}`
+private struct Availability: EncodedValue {
+    static let schema = Schema.map(to: .map(to: .word)).saying(
+        "By section and row, with one letter for each seat.")
+
+    private let layout: Layout
     /// One letter per seat, in layout order.
     private let letters: [UInt8]
     /// By `SeatClass`.
     private var counts = InlineArray<4, Int>(repeating: 0)
 
     init(_ view: SeatMapView) {
-        self.view = view
+        layout = view.event.content.layout
         let states = view.seenStates
         var counts = counts
         letters = [UInt8](unsafeUninitializedCapacity: states.count) { letters, count in
@@ -138,26 +158,17 @@ private struct Availability: JSONEncodable {
         self.counts = counts
     }
 
-    private func count(_ seen: SeatClass) -> Int { counts[Int(seen.rawValue)] }
+    func count(_ seen: SeatClass) -> Int { counts[Int(seen.rawValue)] }
 
     func appendJSON(to bytes: inout [UInt8]) {
-        bytes.appendJSONObject { object in
-            object.field("as_of", Timestamp(view.asOf))
-            object.object("counts") { object in
-                object.field("available", count(.available))
-                object.field("held", count(.held))
-                object.field("booked", count(.booked))
-                object.field("blocked", count(.blocked))
-            }
-            object.object("sections") { sections in
-                var start = 0
-                for section in view.event.content.layout.sections {
-                    sections.object(key: section.id) { rows in
-                        for row in section.rows {
-                            let end = start + row.seats.count
-                            rows.field(key: row.id, Letters(letters: letters[start..<end]))
-                            start = end
-                        }
+        bytes.appendJSONObject { sections in
+            var start = 0
+            for section in layout.sections {
+                sections.object(key: section.id) { rows in
+                    for row in section.rows {
+                        let end = start + row.seats.count
+                        rows.field(key: row.id, Letters(letters: letters[start..<end]))
+                        start = end
                     }
                 }
             }

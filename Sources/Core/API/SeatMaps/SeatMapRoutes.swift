@@ -44,7 +44,7 @@ extension RouteGroup {
 private struct BlockBody: RequestBody {
     private var seats: [String] = []
     private var isBlocked: Bool?
-    /// The group of buyers for whom the seats are reserved.
+    /// The allotment for which the seats are reserved.
     private var allotment: String?
 
     /// A presale may have thousands of seats.
@@ -118,30 +118,9 @@ extension NamedSchema {
         ]
     ) { _ in BlockBody().schema.requiring("blocked", orText: "allotment") }
 
-    fileprivate static let blockResult = NamedSchema(
-        "BlockResult", [.always("event_id", .id(EventID.self)), .always("revision", .count)])
-
-    fileprivate static let seatMap = NamedSchema(
-        "SeatMap",
-        [
-            .always("event_id", .id(EventID.self)), .always("revision", .count),
-            .maybe("layout", .named(.layout)), .always("availability", .named(.availability)),
-            .maybe("allotment", .word),
-        ])
-
-    fileprivate static let availability = NamedSchema(
-        "Availability",
-        [
-            .always("as_of", .time),
-            .always(
-                "counts",
-                .object([
-                    .always("available", .count), .always("held", .count),
-                    .always("booked", .count), .always("blocked", .count),
-                ])),
-            .always(
-                "sections",
-                .map(to: .map(to: .word)).saying(
-                    "By section and row, with one letter for each seat.")),
-        ])
+    static let blockResult = ResponseBody<(id: EventID, revision: Revision)>("BlockResult") {
+        event, fields in
+        fields.always("event_id", event?.id)
+        fields.always("revision", event?.revision.rawValue)
+    }
 }

@@ -12,7 +12,7 @@ extension RouteGroup {
                 refusals: [.limitExceeded]
             ) { request, _ throws(Problem) in
                 let file = try request.body(PlanText()).file()
-                return .respond(request.exchange.report(file.write))
+                return .respond(request.exchange.report(.seatingPlan, file))
             }
         ],
         documents: [.planText, .seatingPlan, .plannedVenue])
@@ -57,13 +57,6 @@ extension PlanFile {
             return nil
         }
     }
-
-    fileprivate func write(to answer: inout JSONObjectWriter) {
-        answer.field("format", format.rawValue)
-        answer.field("notes", JSONValue.array(notes.map { .string($0) }))
-        answer.field("venue", JSONFragment(plan.body(name: plan.name)))
-        answer.field("drawing", plan.drawingBody)
-    }
 }
 
 extension NamedSchema {
@@ -76,12 +69,11 @@ extension NamedSchema {
         "PlannedVenue",
         [.maybe("name", .word), .always("sections", .list(of: .named(.newSection)))])
 
-    fileprivate static let seatingPlan = NamedSchema(
-        "SeatingPlan",
-        [
-            .always("format", .oneOf(PlanFile.Format.allCases.map(\.rawValue))),
-            .always("notes", .list(of: .word)),
-            .always("venue", .named(.plannedVenue)),
-            .always("drawing", .named(.drawing).orNull),
-        ])
+    fileprivate static let seatingPlan = ResponseBody<PlanFile>("SeatingPlan") { file, fields in
+        let venue = file.map { JSONFragment($0.plan.body(name: $0.plan.name)) }
+        fields.always("format", file?.format.rawValue, as: .oneOf(PlanFile.Format.self))
+        fields.always("notes", file?.notes)
+        fields.always("venue", venue, as: .named(.plannedVenue))
+        fields.nullable("drawing", file?.plan.drawingBody, as: .named(.drawing))
+    }
 }

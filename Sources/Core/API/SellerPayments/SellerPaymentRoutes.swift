@@ -68,16 +68,8 @@ extension NamedSchema {
         "Payout", examples: [("by_transfer", #"{"reference": "SEPA-4711"}"#)]
     ) { _ in PayoutBody().schema }
 
-    fileprivate static let paidOut = NamedSchema(
-        "PaidOut",
-        [.always("refund_id", .id(RefundID.self)), .always("status", .oneOf(["succeeded"]))])
-}
-
-extension Rendering {
-    var paidOut: HTTPResponse {
-        exchange.json(.ok, headers: { _ in }) { body in
-            body.field("refund_id", exchange.parameter)
-            body.field("status", "succeeded")
-        }
+    static let paidOut = ResponseBody<String>("PaidOut") { refund, fields in
+        fields.always("refund_id", refund, as: .id(RefundID.self))
+        fields.always("status", "succeeded", as: .oneOf(["succeeded"]))
     }
 }

@@ -37,11 +37,11 @@ extension RouteGroup {
             guard case .outcome(.feature(.shop(let shop))) = answer else { return nil }
             let age = rendering.configuration.cacheControl("max-age=30")
             guard rendering.exchange.endpoint == .readShop else {
-                return rendering.exchange.json(.ok, headers: { _ in }) { shop.writeShop(to: &$0) }
+                return rendering.exchange.json(.ok, .shop, shop)
             }
             return rendering.conditional(
                 EntityTag(Hex.encode(shop.digest)), revision: nil, cacheControl: age
-            ) { .jsonObject { shop.writeShop(to: &$0) } }
+            ) { .json(.shop, shop) }
         })
 }
 
@@ -70,22 +70,14 @@ extension NamedSchema {
         ]
     ) { _ in ShopBody().schema }
 
-    fileprivate static let shop = NamedSchema(
-        "Shop",
-        ["name", "contact", "terms_url", "privacy_url", "price_note", "logo_url", "color"].map {
-            .always($0, .word.orNull)
-        } + [.always("email_required", .flag)])
-}
-
-extension Shop {
-    fileprivate func writeShop(to shop: inout JSONObjectWriter) {
-        shop.field("name", name)
-        shop.field("contact", contact)
-        shop.field("terms_url", termsURL)
-        shop.field("privacy_url", privacyURL)
-        shop.field("price_note", priceNote)
-        shop.field("logo_url", logoURL)
-        shop.field("color", color)
-        shop.field("email_required", requiresEmail)
+    fileprivate static let shop = ResponseBody<Shop>("Shop") { shop, fields in
+        fields.nullable("name", shop?.name)
+        fields.nullable("contact", shop?.contact)
+        fields.nullable("terms_url", shop?.termsURL)
+        fields.nullable("privacy_url", shop?.privacyURL)
+        fields.nullable("price_note", shop?.priceNote)
+        fields.nullable("logo_url", shop?.logoURL)
+        fields.nullable("color", shop?.color)
+        fields.always("email_required", shop?.requiresEmail)
     }
 }

@@ -31,8 +31,12 @@ extension NamedSchema {
         ])
 }
 
-/// The seats of a hold or an order: the value of `seat_ids`, followed by the member `seats`.
-struct PricedSeats: JSONEncodable {
+/// The seats of a hold or an order.
+struct PricedSeats {
+    static let fields: [Schema.Field] = [
+        .always("seat_ids", .list(of: .word)), .always("seats", .list(of: .named(.pricedSeat))),
+    ]
+
     let seats: UnsafeBufferPointer<SeatIndex>
     let event: EventContent
     /// The hold's number. Nil if the prices are no longer known.
@@ -41,10 +45,10 @@ struct PricedSeats: JSONEncodable {
     var rebates: [Fare] = []
 
     /// Every hold's answer has these lists, so names are looked up once, and copied from the first
-    /// list to the second.
-    func appendJSON(to bytes: inout [UInt8]) {
+    /// list to the second. A `ResponseBody` can't do that.
+    func appendFields(to bytes: inout [UInt8]) {
         withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: seats.count) { names in
-            bytes.append(UInt8(ascii: "["))
+            bytes.appendLiteral(#","seat_ids":["#)
             for (place, seat) in seats.enumerated() {
                 if place > 0 { bytes.append(UInt8(ascii: ",")) }
                 let start = bytes.count

@@ -34,15 +34,7 @@ extension RouteGroup {
         documents: [.venueChange, .listedVenue, .venuePage],
         response: { answer, rendering in
             guard case .feature(.venues(let venues, let next)) = answer else { return nil }
-            return rendering.page(venues, next: next.map(EventOrderCursor.text)) { venue, object in
-                object.field("venue_id", venue.content.venue)
-                object.field("name", venue.content.name.visible)
-                object.field("time_zone", venue.content.timeZone)
-                object.field("layout_hash", venue.layout.hashText)
-                object.field("seat_count", Int(venue.layout.seatCount))
-                object.field("address", venue.content.address)
-                object.field("group", Int(venue.content.venue.group.rawValue))
-            }
+            return rendering.uncached(.venuePage, (venues, next.map(EventOrderCursor.text)))
         })
 }
 
@@ -84,14 +76,5 @@ extension NamedSchema {
         "VenueChange", examples: [("new_york", #"{"time_zone": "America/New_York"}"#)]
     ) { _ in VenueChangeBody().schema.with("minProperties", .integer(1)) }
 
-    fileprivate static let listedVenue = NamedSchema(
-        "ListedVenue",
-        [
-            .always("venue_id", .id(VenueID.self)), .always("name", .word),
-            .always("time_zone", .word.orNull), .always("layout_hash", .word),
-            .always("seat_count", .count), .always("address", .word.orNull),
-            .always("group", .count),
-        ])
-
-    fileprivate static let venuePage = NamedSchema("VenuePage", pageOf: .listedVenue)
+    fileprivate static let venuePage = listedVenue.page("VenuePage")
 }

@@ -77,8 +77,7 @@ extension RouteGroup {
             let turn = now.features.queue.map(Turn.init)
             guard before == nil || before?.features.queue.map(Turn.init) != turn else { return nil }
             guard let queue = now.features.queue else { return [] }
-            var data: [UInt8] = []
-            data.appendJSONObject { queue.writeQueue(to: &$0) }
+            let data = [UInt8].json(.queueNews, queue)
             return Array("event: queue\ndata: ".utf8) + data + [0x0A, 0x0A]
         })
 }

@@ -74,7 +74,7 @@ extension RouteGroup {
             case .outcome(.feature(.wishes(.list(let list)))): rendering.wishList(list)
             case .outcome(.feature(.wishes(.wish(let wish, let replay)))):
                 rendering.wish(wish, replay)
-            case .feature(.ballotHall(let hall)): rendering.ballotHall(hall)
+            case .feature(.ballotHall(let hall)): rendering.uncached(.ballotHall, hall)
             default: nil
             }
         })

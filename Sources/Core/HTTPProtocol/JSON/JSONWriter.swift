@@ -1,4 +1,4 @@
-package import Primitives
+import Primitives
 
 /// A value that can be written as JSON.
 package protocol JSONEncodable {
@@ -25,16 +25,6 @@ package struct JSONObjectWriter {
     package mutating func field(_ name: StaticString, _ value: some JSONEncodable) {
         startMember(name)
         value.appendJSON(to: &bytes)
-    }
-
-    /// Members that `write` formats itself, in at most `countMax` bytes. This is several times as
-    /// fast as `field`, but nothing is escaped, so never put a client's text.
-    package mutating func members(countMax: Int, _ write: (inout TextCursor) -> Void) {
-        let needsSeparator = bytes.needsJSONSeparator
-        bytes.appendText(countMax: countMax + 1) { text in
-            if needsSeparator { text.put(",") }
-            write(&text)
-        }
     }
 
     /// A member whose name is data.
@@ -68,7 +58,9 @@ package struct JSONObjectWriter {
     }
 
     private mutating func startMember(_ name: StaticString) {
-        members(countMax: name.utf8CodeUnitCount + 3) { text in
+        let needsSeparator = bytes.needsJSONSeparator
+        bytes.appendText(countMax: name.utf8CodeUnitCount + 4) { text in
+            if needsSeparator { text.put(",") }
             text.put("\"")
             text.put(name)
             text.put("\":")

@@ -2,38 +2,16 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-extension ResourceID: JSONEncodable {
-    /// The text needs no escapes.
-    package func appendJSON(to bytes: inout [UInt8]) {
-        bytes.appendText(countMax: Self.textLength + 2) { text in
-            text.put("\"")
-            text.put(self)
-            text.put("\"")
-        }
-    }
-}
-
-/// An RFC 3339 time.
-struct Timestamp: JSONEncodable {
-    let time: WallTime
-
-    init(_ time: WallTime) { self.time = time }
-
-    var text: String { time.text }
-
-    func appendJSON(to bytes: inout [UInt8]) {
-        bytes.appendText(countMax: 26) { text in
-            text.put("\"")
-            text.put(time)
-            text.put("\"")
-        }
-    }
-}
-
 /// The names of seats, in the given order.
-struct SeatNames: JSONEncodable {
+struct SeatNames: EncodedValue {
+    static var schema: Schema { .list(of: .word) }
     let seats: [SeatIndex]
     let layout: Layout
+
+    init?(_ seats: [SeatIndex]?, _ layout: Layout?) {
+        guard let seats, let layout else { return nil }
+        (self.seats, self.layout) = (seats, layout)
+    }
 
     func appendJSON(to bytes: inout [UInt8]) {
         bytes.append(UInt8(ascii: "["))
@@ -46,7 +24,8 @@ struct SeatNames: JSONEncodable {
 }
 
 /// A seat's name, written without creating a `String`.
-package struct SeatName: JSONEncodable, Hashable, Sendable {
+package struct SeatName: EncodedValue, Hashable, Sendable {
+    static var schema: Schema { .word }
     let seat: SeatIndex
     let layout: Layout
 
@@ -67,7 +46,8 @@ package struct SeatName: JSONEncodable, Hashable, Sendable {
 }
 
 /// The labels of a row's seats, with their marks.
-struct SeatLabels: JSONEncodable {
+struct SeatLabels: EncodedValue {
+    static var schema: Schema { .list(of: .any.saying(Schema.seatOrAisleWords)) }
     let row: LayoutRow
 
     private static let labelsAtOnce = 64
@@ -159,38 +139,4 @@ extension [UInt8] {
             }
         }
     }
-}
-
-/// A layout's sections: `[{"id","name","color"?,"rows":[{"id","seats":["1",…]}]}]`. Standing
-/// sections have `standing` instead of `rows`.
-struct Sections: JSONEncodable {
-    let layout: Layout
-
-    func appendJSON(to bytes: inout [UInt8]) {
-        bytes.appendJSONArray { array in
-            for section in layout.sections {
-                array.object { object in
-                    object.field("id", section.id)
-                    object.field("name", section.name.visible)
-                    if let color = section.color { object.field("color", color) }
-                    if let row = section.rows.first, row.isStanding {
-                        return object.field("standing", row.seats.count)
-                    }
-                    object.array("rows") { rows in
-                        for row in section.rows {
-                            rows.object { object in
-                                object.field("id", row.id)
-                                object.field("seats", SeatLabels(row: row))
-                            }
-                        }
-                    }
-                }
-            }
-        }
-    }
-}
-
-extension String {
-    /// For a member that is `null` if there is nothing to say.
-    var nilIfEmpty: String? { isEmpty ? nil : self }
 }
